@@ -6,6 +6,7 @@ import type { Standing } from '../records/items/standing.ts';
 import type { SizeAndTime, ItemInput } from '../records/items/item-input.ts';
 import type { ComparedPath, Lease, MadePath, Parameters } from '../records/items/item.ts';
 import type { Program } from '../records/record-kinds.ts';
+import type { Share } from '../records/items/input-share.ts';
 
 type EarlierResults = NonNullable<ItemInput['from']>;
 
@@ -61,9 +62,7 @@ export type ScanEntry =
       readonly text: string;
     };
 
-export interface ScanShare {
-  readonly rank: number;
-  readonly size: number;
+export interface ScanShare extends Share {
   readonly signal?: AbortSignal;
   /** Filters the listed inputs by name. Only those that pass are read. */
   readonly only?: (name: string, origin?: string) => boolean;

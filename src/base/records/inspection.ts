@@ -68,3 +68,9 @@ export const tally = (names: readonly string[]): string => {
   for (const name of names) counts.set(name, (counts.get(name) ?? 0) + 1);
   return [...counts].map(([name, count]) => `${count} ${name}`).join(', ');
 };
+
+export interface Finding {
+  /** The relative path of the record, or of a directory if the finding concerns several records. */
+  readonly path: string;
+  readonly text: string;
+}

@@ -75,8 +75,8 @@ export const wholeCharacters = (bytes: Uint8Array): number => {
   return bytes.length;
 };
 
-/** The file that holds a stream which is too long for its record. */
-export interface KeptStream {
+/** Names a file of the content store, such as that of a stream which is too long for its record. */
+export interface ContentName {
   readonly sha256: string;
   readonly bytes: number;
 }
@@ -126,7 +126,7 @@ export interface ResultParts {
   readonly result: Execution;
   /** The details of the attempt, which the ledger also stores. */
   readonly attempt?: AttemptResult;
-  readonly streams?: { readonly stdout: KeptStream | null; readonly stderr: KeptStream | null };
+  readonly streams?: { readonly stdout: ContentName | null; readonly stderr: ContentName | null };
   /** Why the item failed. */
   readonly reason?: string;
   readonly files: readonly Readonly<ResultFile>[];
@@ -175,7 +175,7 @@ export const sealResult = (parts: ResultParts): BuiltResult => {
   const { parent = null, parameters } = lease;
   const { stderrBase64 } = result;
   const truncated = result.stderr.truncated === true;
-  const fileOf = (stream: KeptStream | null | undefined) =>
+  const fileOf = (stream: ContentName | null | undefined) =>
     stream === null || stream === undefined ? {} : { file: { ...stream } };
   const body: Omit<Result, 'digest'> = {
     schema: 'flockstep-result-v4',

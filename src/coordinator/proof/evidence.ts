@@ -31,6 +31,7 @@ import type { Visibility } from './rules/visibility.ts';
 import { EVIDENCE, type Evidence } from '../../base/records/record-kinds.ts';
 import type { LockOption } from '../../base/records/lock-kinds.ts';
 import { openAt } from '../../base/async/record-reader.ts';
+import type { Finding } from '../../base/records/inspection.ts';
 
 /** How many surplus records failed removals may leave before that is an error. */
 const SURPLUS_MAX = EVIDENCE_KEPT_MAX;
@@ -130,22 +131,16 @@ const placesIn = (directory: SharedDirectory, epoch: string): EvidencePlace[] | 
   return names === null ? null : evidencePlaces(names);
 };
 
-export interface EvidenceFinding {
-  /** The record's path, or the directory's for a finding about several records. */
-  readonly path: string;
-  readonly text: string;
-}
-
 export interface EvidenceAudit {
   /** The records that could be decoded, in order. */
   readonly records: readonly Evidence[];
-  readonly findings: readonly EvidenceFinding[];
+  readonly findings: readonly Finding[];
 }
 
 /** Reads and verifies all evidence of an epoch. Throws only if the directory cannot be read. */
 export const auditEvidence = (directory: SharedDirectory, epoch: string): EvidenceAudit => {
   const records: { place: EvidencePlace; record: Evidence }[] = [];
-  const findings: EvidenceFinding[] = [];
+  const findings: Finding[] = [];
   const listed = placesIn(directory, epoch);
   if (listed === null)
     throw new FlockstepError(

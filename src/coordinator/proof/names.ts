@@ -10,8 +10,9 @@ import type { SharedDirectory, SharedPath } from '../../base/ports/directory.ts'
 import { LOCK_FAILURES } from './rules/messages.ts';
 import type { ProofLock } from './rules/phases.ts';
 
-interface NameSources {
+export interface NameSources {
   readonly epoch: string;
+  /** Labels the lock files (`layout.clusterLock`). */
   readonly view: number | string;
   readonly generation: Generation;
   readonly rank: number;

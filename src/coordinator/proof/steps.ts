@@ -7,7 +7,6 @@
  */
 import { assertNever } from '../../base/errors/assert.ts';
 import type { Clock } from '../../base/ports/clock.ts';
-import type { SharedDirectory } from '../../base/ports/directory.ts';
 import {
   locksOfKind,
   type DirectoryAnchor,
@@ -16,7 +15,7 @@ import {
   type LockPort,
 } from '../../base/ports/locks.ts';
 import type { Random } from '../../base/ports/random.ts';
-import { lockRecord, type Generation } from './rules/digest.ts';
+import { lockRecord } from './rules/digest.ts';
 import { layout } from '../../base/records/layout.ts';
 import {
   freeLockOwnersOf,
@@ -52,7 +51,7 @@ import {
 } from './nonce-files.ts';
 import type { LockKind } from '../../base/records/lock-kinds.ts';
 import { LOCK_TEXTS } from '../../base/records/lock-texts.ts';
-import { lockError, ProofNames } from './names.ts';
+import { lockError, ProofNames, type NameSources } from './names.ts';
 
 /**
  * Local operations time out this long before the exchange does, so that the peers still learn of
@@ -85,16 +84,10 @@ const opened = <T>(value: T | null | undefined): T => {
   return value;
 };
 
-export interface ProofSources {
-  readonly epoch: string;
-  /** Labels the lock files (`layout.clusterLock`). */
-  readonly view: number | string;
-  readonly rank: number;
-  readonly generation: Generation;
+export interface ProofSources extends NameSources {
   readonly locks: LockPort;
   /** Default: flock. */
   readonly lock?: LockKind;
-  readonly directory: SharedDirectory;
   readonly random: Random;
   readonly clock: Clock;
   readonly deadlineMs: number;

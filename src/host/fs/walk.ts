@@ -33,7 +33,7 @@ export interface WalkOptions {
   readonly enter?: (path: string | Buffer, listed: readonly Listed[], name: string) => boolean;
 }
 
-interface Folder {
+export interface Folder {
   readonly name: string;
   readonly path: string | Buffer;
 }

@@ -149,7 +149,7 @@ const checkNoCycle = async (
     refuseUsage(`${option} makes a cycle: ${name} reads ${cycle.names.join(', which reads ')}`);
 };
 
-interface OwnDirectories {
+export interface OwnDirectories {
   readonly directory: string;
   readonly output: string;
 }

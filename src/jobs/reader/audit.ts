@@ -12,7 +12,7 @@ import { dirname } from 'node:path';
 import { FlockstepError, isFlockstepError } from '../../base/errors/errors.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { auditShard, auditViews, mustBePublished, resultFault } from './rules/audit.ts';
-import type { Finding } from '../../runner/ledger/rules/invariants.ts';
+import type { Finding } from '../../base/records/inspection.ts';
 import { contentDigest } from '../../base/records/content.ts';
 import type { ItemState } from '../../base/records/items/item.ts';
 import { layout } from '../../base/records/layout.ts';

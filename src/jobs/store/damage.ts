@@ -11,7 +11,7 @@ import { unlessFailing } from '../../base/errors/expected-failures.ts';
 import { isOfFileSystem } from '../../base/errors/file-failure.ts';
 import { DAMAGED_ENDING, outputLayout } from '../../base/records/output-layout.ts';
 import { COPIED_BYTES_MAX, digestOfFile } from './file-digests.ts';
-import type { KeptStream, Result } from '../../base/records/result.ts';
+import type { ContentName, Result } from '../../base/records/result.ts';
 
 export const IS_DAMAGED = 'is damaged';
 export const IS_MISSING = 'is missing';
@@ -43,7 +43,7 @@ const WRITTEN_WITHIN_MS = 60_000;
  * For a reader of the last line alone. No record has the time of a stream, so a large one is read
  * whole only if its size differs or it was written after its command.
  */
-export const isWholeStream = (output: string, result: Result, file: KeptStream): boolean => {
+export const isWholeStream = (output: string, result: Result, file: ContentName): boolean => {
   const path = join(output, outputLayout.file(file.sha256));
   const status = freshStatus(path);
   if (status === null) return false;

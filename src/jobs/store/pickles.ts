@@ -2,7 +2,7 @@
 import { basename, join } from 'node:path';
 import { freshStatus } from '../../host/fs/file-stamp.ts';
 import { lastLinesOf, readLastLines } from '../../host/fs/tail.ts';
-import type { Finding } from '../../runner/ledger/rules/invariants.ts';
+import type { Finding } from '../../base/records/inspection.ts';
 import type { ItemState } from '../../base/records/items/item.ts';
 import {
   callOf,

@@ -5,16 +5,12 @@ import { DeclaredOutputs } from '../../host/inputs/declared-outputs.ts';
 import { filesOf } from '../../host/inputs/values/load.ts';
 import type { MasterOptions } from '../../runner/master/options.ts';
 import type { StepHostOptions } from '../options/host-options.ts';
-
-interface Directories {
-  readonly directory: string;
-  readonly output: string;
-}
+import type { OwnDirectories } from '../../jobs/pipelines/step.ts';
 
 const keptOf = (
   { input, values, step }: StepHostOptions,
   { shared = {} }: MasterOptions,
-  { directory, output }: Directories,
+  { directory, output }: OwnDirectories,
 ): Kept[] => {
   const inputs = [...[input ?? []].flat(), ...(values ? filesOf(values) : [])];
   const stores = [
@@ -35,7 +31,7 @@ const keptOf = (
 export const declaredOutputsOf = (
   host: StepHostOptions,
   options: MasterOptions,
-  directories: Directories,
+  directories: OwnDirectories,
 ): DeclaredOutputs | undefined =>
   options.makes &&
   new DeclaredOutputs(options, options.clean === true ? keptOf(host, options, directories) : null);

@@ -18,11 +18,7 @@ import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { type Directories } from './directories.ts';
 import { isFailedSync } from './stage-errors.ts';
 import { parentOf } from '../../base/strings/paths.ts';
-
-export interface ContentName {
-  readonly sha256: string;
-  readonly bytes: number;
-}
+import type { ContentName } from '../../base/records/result.ts';
 
 /** 'unreliable': the name is taken by a file whose data is wrong, or may not be on the disk. */
 type Found = 'durable' | 'absent' | 'unreliable';

@@ -3,7 +3,7 @@
  * segment. The first fault hides what follows it.
  */
 import type { SharedDirectory } from '../../base/ports/directory.ts';
-import type { Finding } from '../ledger/rules/invariants.ts';
+import type { Finding } from '../../base/records/inspection.ts';
 import {
   folderOf,
   reportPlaceOf,

@@ -9,7 +9,7 @@
  */
 import { FlockstepError, isFlockstepError } from '../../base/errors/errors.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
-import type { Finding } from './rules/invariants.ts';
+import type { Finding } from '../../base/records/inspection.ts';
 import { openRecord, sealRecord } from '../../base/records/envelope.ts';
 import { layout } from '../../base/records/layout.ts';
 import { SNAPSHOT_BYTES_MAX, TRANSACTION_BYTES_MAX } from '../../base/records/limits.ts';

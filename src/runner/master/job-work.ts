@@ -40,12 +40,7 @@ import { feedbackWorkload, plainWorkload, type Workload } from '../scheduler/wor
 import { usesOut } from '../../base/template/expansion.ts';
 import { locksOfKind } from '../../base/ports/locks.ts';
 import { handledElsewhere } from '../../base/errors/expected-failures.ts';
-
-/** The inputs whose name digest modulo `size` equals `rank` [P-154]. */
-export interface Share {
-  readonly rank: number;
-  readonly size: number;
-}
+import type { Share } from '../../base/records/items/input-share.ts';
 
 type Bring = NonNullable<WorkerEvents['bring']>;
 

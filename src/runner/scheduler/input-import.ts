@@ -30,6 +30,7 @@ import {
   listingDigest,
   rankOfRefusal,
   type ListingReport,
+  type Share,
 } from '../../base/records/items/input-share.ts';
 import { shardOf } from '../ledger/rules/ledger.ts';
 import type { NewItem } from '../ledger/rules/requests.ts';
@@ -50,7 +51,6 @@ import {
   stepImport,
   type ImportEvent,
   type ImportState,
-  type Share,
 } from './rules/import.ts';
 import { countsOf } from '../ledger/rules/counts.ts';
 

@@ -23,14 +23,9 @@ export class SimulatedCrash extends Error {
 export const systemError = (errno: string, operation: string): Error =>
   Object.assign(new Error(`${errno}: simulated, ${operation}`), { code: errno });
 
-export interface ProcessParts {
-  readonly name: string;
-  readonly client: number;
-  readonly owner: Owner;
-  readonly scheduler: Scheduler;
-  readonly files: SimulatedFiles;
-  readonly faults: Faults;
-  readonly random: SeededRandom;
+type SharedPart = 'name' | 'client' | 'owner' | 'scheduler' | 'files' | 'faults' | 'random';
+
+export interface ProcessParts extends Pick<ProcessContext, SharedPart> {
   /** Kills this process and releases its locks. */
   readonly kill: () => void;
 }

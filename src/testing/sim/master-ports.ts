@@ -1,39 +1,20 @@
-/**
- * The ports of one simulated master. The type repeats `MasterPorts` structurally, because this
- * folder may not import the master. A test checks that the two match.
- */
-import type { Clock } from '../../base/ports/clock.ts';
+/** The ports of one simulated master. */
 import type { CorpusPort } from '../../base/ports/corpus.ts';
-import type { SharedDirectory } from '../../base/ports/directory.ts';
-import type { IdentityPort } from '../../base/ports/identity.ts';
 import type { JournalFiles } from '../../base/ports/journal.ts';
-import type { LockPort, RootObserver } from '../../base/ports/locks.ts';
-import type { Log } from '../../base/ports/log.ts';
-import type { Random } from '../../base/ports/random.ts';
-import type { Wakeup } from '../../base/ports/wakeup.ts';
+import type { ControlPorts } from '../../base/ports/master.ts';
 import type { WorkerPool } from '../../base/ports/workers.ts';
 
 /**
  * The files, locks, clock and workers of a simulated master. `runMaster` accepts them in place of
  * those of `openHost`.
  */
-export interface SimulatedPorts {
-  readonly incarnation: string;
-  readonly directory: SharedDirectory;
-  readonly locks: LockPort;
-  readonly clock: Clock;
-  readonly wakeup: Wakeup;
-  readonly random: Random;
-  readonly identity: IdentityPort;
-  /** Whether a register can be reread without a request to a server. */
+export interface SimulatedPorts extends ControlPorts {
   readonly readsQuickly: () => boolean;
   readonly probes: () => Promise<string>;
-  readonly roots: readonly RootObserver[];
   readonly workers: (epoch: string, incarnation: string) => WorkerPool;
   readonly corpus: (epoch: string) => CorpusPort;
   /** Opens the journal in a directory below the shared root. */
   readonly journalFiles: (path: string) => JournalFiles;
-  readonly log: Log;
   readonly calls: {
     readonly clusterKey: Uint8Array | null;
     readonly journal: (epoch: string, endpoint: string) => JournalFiles;

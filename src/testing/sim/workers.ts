@@ -7,13 +7,12 @@
  * a worker ignore STOP.
  */
 import { invariant } from '../../base/errors/assert.ts';
-import { contentDigest } from '../../base/records/content.ts';
+import { digestOf } from '../../library/agent/completion.ts';
 import { RESULT_TAIL_BYTES, STDOUT_KEPT_BYTES } from '../../base/records/limits.ts';
 import type {
   Assignment,
   CommandResult,
   ShutdownOutcome,
-  StreamDigest,
   WorkerEvents,
   WorkerPool,
 } from '../../base/ports/workers.ts';
@@ -59,12 +58,6 @@ interface Worker {
 
 const toBytes = (content: Uint8Array | string | undefined): Uint8Array =>
   typeof content === 'string' ? Buffer.from(content, 'utf8') : (content ?? new Uint8Array(0));
-
-const digestOf = (bytes: Uint8Array): StreamDigest => ({
-  bytes: bytes.length,
-  sha256: contentDigest(bytes),
-  truncated: bytes.length > STDOUT_KEPT_BYTES,
-});
 
 const keptOf = (bytes: Uint8Array): string =>
   Buffer.from(bytes.subarray(0, STDOUT_KEPT_BYTES)).toString('base64');

@@ -7,6 +7,12 @@ import { MASTERS_INLINE_MAX } from '../limits.ts';
 import type { Frame } from '../record-kinds.ts';
 import { nameDigest } from './item-key.ts';
 
+/** The inputs whose name digest modulo `size` equals `rank` [P-154]. */
+export interface Share {
+  readonly rank: number;
+  readonly size: number;
+}
+
 export const rankOfName = (name: string, size: number): number =>
   size === 1 ? 0 : createHash('sha256').update(name).digest().readUInt32BE(0) % size;
 
@@ -27,7 +33,7 @@ export const rankOfRefusal = (
  * A master's share of the inputs. In a large view only the first masters list inputs, because
  * adding many inputs at once takes fewer transactions.
  */
-export const shareOf = (rank: number, masters: number): { rank: number; size: number } => ({
+export const shareOf = (rank: number, masters: number): Share => ({
   rank,
   size: Math.min(masters, MASTERS_INLINE_MAX),
 });

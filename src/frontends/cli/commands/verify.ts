@@ -24,7 +24,7 @@ import { auditContents, auditRetired } from '../../../jobs/reader/states/content
 import { ContentIndex } from '../../../jobs/store/content-index.ts';
 import { judgeLosses } from './verify-losses.ts';
 import type { RealDirectory } from '../../../host/fs/directory.ts';
-import type { Finding } from '../../../runner/ledger/rules/invariants.ts';
+import type { Finding } from '../../../base/records/inspection.ts';
 import { outputLayout } from '../../../base/records/output-layout.ts';
 
 const FINDINGS_MAX = 10_000;

@@ -14,7 +14,7 @@
 import type { BigIntStats } from 'node:fs';
 import { basename } from 'node:path';
 import { errnoOf, storeError } from '../../../base/errors/errors.ts';
-import { rankOfName } from '../../../base/records/items/input-share.ts';
+import { rankOfName, type Share } from '../../../base/records/items/input-share.ts';
 import { fileName, pathBelow, type FileName } from '../../fs/file-names.ts';
 import { isJobDirectory } from './job-places.ts';
 import { listEntries, yieldToEventLoop, type Listed } from '../../fs/listing.ts';
@@ -23,7 +23,7 @@ import { lstatAsync } from '../../fs/input-calls.ts';
 import { cachedStatusAsync, identityKey, touchedNs, versionKey } from '../../fs/file-stamp.ts';
 import { overlapping } from './overlapping-reads.ts';
 import { Rechecks } from './rechecks.ts';
-import type { WalkEntry } from '../../fs/walk.ts';
+import type { Folder, WalkEntry } from '../../fs/walk.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
 /** After a directory changes, it is listed in this many polls. */
@@ -52,11 +52,6 @@ interface UnsettledFile {
   readonly entry: Omit<SettledEntry, 'fingerprint'>;
 }
 
-interface Folder {
-  readonly name: string;
-  readonly path: string | Buffer;
-}
-
 interface DirectoryState {
   identity: string;
   stamp: string;
@@ -73,11 +68,6 @@ interface DirectoryState {
   names: number;
   /** All entries of an AFL++ queue up to this number have been reported. */
   highest: number;
-}
-
-export interface Share {
-  readonly rank: number;
-  readonly size: number;
 }
 
 const statusOf = (path: string | Buffer): Promise<BigIntStats | null> =>

@@ -4,7 +4,7 @@
  */
 import { hashFile } from '../../../host/fs/content.ts';
 import type { RealDirectory } from '../../../host/fs/directory.ts';
-import type { Finding } from '../../../runner/ledger/rules/invariants.ts';
+import type { Finding } from '../../../base/records/inspection.ts';
 import type { KeptFiles } from '../../../runner/explore/audit.ts';
 import { storeError } from '../../../base/errors/errors.ts';
 import { isOfFileSystem } from '../../../base/errors/file-failure.ts';

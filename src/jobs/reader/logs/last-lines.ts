@@ -18,7 +18,7 @@ import {
   lastLineOfResult,
   summaryStreamOf,
   inlineBytesOf,
-  type KeptStream,
+  type ContentName,
   type Result,
 } from '../../../base/records/result.ts';
 import { fieldsOf } from '../results/fields.ts';
@@ -92,7 +92,7 @@ export class LastLines {
   private readonly readsFiles: boolean;
   private readonly readsFields: boolean;
   /** The stream that was last found whole. */
-  private checked: KeptStream | undefined;
+  private checked: ContentName | undefined;
   private kept: Map<string, KeptLine> | undefined;
 
   private readonly readEnd: ReadEnd = (sha256, bytesMax) => {
@@ -143,7 +143,7 @@ export class LastLines {
     return isGone ? this.keptOf(result)[1] : wholeLastLine(this.readEnd, result);
   }
 
-  private isWhole(result: Result, file: KeptStream): boolean {
+  private isWhole(result: Result, file: ContentName): boolean {
     if (file !== this.checked && !isWholeStream(this.root, result, file)) return false;
     this.checked = file;
     return true;

@@ -8,7 +8,7 @@
  */
 import type { Job, Transaction, View } from '../../../base/records/record-kinds.ts';
 import type { Result } from '../../../base/records/generated/result.ts';
-import { checkState, type Finding } from '../../../runner/ledger/rules/invariants.ts';
+import { checkState } from '../../../runner/ledger/rules/invariants.ts';
 import {
   applyTransaction,
   emptyShard,
@@ -19,6 +19,7 @@ import type { ItemState } from '../../../base/records/items/item.ts';
 import { difference } from '../../../runner/ledger/rules/snapshot.ts';
 import { transitionFault } from '../../../coordinator/members/rules/view-change.ts';
 import { isRetirement, viewFault } from '../../../coordinator/members/rules/view.ts';
+import type { Finding } from '../../../base/records/inspection.ts';
 
 /** Returns the record with a number, the reason why it is invalid, or null if it is absent. */
 export type Numbered<T> = (number: number) => T | string | null;

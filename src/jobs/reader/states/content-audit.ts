@@ -1,6 +1,6 @@
 /** `verify --contents`: reads every stored file that a result or failure names, once. */
 import type { RealDirectory } from '../../../host/fs/directory.ts';
-import type { Finding } from '../../../runner/ledger/rules/invariants.ts';
+import type { Finding } from '../../../base/records/inspection.ts';
 import { readingProgress } from '../../../base/async/reading-progress.ts';
 import { plural, sizeText } from '../../../base/strings/words.ts';
 import { readAllResults } from '../../store/published.ts';

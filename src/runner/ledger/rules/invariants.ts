@@ -47,9 +47,3 @@ export const checkState = (state: ShardState): string | null => {
   if ((state.number === 0) !== (state.view === 0)) return 'number and view disagree';
   return null;
 };
-
-export interface Finding {
-  /** The relative path of the record, or of a directory if the finding concerns several records. */
-  readonly path: string;
-  readonly text: string;
-}

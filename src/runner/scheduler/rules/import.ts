@@ -7,12 +7,7 @@
  * is ended or a watched input is idle. An import that has ended waits for no other master.
  */
 import { check } from '../../../base/errors/assert.ts';
-
-/** The names whose digest assigns them to master `rank` of `size`. */
-export interface Share {
-  readonly rank: number;
-  readonly size: number;
-}
+import type { Share } from '../../../base/records/items/input-share.ts';
 
 export interface ImportState {
   readonly phase: 'importing' | 'ended';

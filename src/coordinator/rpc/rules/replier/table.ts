@@ -9,16 +9,10 @@
  */
 import { check } from '../../../../base/errors/assert.ts';
 import type { Principal } from '../envelope.ts';
-import { FREE_SLOT, type SlotRecord } from './judge.ts';
+import { FREE_SLOT, type SlotLimits, type SlotRecord } from './judge.ts';
 
 /** The limits negotiated when a session is created. They never increase. */
-export interface SessionLimits {
-  readonly slots: number;
-  readonly operationsMax: number;
-  readonly requestBytesMax: number;
-  readonly replyBytesMax: number;
-  readonly cachedReplyBytesMax: number;
-}
+export type SessionLimits = Omit<SlotLimits, 'enforcedHighest'>;
 
 export interface ClientRecord {
   /** 16 hex digits: the life (8) and a counter (8), so that an id is never reused. */
