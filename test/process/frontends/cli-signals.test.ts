@@ -1,0 +1,192 @@
+/** How `run` ends when it gets a signal, or when its processes are killed. */
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, test } from 'node:test';
+import { flockstep, makeGround, masterOf, reportIn, waitUntil } from '../cli-helpers.ts';
+import { untilListed } from '../../support/listed.ts';
+import { isLong } from '../../support/long.ts';
+import { childrenOf, isRunning } from '../../support/processes.ts';
+import { command } from '../../support/command.ts';
+
+test('a signal to the whole process group counts once: it drains, exit 75, and resumes', async (t) => {
+  const ground = makeGround(t, 12);
+  const words = ['run', '--input', ground.input, '--output', ground.output, '--masters', '2'];
+  const run = [...words, '--workers', '1', '--json', '--', ground.patient, '{}'];
+  // The time limit may be another one when the job is resumed, or none.
+  const running = flockstep(t, [...words, '--timeout', '90', ...run.slice(words.length)]);
+  await waitUntil(() => ground.executions().length >= 2, 'two commands to begin');
+  await untilListed(ground.output);
+  process.kill(-(running.child.pid ?? 0), 'SIGTERM');
+  await waitUntil(() => /stopping: finishing/.test(running.words()), 'the drain');
+  ground.allow();
+  const ended = await running.ended;
+  assert.equal(ended.status, 75, ended.stderr);
+  const report = reportIn(ended);
+  assert.equal(report.error?.code, 'E_INTERRUPTED');
+  assert.equal(report.published, report.attempts, 'what ran was finished');
+  assert.ok(report.published >= 2 && report.remaining > 0, JSON.stringify(report));
+  assert.match(ended.stderr, /^ {2}Run the same command again to resume/m);
+  const resumed = await command(run);
+  assert.equal(resumed.status, 0, resumed.stderr);
+  const whole = reportIn(resumed);
+  assert.deepEqual([whole.epoch, whole.published, whole.resumed], [report.epoch, 12, true]);
+  assert.equal(whole.attempts, 12 - report.published);
+});
+
+/** Sends the process a signal as soon as it listens for it: while all of its modules are still to be loaded. */
+const FIRST_MOMENT = `const on = process.on.bind(process); process.on = (name, ...rest) => {
+  on(name, ...rest);
+  if (name === 'SIGHUP' && !process.sent) {
+    process.sent = true;
+    if (process.argv[2] === 'run' && !/holdStopSignals/.test(new Error().stack)) process.exit(99);
+    process.kill(process.pid, process.env.SIGNAL);
+  }
+  return process; };`;
+
+test('asked to stop before the job is open: exit 75 and how to go on, whatever was under way', async (t) => {
+  const ground = makeGround(t, 12);
+  const runOf = (name: string, masters: string): string[] => [
+    ...['run', '--input', ground.input, '--output', join(ground.path, name)],
+    ...['--masters', masters, '--workers', '1', '--json', '--', ground.patient],
+  ];
+  const moments = ['SIGINT', 'SIGTERM', 'SIGHUP'].map((signal) => {
+    const preload = `--import=data:text/javascript,${encodeURIComponent(FIRST_MOMENT)}`;
+    const environment = { NODE_OPTIONS: preload, SIGNAL: signal };
+    return flockstep(t, runOf(signal, signal === 'SIGTERM' ? '2' : '1'), { environment });
+  });
+  // To the whole group, as from a terminal, while the processes that probe, or the masters, load.
+  for (const [masters, signal] of [
+    ['1', 'SIGINT'],
+    ['2', 'SIGINT'],
+    ['2', 'SIGTERM'],
+  ] as const) {
+    const running = flockstep(t, runOf(`${masters}-${signal}`, masters));
+    const pid = running.child.pid ?? 0;
+    await waitUntil(() => childrenOf(pid).length >= Number(masters), 'what it starts');
+    process.kill(-pid, signal);
+    moments.push(running);
+  }
+  ground.allow();
+  for (const { ended } of moments) {
+    const { status, stdout, stderr } = await ended;
+    assert.equal(status, 75, stderr);
+    assert.match(stderr, /\[E_INTERRUPTED\]/);
+    assert.match(stderr, /run the same command again/i);
+    assert.doesNotMatch(stderr, /mount|lost|bug/);
+    const { exitCode, error } = reportIn({ status, stdout, stderr });
+    assert.deepEqual([exitCode, error?.code], [75, 'E_INTERRUPTED']);
+  }
+  const again = await command(runOf('2-SIGINT', '1'));
+  assert.equal(again.status, 0, again.stderr);
+});
+
+test('INT twice stops now, ends the commands, exit 75', async (t) => {
+  const ground = makeGround(t, 4);
+  const running = flockstep(t, [
+    ...['run', '--input', ground.input, '--output', ground.output, '--masters', '2'],
+    ...['--workers', '1', '--json', '--', ground.patient, '{}'],
+  ]);
+  await waitUntil(() => ground.executions().length >= 2, 'two commands to begin');
+  await untilListed(ground.output);
+  const commands = ground.executions().map((line) => Number(line.replace('begin ', '')));
+  running.child.kill('SIGINT');
+  await waitUntil(() => /stopping: finishing/.test(running.words()), 'the drain');
+  running.child.kill('SIGINT');
+  const ended = await running.ended;
+  assert.equal(ended.status, 75, ended.stderr);
+  const report = reportIn(ended);
+  assert.deepEqual([report.published, report.failed, report.remaining], [0, 0, 4]);
+  for (const pid of commands) assert.ok(!isRunning(pid), `command ${pid} was ended`);
+});
+
+describe('killed processes', { concurrency: 3 }, () => {
+  test('a master killed by SIGKILL: the others go on, exit 0, and the run says which was lost', async (t) => {
+    // The other one in the long form, and in test/process/coordinator/views.test.ts.
+    for (const rank of isLong ? [1, 0] : [1]) {
+      const ground = makeGround(t, 6);
+      const words = ['run', '--input', ground.input, '--output', ground.output, '--masters', '2'];
+      const running = flockstep(t, [
+        ...words,
+        // Its process is gone from this host, so nobody waits for the TTL (P-172).
+        ...['--workers', '1', '--member-ttl', '3600', '--json', '--', ground.patient],
+      ]);
+      await waitUntil(() => ground.executions().length >= 2, 'two commands to begin');
+      const pid = masterOf(running.child, rank);
+      assert.ok(pid !== undefined);
+      process.kill(pid, 'SIGKILL');
+      await waitUntil(() => /was lost/.test(running.words()), 'the others to go on without it');
+      ground.allow();
+      const ended = await running.ended;
+      assert.equal(ended.status, 0, ended.stderr);
+      const report = reportIn(ended);
+      assert.deepEqual([report.published, report.failed, report.masters], [6, 0, 1], ended.stderr);
+      assert.match(ended.stderr, new RegExp(`\\[master ${rank}\\] was ended by SIGKILL`));
+    }
+  });
+
+  test('--fail-fast: a master killed by SIGKILL ends the run, exit 75, and the report says which', async (t) => {
+    const ground = makeGround(t, 6);
+    const words = ['run', '--input', ground.input, '--output', ground.output, '--masters', '2'];
+    const options = ['--workers', '1', '--member-ttl', '8', '--fail-fast', '--json'];
+    const run = [...words, ...options, '--', ground.patient];
+    for (const rank of isLong ? [1, 0] : [0]) {
+      const before = ground.executions().length;
+      const running = flockstep(t, run);
+      await waitUntil(() => ground.executions().length >= before + 2, 'two commands to begin');
+      const pid = masterOf(running.child, rank);
+      assert.ok(pid !== undefined);
+      process.kill(pid, 'SIGKILL');
+      const ended = await running.ended;
+      assert.equal(ended.status, 75, ended.stderr);
+      const report = reportIn(ended);
+      assert.deepEqual([report.exitCode, report.error?.code], [75, 'E_MEMBER_LOST'], ended.stderr);
+      assert.match(ended.stderr, new RegExp(`\\[master ${rank}\\] was ended by SIGKILL`));
+      assert.equal(report.published, 0);
+    }
+    ground.allow();
+    const resumed = await command(run);
+    assert.equal(resumed.status, 0, resumed.stderr);
+    assert.deepEqual([reportIn(resumed).published, reportIn(resumed).failed], [6, 0]);
+  });
+
+  test('all masters killed: exit 75, and the run still says so, also as JSON', async (t) => {
+    const ground = makeGround(t, 4);
+    const running = flockstep(t, [
+      ...['run', '--input', ground.input, '--output', ground.output, '--masters', '2'],
+      ...['--workers', '1', '--json', '--', ground.patient],
+    ]);
+    await waitUntil(() => ground.executions().length >= 2, 'two commands to begin');
+    for (const pid of childrenOf(running.child.pid ?? 0)) process.kill(pid, 'SIGKILL');
+    const ended = await running.ended;
+    assert.equal(ended.status, 75, ended.stderr);
+    const report = reportIn(ended);
+    assert.deepEqual([report.exitCode, report.error?.code], [75, 'E_MEMBER_LOST']);
+    assert.match(report.error?.message ?? '', /master 0 was ended by SIGKILL; master 1 was ended/);
+  });
+
+  test('masters whose starting process was killed drain and end by themselves', async (t) => {
+    const ground = makeGround(t, 10);
+    const running = flockstep(t, [
+      ...['run', '--input', ground.input, '--output', ground.output, '--masters', '2'],
+      ...['--workers', '1', '--', ground.patient],
+    ]);
+    await waitUntil(() => ground.executions().length >= 2, 'two commands to begin');
+    const masters = childrenOf(running.child.pid ?? 0);
+    assert.equal(masters.length, 2);
+    running.child.kill('SIGKILL');
+    await running.ended;
+    const registers = join(ground.output, '.flockstep', 'registers');
+    const areDraining = (): boolean =>
+      readdirSync(registers)
+        .filter((name) => name.endsWith('.json'))
+        .every((name) =>
+          readFileSync(join(registers, name), 'utf8').includes('"lifecycle":"draining"'),
+        );
+    await waitUntil(areDraining, 'the masters to drain');
+    ground.allow();
+    await waitUntil(() => masters.every((pid) => !isRunning(pid)), 'the masters to end');
+    const finished = ground.executions().filter((line) => line.startsWith('input'));
+    assert.equal(finished.length, 2, 'what ran was finished, and nothing else was begun');
+  });
+});
