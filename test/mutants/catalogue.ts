@@ -2387,8 +2387,8 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'readers-miss-mixed-versions-of-a-setup',
     file: 'runner/ledger/selection/verdicts.ts',
-    text: 'now.programs === undefined && hasSetup(programs)',
-    replacement: 'now.programs === undefined && !hasSetup(programs)',
+    text: '!hasSetup(ofRound)',
+    replacement: 'hasSetup(ofRound)',
     tests: ['process/runner/changed-files'],
     pattern: /without running the setup/,
   },

@@ -15,7 +15,7 @@ import {
   type AttemptDependencies,
 } from '../../base/records/items/item.ts';
 import type { Program } from '../../base/records/record-kinds.ts';
-import type { Need } from '../ledger/selection/verdicts.ts';
+import { mayBeDoubted, type Need } from '../ledger/selection/verdicts.ts';
 import { valuesOf } from '../../base/records/items/values.ts';
 import { contentOf } from '../ledger/rules/requests.ts';
 
@@ -84,10 +84,7 @@ export class DependencyRecorder {
       const hasChanged = (await inputCheck) === true;
       if (hasChanged) this.reportInput(lease);
       if (hasChanged || hasPaths || programs.length > 0) await this.mark('dependencies');
-      if (
-        paths.some(({ during, directory }) => during === 'changed' || directory?.unlisted === true)
-      )
-        await this.mark('doubts');
+      if (paths.some(mayBeDoubted)) await this.mark('doubts');
       if (paths.some(({ directory }) => directory?.except !== undefined))
         await this.mark('patterns');
       return {

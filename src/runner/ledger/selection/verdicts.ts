@@ -42,7 +42,7 @@ export interface Comparison extends PathsNow {
   /** What `--makes` now declares for the item of an attempt. */
   readonly declared:
     ((result: AttemptResult, item: string) => { path: string; kind: string }[]) | null;
-  /** The programs after `--setup`. Default: those of the last round, and `lastFromSetup`. */
+  /** The programs after `--setup`. Default: those of the last round, completed by `withLastSetup`. */
   readonly programs?: readonly Program[] | undefined;
   /** For each shard, the last transaction whose endings count. Default: all that were read. */
   readonly until?: readonly number[];
@@ -58,6 +58,9 @@ export type Need = Mark | 'patterns';
 
 /** The results whose files are compared at the same time. */
 const BATCH = 32;
+
+export const mayBeDoubted = ({ during, directory }: ComparedPath): boolean =>
+  during === 'changed' || directory?.unlisted === true;
 
 export const markDependencies = async (
   { directory }: Pick<Ports, 'directory'>,
@@ -164,14 +167,16 @@ const hasUnfinished = ({ items }: ShardState): boolean => {
 };
 
 /**
- * The programs from `--setup` that made the newest results of the selection. Gives none if another
+ * Adds the programs from `--setup` that made the newest results of the selection, unless another
  * version ran during the same period, because the setup may give each host its own build.
  */
-const lastFromSetup = async (
+const withLastSetup = async (
+  ofRound: readonly Program[],
   ports: Ports,
   states: readonly ShardState[],
   until: readonly number[],
-): Promise<Program[]> => {
+): Promise<readonly Program[]> => {
+  if (!hasSetup(ofRound)) return ofRound;
   const periods = new Map<string, { programs: Program[]; from: number; to: number }>();
   for (const shard of states)
     await visitEndings(ports, [shard], until, ({ ending: { result }, state }) => {
@@ -185,7 +190,8 @@ const lastFromSetup = async (
       periods.set(key, { programs, from: Math.min(from, start), to: Math.max(to, end) });
     });
   const [newest, before] = [...periods.values()].toSorted((a, b) => b.to - a.to);
-  return newest !== undefined && newest.from > (before?.to ?? 0) ? newest.programs : [];
+  const added = newest !== undefined && newest.from > (before?.to ?? 0) ? newest.programs : [];
+  return [...ofRound.filter((each) => !isFromSetup(each)), ...added];
 };
 
 export interface ComparedResults extends RecordedPaths {
@@ -217,10 +223,7 @@ export const readVerdicts = async (
   // A stored round may have the programs of a quick setup, which its attempts then lack.
   const isCovered = programs.every(({ name }) => last.programs.some((each) => each.name === name));
   if (!isRebuilt && isCovered && !(await isMarked(ports, first.epoch))) return compared;
-  if (now.programs === undefined && hasSetup(programs)) {
-    const others = programs.filter((each) => !isFromSetup(each));
-    programs = [...others, ...(await lastFromSetup(ports, states, until))];
-  }
+  if (now.programs === undefined) programs = await withLastSetup(programs, ports, states, until);
   const open = new Map<string, Open>();
   const roundOf = ({ state }: FoundEnding): typeof last | null => {
     const round = rounds[(state?.round ?? 0) - 1];
@@ -245,11 +248,7 @@ export const readVerdicts = async (
       .map((name) => escapeRawBytes(name));
     if (edited.length > 0 || isRebuilt || result.programs !== undefined)
       verdicts.set(item, { token, edited });
-    const same = paths.filter(
-      (path) =>
-        (path.during === 'changed' || path.directory?.unlisted === true) &&
-        !differing.includes(path),
-    );
+    const same = paths.filter((path) => mayBeDoubted(path) && !differing.includes(path));
     const missing = paths.filter((path) => now.isGone?.(path) === true);
     const isDone = phase !== 'failed';
     if (differing.length + same.length + missing.length > 0)
