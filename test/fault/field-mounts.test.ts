@@ -38,7 +38,7 @@ import {
   type LyingSettings,
   type Pair,
 } from '../support/lying-mounts.ts';
-import { inLongForm, skipUnlessLong } from '../support/long.ts';
+import { inLongForm } from '../support/long.ts';
 import { runToEnd } from '../support/shimmed-run.ts';
 
 const ITEMS = 12;
@@ -88,12 +88,6 @@ describe('two mounts that lie', { skip: lyingMissing, concurrency: 3 }, () => {
       { locks: 'granted' },
       /(got the lock while another master held it|acquired a lock that is held)/,
     ]),
-    [
-      'rows 1 and 7',
-      'are local to each mount',
-      { locks: 'local' },
-      /got the lock while another master held it/,
-    ],
     ['row 1', 'are never released', { locks: 'kept' }, /contended|locked by another/],
     ['rows 4 and 5', 'are not there', { locks: 'ENOSYS' }, /ENOSYS/],
     ['row 3', 'never return', { locks: 'hang' }, /did not return|timed out|no answer/],
@@ -117,19 +111,6 @@ describe('two mounts that lie', { skip: lyingMissing, concurrency: 3 }, () => {
       assert.equal(record.generations.length, 4);
     }
   });
-
-  // The run of the next test also proves the lock with late contents.
-  it(
-    'row 8: files that are shown as they were a while ago make it slow, not wrong',
-    { skip: skipUnlessLong },
-    async (test) => {
-      const pair = await pairOf(test, { 'content-ms': 100 });
-      for (const { status, record } of await records(startQualify(test, pair, 1, patient))) {
-        assert.equal(status, 0, JSON.stringify(record.error));
-        assert.equal(record.generations.length, 2);
-      }
-    },
-  );
 
   it('row 8: a run is right where content, sizes and names are late', async (test) => {
     const pair = await pairOf(test, {
@@ -287,7 +268,9 @@ describe('two mounts that lie', { skip: lyingMissing, concurrency: 3 }, () => {
       await waitUntil(() => ground.executions().includes(name), name);
     }
     run.child.kill('SIGTERM');
-    const { published, failed } = reportIn(await run.ended);
+    const ended = await run.ended;
+    assert.equal(ended.status, 75, ended.stderr);
+    const { published, failed } = reportIn(ended);
     assert.deepEqual([published, failed], [3, 0]);
     assert.deepEqual(ground.executions().toSorted(), ['first', 'second', 'third']);
   });

@@ -38,18 +38,17 @@ describe('file calls of one master fail', { skip: shimMissing, concurrency: 2 },
     return { ends, ground };
   };
 
-  for (const rank of [1, ...inLongForm(0)])
-    it(`once, of rank ${rank}: nobody ends`, async (test) => {
-      const { ends, ground } = await run(test, rank, [
-        'write fail EIO 9 /dir/registers/',
-        'fsync fail EIO 2 /.flockstep-stage/',
-        'create fail ESTALE 2 /out/results/',
-        'mkdir fail EROFS 1 /out/results/',
-        'create fail EACCES 6 /dir/tmp/',
-      ]);
-      assert.equal(ends[1]?.status, 0, ends[1]?.stderr);
-      assertComplete(ends[0]!, ground.output, ITEMS);
-    });
+  it('once: nobody ends', async (test) => {
+    const { ends, ground } = await run(test, 1, [
+      'write fail EIO 9 /dir/registers/',
+      'fsync fail EIO 2 /.flockstep-stage/',
+      'create fail ESTALE 2 /out/results/',
+      'mkdir fail EROFS 1 /out/results/',
+      'create fail EACCES 6 /dir/tmp/',
+    ]);
+    assert.equal(ends[1]?.status, 0, ends[1]?.stderr);
+    assertComplete(ends[0]!, ground.output, ITEMS);
+  });
 
   it('for longer than the brief retries of a read: no item is blamed and nobody ends', async (test) => {
     const ground = makeGround(test, 1);

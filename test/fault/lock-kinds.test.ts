@@ -6,7 +6,6 @@ import { describe, it, type TestContext } from 'node:test';
 import { join } from '../../src/library/api/join.ts';
 import { isDoctor } from '../../src/base/records/generated/doctor.ts';
 import { isReport, type Report } from '../../src/base/records/generated/report.ts';
-import { LOCK_KINDS } from '../../src/base/records/lock-kinds.ts';
 import { main } from '../process/agent-helpers.ts';
 import { flockstep } from '../process/cli-helpers.ts';
 import { missingPrograms, repository } from '../process/targets/support.ts';
@@ -20,7 +19,7 @@ import {
 } from '../support/lying-mounts.ts';
 import { waitUntil } from '../support/wait.ts';
 import { command } from '../support/command.ts';
-import { inLongForm, isLong, skipUnlessLong } from '../support/long.ts';
+import { inLongForm, isLong } from '../support/long.ts';
 
 const ITEMS = ['1', '2', '3', '4', '5', '6'];
 const ECHO = ['--', 'echo', '{}', ':::', ...ITEMS];
@@ -95,19 +94,12 @@ describe('kinds of lock between two mounts', { skip: lyingMissing, concurrency: 
     it(`both kernel locks ${locks}: refused by default, with the remedy`, async (test) =>
       expectEnded(await runJob(test, await mountPair(test, { locks }), ECHO), 65, /--lock names/));
 
-  for (const kind of LOCK_KINDS) {
-    const cause = kind === 'names' ? NAME_WON_TWICE : GRANTED_TWICE;
-
-    // The first proof is the same as a later one. test/model/lock-kinds.test.ts has both, with the bound.
-    const skipFirst = kind !== 'names' && skipUnlessLong;
-    it(`${kind} broken from the start: 65`, { skip: skipFirst }, async (test) => {
-      const pair = await mountPair(test, { [kind]: 'local' });
-      expectEnded(await runJob(test, pair, ['--lock', kind, ...ECHO]), 65, cause);
-    });
-
-    // The group without items breaks flock in the short form.
-    const skipLater = kind === 'flock' && skipUnlessLong;
-    it(`${kind} broken later: 70`, { skip: skipLater }, async (test) => {
+  // The group without items breaks flock. model/lock-kinds also breaks each kind from the start.
+  for (const [kind, cause] of [
+    ['fcntl', GRANTED_TWICE],
+    ['names', NAME_WON_TWICE],
+  ] as const)
+    it(`${kind} broken later: 70`, async (test) => {
       const pair = await mountPair(test);
       const begun = `${pair.backing}/begun`;
       const endless = [
@@ -126,7 +118,6 @@ describe('kinds of lock between two mounts', { skip: lyingMissing, concurrency: 
       pair.set({ [kind]: 'local' });
       expectEnded(await ending, 70, cause);
     });
-  }
 
   it('a group without items reports its broken lock', { skip: pythonMissing }, async (test) => {
     const pair = await mountPair(test);

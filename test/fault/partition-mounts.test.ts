@@ -2,15 +2,14 @@
  * Partitions between real masters: two of them, each with a mount of its own of one directory, and one
  * mount stops answering, as that of a host that has lost its network does.
  *
- * Shorter than the member TTL, both go on. Longer, the one that is cut off is dropped, finds that out
- * when the mount answers again, and joins again; if it never does, the thread beside its event loop
- * ends it. The other one completes the job.
+ * After the member TTL, the one that is cut off is dropped, finds that out when the mount answers again,
+ * and joins again; if it never does, the thread beside its event loop ends it. The other one completes
+ * the job. model/partition has cuts that are shorter than the TTL.
  */
 import assert from 'node:assert/strict';
 import { describe, test, type TestContext } from 'node:test';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import {
   lyingMissing,
   pairsForSuite,
@@ -31,7 +30,6 @@ import {
 import { cliArgv, publishedResults, start } from '../process/targets/support.ts';
 import { waitUntil } from '../support/wait.ts';
 import { command } from '../support/command.ts';
-import { skipUnlessLong } from '../support/long.ts';
 
 const TTL_S = 10;
 /** Work for two minutes with one master. What is left after the partition takes no time. */
@@ -49,11 +47,7 @@ interface Parted {
 }
 
 /** One master per mount; the one of the second mount is to be cut off. Both are at work. */
-const startParted = async (
-  context: TestContext,
-  pair: Pair,
-  ttlSeconds = TTL_S,
-): Promise<Parted> => {
+const startParted = async (context: TestContext, pair: Pair): Promise<Parted> => {
   const outside = makeGround(context, ITEMS);
   const ground = {
     ...outside,
@@ -63,7 +57,7 @@ const startParted = async (
   for (const path of [ground.directory, ground.output]) mkdirSync(path, { mode: 0o700 });
   const member = (who: string, { point }: LyingMount): Member => {
     const places = ['--dir', `${point}/dir`, '--output', `${point}/out`, '--input', ground.input];
-    const limits = ['--join', '--workers', '1', '--member-ttl', `${ttlSeconds}`, '--json'];
+    const limits = ['--join', '--workers', '1', '--member-ttl', `${TTL_S}`, '--json'];
     // Views are counted behind the mounts: a command of the test asks no mount that is cut off.
     const script = ['sh', '-c', SCRIPT, 'sh', ground.witness, '{}', ground.directory];
     const started = start(context, cliArgv(['master', ...limits, ...places, '--', ...script]), {
@@ -121,25 +115,6 @@ const membersNow = ({ ground }: Parted): number[] =>
 
 describe('a mount that stops answering', { skip: lyingMissing, concurrency: 3 }, () => {
   const pairs = pairsForSuite();
-
-  // In the short form, model/partition has such cuts, and the next test has a real mount that answers again.
-  test(
-    'P-172: for less than the TTL: both masters go on',
-    { skip: skipUnlessLong },
-    async (context) => {
-      const parted = await startParted(context, await pairs(context), 120);
-      parted.cut();
-      // test/model/partition.test.ts has cuts that come close to the TTL.
-      await sleep(1_500);
-      parted.heal();
-      const { far, ground } = parted;
-      const before = startsIn(ground, (who) => who === 'far');
-      await waitUntil(() => startsIn(ground, (who) => who === 'far') > before, 'it to go on');
-      await complete(parted);
-      assert.equal((await far.ended).status, 0);
-      assert.equal(viewRecords(ground).length, 2, 'nobody was dropped');
-    },
-  );
 
   test('P-174: for longer: the one cut off joins again once it is healed', async (context) => {
     const parted = await startParted(context, await pairs(context));

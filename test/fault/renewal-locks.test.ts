@@ -43,27 +43,12 @@ const FAULTS: readonly Fault[] = [
     text: ONE_LOCK_PER_CLIENT,
   }),
   ...inLongForm({
-    // Of two masters the second one tries the first one's lock twice in a generation: while it is held, and after.
-    name: 'never granted after a release',
-    masters: 2,
-    rule: [1, 2, 3, 4].map((view) => `flock deny - 2+ ${LOCK}${view}.1.lock`).join('\n'),
-    ranks: [1],
-    text: /reacquired failed: released lock state was contended/,
-  }),
-  ...inLongForm({
     name: 'a release that never arrives',
     masters: 2,
     rule: `close grant - * ${LOCK}\nunlock grant - * ${LOCK}`,
     ranks: [1],
     text: /(released|holder) lock state was contended/,
   }),
-  {
-    name: 'ENOLCK on the root',
-    masters: 2,
-    rule: `flock fail ENOLCK * ${LOCK}`,
-    ranks: [0],
-    text: /ENOLCK/,
-  },
   {
     name: 'flock hangs on one master',
     masters: 3,

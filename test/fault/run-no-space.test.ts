@@ -21,6 +21,7 @@ import {
 import { makeGround, type Ended, type Ground } from '../process/cli-helpers.ts';
 import { mountSmall, remount } from '../support/mounts.ts';
 import { command as runCommand } from '../support/command.ts';
+import { whyOf } from '../support/why-jobs.ts';
 
 const ITEMS = 24;
 
@@ -48,10 +49,16 @@ const resume = (ground: Ground, words: MasterWords): Promise<Ended> =>
   runCommand(masterWords(ground, { ...words, size: 1 }));
 
 /** Runs until it is full, then with room for all: what was done stays as it was. */
-const fillAndResume = async (t: TestContext, small: Small, room: string): Promise<void> => {
+const fillAndResume = async (
+  t: TestContext,
+  small: Small,
+  room: string,
+  whileFull?: () => Promise<void>,
+): Promise<void> => {
   const { ground, mount, words } = small;
   const output = join(mount, 'out');
   assertNoSpace(await allEnded(masters(t, ground, words)));
+  await whileFull?.();
   const before = visibleResults(output);
   assert.ok(before.length < ITEMS, `${before.length} fitted`);
   // Again without more room: it says the same, and still loses nothing.
@@ -71,10 +78,15 @@ test('row 24: results fill it in mid-run', async (t) => {
   await fillAndResume(t, { ...small, words: { ...small.words, size: 3 } }, 'size=64m');
 });
 
-test('small results, the ledger and the logs fill it', async (t) => {
+test('small results, the ledger and the logs fill it, and `why` says so', async (t) => {
   const talk = ['sh', '-c', 'cat "$1"; yes "$(cat "$1")" | head -c 20000 >&2', 'sh', '{}'];
   const small = smallWorld(t, 'size=600k', talk);
-  if (small !== null) await fillAndResume(t, small, 'size=64m');
+  if (small === null) return;
+  await fillAndResume(t, small, 'size=64m', async () => {
+    const [main] = (await whyOf(t, join(small.mount, 'dir'))).causes;
+    assert.equal(main?.cause, 'disk-full');
+    assert.ok(main.text.includes(small.mount), 'it names the directory');
+  });
 });
 
 test('it runs out of inodes in mid-run', async (t) => {

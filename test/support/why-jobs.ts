@@ -18,8 +18,6 @@ export interface WhyJob {
   readonly environments?: readonly Record<string, string>[];
   /** Of each rank; this one. */
   readonly hosts?: readonly string[];
-  /** In the place of the ground, where both directories are. */
-  readonly place?: string;
 }
 
 const startedIn = new WeakMap<TestContext, Running[]>();
@@ -41,13 +39,12 @@ export const dirOf = ({ path }: Ground): string => join(path, 'dir');
 
 export const startJob = (context: TestContext, ground: Ground, job: WhyJob): Running[] => {
   const { masters = 2, started = masters, more = [], environments = [], hosts = [] } = job;
-  const place = job.place ?? ground.path;
   const running = Array.from({ length: started }, (_, rank) =>
     flockstep(
       context,
       [
         ...['master', '--create', '--size', `${masters}`, '--rank', `${rank}`, '--run-id', 'one'],
-        ...['--input', ground.input, '--output', join(place, 'out'), '--dir', join(place, 'dir')],
+        ...['--input', ground.input, '--output', ground.output, '--dir', dirOf(ground)],
         ...['--workers', '1', '--quiet', '--progress', 'none', ...more, '--', ...job.command],
       ],
       {

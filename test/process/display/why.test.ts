@@ -23,7 +23,6 @@ import {
 import { allEnded } from '../bad-input-helpers.ts';
 import { flockstep, makeGround, otherHostsMissing, waitUntil } from '../cli-helpers.ts';
 import { CLI } from '../../support/processes.ts';
-import { mountSmall } from '../../support/mounts.ts';
 import { skipUnlessLong } from '../../support/long.ts';
 import { Shell } from '../pipeline-helpers.ts';
 import { command } from '../../support/command.ts';
@@ -74,17 +73,6 @@ describe('why', { concurrency: 3 }, () => {
     await allEnded(startJob(t, ground, { ...job, masters: 1 }));
     const done = await whyOf(t, dir);
     assert.deepEqual([first(done).cause, done.exitCode, done.items?.done], ['finished', 0, 4]);
-  });
-
-  staged('a full disk', async (t) => {
-    const place = mountSmall(t, 'size=600k');
-    if (place === null) return;
-    const ground = makeGround(t, 24);
-    const talk = ['sh', '-c', 'cat "$1"; yes "$(cat "$1")" | head -c 20000 >&2', 'sh', '{}'];
-    await allEnded(startJob(t, ground, { place, command: talk }));
-    const full = await whyOf(t, join(place, 'dir'));
-    assert.equal(first(full).cause, 'disk-full');
-    assert.ok(first(full).text.includes(place), 'it names the directory');
   });
 
   staged('one item that takes much longer than the others', async (t) => {

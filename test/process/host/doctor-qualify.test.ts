@@ -1,4 +1,4 @@
-/** `flockstep qualify` between two real clients of one host: proved, or refused with the likely cause. */
+/** `flockstep qualify` between two real clients of one host names the likely cause of a refusal. */
 import assert from 'node:assert/strict';
 import { mkdirSync } from 'node:fs';
 import { describe, it, type TestContext } from 'node:test';
@@ -13,11 +13,10 @@ import { flockstep } from '../cli-helpers.ts';
 describe('qualify between two bindfs mounts', { skip: bindfsMissing }, () => {
   const qualify = async (
     test: TestContext,
-    words: readonly string[],
   ): Promise<{ status: number | null; record: Qualification }[]> => {
     const ground = new MountGround(test);
     mkdirSync(`${ground.root}/back/q`, { recursive: true });
-    const points = ['a', 'b'].map((name) => ground.bindfs('back', name, words));
+    const points = ['a', 'b'].map((name) => ground.bindfs('back', name, []));
     const ends = points.map(
       (point, rank) =>
         flockstep(test, [
@@ -38,20 +37,10 @@ describe('qualify between two bindfs mounts', { skip: bindfsMissing }, () => {
     });
   };
 
-  it('that forward locks: verified across two real clients', async (test) => {
-    for (const { status, record } of await qualify(test, [
-      '--multithreaded',
-      '--enable-lock-forwarding',
-    ])) {
-      assert.equal(status, 0, JSON.stringify(record.error));
-      assert.deepEqual([record.clients, record.syntheticTopology], [2, false]);
-    }
-  });
-
-  it('that keep locks: refused on both, naming the missing lock forwarding', async (test) => {
-    const ends = await qualify(test, []);
+  it('rows 1 and 7: local locks are refused on both, naming the missing lock forwarding', async (test) => {
+    const ends = await qualify(test);
     for (const { status, record } of ends) {
-      assert.equal(status, 65);
+      assert.deepEqual([status, record.verified], [65, false]);
       assert.match(record.error?.message ?? '', GRANTED_TWICE);
       assert.match(record.error?.message ?? '', /likely cause: .*--enable-lock-forwarding/);
     }

@@ -1,4 +1,4 @@
-/** `run --watch`: inputs that come while the job runs, its end by idleness and by TERM. */
+/** `run --watch`: inputs that come while the job runs, and its end by idleness. */
 import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -39,20 +39,6 @@ test('two masters: new files become items without a restart, a queue’s once pe
   assert.equal(ended.status, 0, ended.stderr);
   assert.equal(reportIn(ended).items, 9, 'the same content is no second item');
   assert.equal(new Set(ground.executions()).size, 9);
-});
-
-test('without --watch-idle it goes on until it is asked to stop', async (t) => {
-  const ground = makeGround(t, 1);
-  ground.allow();
-  const run = flockstep(t, words(ground, []));
-  await waitUntil(() => ground.executions().length === 1, 'the first input');
-  await new Promise((wake) => setTimeout(wake, 3_000));
-  assert.equal(run.child.exitCode, null, 'it waits for more');
-  writeFileSync(join(ground.input, 'late'), 'late\n');
-  await waitUntil(() => ground.executions().includes('late'), 'the late one');
-  run.child.kill('SIGTERM');
-  const ended = await run.ended;
-  assert.equal(ended.status, 75, ended.stderr);
 });
 
 test('P-150 across a change of view: what the dropped watcher found, or would have, appears once', async (t) => {
