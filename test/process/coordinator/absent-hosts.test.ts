@@ -65,15 +65,19 @@ const whileStopped = async (masters: readonly Running[], body: () => Promise<voi
 };
 
 describe('on this host', { concurrency: 3 }, () => {
-  test('P-198: a master that slept is named as lost, joins again and is then no longer named', async (t) => {
+  test('P-198: a master that slept is named as lost until it joins again, and reads its standard input no more', async (t) => {
     const ground = makeGround(t, 4);
-    const more = ['--member-ttl', '12'];
-    const root = startJoining(t, ground, { more });
-    await haveBegun(ground, 1);
-    const sleeper = startJoining(t, ground, { more });
+    const list = readdirSync(ground.input).map((name) => `${join(ground.input, name)}\n`);
+    const start = (rank: number, stdin: string | null): Running => {
+      const member = ['--size', '2', '--rank', `${rank}`, '--run-id', 'one', '--member-ttl', '12'];
+      const places = ['--create', '--input', '-', '--output', ground.output, '--workers', '1'];
+      return flockstep(t, ['master', ...member, ...places, '--', ground.patient, '{}'], { stdin });
+    };
+    // As under a launcher, the standard input of the second master never ends.
+    const [root, sleeper] = [start(0, list.join('')), start(1, null)];
     await haveBegun(ground, 2);
     await whileStopped([sleeper], async () => {
-      await waitUntil(() => viewsIn(ground.output) === 3, 'it to be dropped');
+      await waitUntil(() => viewsIn(ground.output) === 2, 'it to be dropped');
       const { absent = [] } = await statusOf(ground.output);
       assert.deepEqual(
         absent.map(({ host, pid, cause }) => [host, pid, cause]),
@@ -90,22 +94,6 @@ describe('on this host', { concurrency: 3 }, () => {
       [absent, masters.map(({ pid }) => pid)],
       [undefined, [root, sleeper].map(pidOf)],
     );
-    await assertFinish(ground, [root, sleeper]);
-  });
-
-  test('P-198: a dropped master does not read its list from standard input again', async (t) => {
-    const ground = makeGround(t, 4);
-    const list = readdirSync(ground.input).map((name) => `${join(ground.input, name)}\n`);
-    const start = (rank: number, stdin: string | null): Running => {
-      const member = ['--size', '2', '--rank', `${rank}`, '--run-id', 'one', '--member-ttl', '12'];
-      const places = ['--create', '--input', '-', '--output', ground.output, '--workers', '1'];
-      return flockstep(t, ['master', ...member, ...places, '--', ground.patient, '{}'], { stdin });
-    };
-    // As under a launcher, the standard input of the second master never ends.
-    const [root, sleeper] = [start(0, list.join('')), start(1, null)];
-    await haveBegun(ground, 2);
-    await whileStopped([sleeper], () => waitUntil(() => viewsIn(ground.output) === 2, 'the drop'));
-    await haveBegun(ground, 3);
     await assertFinish(ground, [root, sleeper]);
   });
 

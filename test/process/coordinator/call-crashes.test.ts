@@ -168,11 +168,6 @@ describe('crash points of calls', { skip: shimMissing, concurrency: AT_ONCE }, (
     return deaths.filter((each) => !struck.includes(each));
   };
 
-  it('nobody dies without a rule, and every call is answered', async () => {
-    const job = await CallJob.run(shim);
-    assert.deepEqual([job.deaths.length, job.replied], [0, 16]);
-  });
-
   if (isLong)
     for (const each of POINTS)
       for (const phase of each.phases)

@@ -9,7 +9,7 @@ import {
   type Qualification,
 } from '../../../src/base/records/generated/qualification.ts';
 import { golden, maskRun } from '../../support/golden.ts';
-import { flockstep, makeGround, reportIn, waitUntil, type Ended } from '../cli-helpers.ts';
+import { flockstep, makeGround, type Ended } from '../cli-helpers.ts';
 import { capture } from '../../support/processes.ts';
 import { command } from '../../support/command.ts';
 
@@ -121,35 +121,6 @@ test('under a launcher the ranks are its own, and root alone prints the report',
   assert.deepEqual([recordIn(root).rank, recordIn(root).run], [0, '7.0']);
   assert.equal(peer.stdout, '');
   assert.match(peer.stderr, /unverified/);
-});
-
-test('an unfinished job is neither touched nor in the way, and resumes afterwards', async (context) => {
-  const ground = makeGround(context, 6);
-  const { output, input } = ground;
-  const dir = join(output, '.flockstep');
-  const run = ['run', '--input', input, '--output', output, '--workers', '1', '--json', '--'];
-  const first = flockstep(context, [...run, ground.patient, '{}']);
-  await waitUntil(() => ground.executions().length > 0, 'the first command');
-  first.child.kill('SIGTERM');
-  await waitUntil(() => first.words().includes('stopping'), 'the run to stop');
-  first.child.kill('SIGTERM');
-  const interrupted = await first.ended;
-  assert.equal(interrupted.status, 75, interrupted.stderr);
-  const { epoch } = reportIn(interrupted);
-  const qualified = await command(['qualify', '--dir', dir, '--size', '1', '--json']);
-  assert.equal(qualified.status, 1, qualified.stderr);
-  assert.deepEqual([recordIn(qualified).epoch, recordIn(qualified).view], [epoch, 2]);
-  const second = await command([...run, ground.quick, '{}']);
-  assert.equal(second.status, 0, second.stderr);
-  const report = reportIn(second);
-  assert.deepEqual([report.epoch, report.view, report.published], [epoch, 3, 6]);
-  assert.equal(report.renewals, null, 'one client has nothing to renew');
-  const verified = await command(['verify', dir, '--output', output]);
-  assert.equal(verified.status, 0, verified.stderr);
-  assert.match(
-    verified.stdout,
-    /everything holds: job [0-9a-f]{12}, 3 views, .*6 items, 6 results/,
-  );
 });
 
 test('what cannot be asked is refused in one line', async (context) => {

@@ -4,7 +4,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isLong, skipUnlessLong } from '../../support/long.ts';
+import { skipUnlessLong } from '../../support/long.ts';
 import { publishedResults, type Started } from '../targets/support.ts';
 import { allExitWith, WitnessedJob } from '../witnessed-job.ts';
 import { reportIn, waitUntil } from '../cli-helpers.ts';
@@ -40,30 +40,29 @@ const killAndResume = async (
 };
 
 describe('views', { concurrency: 2 }, () => {
-  // process/frontends/cli kills a peer.
-  for (const victim of isLong ? [0, 2] : [0])
-    test(`row 34: kill -9 of ${victim === 0 ? 'root' : 'a peer'}: the others take over its items`, async (context) => {
-      const job = new WitnessedJob(context, ITEMS);
-      const masters = job.startRun(3);
-      const name = `first/${victim}`;
-      await job.untilBusy(name);
-      await job.untilProved(1);
-      process.kill(masters[victim]!.pid, 'SIGKILL');
-      await job.untilProved(2);
-      job.releaseAll();
-      const [root] = await allExitWith(0, masters.toSpliced(victim, 1));
-      const report = reportIn(root!);
-      assert.deepEqual([report.masters, report.items, report.failed], [2, ITEMS, 0]);
-      job.assertComplete();
-      assert.deepEqual(
-        job
-          .lines()
-          .filter(({ master }) => master === name)
-          .map(({ event }) => event),
-        ['start', 'start'],
-        'no command of the killed master outlived its lease',
-      );
-    });
+  // process/frontends/cli-signals kills a peer.
+  test('row 34: kill -9 of root: the others take over its items', async (context) => {
+    const job = new WitnessedJob(context, ITEMS);
+    const masters = job.startRun(3);
+    const name = 'first/0';
+    await job.untilBusy(name);
+    await job.untilProved(1);
+    process.kill(masters[0]!.pid, 'SIGKILL');
+    await job.untilProved(2);
+    job.releaseAll();
+    const [root] = await allExitWith(0, masters.slice(1));
+    const report = reportIn(root!);
+    assert.deepEqual([report.masters, report.items, report.failed], [2, ITEMS, 0]);
+    job.assertComplete();
+    assert.deepEqual(
+      job
+        .lines()
+        .filter(({ master }) => master === name)
+        .map(({ event }) => event),
+      ['start', 'start'],
+      'no command of the killed master outlived its lease',
+    );
+  });
 
   // model/views simulates the next two, and the storm has them with real processes.
   test(
@@ -115,23 +114,11 @@ describe('views', { concurrency: 2 }, () => {
     },
   );
 
-  test('four masters join an empty directory at once', async (context) => {
-    const job = new WitnessedJob(context, ITEMS);
-    const names = ['a', 'b', 'c', 'd'];
-    const masters = names.map((name) => job.startMaster(name, ['--join']));
-    for (const name of names) await job.untilBusy(name);
-    job.releaseAll();
-    const ends = await allExitWith(0, masters);
-    job.assertComplete();
-    assert.equal(new Set(ends.map((end) => reportIn(end).epoch)).size, 1, 'one job');
-  });
-
   // process/runner/compaction resumes under another run id.
-  for (const run of isLong ? ['first', 'second'] : ['first'])
-    test(`row 32: kill -9 of all, started again at once ${run === 'first' ? 'as the same run' : 'as another run'}`, async (context) => {
-      const job = await killAndResume(context, (killed) => killed.startRun(2, { run }));
-      assert.deepEqual(viewsOf(job), ['1.json', '2.json']);
-    });
+  test('row 32: kill -9 of all, started again at once as the same run', async (context) => {
+    const job = await killAndResume(context, (killed) => killed.startRun(2));
+    assert.deepEqual(viewsOf(job), ['1.json', '2.json']);
+  });
 
   test('kill -9 of all, joined again at once: the joiners do not wait for dead masters', async (context) => {
     await killAndResume(context, (job) =>

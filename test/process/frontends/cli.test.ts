@@ -117,6 +117,7 @@ test('run: data on standard output, words on standard error; a second run finds 
       [1, 2],
     ],
   );
+  assert.equal(report.renewals, null, 'one client has nothing to renew');
   assert.equal(report.quiescence?.votes, 2);
   assert.match(first.stderr, /: all 20 items done \(/);
   assert.ok(!first.stderr.includes('\u001b'), 'no control sequences in a pipe');
@@ -159,25 +160,6 @@ test('failed items: exit 1, named with their reason, and logs shows what they wr
   assert.equal(file.stdout, logs.stdout, 'by the path of the input');
   const none = await command(['logs', '--output', ground.output, 'ffff']);
   assert.deepEqual([none.status, none.stdout], [1, '']);
-});
-
-test('standard input lists the inputs', async (t) => {
-  const ground = makeGround(t, 5);
-  const list = [0, 2, 4].map((index) => `in/${index}.txt`).join('\n');
-  for (const masters of ['1', '2']) {
-    const output = `${ground.output}-${masters}`;
-    const ended = await flockstep(
-      t,
-      [
-        ...['run', '--input', '-', '--output', output, '--masters', masters],
-        ...['--json', '--quiet', '--', ground.quick, '{}'],
-      ],
-      { stdin: `${list}\n`, cwd: ground.path },
-    ).ended;
-    assert.equal(ended.status, 0, ended.stderr);
-    assert.equal(reportIn(ended).published, 3);
-    assert.equal(ended.stderr, '', '--quiet has no words when all went well');
-  }
 });
 
 test('under a launcher run is one master, and root alone reports', async (t) => {

@@ -266,6 +266,8 @@ describe('verify', () => {
       },
     );
     assert.ok(record.transactions >= 8);
+    const { stdout } = await command(['verify', job.dir, '--output', job.output]);
+    assert.match(stdout, /everything holds: job [0-9a-f]{12}, 2 views, .*16 items, 16 results/);
     assert.equal(readdirSync(job.output, { recursive: true }).length, prior, 'it writes nothing');
   });
 
