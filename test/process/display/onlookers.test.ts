@@ -119,8 +119,10 @@ describe('onlookers', { concurrency: 3 }, () => {
     const { command, notices } = keeping(ground);
     const failures = ['--max-failures', '2', '--max-attempts', '1', '--workers', '1'];
     const work = (script: string): string[] => ['--notify', command, '--', 'sh', '-c', script];
-    const failed = run(t, ground, [...failures, ...work('sleep 0.5; exit 1')]);
-    assert.equal((await failed.ended).status, 75);
+    const failing = work('sleep 0.5; echo no licence >&2; exit 3');
+    const { status, stderr } = await run(t, ground, [...failures, ...failing]).ended;
+    assert.equal(status, 75, stderr);
+    assert.match(stderr, /have failed for good; .*exit status 3: no licence.*\[E_FAILURES\]/);
     const time = ['--max-time', '15', '--workers', '1', '--retry-failed'];
     const late = run(t, ground, [...time, ...work('sleep 3600')]);
     assert.equal((await late.ended).status, 75);

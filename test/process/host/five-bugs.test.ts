@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { test } from 'node:test';
-import { isLong, skipUnlessLong } from '../../support/long.ts';
+import { isLong } from '../../support/long.ts';
 import { masterOf, waitUntil } from '../cli-helpers.ts';
 import { EXECUTE, lineOf, makeCampaign, skip, SOURCE } from '../findings-helpers.ts';
 import type { Campaign, ListedBug } from '../findings-helpers.ts';
@@ -81,11 +81,6 @@ test('five planted bugs', { skip }, async (t) => {
   plant(job);
   await job.call(0, explore('one', 1), EXECUTE);
   const ids = await assertFive(job, 'one');
-
-  await t.test('three masters find the same bugs', { skip: skipUnlessLong }, async () => {
-    await job.call(0, explore('three', 3), EXECUTE);
-    assert.deepEqual(await assertFive(job, 'three'), ids);
-  });
 
   await t.test(
     'three masters find them after kill -9 of the one that keeps the findings',

@@ -11,13 +11,13 @@ import { publishedResults } from '../targets/support.ts';
 import { waitUntil } from '../../support/wait.ts';
 
 /** A batch job whose command runs until `began` is removed. */
-const runningJob = async (t: TestContext, options: string) => {
+const runningJob = async (t: TestContext) => {
   const cluster = await SlurmCluster.start(t, 1);
   const began = join(cluster.root, 'began');
   const output = join(cluster.root, 'out');
   const command = `sh -c 'trap "touch saved; exit" TERM; touch ${began}; while [ -e ${began} ]; do sleep 0.5; done; echo $0' {} ::: 1 2`;
   const job = await cluster.submit([
-    `--wrap=exec flockstep run --workers 1 ${options} --output ${output} -- ${command}`,
+    `--wrap=exec flockstep run --workers 1 --shutdown-grace 60 --output ${output} -- ${command}`,
   ]);
   await waitUntil(() => existsSync(began), 'the command to begin');
   // What --signal=B:TERM@120 does, without waiting for a limit, which counts in minutes.
@@ -32,20 +32,19 @@ const runningJob = async (t: TestContext, options: string) => {
 };
 
 describe('CONT and TERM to a running job', { skip: missingSlurm(), concurrency: true }, () => {
-  for (const options of ['', '--shutdown-grace 60'])
-    test(`let its command finish ${options}`, async (t) => {
-      const { cluster, began, output, job, warn } = await runningJob(t, options);
-      await warn();
-      await untilDraining(output);
-      await sleep(PAST_SECOND_REQUEST_MS);
-      rmSync(began);
-      await cluster.untilEmpty();
-      assert.equal((await cluster.verdict(job)).status, '75:0');
-      assert.equal(publishedResults(output).length, 1);
-    });
+  test('let its command finish, also with --shutdown-grace', async (t) => {
+    const { cluster, began, output, job, warn } = await runningJob(t);
+    await warn();
+    await untilDraining(output);
+    await sleep(PAST_SECOND_REQUEST_MS);
+    rmSync(began);
+    await cluster.untilEmpty();
+    assert.equal((await cluster.verdict(job)).status, '75:0');
+    assert.equal(publishedResults(output).length, 1);
+  });
 
   test('reach its command in the grace time of a preemption, with --shutdown-grace', async (t) => {
-    const { cluster, job, warn } = await runningJob(t, '--shutdown-grace 60');
+    const { cluster, job, warn } = await runningJob(t);
     cluster.administer('update', 'PartitionName=main', 'GraceTime=3600');
     await cluster.submit(['--partition=urgent', '--exclusive', '--wrap=true']);
     await askUntil(

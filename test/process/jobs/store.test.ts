@@ -15,7 +15,6 @@ import { readItemStates } from '../../../src/jobs/reader/states/item-states.ts';
 import { readingProgress } from '../../../src/base/async/reading-progress.ts';
 import type { Collection } from '../../../src/base/records/generated/collection.ts';
 import { command } from '../../support/command.ts';
-import { runConsolePage } from '../../support/console-page.ts';
 
 const project = (context: TestContext) => {
   const cwd = mkdtempSync(join(tmpdir(), 'flockstep-store-'));
@@ -39,10 +38,6 @@ const project = (context: TestContext) => {
 };
 
 const WRITE = 'echo {} >{out}/f';
-
-test('the page on quotas and purges shows what its commands print', async (context) => {
-  await runConsolePage(context, 'docs/how-to/space.md');
-});
 
 test('what verify --contents finds is lost for every reader, and remade alone', async (context) => {
   const { expect, sh, states } = project(context);

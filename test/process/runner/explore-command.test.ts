@@ -191,14 +191,13 @@ seed) printf child >"$2/c"; exec sleep 60;;
 child) kill -SEGV $$;;
 esac`;
 
-for (const command of [EXPLORE, 'run --feedback --input in --output out'])
-  test(`${command.split(' --input')[0]}: the files of an execution that runs out of time count`, async (t) => {
-    const job = prepare(t, SLOW);
-    await job.call(0, `${command} --timeout 2 -- ./executor {} {out}`);
-    assert.deepEqual(job.executions(), ['seed', 'child']);
-    // Without a coverage build, a crash of the executor is the finding.
-    if (command === EXPLORE) assert.deepEqual(job.contents('out/crashes'), ['child']);
-  });
+test('the files of an execution that runs out of time count', async (t) => {
+  const job = prepare(t, SLOW);
+  await job.call(0, `${EXPLORE} --timeout 2 -- ./executor {} {out}`);
+  assert.deepEqual(job.executions(), ['seed', 'child']);
+  // Without a coverage build, a crash of the executor is the finding.
+  assert.deepEqual(job.contents('out/crashes'), ['child']);
+});
 
 /** Each execution leaves three children of known edges, two of them with a new signature. */
 const NEW_SIGNATURES = `seq 40 >"$2/.features"

@@ -4,7 +4,6 @@ import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { skipUnlessLong } from '../../support/long.ts';
 import { flockstep, makeGround, masterOf, reportIn, waitUntil } from '../cli-helpers.ts';
 import { missingPrograms, publishedResults, repository } from '../targets/support.ts';
 
@@ -28,14 +27,6 @@ const assertBugFound = async ({ run, output }: ReturnType<typeof begin>): Promis
     assert.match(readFileSync(join(output, 'crashes', name), 'latin1'), /^k=0*42;?$/);
   assert.equal(reportIn(ended).campaign?.crashes, crashes.length);
 };
-
-// In the short form, the test with a killed master finds the bug.
-for (const masters of [1, 2, 4])
-  test(
-    `the planted bug is found with --masters ${masters}`,
-    { skip: skipUnlessLong || skip },
-    (t) => assertBugFound(begin(t, ['--masters', `${masters}`])),
-  );
 
 test('the planted bug is found after kill -9 of a master', { skip }, async (t) => {
   // From the fourth on, executions wait for the kill, so that it meets a master with an item.

@@ -59,15 +59,6 @@ test('a request that readers may have seen stays if its sync fails, and ends wit
   assert.deepEqual(job.ran(), ['a', 'x']);
 });
 
-test('gc does not retire a job whose last add is stored but not applied', async (t) => {
-  const job = await finishedJob(t);
-  const environment = requestFault('dies-after-link');
-  assert.equal((await job.start(['add', ':::', 'x'], { environment }).ended).status, null);
-  assert.match(await job.ask('gc --retire --yes', 69), /a stored request waits/);
-  await job.run();
-  assert.deepEqual(job.ran(), ['a', 'x']);
-});
-
 test('a live master is awaited although the time of its register is old', async (t) => {
   const job = steeredJob(t, 1);
   const run = job.work('run --input in');

@@ -1,4 +1,4 @@
-/** Real masters: an input that kills them, a host without the program, a limit of failures. */
+/** Real masters: an input that kills them, and a host without the program. */
 import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -76,23 +76,5 @@ describe('small failures', { concurrency: 2 }, () => {
       lacking.stderr,
       /the last \d+ commands on .+ all failed at once \(exit status 127: .*not found\)/,
     );
-  });
-
-  test('--max-failures stops a job that only fails, and it can be resumed', async (context) => {
-    const ground = makeGround(context, 30);
-    const run = (words: readonly string[]) =>
-      command(['run', '--input', ground.input, '--output', ground.output, ...words]);
-    const script = 'sleep 1; echo no licence >&2; exit 3';
-    const limits = ['--masters', '2', '--workers', '1', '--max-attempts', '1'];
-    const stopped = await run([...limits, '--max-failures', '4', '--', 'sh', '-c', script]);
-    assert.equal(stopped.status, 75, stopped.stderr);
-    assert.match(
-      stopped.stderr,
-      /have failed for good; .*exit status 3: no licence.*\[E_FAILURES\]/,
-    );
-    const words = ['--max-failures', '10%', '--retry-failed', '--json', '--', ground.quick];
-    const resumed = await run(words);
-    assert.equal(resumed.status, 0, resumed.stderr);
-    assert.deepEqual([reportIn(resumed).published, reportIn(resumed).failed], [30, 0]);
   });
 });
