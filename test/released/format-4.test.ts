@@ -13,6 +13,7 @@ import { inLongForm } from '../support/long.ts';
 import { filesBelow, folder } from './support.ts';
 
 const WITH_KEPT_ITEMS = 'state-399451b.tgz';
+const VERSION_0_2 = 'state-d545acc.tgz';
 
 /** `steered` has the cancelled item and the two added ones. */
 const RELEASES = [
@@ -37,13 +38,22 @@ const RELEASES = [
     edges: 14,
     steered: ['55', '61', '62'],
   },
-  ...inLongForm({
-    archive: WITH_KEPT_ITEMS,
-    steeredDone: 16,
-    explored: 11,
-    edges: 16,
-    steered: ['55', '61', '62'],
-  }),
+  ...inLongForm(
+    {
+      archive: WITH_KEPT_ITEMS,
+      steeredDone: 16,
+      explored: 11,
+      edges: 16,
+      steered: ['55', '61', '62'],
+    },
+    {
+      archive: VERSION_0_2,
+      steeredDone: 10,
+      explored: 9,
+      edges: 14,
+      steered: ['55', '61', '62'],
+    },
+  ),
 ] as const;
 const REQUESTS = 'state-7f1ba5e-requests.tgz';
 
@@ -261,12 +271,21 @@ describe('jobs that the releases since 7f1ba5e stored', { concurrency: 3 }, () =
       ...inLongForm('steered', 'campaign', 'pipeline', 'python', 'shared').map(
         (job) => [WITH_KEPT_ITEMS, job] as const,
       ),
+      [VERSION_0_2, 'limits'],
+      [VERSION_0_2, 'rounds'],
+      ...inLongForm('steered', 'campaign', 'pipeline', 'python', 'shared', 'kept', 'group').map(
+        (job) => [VERSION_0_2, job] as const,
+      ),
       [REQUESTS, 'added'],
       [REQUESTS, 'queued'],
     ] as const) {
       const job = new Job(context, archive, name);
-      const paths = filesBelow(join(job.path, name === 'group' ? 'job' : 'out/.flockstep'))
+      const paths = filesBelow(
+        join(job.path, ['group', 'rounds'].includes(name) ? 'job' : 'out/.flockstep'),
+      )
         .map((path) => relative(job.path, path))
+        // The `inspect` of d545acc does not know the records of `iterate`.
+        .filter((path) => !path.includes('/iterations/'))
         .filter((path) => /\.(json|jsonl|ndjson)$/.test(path));
       const { stdout } = await command(['inspect', '--json', ...paths], {
         cwd: job.path,

@@ -15,7 +15,10 @@ import { contentIn, resultsIn, unpack } from './support.ts';
 const RELEASES = [
   { archive: 'state-f8b0a56.tgz', unfinished: 19 },
   { archive: 'state-eefef21.tgz', unfinished: 18 },
-  ...inLongForm({ archive: 'state-399451b.tgz', unfinished: 9 }),
+  ...inLongForm(
+    { archive: 'state-399451b.tgz', unfinished: 9 },
+    { archive: 'state-d545acc.tgz', unfinished: 21 },
+  ),
 ] as const;
 
 /** The only file of each result, by the item's name. */
@@ -132,6 +135,9 @@ const checkShared = async (context: TestContext, archive: string): Promise<void>
     );
 };
 
-for (const archive of ['state-eefef21.tgz', ...inLongForm('state-399451b.tgz')])
+for (const archive of [
+  'state-eefef21.tgz',
+  ...inLongForm('state-399451b.tgz', 'state-d545acc.tgz'),
+])
   test(`a finished pipeline of ${archive} with a freed step shows its lines, runs nothing and exports`, (context) =>
     checkShared(context, archive));

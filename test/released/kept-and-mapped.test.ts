@@ -1,55 +1,43 @@
 /** The kinds of job that release 399451b added: kept items, and a group with a map and a journal. */
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { command } from '../support/command.ts';
 import { linesIn } from '../support/fs.ts';
-import { cleanEnvironment } from '../support/processes.ts';
-import { unpack } from './support.ts';
+import { print, runMember, unpack } from './support.ts';
 
-const ARCHIVE = 'state-399451b.tgz';
+const ARCHIVES = ['state-399451b.tgz', 'state-d545acc.tgz'];
 
-const print = async (cwd: string, line: string, ...more: string[]): Promise<string> => {
-  const { status, stdout, stderr } = await command([...line.split(' '), ...more], { cwd });
-  assert.equal(status, 0, stderr);
-  return stdout;
-};
-
-test('kept items are current, run nothing again, and still know their files', async (context) => {
-  const cwd = unpack(context, ARCHIVE, 'kept');
-  const run = async (...flags: string[]): Promise<unknown[]> => {
-    const line = 'run --output out --each-line list --makes made/{}.txt --json';
-    const script = 'echo "$1" >>ran; echo "$1" >"made/$1.txt"';
-    const report = await print(cwd, line, ...flags, '--', 'sh', '-c', script, 'sh', '{}');
-    const { items, published, attempts } = JSON.parse(report) as Record<string, unknown>;
-    return [items, published, attempts];
-  };
-  // The operation `keep` alone makes them items of the last run.
-  const current = await print(cwd, 'results out --current --jsonl --columns input,status');
-  assert.deepEqual(
-    current.trim().split('\n').toSorted(),
-    linesIn(join(cwd, 'list'))
-      .map((input) => JSON.stringify({ input, status: 'done' }))
-      .toSorted(),
-  );
-  assert.deepEqual(await run(), [300, 300, 0]);
-  assert.equal(existsSync(join(cwd, 'ran')), false);
-  rmSync(join(cwd, 'made/7.txt'));
-  assert.deepEqual(await run('--rerun', 'changed'), [300, 300, 1]);
-  assert.deepEqual(linesIn(join(cwd, 'ran')), ['7']);
-  await print(cwd, 'verify --output out');
-});
-
-test('a member runs only the new calls of its map, and goes on with its journal', async (context) => {
-  const cwd = unpack(context, ARCHIVE, 'group');
-  const { status, stdout, stderr } = spawnSync(process.execPath, ['member.mjs', '20'], {
-    cwd,
-    env: { ...cleanEnvironment, LIB: import.meta.resolve('flockstep') },
-    encoding: 'utf8',
+for (const archive of ARCHIVES)
+  test(`kept items of ${archive} are current, run nothing again, and still know their files`, async (context) => {
+    const cwd = unpack(context, archive, 'kept');
+    const run = async (...flags: string[]): Promise<unknown[]> => {
+      const line = 'run --output out --each-line list --makes made/{}.txt --json';
+      const script = 'echo "$1" >>ran; echo "$1" >"made/$1.txt"';
+      const report = await print(cwd, line, ...flags, '--', 'sh', '-c', script, 'sh', '{}');
+      const { items, published, attempts } = JSON.parse(report) as Record<string, unknown>;
+      return [items, published, attempts];
+    };
+    // The operation `keep` alone makes them items of the last run.
+    const current = await print(cwd, 'results out --current --jsonl --columns input,status');
+    assert.deepEqual(
+      current.trim().split('\n').toSorted(),
+      linesIn(join(cwd, 'list'))
+        .map((input) => JSON.stringify({ input, status: 'done' }))
+        .toSorted(),
+    );
+    assert.deepEqual(await run(), [300, 300, 0]);
+    assert.equal(existsSync(join(cwd, 'ran')), false);
+    rmSync(join(cwd, 'made/7.txt'));
+    assert.deepEqual(await run('--rerun', 'changed'), [300, 300, 1]);
+    assert.deepEqual(linesIn(join(cwd, 'ran')), ['7']);
+    await print(cwd, 'verify --output out');
   });
-  assert.deepEqual([status, stdout], [0, '2470 2\n'], stderr);
-  assert.equal(linesIn(join(cwd, 'ran')).toSorted().join(' '), '12 13 14 15 16 17 18 19');
-  await print(cwd, 'verify job --output out');
-});
+
+for (const archive of ARCHIVES)
+  test(`a member of ${archive} runs only the new calls of its map, and goes on with its journal`, async (context) => {
+    const cwd = unpack(context, archive, 'group');
+    assert.equal(runMember(cwd, 20), '2470 2\n');
+    assert.equal(linesIn(join(cwd, 'ran')).toSorted().join(' '), '12 13 14 15 16 17 18 19');
+    await print(cwd, 'verify job --output out');
+  });

@@ -5,8 +5,9 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { command as runCommand } from '../support/command.ts';
+import { temporaryDirectory } from '../support/fs.ts';
 import { missingCloudpickle, PACKAGE_PATH, PYTHON } from '../support/python.ts';
-import { folder, rowsOf } from './support.ts';
+import { folder, print, rowsOf } from './support.ts';
 
 test('every command accepts its released flags', async () => {
   const rows = rowsOf('flags.txt');
@@ -24,13 +25,24 @@ test('every command accepts its released flags', async () => {
   assert.match(await accepted('run', ['--no-such-flag']), /no-such-flag/);
 });
 
+// With --help, no value is checked.
+test('--accept-exit and --batch-system accept the words of d545acc', async (context) => {
+  const line = 'submit --dry-run --output out --accept-exit any,timeout,memory --batch-system lsf';
+  assert.match(await print(temporaryDirectory(context), `${line} -- echo ::: a`), /bsub/);
+});
+
+const memberOf = (owner: unknown, name: string): unknown =>
+  (owner as Record<string, unknown> | undefined)?.[name];
+
 test('every released name is exported', async () => {
   const packages: Record<string, object> = {
     '.': await import('flockstep'),
+    './group': await import('flockstep/group'),
     './testing': await import('flockstep/testing'),
   };
   const gone = rowsOf('exports.txt').filter(
-    ([entry, name]) => !((name ?? '') in (packages[entry ?? ''] ?? {})),
+    ([entry = '', path = '']) =>
+      path.split('.').reduce<unknown>(memberOf, packages[entry]) === undefined,
   );
   assert.deepEqual(gone, []);
 });

@@ -1,14 +1,16 @@
 /**
  * Every option that a program could give at release 818a2a4, as it had to write them, and those that the
- * releases up to 399451b added: this file compiles as long as such a program does.
+ * releases up to d545acc added: this file compiles as long as such a program does.
  */
 import { join } from 'node:path';
 import {
   silentLog,
   type CallOptions,
+  type Cluster,
   type CompletionOptions,
   type FollowOptions,
   type HostOptions,
+  type IterateOptions,
   type JoinOptions,
   type MapOptions,
   type MasterControl,
@@ -276,3 +278,23 @@ export const clusterOptions: ClusterOptions = {
   clients: 2,
   faults: { locks: [{ mode: 'honest' }] },
 };
+
+// The options of release d545acc.
+
+export const acceptedLimits: MasterOptions = {
+  command: ['cat'],
+  acceptExit: [3, 'any', 'timeout', 'memory'],
+};
+
+export const iterateOptions: IterateOptions<number> = {
+  until: (state) => Promise.resolve(state > 9),
+  version: { data: Float64Array.of(1) },
+  storeIntervalMs: 1000,
+};
+
+export const iterations = (cluster: Cluster): Promise<number>[] => [
+  cluster.iterate<number>(0, (state, { rank, size }) => state + rank + size, iterateOptions),
+  cluster.iterate<number>(0, (state) => Promise.resolve(state + 1), {
+    until: (state) => state > 9,
+  }),
+];

@@ -1,13 +1,13 @@
 /** Produces every output for programs from stored and new jobs, and collects the fields. */
 import assert from 'node:assert/strict';
 import { execFile, execFileSync } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { promisify } from 'node:util';
 import { openJob, readResults } from 'flockstep';
 import { startAgents } from '../process/agent-helpers.ts';
-import { begun, flockstep, makeGround, waitUntil } from '../process/cli-helpers.ts';
+import { askUntil, begun, flockstep, makeGround, waitUntil } from '../process/cli-helpers.ts';
 import { imitateSlurm } from '../process/imitated-slurm.ts';
 import { command as runCommand } from '../support/command.ts';
 import { addValue, type Fields } from './fields.ts';
@@ -149,6 +149,20 @@ const addMappedJob = async (context: TestContext, fields: Fields): Promise<void>
   ]);
 };
 
+/** An item that is done at its limit, a stored computation, the paths of a line, and a lost result. */
+const addLimitsAndRounds = async (context: TestContext, fields: Fields): Promise<void> => {
+  const ofRounds = printerIn(unpack(context, 'state-d545acc.tgz', 'rounds'));
+  await addReports(fields, ofRounds, 'rounds', ['status job']);
+  const cwd = unpack(context, 'state-d545acc.tgz', 'limits');
+  const print = printerIn(cwd);
+  addLines(fields, 'limits-jsonl', await print('results out --jsonl'));
+  const line = '--output new --makes {}.copy --clean -- cp made/0.txt {}.copy ::: a';
+  await addReports(fields, print, 'paths', [`run --dry-run ${line}`]);
+  await print(`run --json ${line}`);
+  rmSync(join(cwd, 'a.copy'));
+  await addReports(fields, print, 'lost', ['status new']);
+};
+
 /** A job with a master that answers. */
 const addLiveJob = async (context: TestContext, fields: Fields): Promise<void> => {
   const ground = makeGround(context, 3);
@@ -201,6 +215,30 @@ const addAgent = async (context: TestContext, fields: Fields): Promise<void> => 
     addValue(fields, `agent(${message.type})`, message);
 };
 
+/** Each instruction of `iterate`, and the status of a group in the middle of a round. */
+const addIteratingAgent = async (context: TestContext, fields: Fields): Promise<void> => {
+  const ground = makeGround(context, 0);
+  const [agent] = await startAgents(context, ground, 1);
+  assert.ok(agent !== undefined);
+  const report = async (...reports: object[]): Promise<void> => {
+    for (const each of reports)
+      addValue(fields, 'agent(iterated)', await agent.ask({ type: 'iterate', ...each }));
+  };
+  const digest = 'a'.repeat(64);
+  const program = { first: digest, step: digest, version: digest };
+  await report({ program, storeIntervalMs: 0 }, { isLast: false });
+  const print = printerIn(ground.path);
+  const status = await askUntil(
+    () => print('status coordination --json'),
+    (text) => text.includes('"group"') && text.includes('"round"'),
+  );
+  addValue(fields, 'status(group)', JSON.parse(status));
+  await report({ payload: 1 }, { isLast: true });
+  await report({ program }, { error: { name: 'Error', message: 'no', code: 'E_OWN' } });
+  agent.say({ type: 'leave' });
+  await agent.ended;
+};
+
 export const OUTPUTS = [
   addNewJob,
   addStoredJob,
@@ -209,6 +247,8 @@ export const OUTPUTS = [
   addFormat5Jobs,
   addSharedJob,
   addMappedJob,
+  addLimitsAndRounds,
+  addIteratingAgent,
   addLiveJob,
   addSubmittedJob,
 ];

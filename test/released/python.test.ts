@@ -1,14 +1,14 @@
 /** The released Python clients, copied beside this file, with today's agent, and the keys of calls. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { copyFileSync, readFileSync } from 'node:fs';
+import { copyFileSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { main } from '../process/agent-helpers.ts';
 import { makeGround } from '../process/cli-helpers.ts';
 import { missingPrograms, start } from '../process/targets/support.ts';
 import { temporaryDirectory } from '../support/fs.ts';
-import { skipUnlessLong } from '../support/long.ts';
+import { inLongForm, skipUnlessLong } from '../support/long.ts';
 import { missingCloudpickle, PACKAGE_PATH, PYTHON } from '../support/python.ts';
 import { folder, resultsIn } from './support.ts';
 
@@ -67,7 +67,9 @@ const runTwoMembers = async (context: TestContext, client: string): Promise<void
   );
 };
 
-for (const client of ['flockstep.py', 'flockstep-eefef21.py', 'flockstep-399451b.py'])
+const GROUP_CLIENTS = ['flockstep-399451b.py', ...inLongForm('flockstep-d545acc.py')];
+
+for (const client of ['flockstep.py', 'flockstep-eefef21.py', ...GROUP_CLIENTS])
   test(`two members in Python, with ${client}`, { skip }, (context) =>
     runTwoMembers(context, client),
   );
@@ -141,20 +143,45 @@ const runGroup = async (context: TestContext, python: string, path: string): Pro
   assert.deepEqual(printed, PRINTED);
 };
 
-test(
-  'three members with flockstep-399451b.py: collectives, arrays, messages and a recovery',
-  { skip, timeout: GROUP_TIMEOUT_MS },
-  (context) => {
-    const path = temporaryDirectory(context);
-    copyFileSync(join(folder, 'flockstep-399451b.py'), join(path, 'flockstep.py'));
-    return runGroup(context, 'python3', path);
-  },
-);
+for (const client of GROUP_CLIENTS)
+  test(
+    `three members with ${client}: collectives, arrays, messages and a recovery`,
+    { skip, timeout: GROUP_TIMEOUT_MS },
+    (context) => {
+      const path = temporaryDirectory(context);
+      copyFileSync(join(folder, client), join(path, 'flockstep.py'));
+      return runGroup(context, 'python3', path);
+    },
+  );
 
 test(
   'the same three members with the package',
   { skip: skipUnlessLong || missingCloudpickle, timeout: GROUP_TIMEOUT_MS },
   (context) => runGroup(context, PYTHON, temporaryDirectory(context)),
+);
+
+test(
+  'two members with flockstep-d545acc.py iterate, and the package goes on from their state',
+  { skip: missingCloudpickle, timeout: GROUP_TIMEOUT_MS },
+  async (context) => {
+    const path = temporaryDirectory(context);
+    copyFileSync(join(folder, 'rounds.py'), join(path, 'rounds.py'));
+    const options = { dir: join(path, 'coordination'), output: join(path, 'out'), create: true };
+    const run = async (size: number, rank: number, last: number): Promise<unknown> => {
+      const plan = [[process.execPath, main], { ...options, size, rank, renew_interval: 0 }, last];
+      const words = [PYTHON, '-B', join(path, 'rounds.py'), JSON.stringify(plan)];
+      const member = start(context, words, { PYTHONPATH: PACKAGE_PATH });
+      const { status, stdout, stderr } = await member.ended;
+      assert.equal(status, 0, stderr);
+      return JSON.parse(stdout) as unknown;
+    };
+    const error = [0, true, 'ValueError', 'no'];
+    copyFileSync(join(folder, 'flockstep-d545acc.py'), join(path, 'flockstep.py'));
+    for (const printed of await Promise.all([run(2, 0, 2), run(2, 1, 2)]))
+      assert.deepEqual(printed, { ran: [0, 1], total: 4, error });
+    rmSync(join(path, 'flockstep.py'));
+    assert.deepEqual(await run(1, 0, 3), { ran: [2], total: 5, error });
+  },
 );
 
 test(

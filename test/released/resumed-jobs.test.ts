@@ -56,6 +56,7 @@ const FORMAT_4 = { archive: 'state-7f1ba5e.tgz', words: ofDirectory };
 const FORMAT_5 = { archive: 'state-f8b0a56.tgz', words: ofDirectory };
 const WITH_SOURCES = { archive: 'state-eefef21.tgz', words: ofDirectory };
 const WITH_KEPT_ITEMS = { archive: 'state-399451b.tgz', words: ofDirectory };
+const VERSION_0_2 = { archive: 'state-d545acc.tgz', words: ofDirectory };
 
 const ofTable = ({ inputs }: Place): string[] => [
   ...['--table', `${inputs}runs.csv`, '--results', 'table'],
@@ -109,6 +110,13 @@ const JOBS: readonly StoredJob[] = [
     { ...WITH_KEPT_ITEMS, name: 'interrupted', finished: 28, done: 54, failed: 6 },
     { ...WITH_KEPT_ITEMS, name: 'table', words: ofTable, finished: 28, done: 60, failed: 0 },
     { ...WITH_KEPT_ITEMS, name: 'tree', words: ofTree, finished: 19, done: 63, failed: 0 },
+  ),
+  { ...VERSION_0_2, name: 'killed', finished: 13, done: 54, failed: 6 },
+  ...inLongForm(
+    { ...VERSION_0_2, name: 'finished', finished: 40, done: 36, failed: 4 },
+    { ...VERSION_0_2, name: 'interrupted', finished: 14, done: 54, failed: 6 },
+    { ...VERSION_0_2, name: 'table', words: ofTable, finished: 10, done: 60, failed: 0 },
+    { ...VERSION_0_2, name: 'tree', words: ofTree, finished: 12, done: 63, failed: 0 },
   ),
 ];
 

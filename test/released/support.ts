@@ -1,10 +1,13 @@
 /** What the tests of released behaviour share. They know the product by its package name and its command line. */
-import { execFileSync } from 'node:child_process';
+import assert from 'node:assert/strict';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { TestContext } from 'node:test';
+import { command } from '../support/command.ts';
 import { temporaryDirectory } from '../support/fs.ts';
+import { cleanEnvironment } from '../support/processes.ts';
 
 /** The sources of these tests, with the files that are not compiled. */
 export const folder = resolve(import.meta.dirname, '../../../test/released');
@@ -21,6 +24,24 @@ export const unpack = (context: TestContext, archive: string, name: string): str
   const root = temporaryDirectory(context);
   execFileSync('tar', ['xzf', join(folder, archive), '-C', root, name]);
   return join(root, name);
+};
+
+/** The output of a command line that must succeed. No word of `line` holds a space. */
+export const print = async (cwd: string, line: string, ...more: string[]): Promise<string> => {
+  const { status, stdout, stderr } = await command([...line.split(' '), ...more], { cwd });
+  assert.equal(status, 0, stderr);
+  return stdout;
+};
+
+/** The output of the program `member.mjs` of a stored group, with today's library. */
+export const runMember = (cwd: string, count: number): string => {
+  const { status, stdout, stderr } = spawnSync(process.execPath, ['member.mjs', `${count}`], {
+    cwd,
+    env: { ...cleanEnvironment, LIB: import.meta.resolve('flockstep') },
+    encoding: 'utf8',
+  });
+  assert.equal(status, 0, stderr);
+  return stdout;
 };
 
 export const sha256 = (content: string | Uint8Array): string =>

@@ -1,0 +1,1797 @@
+"""A master of a flockstep cluster in Python 3.9+, standard library only.
+
+    with Master(dir="/shared/job", output="/shared/out", size=2, rank=0, create=True) as m:
+        for item in m.items():
+            item.complete(stdout=work_on(item.read()))
+
+The coordination runs in a process of its own (`flockstep agent`), so heartbeats go on while this
+one computes. Options are those of the command: member_ttl=30 is --member-ttl 30, and feedback=True
+is --feedback. Threads may share a Master; a forked child may not use it. A failure raises
+FlockstepError with a code of docs/reference/errors.md.
+"""
+# `npm run generate:docs` writes this file from src/python/flockstep.
+from __future__ import annotations
+
+import array
+import atexit
+import base64
+import builtins
+import contextlib
+import copy
+import decimal
+import dis
+import errno
+import functools
+import glob
+import hashlib
+import importlib
+import io
+import itertools
+import json
+import math
+import operator
+import os
+import queue
+import re
+import subprocess
+import sys
+import threading
+import time
+import traceback
+import types
+import warnings
+from typing import (
+    Any, Callable, Dict, Iterable, Iterator, Mapping, NamedTuple, NoReturn, Sequence, TypeVar, Union
+)
+
+
+# --- The command is in PATH.
+
+def find_command() -> str:
+    return "flockstep"
+
+
+# --- Turns keyword arguments into the flags of the `flockstep` command.
+
+def flags_of(options: Mapping[str, object]) -> Iterator[str]:
+    """`max_attempts=2` is `--max-attempts=2`, True is a bare flag, and most lists are joined."""
+    for name, value in options.items():
+        flag = "--" + name.replace("_", "-")
+        values = value if isinstance(value, (list, tuple)) else [value]
+        if value is None or value is False:
+            continue
+        if value is True:
+            yield flag
+        elif name in ("input", "include", "exclude"):
+            yield from (f"{flag}={each}" for each in values)
+        else:
+            separator = " " if name in ("batch_option", "sbatch") else ","
+            yield f"{flag}={separator.join(map(str, values))}"
+
+
+# --- The error that has a code, and the texts that the agent takes for a failure.
+
+REASON_CHARACTERS_MAX = 512
+
+
+class FlockstepError(Exception):
+    def __init__(self, code: str, text: str, reason: str | None = None) -> None:
+        super().__init__(f"{text} [{code}]")
+        self.code, self.text, self.reason = code, text, reason
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        return type(self), (self.code, self.text, self.reason)
+
+
+def without_middle(text: str, limit: int) -> str:
+    """A traceback ends with its cause. The result has only characters that a record can hold."""
+    cut = " [...] "
+    half = (limit - len(cut)) // 2
+    text = text.encode(errors="backslashreplace").decode().replace("\0", "?")
+    return text if len(text) <= limit else text[:half] + cut + text[-half:]
+
+
+# --- Makes the packed form of a value: one line of JSON, then the bytes of its arrays.
+
+Json = Dict[str, Any]
+
+# Each element type, with its size and its code for array.array if there is one.
+ELEMENTS = {
+    "int8": (1, "b"), "int16": (2, "h"), "int32": (4, "i"), "int64": (8, "q"),
+    "uint8": (1, "B"), "uint16": (2, "H"), "uint32": (4, "I"), "uint64": (8, "Q"),
+    "float16": (2, ""), "float32": (4, "f"), "float64": (8, "d"),
+    "bool": (1, ""), "complex64": (8, ""), "complex128": (16, ""),
+}
+
+_VALUE_BYTES_MAX = 2 * 1024**3
+_DEPTH_MAX = 200
+# Python may be set to refuse the decimal digits of a longer integer.
+_DECIMAL_BITS_MAX = 2048
+# The limit of JavaScript's bigint.
+_INTEGER_BITS_MAX = 2**30
+# An envelope adds levels of its own to a value, and the agent limits their sum.
+_INLINE_DEPTH_MAX = 24
+_SURROGATE = re.compile("[\ud800-\udfff]")
+_SURROGATE_PAIR = re.compile("[\ud800-\udbff][\udc00-\udfff]")
+
+
+class Parts:
+    """A value taken apart. Raises E_USAGE for a value that would change, or E_BUDGET."""
+
+    def __init__(self, value: object, wrapper: str | None = None) -> None:
+        """With `wrapper`, the parts are those of a dict that has the value under this key."""
+        self._own_steps = 0 if wrapper is None else 1
+        self._marks: list[Json] = []
+        self._arrays: list[memoryview] = []
+        self._array_bytes = 0
+        # The marks of integers whose digits the agent would write again.
+        self._spare_marks = 0
+        self._path: list[str | int] = []
+        # Whether the agent would refuse the JSON, and whether it would write it another way.
+        self._is_refused = self._is_rewritten = False
+        self._numpy: Any = sys.modules.get("numpy")
+        self.json = self._visit(value if wrapper is None else {wrapper: value})
+        self._text = _json_bytes(self.json)
+
+    def is_json(self, bytes_max: int) -> bool:
+        """Whether the JSON alone, as a part of a request, brings an equal value to the agent."""
+        is_plain = not self._is_refused and len(self._marks) == self._spare_marks
+        return is_plain and len(self._text) <= bytes_max and b'"__proto__":' not in self._text
+
+    def is_exact_json(self, bytes_max: int) -> bool:
+        return self.is_json(bytes_max) and not self._is_rewritten
+
+    def packed(self) -> list[bytes | memoryview]:
+        """The chunks of the packed form. They share the memory of arrays where they can."""
+        header = b'{"value":%b,"marks":%b}\n' % (self._text, _json_bytes(self._marks))
+        _check_size(len(header) + self._array_bytes)
+        return [header, *self._arrays]
+
+    def _visit(self, value: object) -> Any:
+        if value is None or isinstance(value, bool):
+            return value
+        if isinstance(value, float):
+            return self._visit_float(value)
+        if isinstance(value, int):
+            return self._visit_integer(value)
+        if isinstance(value, str):
+            return self._visit_text(value)
+        if isinstance(value, (list, tuple, dict)):
+            return self._visit_container(value)
+        if isinstance(value, (bytes, bytearray)):
+            kind = {"class": "bytearray"} if isinstance(value, bytearray) else {}
+            self._mark_bytes(len(value), type="bytes", **kind)
+            self._arrays.append(memoryview(value))
+        elif isinstance(value, array.array):
+            self._visit_array(value)
+        elif self._numpy and isinstance(value, (self._numpy.ndarray, self._numpy.generic)):
+            self._visit_numpy(value)
+        else:
+            self._refuse(f"a {type(value).__name__}", "send dicts, lists, arrays, texts or numbers")
+        return None
+
+    def _visit_float(self, value: float) -> float | str:
+        if not math.isfinite(value):
+            text = json.dumps(value)
+            self._mark(type="float", number=text)
+            return text
+        if value.is_integer():
+            self._is_rewritten = True
+        return value
+
+    def _visit_integer(self, value: int) -> int | str:
+        """It needs no mark if a double holds it, and JavaScript prints that with these digits."""
+        size = abs(int(value))
+        if size <= 2**53:
+            return value
+        if size < 10**21 and decimal.Decimal(repr(float(size))) == size:
+            if float(size) == size:
+                return value
+            self._spare_marks += 1
+            self._is_rewritten = True
+        if size.bit_length() > _INTEGER_BITS_MAX:
+            self._refuse("an integer of more than 128 MiB", "send it as bytes")
+        # A reader that ignores `number` gets the digits, or fails to make a float of the text.
+        has_digits = size.bit_length() <= _DECIMAL_BITS_MAX
+        self._mark(type="integer" if has_digits else "float", number=hex(value))
+        return value if has_digits else f"an integer of more than {_DECIMAL_BITS_MAX} bits"
+
+    def _visit_text(self, value: str) -> str:
+        if not value.isascii() and _SURROGATE.search(value):
+            self._is_refused = True
+            if _SURROGATE_PAIR.search(value):
+                self._refuse("a text with a pair of surrogates", "send it as bytes")
+        return value
+
+    def _visit_container(self, value: list[Any] | tuple[Any, ...] | dict[Any, Any]) -> Any:
+        if len(self._path) >= _DEPTH_MAX:
+            raise FlockstepError(
+                "E_USAGE", f"the value contains itself, or is nested deeper than {_DEPTH_MAX}"
+            )
+        if len(self._path) >= _INLINE_DEPTH_MAX:
+            self._is_refused = True
+        if isinstance(value, dict):
+            return self._visit_dict(value)
+        if isinstance(value, tuple):
+            self._mark(type="tuple")
+        return [self._visit_at(index, each) for index, each in enumerate(value)]
+
+    def _visit_dict(self, value: dict[Any, Any]) -> Json:
+        visited: Json = {}
+        for key, each in value.items():
+            text = self._text_of_key(key)
+            if text in visited:
+                self._refuse(f"a dict with two keys that read {text}", "use keys of one type")
+            visited[text] = self._visit_at(text, each)
+        if not all(isinstance(key, str) for key in value):
+            self._mark(type="keys", keys=list(value))
+        return visited
+
+    def _text_of_key(self, key: object) -> str:
+        if isinstance(key, str):
+            # JavaScript moves such keys to the front of their object.
+            if key.isdigit():
+                self._is_rewritten = True
+            return self._visit_text(key)
+        if key is None or isinstance(key, int) or (isinstance(key, float) and math.isfinite(key)):
+            try:
+                return json.dumps(key)
+            except ValueError:
+                self._refuse("a dict with a key of too many digits", "use hex(key)")
+        self._refuse(f"a dict with the key {key!r}", "use texts or Python's finite numbers as keys")
+
+    def _visit_at(self, key: str | int, value: object) -> Any:
+        self._path.append(key)
+        visited = self._visit(value)
+        self._path.pop()
+        return visited
+
+    def _visit_array(self, value: array.array[Any]) -> None:
+        dtype = element_type_of(value.typecode)
+        if dtype is None:
+            self._refuse("an array of characters", "send it as a text")
+        mark = {"dtype": dtype, "shape": [len(value)], "class": f"array{value.typecode}"}
+        self._mark_bytes(len(value) * value.itemsize, type="array", **mark)
+        if sys.byteorder == "big":
+            value = value[:]
+            value.byteswap()
+        self._arrays.append(memoryview(value).cast("B"))
+
+    def _visit_numpy(self, value: Any) -> None:
+        numpy, dtype = self._numpy, value.dtype
+        is_scalar = isinstance(value, numpy.generic)
+        if not is_scalar and type(value) is not numpy.ndarray:
+            self._refuse(f"a {type(value).__name__}", "send plain arrays, as from numpy.asarray")
+        if dtype.name not in ELEMENTS or dtype.names is not None:
+            self._refuse(f"of the NumPy type {dtype}", "send numbers or booleans")
+        kind = {"class": "scalar"} if is_scalar else {}
+        self._mark_bytes(value.nbytes, type="array", dtype=dtype.name, shape=value.shape, **kind)
+        rows = numpy.ascontiguousarray(value, dtype.newbyteorder("<"))
+        self._arrays.append(memoryview(rows.reshape(-1).view("uint8")))
+
+    def _mark_bytes(self, size: int, **mark: object) -> None:
+        """Checks the limit before an array is copied."""
+        self._array_bytes += size
+        _check_size(self._array_bytes)
+        self._mark(**mark, bytes=size)
+
+    def _mark(self, **mark: object) -> None:
+        self._marks.append({"path": list(self._path), **mark})
+
+    def _refuse(self, what: str, remedy: str) -> NoReturn:
+        place = "".join(f"[{key!r}]" for key in self._path[self._own_steps:])
+        raise FlockstepError(
+            "E_USAGE", f"value{place} is {what}, which would not arrive as it is: {remedy}"
+        )
+
+
+def element_type_of(typecode: str) -> str | None:
+    """The element type of an array.array on this host."""
+    for name, codes in (("int", "bhilq"), ("uint", "BHILQ"), ("float", "fd")):
+        if typecode in list(codes):
+            return f"{name}{8 * array.array(typecode).itemsize}"
+    return None
+
+
+def _json_bytes(value: object) -> bytes:
+    """A lone surrogate becomes its escape, which is the same in Python and in JSON."""
+    text = json.dumps(value, ensure_ascii=False, separators=(",", ":"))
+    return text.encode(errors="backslashreplace")
+
+
+def _check_size(size: int) -> None:
+    if size > _VALUE_BYTES_MAX:
+        raise FlockstepError(
+            "E_BUDGET", f"the value has {size} bytes, and the limit is 2 GiB: send it in parts"
+        )
+
+
+# --- The limits on processes and threads, which Node does not name when it cannot start a thread.
+
+# With a limit this high, counting the user's threads is not worth the time.
+_TASKS_PLENTY = 16384
+# An agent with Node's default pool, its lock process, and the thread that reads from it.
+_TASKS_OF_AGENT = 18
+# CAP_SYS_ADMIN and CAP_SYS_RESOURCE. Like root, they are exempt from the user's limit.
+_EXEMPT = 1 << 21 | 1 << 24
+
+
+class _TaskLimit(NamedTuple):
+    free: int
+    most: int
+    name: str
+
+    def __str__(self) -> str:
+        return f"only {self.free} of {self.most} processes and threads are left here ({self.name})"
+
+
+def _kernel_text(path: str) -> str:
+    try:
+        with open(path, errors="surrogateescape") as file:
+            return file.read()
+    except OSError:
+        return ""
+
+
+def _field(name: str, text: str) -> str:
+    found = re.search(rf"^{name}\s+(\w+)", text, re.MULTILINE)
+    return found[1] if found else "0"
+
+
+def _user_limits() -> Iterator[_TaskLimit]:
+    most = _field("Max processes", _kernel_text("/proc/self/limits"))
+    rights = int(_field("CapEff:", _kernel_text("/proc/self/status")), 16)
+    # The root of a user namespace, as in a rootless container, is not exempt.
+    is_outermost = _kernel_text("/proc/self/uid_map").split() in ([], ["0", "0", "4294967295"])
+    is_exempt = is_outermost and (os.getuid() == 0 or rights & _EXEMPT)
+    if most.isdigit() and 0 < int(most) < _TASKS_PLENTY and not is_exempt:
+        states = map(_kernel_text, glob.glob("/proc/[0-9]*/status"))
+        ours = (state for state in states if int(_field("Uid:", state)) == os.getuid())
+        used = sum(int(_field("Threads:", state)) for state in ours)
+        yield _TaskLimit(max(0, int(most) - used), int(most), "ulimit -u")
+
+
+def _group_limits() -> Iterator[_TaskLimit]:
+    """Those of the control group and its ancestors, in version 1 and 2."""
+    for kind, path in re.findall(r"(?m)^\d+:(pids|):(/.*)", _kernel_text("/proc/self/cgroup")):
+        names = os.path.normpath(f"/sys/fs/cgroup/{kind}{path}").split("/")
+        for group in ("/".join(names[:end]) for end in range(4, len(names) + 1)):
+            most = _kernel_text(f"{group}/pids.max").strip()
+            if most.isdigit():
+                free = max(0, int(most) - int(_kernel_text(f"{group}/pids.current") or 0))
+                yield _TaskLimit(free, int(most), f"{group}/pids.max, which systemd calls TasksMax")
+
+
+def _tightest_limit() -> _TaskLimit | None:
+    limits = (*_user_limits(), *_group_limits())
+    return min((limit for limit in limits if limit.free < _TASKS_PLENTY), default=None)
+
+
+def require_room_for_agent() -> None:
+    limit = _tightest_limit()
+    if limit is not None and limit.free < _TASKS_OF_AGENT:
+        raise FlockstepError("E_LIMIT", f"{limit}, and a member needs {_TASKS_OF_AGENT}")
+
+
+def with_task_limit(reason: str) -> str:
+    """The reason why a process or thread has not started, with the limit that may be behind it."""
+    limit = _tightest_limit()
+    return reason if limit is None else f"{reason}; {limit}"
+
+
+# --- Runs an agent, sends it requests and matches its answers to them. Threads may share it.
+
+# The agent rejects a line when it reads it, so only recent lines can still get an error.
+_LINES_REMEMBERED = 1024
+
+
+class Lines:
+    """The reader's thread calls `take` before a message answers a request, and `announce` after."""
+
+    def __init__(
+        self, words: Sequence[str], take: Callable[[Json], None], announce: Callable[[Json], None]
+    ) -> None:
+        self.pid = os.getpid()
+        # The error of every request once the agent has ended.
+        self.gone: FlockstepError | None = None
+        self.items: queue.SimpleQueue[Any] = queue.SimpleQueue()
+        self.opened: queue.SimpleQueue[Any] = queue.SimpleQueue()
+        self._take, self._announce = take, announce
+        self._line, self._ids = 0, itertools.count(1)
+        # The reader never takes `_writing`, because a write may wait until it has read.
+        self._lock, self._writing = threading.RLock(), threading.RLock()
+        self._waiting: dict[object, queue.SimpleQueue[Any]] = {"open": self.opened}
+        require_room_for_agent()
+        # A terminal's interrupt is for this program, so the agent gets a session of its own.
+        # The pipes have no buffers, whose data and locks a forked child would inherit.
+        try:
+            self.agent = subprocess.Popen(
+                words, bufsize=0, stdin=subprocess.PIPE, stdout=subprocess.PIPE,
+                start_new_session=True,
+            )
+        except BlockingIOError as error:
+            raise FlockstepError("E_LIMIT", with_task_limit("the agent cannot start")) from error
+        assert self.agent.stdin is not None and self.agent.stdout is not None
+        self._input, self._output = self.agent.stdin, self.agent.stdout
+        self._reader = threading.Thread(target=self._read, daemon=True)
+
+    def listen(self) -> None:
+        try:
+            self._reader.start()
+        except RuntimeError as error:
+            self.agent.kill()
+            self.agent.communicate()
+            raise FlockstepError("E_LIMIT", with_task_limit(str(error))) from error
+
+    def close(self, timeout: float | None) -> int:
+        with self._writing:
+            self._input.close()
+        self._reader.join(timeout)
+        return self.agent.wait(timeout)
+
+    def close_in_child(self) -> None:
+        self._input.close()
+        self._output.close()
+
+    def check_process(self) -> None:
+        if os.getpid() != self.pid:
+            raise FlockstepError("E_USAGE", "a forked child cannot use the Master of its parent")
+
+    def ask(self, deadline: float | None = None, **request: Any) -> Json:
+        """An interrupt cancels the request, which would otherwise take a message or a round."""
+        number = next(self._ids)
+        limit = None if deadline is None else int(deadline * 1000)
+        answers = self.say(("id", number), id=number, deadlineMs=limit, **request)
+        try:
+            answer = answers.get()
+        except BaseException:
+            self.say(None, type="cancel", id=number)
+            in_background(self._discard, answers)
+            raise
+        return _checked(answer)
+
+    def wait(self, key: object, **request: Any) -> Json:
+        return _checked(self.say(key, **request).get())
+
+    def say(self, key: object, **request: Any) -> queue.SimpleQueue[Any]:
+        """Returns the queue of the answer. `key` identifies the answer, or is that queue."""
+        self.check_process()
+        line = memoryview(_line_of(request))
+        answer = key if isinstance(key, queue.SimpleQueue) else queue.SimpleQueue()
+        with self._writing:
+            with self._lock:
+                if isinstance(key, tuple):
+                    answer = self._waiting.setdefault(key, answer)
+                self._line += 1
+                self._waiting[("line", self._line)] = answer
+                self._waiting.pop(("line", self._line - _LINES_REMEMBERED), None)
+                if self.gone is not None:
+                    answer.put(self.gone)
+            # If the agent has ended, the reader says so to all who wait.
+            with contextlib.suppress(OSError, ValueError):
+                while line:
+                    line = line[self._input.write(line):]
+        return answer
+
+    def _discard(self, answers: queue.SimpleQueue[Any]) -> None:
+        answer = answers.get()
+        if isinstance(answer, dict) and "receipt" in answer:
+            self.say(None, type="read", receipt=answer["receipt"], ok=False)
+
+    def _read(self) -> None:
+        rest, cause, has_started = b"", None, False
+        end = {"code": "E_CONTROL", "message": "the agent has ended"}
+        while chunk := self._output.read(64 * 1024):
+            has_started = True
+            *lines, rest = (rest + chunk).split(b"\n")
+            for message in map(json.loads, lines):
+                if message["type"] == "notice" and message["kind"].startswith("fail-fast-"):
+                    cause = message["text"]
+                if message["type"] == "ended":
+                    end = message["error"] or {**end, "code": "E_INTERRUPTED"}
+                self._take(message)
+                with self._lock:
+                    self._deliver(message)
+                self._announce(message)
+        self._output.close()
+        if not has_started:
+            cause = with_task_limit(end["message"])
+        with self._lock:
+            self.gone = FlockstepError(end["code"], cause or end["message"])
+            for answer in {*self._waiting.values(), self.items}:
+                answer.put(self.gone)
+
+    def _deliver(self, message: Json) -> None:
+        kind = message["type"]
+        if kind == "item":
+            self.items.put(message)
+        elif kind != "request":
+            lease = ("item", message.get("item"), message.get("token"))
+            keys = {"error": ("line", message.get("line")), "open": "open", "settled": lease}
+            answer = self._waiting.pop(keys.get(kind, ("id", message.get("id"))), None)
+            if answer is not None and "code" in message:
+                answer.put(FlockstepError(message["code"], message["text"], message.get("reason")))
+            elif answer is not None:
+                answer.put(message)
+
+
+def in_background(function: Callable[..., object], *arguments: object) -> None:
+    threading.Thread(target=function, args=arguments, daemon=True).start()
+
+
+def _checked(answer: Json | FlockstepError) -> Json:
+    if isinstance(answer, FlockstepError):
+        raise answer
+    return answer
+
+
+def _line_of(request: Json) -> bytes:
+    """Refuses what is no JSON here, because the agent ends after too many invalid lines."""
+    nullable = ("payload", "data", "on", "name", "state")
+    given = {key: value for key, value in request.items() if value is not None or key in nullable}
+    try:
+        # A rank or a tag may be an integer of NumPy.
+        text = json.dumps(given, allow_nan=False, ensure_ascii=False, default=operator.index)
+        return text.encode() + b"\n"
+    except (TypeError, ValueError) as error:
+        raise FlockstepError("E_USAGE", f"{request['type']}: {error}") from None
+
+
+# --- Says when rank 0 may reduce the values of a large allreduce for all members.
+
+_CONSTANT_TYPES = (type(None), bool, int, float, str, bytes)
+_EXACT_TYPES = (*_CONSTANT_TYPES, bytearray, array.array)
+_STANDARD_MODULES = ("_operator", "array", "heapq", "itertools", "math", "numpy", "operator")
+_STANDARD_BUILTINS = frozenset(
+    "abs all any bool bytearray bytes dict divmod enumerate filter float int isinstance len list "
+    "map max min pow range reversed round set sorted str sum tuple zip".split()
+)
+# NumPy's ways to random numbers and to files.
+_REFUSED_NAMES = frozenset(
+    "dump fromfile fromregex genfromtxt load loadtxt memmap open_memmap rand randn random save "
+    "savetxt savez savez_compressed tofile".split()
+)
+_REFUSED_INSTRUCTIONS = ("STORE_GLOBAL", "DELETE_GLOBAL", "IMPORT_NAME", "LOAD_NAME")
+
+
+class _UsesProgram(Exception):
+    """The reducer may read or change something that differs between members."""
+
+
+def reducer_digest(reducer: object) -> str | None:
+    """Equal for reducers that give equal results. None if that cannot be told from the code."""
+    # Without NumPy, a member gets arrays as another class. Its settings decide what raises.
+    numpy = sys.modules.get("numpy")
+    try:
+        text = f"python {numpy and numpy.geterr()} {_describe(reducer)}"
+    except (_UsesProgram, RecursionError, ValueError):
+        return None
+    return hashlib.sha256(text.encode(errors="backslashreplace")).hexdigest()
+
+
+def arrives_unchanged(value: Any) -> bool:
+    """Whether a value that can be packed keeps its classes, and the order of its arrays."""
+    kind = type(value)
+    if kind in (list, tuple):
+        return all(map(arrives_unchanged, value))
+    if kind is dict:
+        has_plain_keys = all(type(key) in _EXACT_TYPES for key in value)
+        return has_plain_keys and all(map(arrives_unchanged, value.values()))
+    numpy = sys.modules.get("numpy")
+    if numpy is not None and kind is numpy.ndarray:
+        return bool(value.dtype.isnative and value.flags.c_contiguous)
+    if numpy is not None and isinstance(value, numpy.generic):
+        return not isinstance(value, (float, str, bytes))
+    return kind in _EXACT_TYPES
+
+
+def _describe(value: Any) -> str:
+    if type(value) in _CONSTANT_TYPES:
+        return repr(value)
+    if isinstance(value, types.FunctionType):
+        return _describe_function(value)
+    if isinstance(value, types.ModuleType) and value.__name__ in _STANDARD_MODULES:
+        return value.__name__
+    name = getattr(value, "__name__", "")
+    if name in _STANDARD_BUILTINS and getattr(builtins, name) is value:
+        return name
+    for module in _STANDARD_MODULES:
+        members = vars(sys.modules[module]) if module in sys.modules else {}
+        if callable(value) and members.get(name) is value and name not in _REFUSED_NAMES:
+            return f"{module}.{name}"
+    raise _UsesProgram
+
+
+def _describe_function(function: types.FunctionType) -> str:
+    """Its code, and all that the code takes from outside."""
+    codes = list(_codes_in(function.__code__))
+    if any(_REFUSED_NAMES.intersection(code.co_names) for code in codes):
+        raise _UsesProgram
+    outside = [cell.cell_contents for cell in function.__closure__ or ()]
+    outside += [*(function.__defaults__ or ()), *(function.__kwdefaults__ or {}).values()]
+    for instruction in (each for code in codes for each in dis.get_instructions(code)):
+        kind, name = instruction.opname, instruction.argval
+        sets_cell = kind in ("STORE_DEREF", "DELETE_DEREF") and name in codes[0].co_freevars
+        if kind in _REFUSED_INSTRUCTIONS or sets_cell:
+            raise _UsesProgram
+        if kind == "LOAD_GLOBAL":
+            outside.append(function.__globals__.get(name, getattr(builtins, name, _UsesProgram)))
+    parts = [
+        (code.co_code, code.co_names, [each for each in code.co_consts if each not in codes])
+        for code in codes
+    ]
+    return repr((parts, [_describe(each) for each in outside]))
+
+
+def _codes_in(code: types.CodeType) -> Iterator[types.CodeType]:
+    yield code
+    for constant in code.co_consts:
+        if isinstance(constant, types.CodeType):
+            yield from _codes_in(constant)
+
+
+# --- Rebuilds a value from its packed form. Each array is read into the memory that it keeps.
+
+def unpack(stream: io.BufferedIOBase, size: int, sha256: str | None = None) -> Any:
+    """Raises E_RECORD unless the stream is a packed value with this size and digest."""
+    source = _Source(stream)
+    try:
+        line = source.line(size)
+        header = json.loads(line)
+        filled = [mark for mark in header["marks"] if "bytes" in mark]
+        sizes = [mark["bytes"] for mark in filled]
+        if len(line) + sum(sizes) != size or min(sizes, default=0) < 0:
+            raise ValueError("its size is not that of its arrays")
+        root = [header["value"]]
+        for mark in filled:
+            holder, key = _place_of(root, mark)
+            holder[key] = (_read_numbers if "dtype" in mark else _read_bytes)(source, mark)
+        source.check_end(sha256)
+        # The innermost come first, because a path leads through lists and keys that are texts.
+        for mark in sorted(header["marks"], key=lambda mark: -len(mark["path"])):
+            _restore(root, mark)
+        return root[0]
+    except (ValueError, LookupError, TypeError, AttributeError) as error:
+        raise FlockstepError("E_RECORD", f"a value is damaged: {error}") from None
+
+
+class _Source:
+    """Reads exact amounts, and keeps their digest."""
+
+    def __init__(self, stream: io.BufferedIOBase) -> None:
+        self._stream, self._digest = stream, hashlib.sha256()
+
+    def line(self, size_max: int) -> bytes:
+        line = self._stream.readline(size_max)
+        self._count(line, line.endswith(b"\n"))
+        return line
+
+    def take(self, size: int) -> bytes:
+        data = self._stream.read(size)
+        self._count(data, len(data) == size)
+        return data
+
+    def fill(self, target: Any) -> None:
+        with memoryview(target).cast("B") as view:
+            self._count(view, self._stream.readinto(view) == len(view))
+
+    def check_end(self, sha256: str | None) -> None:
+        if self._stream.read(1):
+            raise ValueError("it is too long")
+        if sha256 not in (None, self._digest.hexdigest()):
+            raise ValueError("its SHA-256 differs from the sender's")
+
+    def _count(self, data: bytes | memoryview, is_whole: bool) -> None:
+        if not is_whole:
+            raise ValueError("it is cut short")
+        self._digest.update(data)
+
+
+def _place_of(root: list[Any], mark: Json) -> tuple[Any, Any]:
+    holder: Any = root
+    key = 0
+    for step in mark["path"]:
+        holder, key = holder[key], step
+    return holder, key
+
+
+def _restore(root: list[Any], mark: Json) -> None:
+    """The mark `undefined` needs nothing: its place has null, or is absent."""
+    holder, key = _place_of(root, mark)
+    if "number" in mark:
+        holder[key] = int(mark["number"], 16) if "0x" in mark["number"] else float(mark["number"])
+    elif mark["type"] == "negative-zero":
+        holder[key] = -0.0
+    elif mark["type"] == "float":
+        holder[key] = float(holder[key])
+    elif mark["type"] == "tuple":
+        holder[key] = tuple(holder[key])
+    elif mark["type"] == "keys":
+        if len(mark["keys"]) != len(holder[key]):
+            raise ValueError("a dict has other keys than its mark")
+        holder[key] = dict(zip(mark["keys"], holder[key].values()))
+
+
+def _read_bytes(source: _Source, mark: Json) -> bytes | bytearray:
+    if mark.get("class") != "bytearray":
+        return source.take(mark["bytes"])
+    data = bytearray(mark["bytes"])
+    source.fill(data)
+    return data
+
+
+def _read_numbers(source: _Source, mark: Json) -> Any:
+    dtype, shape, kind = mark["dtype"], mark["shape"], mark.get("class", "")
+    size, typecode = ELEMENTS[dtype]
+    if math.prod(shape) * size != mark["bytes"]:
+        raise ValueError("an array does not fit its shape")
+    if kind.startswith("array"):
+        own = kind[len("array"):]
+        return _read_array(source, own if element_type_of(own) == dtype else typecode, shape[0])
+    try:
+        numpy = importlib.import_module("numpy")
+    except ImportError:
+        return _read_without_numpy(source, mark)
+    numbers = numpy.empty(shape, dtype)
+    source.fill(numbers.reshape(-1).view("uint8"))
+    if sys.byteorder == "big":
+        numbers.byteswap(inplace=True)
+    return numbers[()] if kind == "scalar" else numbers
+
+
+def _read_without_numpy(source: _Source, mark: Json) -> Any:
+    dtype, shape, is_scalar = mark["dtype"], mark["shape"], mark.get("class") == "scalar"
+    _, typecode = ELEMENTS[dtype]
+    if is_scalar and dtype == "bool":
+        return source.take(1) != b"\0"
+    if is_scalar and typecode:
+        return _read_array(source, typecode, 1)[0]
+    if len(shape) == 1 and typecode:
+        return _read_array(source, typecode, shape[0])
+    raise FlockstepError(
+        "E_USAGE", f"an array of {dtype} with the shape {tuple(shape)} has arrived: install NumPy"
+    )
+
+
+def _read_array(source: _Source, typecode: str, length: int) -> array.array[Any]:
+    numbers: array.array[Any] = array.array(typecode, [0]) * length
+    source.fill(numbers)
+    if sys.byteorder == "big":
+        numbers.byteswap()
+    return numbers
+
+
+# --- Chooses how a value travels: as JSON, packed into the request, or packed into a file.
+
+_INLINE_BYTES_MAX = 32 * 1024
+_NO_SPACE = (errno.ENOSPC, errno.EDQUOT, errno.EFBIG)
+
+
+class Transfer:
+    def __init__(self, lines: Lines) -> None:
+        # The agent names it in `open`.
+        self.prefix = ""
+        self._lines, self._numbers = lines, itertools.count(1)
+
+    def fields(
+        self, name: str, value: object, bytes_max: int = _INLINE_BYTES_MAX,
+        wrapper: str | None = None,
+    ) -> Json:
+        """The fields of a request that carry a value. It may write a file."""
+        self._lines.check_process()
+        parts = Parts(value, wrapper)
+        needs_object = name in ("arguments", "result")
+        if parts.is_exact_json(bytes_max) and (isinstance(value, dict) or not needs_object):
+            return {name: parts.json}
+        chunks = parts.packed()
+        if sum(map(len, chunks)) <= bytes_max:
+            packed = {"base64": base64.b64encode(b"".join(chunks)).decode()}
+        else:
+            packed = self._write(chunks)
+        return {name: {} if needs_object else None, "packed": packed}
+
+    def shares(self, values: Sequence[object]) -> list[Json]:
+        shares: list[Json] = []
+        try:
+            for value in values:
+                shares.append(self.fields("payload", value, _INLINE_BYTES_MAX // len(values)))
+        except BaseException:
+            _remove_files(shares)
+            raise
+        return shares
+
+    def ask(self, deadline: float | None, **request: Any) -> Json:
+        """Removes the request's files if it is invalid. Otherwise they belong to the agent."""
+        try:
+            return self._lines.ask(deadline, **request)
+        except FlockstepError as error:
+            if error.code == "E_USAGE":
+                _remove_files([request, *request.get("shares", ())])
+            raise
+
+    def value(self, answer: Json, name: str) -> Any:
+        with self._receipt(answer) as receipt:
+            value = value_of(answer[name], answer.get("packed"))
+            receipt["ok"] = True
+            return value
+
+    @contextlib.contextmanager
+    def holding(self, answer: Json) -> Iterator[tuple[list[Any], Json]]:
+        """Gives the payloads of a round, and their receipt, which is sent at the block's end."""
+        packed = answer.get("packed") or [None] * len(answer["payloads"])
+        with self._receipt(answer) as receipt:
+            values = [value_of(*each) for each in zip(answer["payloads"], packed)]
+            receipt["ok"] = True
+            yield values, receipt
+
+    @contextlib.contextmanager
+    def _receipt(self, answer: Json) -> Iterator[Json]:
+        receipt: Json = {"ok": False}
+        try:
+            yield receipt
+        finally:
+            if "receipt" in answer:
+                self._lines.say(None, type="read", receipt=answer["receipt"], **receipt)
+
+    def _write(self, chunks: Sequence[bytes | memoryview]) -> Json:
+        path, digest = f"{self.prefix}{next(self._numbers)}.value", hashlib.sha256()
+        try:
+            with contextlib.ExitStack() as undo:
+                with open(path, "xb") as file:
+                    undo.callback(_remove_file, path)
+                    for chunk in chunks:
+                        digest.update(chunk)
+                        file.write(chunk)
+                undo.pop_all()
+        except OSError as error:
+            code = "E_NO_SPACE" if error.errno in _NO_SPACE else "E_STORE"
+            raise FlockstepError(code, f"cannot write {path}: {error.strerror}") from error
+        return {"path": path, "bytes": sum(map(len, chunks)), "sha256": digest.hexdigest()}
+
+
+def value_of(inline: object, packed: Json | None) -> Any:
+    """Raises E_RECORD for a missing or damaged file."""
+    if packed is None:
+        return inline
+    if "base64" in packed:
+        data = base64.b64decode(packed["base64"])
+        return unpack(io.BytesIO(data), len(data))
+    try:
+        with open(packed["path"], "rb") as file:
+            return unpack(file, packed["bytes"], packed["sha256"])
+    except OSError as error:
+        text = f"cannot read the value {packed['path']}: {error.strerror}"
+        raise FlockstepError("E_RECORD", text) from error
+
+
+def _remove_files(carriers: Sequence[Json]) -> None:
+    for carrier in carriers:
+        if "path" in carrier.get("packed", ()):
+            _remove_file(carrier["packed"]["path"])
+
+
+def _remove_file(path: str) -> None:
+    with contextlib.suppress(OSError):
+        os.remove(path)
+
+
+# --- Runs the rounds of collectives, so that a round that fails here fails for every member.
+
+_KIND = re.compile("[a-z][a-z0-9.-]{0,31}")
+_RANK_MAX = 1023
+_DEADLINE_SECONDS_MAX = (2**31 - 1) / 1000
+
+
+class GoneMember(NamedTuple):
+    id: str
+    # In the former group.
+    rank: int
+    host: str
+
+
+class Group(NamedTuple):
+    """The group after `recover`. `members` and `joined` are ids, the first of them by rank."""
+
+    rank: int
+    size: int
+    members: tuple[str, ...]
+    gone: tuple[GoneMember, ...]
+    joined: tuple[str, ...]
+
+
+class Collectives:
+    def __init__(self, lines: Lines, transfer: Transfer) -> None:
+        self._lines, self._transfer = lines, transfer
+        # After an interrupt the agent may have counted a round whose result the program lacks.
+        self._was_interrupted = False
+        # Identifies the last recovery.
+        self.recovery = 0
+
+    def run(
+        self, kind: str, view: int, root: int | None, deadline: float | None,
+        contribute: Callable[[], Json],
+    ) -> list[Any]:
+        """Returns the payloads by rank. `contribute` gives the fields with this member's value."""
+        with self._noting_interrupt():
+            answer = self._exchange(kind, view, root, deadline, contribute)
+            with self._transfer.holding(answer) as (values, _):
+                return values
+
+    def allreduce(
+        self, value: object, reducer: Callable[[Any, Any], Any], view: int, deadline: float | None
+    ) -> Any:
+        def contribute() -> Json:
+            return {"reducer": reducer_digest(reducer), **self._transfer.fields("payload", value)}
+
+        with contextlib.ExitStack() as stack:
+            with self._noting_interrupt():
+                answer = self._exchange("allreduce", view, None, deadline, contribute)
+                values, receipt = stack.enter_context(self._transfer.holding(answer))
+            if answer.get("reduction") == "wanted":
+                # An exception of the reducer is the program's, and leaves the group intact.
+                result = functools.reduce(reducer, values)
+                receipt["result"] = self._shared(result)
+                return result
+        return functools.reduce(reducer, values)
+
+    def recover(self, deadline: float | None) -> Group:
+        answer = self._lines.ask(deadline, type="recover")
+        group = answer["group"]
+        self.note_recovery(answer["recovery"])
+        gone = tuple(GoneMember(each["id"], each["rank"], each["host"]) for each in group["gone"])
+        members, joined = tuple(group["members"]), tuple(group["joined"])
+        return Group(group["rank"], group["size"], members, gone, joined)
+
+    def note_recovery(self, recovery: int) -> None:
+        self.recovery, self._was_interrupted = recovery, False
+
+    @contextlib.contextmanager
+    def _noting_interrupt(self) -> Iterator[None]:
+        try:
+            yield
+        except FlockstepError:
+            raise
+        except BaseException:
+            self._was_interrupted = True
+            raise
+
+    def _shared(self, result: object) -> Json | None:
+        """None if the others would get another value than they compute, or it cannot be written."""
+        with contextlib.suppress(FlockstepError, RecursionError):
+            if arrives_unchanged(result):
+                return self._transfer.fields("payload", result)
+        return None
+
+    def _exchange(
+        self, kind: str, view: int, root: int | None, deadline: float | None,
+        contribute: Callable[[], Json],
+    ) -> Json:
+        """The request gets only valid fields, because an invalid line would count as no round."""
+        request: Json = {"type": "exchange", "kind": "exchange", "view": view, "payload": None}
+        limit = None
+        try:
+            limit = _valid_deadline(deadline)
+            request["kind"] = _valid_kind(kind)
+            request["root"] = None if root is None else _valid_root(root)
+            if self._was_interrupted:
+                text = "an earlier collective was interrupted: all members must call recover()"
+                raise FlockstepError("E_EXCHANGE", text, "broken")
+            request.update(contribute())
+        except Exception as error:
+            text = error.text if isinstance(error, FlockstepError) else repr(error)
+            request["refused"] = without_middle(text, REASON_CHARACTERS_MAX)
+            with contextlib.suppress(FlockstepError):
+                self._lines.ask(limit, **request)
+            if isinstance(error, FlockstepError):
+                raise
+            raise FlockstepError("E_USAGE", text) from error
+        return self._transfer.ask(limit, **request)
+
+
+def _valid_deadline(deadline: float | None) -> float | None:
+    if deadline is not None and not 0 <= deadline <= _DEADLINE_SECONDS_MAX:
+        raise FlockstepError("E_USAGE", f"the deadline {deadline} is not from 0 s to 24 days")
+    return deadline
+
+
+def _valid_kind(kind: str) -> str:
+    if not _KIND.fullmatch(kind):
+        raise FlockstepError("E_USAGE", f"the kind {kind!r} is not a short word in lower case")
+    return kind
+
+
+def _valid_root(root: int) -> int:
+    if not 0 <= operator.index(root) <= _RANK_MAX:
+        raise FlockstepError("E_USAGE", f"the root {root} is no rank")
+    return int(root)
+
+
+# --- The items that a master claims.
+
+_CONTENT_BYTES_MAX = 1024 * 1024
+# Two such texts fit a line, even if each character is escaped.
+_DETAILS_CHARACTERS_MAX = 64 * 1024
+# As long as the agent waits for the end of an abandoned item.
+_ABANDONED_SECONDS = 5
+
+
+class Item:
+    """A claimed input. One of complete, fail and release ends it, and returns the outcome."""
+
+    def __init__(self, master: Any, message: Json) -> None:
+        self.id: str = message["item"]
+        self.token: int = message["token"]
+        self.name: str | None = message["name"]
+        self.path: str = message["path"]
+        # The files that are left in this directory are published with the result.
+        self.out: str = message["out"]
+        self._master = master
+        self._lines: Lines = master._lines
+        self._key = ("item", self.id, self.token)
+        self._thread = threading.current_thread()
+
+    def read(self) -> bytes:
+        with open(self.path, "rb") as file:
+            return file.read()
+
+    def complete(self, stdout: bytes | str = b"", exit_status: int = 0) -> str:
+        return self._end(type="complete", exitStatus=exit_status, stdoutBase64=base64_of(stdout))
+
+    def fail(self, reason: object) -> str:
+        """The traceback of an exception, or a long reason, is stored as the standard error."""
+        return self._end(**failure_of(str(reason), reason))
+
+    def release(self) -> str:
+        return self._end(type="release")
+
+    def _end(self, **request: Any) -> str:
+        settled = self._lines.wait(self._key, item=self.id, token=self.token, **request)
+        return str(settled["outcome"])
+
+    def _is_held(self) -> bool:
+        lines = self._lines
+        return self._key in self._master._held and lines.gone is None and os.getpid() == lines.pid
+
+    def _abandon(self) -> None:
+        """The garbage collector may call this within a write, so another thread sends the line."""
+        lines = self._lines
+        if self._is_held():
+            in_background(lambda: lines.say(None, type="abandon", item=self.id, token=self.token))
+
+    def _warn_if_kept(self) -> None:
+        time.sleep(_ABANDONED_SECONDS)
+        if self._is_held():
+            text = (
+                "this program still holds an item from an iterator such as "
+                "enumerate(master.items()), which it has left. The job waits for that item until "
+                "the program calls complete(), fail() or release()."
+            )
+            warnings.warn(text, RuntimeWarning)
+
+
+class Items(Iterator[Item]):
+    """Threads may share it. A `for` loop over it that is left early abandons its item.
+
+    If another iterator wraps it, `list(islice(items, 8))` looks the same from here as a `break`
+    out of `enumerate(items)`. The first must keep its items, so both only get a warning.
+    """
+
+    def __init__(self, claim: Callable[[], Item | None]) -> None:
+        self._claim = claim
+        self._is_wrapped = False
+        self._last: Item | None = None
+
+    def __next__(self) -> Item:
+        item = self._last = self._claim()
+        if item is None:
+            raise StopIteration
+        return item
+
+    def __del__(self) -> None:
+        if self._is_wrapped and self._last is not None and self._last._is_held():
+            in_background(self._last._warn_if_kept)
+
+    def __iter__(self) -> Iterator[Item]:
+        caller = sys._getframe().f_back
+        is_loop = caller and caller.f_code.co_code[caller.f_lasti] == dis.opmap["GET_ITER"]
+        self._is_wrapped = not is_loop
+        return self._loop() if is_loop else self
+
+    def _loop(self) -> Iterator[Item]:
+        while item := self._claim():
+            try:
+                yield item
+            except GeneratorExit:
+                item._abandon()
+                raise
+
+
+def failure_of(reason: str, error: object) -> Json:
+    request = {"type": "complete", "failed": without_middle(reason, _DETAILS_CHARACTERS_MAX)}
+    if isinstance(error, BaseException):
+        lines = traceback.format_exception(type(error), error, error.__traceback__)
+        request["stderr"] = without_middle("".join(lines), _DETAILS_CHARACTERS_MAX)
+    return request
+
+
+def base64_of(content: bytes | str) -> str:
+    data = content.encode() if isinstance(content, str) else content
+    if len(data) > _CONTENT_BYTES_MAX:
+        raise FlockstepError("E_USAGE", f"{len(data)} bytes are more than 1 MiB: use a file")
+    return base64.b64encode(data).decode()
+
+
+# --- Messages from one member to another.
+
+_BASE64_BYTES_MAX = 24 * 1024
+
+
+class _MessageFields(NamedTuple):
+    source: int
+    tag: int
+    data: Any
+
+
+class Message(_MessageFields):
+    """`source` is -1 if the sender has left and has no rank. `sender` is always its id."""
+
+    sender = ""
+
+
+class Place(NamedTuple):
+    rank: int
+    size: int
+    view: int
+    members: tuple[str, ...]
+
+
+class Messages:
+    """A member is given by its id, or by its rank in `view`. None is the current view.
+
+    Messages that were sent before `recovery` are left out. None is the last recovery.
+    """
+
+    def __init__(self, transfer: Transfer, view: int | None, recovery: int | None) -> None:
+        self._transfer, self._view, self._recovery = transfer, view, recovery
+
+    def send(self, to: int | str, tag: int, data: Any, deadline: float | None = None) -> None:
+        """Returns when the message is in the receiver's inbox."""
+        address = self._address("to", to, tag)
+        if isinstance(data, bytes) and len(data) <= _BASE64_BYTES_MAX:
+            fields = {"data": {"base64": base64.b64encode(data).decode()}}
+        else:
+            fields = self._transfer.fields("data", data, wrapper="json")
+        self._transfer.ask(deadline, type="send", **address, **fields)
+
+    def receive(
+        self, source: int | str | None = None, tag: int | None = None, deadline: float | None = None
+    ) -> Message:
+        """Waits for the first message that fits. None fits every source, or every tag."""
+        wanted = self._address("from", source, tag)
+        answer = self._transfer.ask(deadline, type="receive", recovery=self._recovery, **wanted)
+        wrapped = self._transfer.value(answer, "data")
+        data = base64.b64decode(wrapped["base64"]) if "base64" in wrapped else wrapped.get("json")
+        message = Message(answer["from"], answer["tag"], data)
+        message.sender = answer["sender"]
+        return message
+
+    def probe(self, source: int | str | None = None, tag: int | None = None) -> Any:
+        """A dict with `from`, `tag` and `bytes` of the first message that fits, or None.
+
+        It fails as `receive` does if the sender is lost or is recovering, and if the program
+        polls for nothing but members that have finished.
+        """
+        wanted = self._address("from", source, tag)
+        return self._transfer.ask(None, type="probe", recovery=self._recovery, **wanted)["message"]
+
+    def _address(self, rank_field: str, peer: int | str | None, tag: int | None) -> Json:
+        for name, number in (("rank", None if isinstance(peer, str) else peer), ("tag", tag)):
+            if number is not None and not (hasattr(number, "__index__") and number >= 0):
+                text = f"there is no {name} {repr(number)[:80]}; a {name} is a whole number from 0"
+                raise FlockstepError("E_USAGE", text)
+        field = "member" if isinstance(peer, str) else rank_field
+        return {field: peer, "tag": tag, "view": self._view}
+
+
+class Communicator(Messages):
+    """Sends and receives with the ranks of one moment, which stay when members leave or join."""
+
+    def __init__(self, transfer: Transfer, place: Place, recovery: int) -> None:
+        super().__init__(transfer, place.view, recovery)
+        self.rank, self.size, self.members = place.rank, place.size, place.members
+
+
+# --- The client's side of `Master.iterate`. The agent has the rules, and gives instructions.
+
+_LITERALS = int, float, complex, str, bytes, slice
+
+
+class IterationError(Exception):
+    """`step` or `until` has raised an exception on `rank`. There, it is the `__cause__`.
+
+    `name` is the name of its class, and `message` its text.
+    """
+
+    def __init__(self, rank: int, host: str, name: str, message: str) -> None:
+        super().__init__(rank, host, name, message)
+        self.rank, self.host, self.name, self.message = rank, host, name, message
+
+    def __str__(self) -> str:
+        return f"rank {self.rank} on {self.host} has raised {self.name}: {self.message}"
+
+
+class Iterations:
+    def __init__(self, lines: Lines, transfer: Transfer, collectives: Collectives) -> None:
+        self._lines, self._transfer, self._collectives = lines, transfer, collectives
+        # The members of the round whose step is running.
+        self.round: Place | None = None
+
+    def run(
+        self, first: object, step: Callable[[Any, int, int], object],
+        until: Callable[[Any], object], version: object, store_interval: float,
+    ) -> Any:
+        if not callable(step) or not callable(until):
+            raise FlockstepError("E_USAGE", "iterate: `step` and `until` are functions")
+        if not isinstance(store_interval, (int, float)) or not 0 <= store_interval < 1e9:
+            raise FlockstepError("E_USAGE", "iterate: `store_interval` is a number of seconds")
+        packed = b"".join(_packed("the first state", first))
+        program = {
+            "first": _digest([packed]),
+            "step": _digest([_text_of(step).encode(errors="backslashreplace")]),
+            "version": _digest(_packed("version", version)),
+        }
+        report = {"program": program, "storeIntervalMs": int(1000 * store_interval)}
+        try:
+            return self._follow(report, packed, step, until)
+        except (FlockstepError, IterationError):
+            raise
+        except BaseException:
+            self._lines.say(None, type="iterate-end")
+            raise
+
+    def _follow(
+        self, report: Json, first: bytes, step: Callable[[Any, int, int], object],
+        until: Callable[[Any], object],
+    ) -> Any:
+        """Each attempt at a round reads its state anew, so a step may change the one it gets."""
+        state: Any = None
+        raised: dict[int, Exception] = {}
+        while True:
+            instruction = self._transfer.ask(None, type="iterate", **report)["instruction"]
+            action, rank = instruction["action"], instruction.get("rank")
+            if action == "return":
+                return state
+            if action == "throw":
+                name, message = instruction["error"]["name"], instruction["error"]["message"]
+                raise IterationError(rank, instruction["host"], name, message) from raised.get(rank)
+            is_reading, raised = action == "until", {}
+            try:
+                if action == "step":
+                    report = self._run_step(instruction, functools.partial(step, state))
+                    continue
+                given = instruction.get("state")
+                if given is None:
+                    state = unpack(io.BytesIO(first), len(first))
+                else:
+                    state = value_of(given["payload"], given.get("packed"))
+                is_reading = False
+                report = {"isLast": bool(until(state))}
+            except Exception as error:
+                raised[rank] = error
+                is_damaged = isinstance(error, FlockstepError) and error.code == "E_RECORD"
+                report = {"error": _fields_of(error), "isUnreadable": is_reading and is_damaged}
+
+    def _run_step(self, instruction: Json, step: Callable[[int, int], object]) -> Json:
+        rank, members = instruction["rank"], tuple(instruction["members"])
+        self._collectives.note_recovery(instruction["recovery"])
+        self.round = Place(rank, len(members), instruction["view"], members)
+        try:
+            following = step(rank, len(members))
+        finally:
+            self.round = None
+        if rank == 0 and following is None:
+            raise FlockstepError("E_USAGE", "the step of rank 0 must return the next state")
+        return self._transfer.fields("payload", following) if rank == 0 else {}
+
+
+def _packed(name: str, value: object) -> list[bytes | memoryview]:
+    try:
+        return Parts(value).packed()
+    except FlockstepError as error:
+        raise FlockstepError(error.code, f"iterate: {name}: {error.text}") from None
+
+
+def _digest(chunks: Iterable[bytes | memoryview]) -> str:
+    digest = hashlib.sha256()
+    for chunk in chunks:
+        digest.update(chunk)
+    return digest.hexdigest()
+
+
+def _text_of(function: Any) -> str:
+    """Describes the code that runs. Its source file may have changed since Python has read it."""
+    while isinstance(function, functools.partial):
+        function = function.func
+    texts = []
+    if hasattr(function, "__wrapped__"):
+        texts.append(_text_of(function.__wrapped__))
+    if not hasattr(function, "__code__"):
+        function = type(function).__call__
+    if hasattr(function, "__code__"):
+        defaults = function.__defaults__, tuple((function.__kwdefaults__ or {}).items())
+        texts.append(_text_of_constant((function.__code__, defaults)))
+    return " ".join(texts)
+
+
+def _text_of_constant(value: object) -> str:
+    if isinstance(value, types.CodeType):
+        value = value.co_code, value.co_names, value.co_freevars, value.co_consts
+    if isinstance(value, tuple):
+        return repr([_text_of_constant(each) for each in value])
+    if isinstance(value, frozenset):
+        return repr(sorted(map(_text_of_constant, value)))
+    # The text of another object may hold its address.
+    return repr(value) if isinstance(value, _LITERALS) else type(value).__name__
+
+
+def _fields_of(error: Exception) -> Json:
+    texts = {"name": type(error).__name__, "message": str(error)}
+    return {key: without_middle(text, REASON_CHARACTERS_MAX) for key, text in texts.items()}
+
+
+# --- Answers the calls of other members.
+
+_STORED_BYTES_MAX = 1_000_000
+
+
+class Journal(NamedTuple):
+    """A procedure whose state is stored in one commit with its reply, so it outlives a crash.
+
+    `decide(state, arguments, source)` returns `(result, new_state)` and changes nothing else.
+    """
+
+    initial_state: Any
+    decide: Callable[[Any, Any, str], tuple[Any, Any]]
+
+
+class Marked(NamedTuple):
+    """A procedure that acts elsewhere, exactly once.
+
+    `prepare(arguments, source)` returns `(result, effect)` without acting; None is no effect.
+    `apply(effect, mark)` acts and stores the mark in one step. After a crash it is called again,
+    unless `is_applied(effect, mark)` finds the mark.
+    """
+
+    prepare: Callable[[Any, str], tuple[Any, Any]]
+    apply: Callable[[Any, str], object]
+    is_applied: Callable[[Any, str], bool]
+
+
+Procedure = Union[Callable[[Any, str], Any], Journal, Marked]
+
+
+def effect_class_of(procedure: Procedure, default: str) -> str:
+    if isinstance(procedure, (Journal, Marked)):
+        return "journal" if isinstance(procedure, Journal) else "marked"
+    if default in ("journal", "marked"):
+        raise FlockstepError("E_USAGE", f"serve a {default.title()} for the effect {default}")
+    return default
+
+
+def response_to(request: Json, procedure: Procedure, transfer: Transfer) -> Json:
+    """The fields of `respond`. Whatever fails, the caller gets an answer."""
+    try:
+        result, stored = _run(request, procedure)
+        return {"ok": True, **stored, **transfer.fields("result", {} if result is None else result)}
+    except BaseException as error:
+        text = without_middle(str(error), REASON_CHARACTERS_MAX)
+        return {"ok": False, "thrown": True, "text": text}
+
+
+def _run(request: Json, procedure: Procedure) -> tuple[Any, Json]:
+    """Returns the result, and the fields that the agent is to store."""
+    arguments, source = value_of(request["arguments"], request.get("packed")), request["from"]
+    if isinstance(procedure, Journal):
+        # `decide` may change the state in place, so it gets a copy of the initial one.
+        state = request["state"] if "state" in request else _stored(procedure.initial_state)
+        before = json.dumps(state)
+        result, after = procedure.decide(state, arguments, source)
+        after = _stored(after)
+        return result, {} if json.dumps(after) == before else {"state": after}
+    if not isinstance(procedure, Marked):
+        return procedure(arguments, source), {}
+    if request["step"] == "apply":
+        if not procedure.is_applied(request["effect"], request["mark"]):
+            procedure.apply(request["effect"], request["mark"])
+        return None, {}
+    result, effect = procedure.prepare(arguments, source)
+    return result, {"effect": _stored(effect)}
+
+
+def _stored(value: object) -> Any:
+    """A copy of a state or an effect, which the journal keeps as JSON."""
+    parts = Parts(value)
+    if not parts.is_json(_STORED_BYTES_MAX):
+        raise FlockstepError(
+            "E_USAGE",
+            "a state or an effect is JSON of at most 1 MB: "
+            "no tuples, arrays, bytes, NaN, infinities or integers beyond 2**53",
+        )
+    return parts.json
+
+
+# --- A master of a flockstep cluster in Python 3.9+, standard library only.
+
+__all__ = [
+    "Communicator", "FlockstepError", "Group", "Item", "IterationError", "Journal", "Marked",
+    "Master", "Message",
+]
+
+_T = TypeVar("_T")
+_Self = TypeVar("_Self", bound="Master")
+_Path = Union[str, "os.PathLike[str]"]
+# A text has a unit, as in "10m".
+_Seconds = Union[float, str]
+
+
+class Master(Messages):
+    """One member. `serve` maps names to a Journal, a Marked or a function (arguments, source).
+
+    `rank`, `size` and `members` change when members join or leave. `id` never changes.
+    If a failed proof of the lock has ended it, `failed_renewal` has the generation and the counts.
+
+    The keyword arguments are the options of `flockstep agent`, with times in seconds. Those that
+    the signature does not name work too.
+    """
+
+    def __init__(
+        self,
+        dir: _Path,
+        output: _Path,
+        command: Sequence[str] = (),
+        serve: Mapping[str, Procedure] | None = None,
+        effect: str = "none",
+        on_event: Callable[[Json], object] | None = None,
+        *,
+        create: bool = False,
+        quiet: bool = False,
+        size: int | None = None,
+        rank: int | None = None,
+        join: bool = False,
+        fail_fast: bool = False,
+        run_id: str | None = None,
+        member_ttl: _Seconds | None = None,
+        join_timeout: _Seconds | None = None,
+        renew_interval: _Seconds | None = None,
+        lock: str | None = None,
+        input: _Path | Sequence[_Path] | None = None,
+        workers: int | None = None,
+        timeout: _Seconds | Sequence[_Seconds] | None = None,
+        max_attempts: int | None = None,
+        feedback: bool = False,
+        **options: object,
+    ) -> None:
+        options.update(
+            dir=dir, output=output, create=create, quiet=quiet, size=size, rank=rank, join=join,
+            fail_fast=fail_fast, run_id=run_id, member_ttl=member_ttl, join_timeout=join_timeout,
+            renew_interval=renew_interval, lock=lock, input=input, workers=workers,
+            timeout=timeout, max_attempts=max_attempts, feedback=feedback,
+        )
+        self._dir = os.path.realpath(dir)
+        if size in (None, 1):
+            _warn_of_open_master(self._dir)
+        self.id, self.view = "", 0
+        self.generation: str | None = None
+        self.exit_code: int | None = None
+        self.error: Json | None = None
+        self.failed_renewal: Json | None = None
+        # The reader replaces it whole, so an operation gets a rank and the view that it belongs to.
+        self._place = Place(0, 1, 0, ())
+        # The views in which the program has last read `rank`, and `size` or `members`.
+        self._view_of_rank = self._view_of_members = 0
+        self._claims_end: FlockstepError | None = None
+        self._serve, self._on_event = serve or {}, on_event
+        self._held: dict[object, Item] = {}
+        # The agent suggests a name for a misspelled flag only if the value is a word of its own.
+        flags = [word for flag in flags_of(options) for word in flag.split("=", 1)]
+        words = [*(command or [find_command()]), "agent", *flags]
+        self._lines = lines = Lines(words, self._take, self._announce)
+        Messages.__init__(self, Transfer(lines), None, None)
+        self._collectives = Collectives(lines, self._transfer)
+        self._iterations = Iterations(lines, self._transfer, self._collectives)
+        _watch_program()
+        lines.listen()
+        _open_masters.add(self)
+        try:
+            traits = {"readsPacked": True, "outlivesSignals": True, "pid": lines.pid}
+            lines.say(lines.opened, type="hello", v=1, **traits)
+            for name, procedure in self._serve.items():
+                kind = effect_class_of(procedure, effect)
+                lines.say(lines.opened, type="serve", procedure=name, effect=kind)
+            lines.wait(lines.opened, type="join")
+        except BaseException:
+            self.close()
+            raise
+
+    @property
+    def rank(self) -> int:
+        """This member's position. It shifts when a member of a lower rank is gone."""
+        place = self._place
+        self._view_of_rank = place.view
+        return place.rank
+
+    @rank.setter
+    def rank(self, rank: int) -> None:
+        self._place = self._place._replace(rank=rank)
+
+    @property
+    def size(self) -> int:
+        """The first collective fails if a member has joined since the program last read this."""
+        return self._read_members().size
+
+    @size.setter
+    def size(self, size: int) -> None:
+        self._place = self._place._replace(size=size)
+
+    @property
+    def members(self) -> tuple[str, ...]:
+        """The ids of the current members, by rank."""
+        return self._read_members().members
+
+    @members.setter
+    def members(self, members: tuple[str, ...]) -> None:
+        self._place = self._place._replace(members=members)
+
+    def __enter__(self: _Self) -> _Self:
+        return self
+
+    def __exit__(self, _type: object, error: BaseException | None, _traceback: object) -> None:
+        self._close(error)
+
+    def close(self, timeout: float | None = 60) -> int:
+        """Leaves, and returns the agent's exit status.
+
+        Items that are still held are released. During an exception, their attempts fail instead.
+        """
+        return self._close(sys.exc_info()[1], timeout)
+
+    def claim(self) -> Item | None:
+        """The next item; None once the job is over or was left, or a stop signal has come."""
+        answer = self._lines.say(self._lines.items, type="claim", count=1).get()
+        if isinstance(answer, dict):
+            item = Item(self, answer)
+            self._held[item._key] = item
+            return item
+        if answer is self._lines.gone or answer is self._claims_end:
+            self._lines.items.put(answer)  # Other threads may wait too.
+        if answer.code != "E_INTERRUPTED":
+            raise answer
+        return None
+
+    def items(self) -> Iterator[Item]:
+        """If a loop is left early, its item must end within 5 s, or the attempt fails."""
+        return Items(self.claim)
+
+    def publish(
+        self,
+        name: str | None,
+        content: bytes | str | None = None,
+        path: str | os.PathLike[str] | None = None,
+    ) -> bool:
+        """Adds an input. Returns False if the job has this content already."""
+        source: Json = {}
+        if path is not None:
+            source["path"] = os.path.abspath(path)
+        elif content is not None:
+            source["contentBase64"] = base64_of(content)
+        return bool(self._lines.ask(type="publish", name=name, **source)["added"])
+
+    def hold(self, on: bool | None) -> None:
+        """True: the job must not end yet. False: it may. None: it may while a claim waits."""
+        self._lines.say(None, type="hold", on=on)
+
+    def leave(self) -> None:
+        """Ends this member. The items that it holds may still be completed."""
+        self._lines.say(None, type="leave", finished=True)
+
+    def stop(self, kind: str = "drain") -> None:
+        """Ends the whole job. The kind "now" also takes back the items that members hold."""
+        self._lines.say(None, type="stop", kind=kind)
+
+    def call(
+        self, peer: int | str, procedure: str, arguments: Any, deadline: float | None = None
+    ) -> Json:
+        """Calls a member by its rank or id. The answer has `outcome`, `ok`, `text` and `result`."""
+        fields = self._transfer.fields("arguments", arguments)
+        answer = self._transfer.ask(deadline, type="call", peer=peer, procedure=procedure, **fields)
+        result = self._transfer.value(answer, "result")
+        told = {key: value for key, value in answer.items() if key not in ("packed", "receipt")}
+        return {**told, "result": result}
+
+    def exchange(
+        self, payload: Any = None, deadline: float | None = None, kind: str = "exchange"
+    ) -> list[Any]:
+        """Gives every member the payloads of all members, by rank."""
+        return self._round(kind, self._place, None, deadline, payload)
+
+    def barrier(self, deadline: float | None = None, kind: str = "barrier") -> list[Any]:
+        """Returns when all members have called it."""
+        return self.exchange(None, deadline, kind)
+
+    def broadcast(self, value: Any, root: int = 0, deadline: float | None = None) -> Any:
+        """Gives every member the value of the member `root`."""
+        place = self._place
+        is_root = place.rank == root
+        payloads = self._round("broadcast", place, root, deadline, value if is_root else None)
+        # The root gets a copy too, so that the members stay alike if they change what they get.
+        return copy.deepcopy(value) if is_root else payloads[root]
+
+    def gather(self, value: _T, root: int = 0, deadline: float | None = None) -> list[_T] | None:
+        """Gives the member `root` the values of all members, by rank, and the others None."""
+        place = self._place
+        values = self._round("gather", place, root, deadline, value)
+        return values if place.rank == root else None
+
+    def scatter(
+        self, values: Sequence[_T] | None, root: int = 0, deadline: float | None = None
+    ) -> _T:
+        """Gives each member one of the values of the member `root`, by rank."""
+        place = self._place
+
+        def contribute() -> Json:
+            if place.rank != root:
+                return {}
+            if values is None or isinstance(values, Mapping) or len(values) != place.size:
+                text = f"the root of a scatter needs a list of {place.size} values, one a member"
+                raise FlockstepError("E_USAGE", text)
+            return {"shares": self._transfer.shares(values)}
+
+        view = self._seen_view(place)
+        share: _T = self._collectives.run("scatter", view, root, deadline, contribute)[root]
+        return share
+
+    def allreduce(
+        self, value: _T, reducer: Callable[[_T, _T], _T], deadline: float | None = None
+    ) -> _T:
+        """Gives every member the values of all members, reduced in the order of their ranks."""
+        view = self._seen_view(self._place)
+        result: _T = self._collectives.allreduce(value, reducer, view, deadline)
+        return result
+
+    def recover(self, deadline: float | None = None) -> Group:
+        """Forms the group anew after a collective has failed. All members must call it."""
+        return self._collectives.recover(deadline)
+
+    def iterate(
+        self, first: _T, step: Callable[[_T, int, int], _T], *, until: Callable[[_T], object],
+        version: object = None, store_interval: float = 0,
+    ) -> _T:
+        """Computes in rounds, and returns the first state of which `until` is true.
+
+        In each round, all members call `step(state, rank, size)`, and what rank 0 returns is the
+        next state. If members join or are gone, the new ones repeat the round. Each state is
+        stored, or one in `store_interval` seconds, and the same program again goes on from it.
+        It is the same if `first`, the text of `step` and `version` are, so put the data and
+        whatever else `step` uses into `version`.
+
+        If `step` or `until` raises an exception, every member gets an IterationError.
+        """
+        last: _T = self._iterations.run(first, step, until, version, store_interval)
+        return last
+
+    def communicator(self) -> Communicator:
+        """Sends and receives with the current ranks, or in a step with those of its round.
+
+        They stay valid after other members have left.
+        """
+        place = self._iterations.round or self._read_members()
+        return Communicator(self._transfer, place, self._collectives.recovery)
+
+    def _read_members(self) -> Place:
+        place = self._place
+        self._view_of_members = place.view
+        return place
+
+    def _seen_view(self, place: Place) -> int:
+        """A rank stays the same when members join, so reading it again shows nothing new."""
+        return self._view_of_members or self._view_of_rank or place.view
+
+    def _round(
+        self, kind: str, place: Place, root: int | None, deadline: float | None, value: object
+    ) -> list[Any]:
+        contribute = functools.partial(self._transfer.fields, "payload", value)
+        return self._collectives.run(kind, self._seen_view(place), root, deadline, contribute)
+
+    def _close(self, error: BaseException | None, timeout: float | None = 60) -> int:
+        if os.getpid() != self._lines.pid:
+            return 0
+        is_finished = error is None or (isinstance(error, SystemExit) and error.code in (None, 0))
+        # A process that C code has forked may keep the pipe open, so closing it is not enough.
+        self._lines.say(None, type="leave", finished=is_finished or None)
+        self._abandon(list(self._held.values()), error)
+        try:
+            return self._lines.close(timeout)
+        finally:
+            _open_masters.discard(self)
+
+    def _abandon(self, items: Sequence[Item], error: BaseException | None) -> None:
+        """KeyboardInterrupt and SystemExit are no Exception, and no fault of an item."""
+        request: Json = {"type": "release"}
+        if isinstance(error, Exception):
+            request = failure_of(f"{type(error).__name__}: {error}", error)
+        for item in items:
+            self._lines.say(None, item=item.id, token=item.token, **request)
+
+    def _announce(self, message: Json) -> None:
+        """The reader must outlive a failing listener, because every answer depends on it."""
+        try:
+            if self._on_event is not None:
+                self._on_event(message)
+        except Exception:
+            traceback.print_exc()
+
+    def _take(self, message: Json) -> None:
+        kind = message["type"]
+        if kind in ("joined", "view"):
+            members = tuple(message["members"])
+            self._place = Place(message["rank"], message["size"], message["view"], members)
+            self.view, self.id = message["view"], members[message["rank"]]
+        elif kind == "stopping" and message.get("endsClaims"):
+            self._claims_end = FlockstepError("E_INTERRUPTED", message["why"])
+            self._lines.items.put(self._claims_end)
+        elif kind in ("qualified", "renewed"):
+            self.generation = message["generation"]
+        elif kind == "notice" and message["kind"] == "iterate":
+            with contextlib.suppress(OSError, ValueError):
+                print(f"flockstep: {message['text']}", file=sys.stderr, flush=True)
+        elif kind == "open":
+            self._transfer.prefix = message["valuePrefix"]
+        elif kind in ("settled", "revoked"):
+            self._held.pop(("item", message["item"], message["token"]), None)
+        elif kind == "request":
+            in_background(self._respond, message)
+        elif kind == "ended":
+            self.exit_code, self.error = message["exitCode"], message["error"]
+            self.failed_renewal = message.get("failedRenewal")
+
+    def _respond(self, request: Json) -> None:
+        response = response_to(request, self._serve[request["procedure"]], self._transfer)
+        self._lines.say(None, type="respond", id=request["id"], **response)
+
+
+_open_masters: set[Master] = set()
+
+
+@functools.lru_cache(maxsize=None)
+def _watch_program() -> None:
+    """Once: keeps a fork, the end of a thread and the end of the program from holding items."""
+    earlier_hook = threading.excepthook
+
+    def after_fork() -> None:
+        while _open_masters:
+            _open_masters.pop()._lines.close_in_child()
+
+    def after_thread(failure: threading.ExceptHookArgs) -> None:
+        for master in list(_open_masters):
+            own = [item for item in list(master._held.values()) if item._thread is failure.thread]
+            master._abandon(own, failure.exc_value)
+        earlier_hook(failure)
+
+    def at_exit() -> None:
+        # An interactive session also keeps the exceptions that it has survived.
+        error = None if hasattr(sys, "ps1") else getattr(sys, "last_value", None)
+        for master in list(_open_masters):
+            master._close(error)
+
+    os.register_at_fork(after_in_child=after_fork)
+    threading.excepthook = after_thread
+    atexit.register(at_exit)
+
+
+def _warn_of_open_master(directory: str) -> None:
+    if any(each._dir == directory and each._lines.gone is None for each in list(_open_masters)):
+        text = (
+            f"this process already has an open Master in {directory}, as after a notebook's cell "
+            "has run twice. Collectives wait for that member too, so close() it first."
+        )
+        warnings.warn(text, RuntimeWarning, stacklevel=3)
