@@ -1,6 +1,7 @@
 /**
  * Registers overwritten under masters that work, and the records that only two clients have (the
  * cluster lock, the renewal configuration): by masters with injected identities.
+ * model/bad-input.test.ts has further damage of both.
  */
 import assert from 'node:assert/strict';
 import {
@@ -30,7 +31,6 @@ import {
 } from '../bad-input-helpers.ts';
 import { mastersHere } from '../masters-here.ts';
 import { makeGround, waitUntil, type Ground, type Running } from '../cli-helpers.ts';
-import { isLong } from '../../support/long.ts';
 import { runAsClient } from '../../support/synthetic-client.ts';
 
 /** Damage is named after 2 s. A longer TTL could slow the heartbeats that heal it before then. */
@@ -109,51 +109,24 @@ test(`a live register overwritten in place heals: ${Object.keys(IN_PLACE).join('
   assertExecutedOnce(ground, 4);
 });
 
-const REPLACED: Readonly<Record<string, Mutation>> = {
-  'another file': (path) => {
-    writeFileSync(`${path}.new`, Buffer.alloc(9000, 'x'));
-    renameSync(`${path}.new`, path);
-  },
-  'a directory': (path) => {
-    rmSync(path);
-    mkdirSync(path);
-  },
-  'a symbolic link': (path) => {
-    renameSync(path, `${path}.good`);
-    symlinkSync(`${path}.good`, path);
-  },
-  'too large a file': (path) => {
-    writeFileSync(`${path}.new`, '');
-    truncateSync(`${path}.new`, 64 * 1024 * 1024);
-    renameSync(`${path}.new`, path);
-  },
+const replaceByLink = (path: string): void => {
+  renameSync(path, `${path}.good`);
+  symlinkSync(`${path}.good`, path);
 };
 
-test('a live register replaced by something else is named by every master', async (t) => {
-  await Promise.all(
-    Object.entries(REPLACED).map(async ([name, mutation], index) => {
-      const ground = makeGround(t, 3);
-      makePlaces(ground);
-      const running = await startPatient(t, ground);
-      const path = registerOf(ground, index % 2);
-      mutation(path, readFileSync(path));
-      for (const ended of await allEnded(running))
-        try {
-          assertRefused(ended, 'E_RECORD', path);
-        } catch (error) {
-          throw new Error(`${name}: ${(error as Error).message}`, { cause: error });
-        }
-      // Away it leaves the same behind, whatever it was.
-      if (index > 0 && !isLong) return;
-      renameSync(path, join(ground.path, 'away'));
-      rmSync(`${path}.good`, { force: true });
-      ground.allow();
-      const [ended] = await mastersHere(t, ground, words(ground));
-      assert.ok(ended !== undefined);
-      assertComplete(ended, ground.output, 3);
-      assertExecutedOnce(ground, 3);
-    }),
-  );
+test('a live register replaced by a symbolic link is named by every master', async (t) => {
+  const ground = makeGround(t, 3);
+  makePlaces(ground);
+  const running = await startPatient(t, ground);
+  const path = registerOf(ground, 0);
+  replaceByLink(path);
+  for (const ended of await allEnded(running)) assertRefused(ended, 'E_RECORD', path);
+  for (const each of [path, `${path}.good`]) rmSync(each);
+  ground.allow();
+  const [ended] = await mastersHere(t, ground, words(ground));
+  assert.ok(ended !== undefined);
+  assertComplete(ended, ground.output, 3);
+  assertExecutedOnce(ground, 3);
 });
 
 /** Both clients of one run. Under injected identities they prove the lock as two hosts do. */
@@ -181,15 +154,11 @@ const assertClientsDone = (outcomes: readonly MasterOutcome[], items: number): v
 };
 
 const plain: Readonly<Record<string, Mutation>> = {
-  truncated: (path, good) => truncateSync(path, Math.floor(good.length / 2)),
-  'a flipped byte': (path, good) => {
-    const bytes = Buffer.from(good);
-    bytes[20] = (bytes[20] as number) ^ 1;
-    writeFileSync(path, bytes);
+  'a directory': (path) => {
+    rmSync(path);
+    mkdirSync(path);
   },
-  'too large': (path) => truncateSync(path, 2 * 1024 * 1024),
-  'a directory': REPLACED['a directory'] as Mutation,
-  'a symbolic link': REPLACED['a symbolic link'] as Mutation,
+  'a symbolic link': replaceByLink,
 };
 
 test(`two clients, their lock file: ${Object.keys(plain).join(', ')}`, async (t) => {

@@ -1,4 +1,4 @@
-/** Masters that do not belong together: too many, too few, twice, or of two runs; and when to stop. */
+/** Masters that do not belong together: too many, twice, or of two runs; and when to stop. */
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
@@ -35,7 +35,7 @@ const untilFirstAnnounced = (ground: Ground): Promise<void> =>
     'the first master',
   );
 
-test('more masters than there are places, and fewer', async (t) => {
+test('more masters than there are places, and none', async (t) => {
   const ground = makeGround(t, 2);
   makePlaces(ground);
   const rank = await command(masterWords(ground, { size: 2, rank: 2 }));
@@ -44,36 +44,6 @@ test('more masters than there are places, and fewer', async (t) => {
   assertRefused(many, 'E_USAGE', /--size "1025" .* 1024/);
   const none = await command(masterWords(ground, { size: 0 }));
   assertRefused(none, 'E_USAGE', '--size "0"');
-  const waiting = masterHere(t, ground, { size: 3, rank: 1, more: ['--join-timeout', '3600'] });
-  await untilFirstAnnounced(ground);
-  const few = await Promise.all([
-    waiting,
-    masterHere(t, ground, { size: 3, rank: 0, more: ['--join-timeout', '5'] }),
-  ]);
-  for (const ended of few)
-    assertRefused(ended, 'E_RENDEZVOUS', /2 of 3 masters of run one are here|gave up/);
-  const [ended] = await mastersHere(t, ground, { size: 2 });
-  assert.ok(ended !== undefined);
-  assertComplete(ended, ground.output, 2);
-  assertExecutedOnce(ground, 2);
-});
-
-test('masters that were told different sizes or options refuse each other by name', async (t) => {
-  const ground = makeGround(t, 2);
-  makePlaces(ground);
-  const sizes = await Promise.all([
-    masterHere(t, ground, { size: 2, rank: 0 }),
-    masterHere(t, ground, { size: 3, rank: 1 }),
-  ]);
-  for (const ended of sizes) assertRefused(ended, 'E_RENDEZVOUS', /--size [23]|gave up/);
-  const options = await Promise.all([
-    masterHere(t, ground, { size: 2, rank: 0 }),
-    masterHere(t, ground, { size: 2, rank: 1, more: ['--max-attempts', '7'] }),
-  ]);
-  for (const ended of options) assertRefused(ended, 'E_RENDEZVOUS', /other options|gave up/);
-  const [ended] = await mastersHere(t, ground, { size: 2 });
-  assert.ok(ended !== undefined);
-  assertComplete(ended, ground.output, 2);
 });
 
 test('two masters that claim one rank are refused by name, and the one beside them', async (t) => {

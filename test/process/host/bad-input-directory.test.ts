@@ -1,19 +1,7 @@
 /** Directories that must not be worked in: one line that names the path, exit 69, nothing touched. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import {
-  chmodSync,
-  chownSync,
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  symlinkSync,
-  unlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { chmodSync, chownSync, existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { golden } from '../../support/golden.ts';
@@ -30,81 +18,20 @@ import { makeGround, type Ground } from '../cli-helpers.ts';
 import { CLI } from '../../support/processes.ts';
 import { mountSmall } from '../../support/mounts.ts';
 
-interface Case {
-  readonly name: string;
-  readonly spoil: (path: string) => void;
-  readonly mend: (path: string) => void;
-}
-
-const kept = (path: string): string => `${path}-kept`;
-
-const CASES: readonly Case[] = [
-  {
-    name: 'missing',
-    spoil: (path) => renameSync(path, kept(path)),
-    mend: (path) => renameSync(kept(path), path),
-  },
-  {
-    name: 'a symbolic link',
-    spoil: (path) => {
-      renameSync(path, kept(path));
-      symlinkSync(kept(path), path);
-    },
-    mend: (path) => {
-      unlinkSync(path);
-      renameSync(kept(path), path);
-    },
-  },
-  {
-    name: 'a file',
-    spoil: (path) => {
-      renameSync(path, kept(path));
-      writeFileSync(path, 'dear diary');
-    },
-    mend: (path) => {
-      assert.equal(readFileSync(path, 'utf8'), 'dear diary', 'untouched');
-      unlinkSync(path);
-      renameSync(kept(path), path);
-    },
-  },
-  {
-    name: 'writable by everybody',
-    spoil: (path) => chmodSync(path, 0o777),
-    mend: (path) => chmodSync(path, 0o700),
-  },
-];
-
-for (const which of ['coordination', 'output'] as const)
-  test(`the ${which} directory: ${CASES.map(({ name }) => name).join(', ')}`, async (t) => {
-    const ground = makeGround(t, 2);
-    makePlaces(ground);
-    const path = which === 'output' ? ground.output : directoryOf(ground);
-    for (const { spoil, mend } of CASES) {
-      spoil(path);
-      for (const ended of await mastersHere(t, ground, { size: 2 })) {
-        assertRefused(ended, 'E_DIRECTORY', path);
-        golden(t, ended.stderr);
-      }
-      mend(path);
-      assert.deepEqual(readdirSync(path), [], 'nothing was written');
-    }
-    const [ended] = await mastersHere(t, ground, { size: 2 });
-    assert.ok(ended !== undefined);
-    assertComplete(ended, ground.output, 2);
-    assertExecutedOnce(ground, 2);
-  });
-
-test("a coordination directory that holds somebody's files", async (t) => {
+test('a missing coordination or output directory is named by every master', async (t) => {
   const ground = makeGround(t, 2);
   makePlaces(ground);
-  const thesis = join(directoryOf(ground), 'thesis.tex');
-  writeFileSync(thesis, 'dear');
-  for (const ended of await mastersHere(t, ground, { size: 2 }))
-    assertRefused(ended, 'E_DIRECTORY', directoryOf(ground), /holds "thesis.tex"/);
-  assert.deepEqual(readdirSync(directoryOf(ground)), ['thesis.tex']);
-  rmSync(thesis);
-  const ended = await masterHere(t, ground);
-  assertComplete(ended, ground.output, 2);
+  for (const path of [directoryOf(ground), ground.output]) {
+    rmSync(path, { recursive: true });
+    for (const ended of await mastersHere(t, ground, { size: 2 })) {
+      assertRefused(ended, 'E_DIRECTORY', path);
+      golden(t, ended.stderr);
+    }
+    assert.ok(!existsSync(path), 'nothing was written');
+    mkdirSync(path);
+  }
+  assertComplete(await masterHere(t, ground), ground.output, 2);
+  assertExecutedOnce(ground, 2);
 });
 
 const NOBODY = 65_534;

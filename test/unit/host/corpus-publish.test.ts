@@ -22,6 +22,7 @@ import { RealOutputFiles } from '../../../src/host/fs/output-files.ts';
 import { RealCorpus, type CorpusOptions } from '../../../src/host/inputs/corpus.ts';
 import type { OutputFile } from '../../../src/base/ports/results.ts';
 import { buildResult, openResult } from '../../../src/base/records/result.ts';
+import { BROKEN, ofAnotherVersion } from '../../support/damage.ts';
 import { golden } from '../../support/golden.ts';
 import { temporaryDirectory, sha256 } from '../../support/fs.ts';
 
@@ -225,6 +226,42 @@ test('a torn sealed record is not published', async (t) => {
     message: new RegExp(`^${path}: truncated`),
   });
 });
+
+/** These are not what a crash leaves, so they are never replaced. */
+const FOREIGN: Readonly<Record<string, (path: string) => void>> = {
+  'another version': (path) => writeFileSync(path, ofAnotherVersion(readFileSync(path))),
+  oversized: (path) => truncateSync(path, 320 * 1024 * 1024 + 1),
+  'a directory': (path) => {
+    rmSync(path);
+    mkdirSync(path);
+  },
+  'a symbolic link': (path) => {
+    renameSync(path, `${path}.good`);
+    symlinkSync(`${path}.good`, path);
+  },
+};
+
+for (const where of ['sealed', 'published'] as const)
+  for (const how of Object.keys({ ...BROKEN, ...FOREIGN })) {
+    const isReplaced = where === 'published' && how in BROKEN;
+    test(`a damaged ${where} record is ${isReplaced ? 'replaced' : 'named'}: ${how}`, async (t) => {
+      const { master, at } = setUp(t);
+      const { record, digest } = await sealed(master(), 1, {});
+      const good = Buffer.from(record);
+      const path = where === 'sealed' ? join(at.attempt(1), 'result.json') : at.result;
+      mkdirSync(dirname(path), { recursive: true });
+      writeFileSync(path, BROKEN[how]?.(good) ?? good);
+      FOREIGN[how]?.(path);
+      if (!isReplaced) {
+        const refusal = { code: 'E_RECORD', message: new RegExp(path) };
+        await assert.rejects(master().publish(ITEM, 1, digest), refusal);
+        rmSync(path, { recursive: true });
+        writeFileSync(path, good);
+      }
+      await master().publish(ITEM, 1, digest);
+      assert.deepEqual(readFileSync(at.result), good);
+    });
+  }
 
 test('an older token never replaces the result of a newer one, which replaces it', async (t) => {
   for (let round = 0; round < 2; round++) {

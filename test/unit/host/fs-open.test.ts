@@ -162,3 +162,24 @@ describe('opening an output directory', () => {
     await assert.rejects(openOutputDirectory(`${root}/out`), goldenError(test, 'E_DIRECTORY'));
   });
 });
+
+describe('opening either directory', () => {
+  it('names a link or a file, and leaves it alone', async (test) => {
+    const root = temporaryDirectory(test);
+    mkdirSync(`${root}/real`);
+    symlinkSync('real', `${root}/link`);
+    writeFileSync(`${root}/file`, 'dear diary');
+    for (const open of [openCoordinationDirectory, openOutputDirectory]) {
+      await assert.rejects(
+        open(`${root}/link`),
+        failsWith('E_DIRECTORY', /\/link is a symbolic link/),
+      );
+      await assert.rejects(
+        open(`${root}/file`),
+        failsWith('E_DIRECTORY', /\/file is not a directory/),
+      );
+    }
+    assert.deepEqual(readdirSync(`${root}/real`), []);
+    assert.equal(readFileSync(`${root}/file`, 'utf8'), 'dear diary');
+  });
+});
