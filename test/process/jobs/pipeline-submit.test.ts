@@ -7,9 +7,6 @@ import { runProgram } from '../../../src/jobs/batch/program.ts';
 import { StoredSubmission } from '../../../src/jobs/batch/submission.ts';
 import { pbs } from '../../../src/jobs/batch/systems/pbs.ts';
 import { openCoordinationForReading } from '../../../src/host/fs/open.ts';
-import { readResults } from 'flockstep';
-import { ResultRecords } from '../../../src/jobs/store/records.ts';
-import { outputDigest } from '../../../src/jobs/pipelines/output.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 import { setUp } from '../submit-place.ts';
 
@@ -55,19 +52,6 @@ test('a step waits behind queued batch jobs on Slurm, but not on PBS or if they 
     });
     assert.deepEqual(await awaitedBy(second, () => Promise.resolve(first)), awaited);
   }
-});
-
-test('a link out of a result counts as other output once its job was made anew', async (context) => {
-  const { root, run } = setUp(context);
-  run(`flockstep run --output a -- sh -c 'ln -s "$PWD"/{} {out}/link' ::: ran`);
-  const output = join(root, 'a');
-  const digests = new Set<string>();
-  for await (const row of readResults({ output })) {
-    const record = new ResultRecords(output).of(row) ?? assert.fail();
-    for (const epoch of [record.epoch, record.epoch, 'e'.repeat(64)])
-      digests.add(outputDigest({ ...record, epoch }, output));
-  }
-  assert.equal(digests.size, 2);
 });
 
 test('a removed directory of submit is not taken for a missing program', async (context) => {

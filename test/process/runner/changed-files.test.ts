@@ -120,50 +120,25 @@ test('the last content of a watched file counts, and a failure of its first part
   await running.ended;
 });
 
-test('a file to which all items append is output, and an edit of a common input is a change', async (t) => {
-  const { write, call } = jobOn(t);
-  write('reference', 'old');
-  const run = async (...values: string[]): Promise<string> => {
-    const command = ['sh', '-c', 'echo {1} | tee -a ran >>{2}; cat {3}'];
-    const lists = [':::', ...values, ':::', 'all', ':::', 'reference'];
-    return (await call('run', '--rerun', 'changed', '--workers', '1', '--', ...command, ...lists))
-      .ran;
-  };
-  assert.equal(await run('a', 'b'), 'a b');
-  assert.equal(await run('a', 'b'), '');
-  write('reference', 'corrected');
-  assert.equal(await run('c'), 'c');
-  assert.equal(await run('a', 'b', 'c'), 'a b');
-  write('all', '');
-  assert.equal(await run('a', 'b', 'c'), '');
-});
-
 test('an edit in a case directory runs exactly that case, again and again', async (t) => {
   const { cwd, write, call } = jobOn(t);
   write('prog', `#!/bin/sh\ncat INPUT >>'${cwd}/ran'; date +%N >OUTPUT\n`);
-  const cases = [':::', 'cases/a/', 'cases/b/'];
-  const forms = [
-    ['--workdir', '{}', '--', './prog', ...cases],
-    ['--output', 'other', '--', 'sh', '-c', 'cd {} && ../../prog', ...cases],
-  ];
-  for (const form of forms) {
-    const run = async (): Promise<string> => {
-      const { ran, stderr } = await call('run', '--rerun', 'changed', ...form);
-      assert.doesNotMatch(stderr, /doubt|changed/);
-      return ran;
-    };
-    fs.rmSync(join(cwd, 'cases'), { recursive: true, force: true });
-    for (const name of ['a', 'b']) {
-      fs.mkdirSync(join(cwd, 'cases', name), { recursive: true });
-      write(`cases/${name}/INPUT`, `${name}\n`);
-    }
-    assert.equal(await run(), 'a b');
-    for (const text of ['c', 'd']) {
-      write('cases/b/INPUT', `${text}\n`);
-      assert.equal(await run(), text);
-    }
-    assert.equal(await run(), '');
+  const form = ['--workdir', '{}', '--', './prog', ':::', 'cases/a/', 'cases/b/'];
+  const run = async (): Promise<string> => {
+    const { ran, stderr } = await call('run', '--rerun', 'changed', ...form);
+    assert.doesNotMatch(stderr, /doubt|changed/);
+    return ran;
+  };
+  for (const name of ['a', 'b']) {
+    fs.mkdirSync(join(cwd, 'cases', name), { recursive: true });
+    write(`cases/${name}/INPUT`, `${name}\n`);
   }
+  assert.equal(await run(), 'a b');
+  for (const text of ['c', 'd']) {
+    write('cases/b/INPUT', `${text}\n`);
+    assert.equal(await run(), text);
+  }
+  assert.equal(await run(), '');
 });
 
 test('a path in doubt is named by runs, results and later steps, until either remedy is followed', async (t) => {

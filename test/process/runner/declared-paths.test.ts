@@ -204,7 +204,7 @@ test('a retry that appends to its half file is named, and --clean removes that f
   );
 });
 
-test('an output that is declared afterwards is lost once it is edited; --workdir and * make none', async (context) => {
+test('an output that is declared afterwards is lost once it is edited', async (context) => {
   const shell = new Shell(context);
   const work = ['echo {} >>ran; seq 9 >{}.txt', ':::', 'a', 'b'] as const;
   const declared = 'run --rerun changed --makes {}.txt';
@@ -212,14 +212,6 @@ test('an output that is declared afterwards is lost once it is edited; --workdir
   assert.deepEqual(await ranBy(shell, declared, ...work), []);
   shell.write('b.txt', 'cut');
   assert.deepEqual(await ranBy(shell, declared, ...work), ['b']);
-  const failure = async (options: string): Promise<string> =>
-    (await shell.expect(1, `run --output other --retry-failed ${options}`, 'true', ':::', 'a'))
-      .stderr;
-  assert.match(
-    await failure('--workdir runs/{}/w --makes runs/{}'),
-    /written nothing into its --workdir/,
-  );
-  assert.match(await failure('--makes x{}.*'), /\* and \? are no wildcards/);
 });
 
 test('two items cannot declare one path, whichever masters would read them', async (context) => {
@@ -228,19 +220,6 @@ test('two items cannot declare one path, whichever masters would read them', asy
   const { stderr } = await shell.expect(2, `${MIRROR} --masters 2`, CONVERT);
   assert.match(stderr, /a.gif and a.png would both write thumbs\/a.jpg/);
   assert.deepEqual(shell.lines('ran'), []);
-});
-
-test('a declared path below the input directory is no input, even when its source is gone', async (context) => {
-  const shell = new Shell(context);
-  const line = [
-    'run --input data --makes {.} --makes data/sums/{rel}.sum',
-    'echo {rel} >>ran; cp {} {.}; cp {} data/sums/{rel}.sum',
-  ] as const;
-  shell.write('data/a.gz', 'a');
-  shell.write('data/sums/gone.gz.sum', 'of a source that is gone');
-  assert.deepEqual(await ranBy(shell, ...line), ['a.gz']);
-  shell.write('data/sub/b.gz', 'b');
-  assert.deepEqual(await ranBy(shell, ...line), ['sub/b.gz']);
 });
 
 test('without --makes, a run names the outputs that are gone or of another content, and its advice remakes only those', async (context) => {

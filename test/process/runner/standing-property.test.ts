@@ -1,162 +1,29 @@
-/**
- * The invariant of docs/reference/identity.md, on random lines: after an edit of any path that a line
- * names, a result is outdated or lost, or the run has named the path as not compared.
- */
+/** A run applies the rules that process/host/standing-property.test.ts tries on random lines. */
 import assert from 'node:assert/strict';
-import { chmodSync, readFileSync, utimesSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { test } from 'node:test';
 import { DIRECTORY_NAMES_MAX } from '../../../src/base/records/limits.ts';
-import { SeededRandom } from '../../../src/testing/sim/random.ts';
-import { amount } from '../../support/long.ts';
 import { Shell } from '../pipeline-helpers.ts';
 
-const WRITTEN_AT = 1e9;
-const ITEMS = ['a', 'b'];
-const OWN_FILES_MAX = 64;
-
-interface Path {
-  /** As the line names it, if it does so as an input. */
-  readonly word?: string;
-  /** The files that exist before the run. */
-  readonly files?: readonly string[];
-  readonly bytes?: number;
-  /** Default: the last of `files`. */
-  readonly edited?: string;
-  /** What the run calls the path if it cannot compare it. Without this, the path must be compared. */
-  readonly namedAs?: string;
-  readonly script?: string;
-  readonly makes?: string;
-  readonly isSticky?: boolean;
-}
-
-const filesIn = (directory: string, count: number): string[] =>
-  Array.from({ length: count }, (_, at) => `${directory}/${at}.dat`);
-const ownFiles = (name: string, count: number): string[] =>
-  ITEMS.flatMap((item) => filesIn(`${name}/${item}`, count));
-
-const declaredDirectory = (name: string, count: number): Path => ({
-  makes: `${name}/{}`,
-  script: `mkdir ${name}/{}; seq -f ${name}/{}/%g.out ${count} | xargs touch`,
-  edited: `${name}/b/${count}.out`,
+test('a run names the paths that it does not compare, and notices an edit of the others', async (context) => {
+  const shell = new Shell(context);
+  for (const name of ['mixed/table', 'idx/genome.1.bt2']) shell.write(name, 'x');
+  for (let at = 0; at <= DIRECTORY_NAMES_MAX; at += 1) shell.write(`over/${at}.dat`);
+  const line = 'run --rerun changed --workers 1 --makes mixed/{}/r';
+  const script = ': mixed over filled idx/genome; mkdir -p filled; touch filled/"$1" mixed/{}/r';
+  const command = [script, 'sh', '{}', ':::', 'a', 'b'] as const;
+  const toRun = async (): Promise<number> => {
+    const { stdout } = await shell.expect(0, `${line} --dry-run --json`, ...command);
+    return (JSON.parse(stdout) as { toRun: number }).toRun;
+  };
+  await shell.expect(0, line, ...command);
+  const { stderr } = await shell.expect(0, line, ...command);
+  assert.match(stderr, /done already/);
+  assert.match(stderr, /not compared: .*into over/);
+  assert.match(stderr, /not compared: .*filled/);
+  assert.match(stderr, /not compared: idx\/genome\.\*/);
+  assert.equal(await toRun(), 0);
+  shell.write('mixed/a/r', 'edited');
+  assert.equal(await toRun(), 1);
+  shell.write('mixed/table', 'edited');
+  assert.equal(await toRun(), 2);
 });
-
-/** Each has its own names, so any of them can stand in one line. */
-const PATHS: readonly Path[] = [
-  { word: 'ref.fa', files: ['ref.fa'] },
-  { word: 'plain', files: ['plain'] },
-  { word: 'long.bin', files: ['long.bin'], bytes: 70_000 },
-  { word: 'reads/{}.fq', files: ['reads/a.fq', 'reads/b.fq'] },
-  { word: 'test', files: ['test/x'] },
-  { word: 'sort', files: ['sort'] },
-  { word: 'deep', files: ['deep/x/y/z'] },
-  { word: 'full', files: filesIn('full', DIRECTORY_NAMES_MAX) },
-  { word: 'over', files: filesIn('over', DIRECTORY_NAMES_MAX + 1), namedAs: 'over' },
-  { word: 'few/{}', files: ownFiles('few', OWN_FILES_MAX) },
-  { word: 'many/{}', files: ownFiles('many', OWN_FILES_MAX + 1) },
-  { word: 'data', files: ['data/table'], script: 'echo >data/fit-{}.txt' },
-  { word: 'logged', files: ['logged/table'], script: 'echo | tee -a logged/log' },
-  { word: 'bare', files: ['bare/table'], script: 'echo >bare/{}', namedAs: 'bare/table' },
-  { word: 'mixed', files: ['mixed/table'], makes: 'mixed/{}/r', script: 'touch mixed/{}/r' },
-  { word: 'cases/{}', files: ownFiles('cases', 1), script: 'echo >cases/{}/log' },
-  {
-    word: 'alike',
-    files: ['alike/x', 'alike/in.txt'],
-    script: 'echo >alike/{}.txt',
-    namedAs: 'alike/in.txt',
-  },
-  {
-    word: 'filled',
-    script: 'mkdir -p filled; touch filled/"$1"',
-    edited: 'filled/a',
-    namedAs: 'filled',
-  },
-  { word: 'idx/genome', files: ['idx/genome.1.bt2'], namedAs: 'idx/genome.*' },
-  { word: 'public', files: ['public/x'], isSticky: true, namedAs: 'public' },
-  { script: 'ls lanes/*.fq', files: ['lanes/1.fq'], namedAs: 'lanes/*.fq' },
-  { script: 'ls days/$(echo 1).csv', files: ['days/1.csv'], namedAs: 'days/$….csv' },
-  { script: 'echo >{}.log', edited: 'a.log', namedAs: 'a.log' },
-  { makes: '{}.sum', script: 'echo >{}.sum', edited: 'a.sum' },
-  declaredDirectory('frames', DIRECTORY_NAMES_MAX),
-  declaredDirectory('movies', DIRECTORY_NAMES_MAX + 1),
-];
-const PATHS_OF_A_LINE = 5;
-const LINES_OF_A_ROUND = Math.ceil(PATHS.length / PATHS_OF_A_LINE);
-
-/** Each round of seeds has every path once. */
-const pathsOf = (seed: number): Path[] => {
-  const random = new SeededRandom(`round ${Math.floor(seed / LINES_OF_A_ROUND)}`);
-  const shuffled = PATHS.map((path) => ({ path, key: random.unit() })).toSorted(
-    (a, b) => a.key - b.key,
-  );
-  const first = (seed % LINES_OF_A_ROUND) * PATHS_OF_A_LINE;
-  return shuffled.slice(first, first + PATHS_OF_A_LINE).map(({ path }) => path);
-};
-
-/** The script and the arguments after it, with each word in a random position and spelling. */
-const commandOf = (paths: readonly Path[], root: string, random: SeededRandom): string[] => {
-  const choose = <T>(all: readonly T[]): T => all[random.below(all.length)] as T;
-  const statements: string[] = [];
-  const words = ['sh', '{}'];
-  for (const { word, script } of paths) {
-    if (script !== undefined) statements.push(script);
-    if (word === undefined) continue;
-    const isProgram = ['test', 'sort'].includes(word);
-    const spelled = isProgram ? word : choose([word, `./${word}`, `${root}/${word}`, `.//${word}`]);
-    choose([
-      () => words.push(spelled),
-      () => words.push(`--in=${spelled}`),
-      () => words.push(`in=${spelled}`),
-      () => statements.push(`: ${spelled}`),
-      () => statements.push(`: --in="${spelled}"`),
-      () => statements.push(`D=${root}; : "$D"/${word}`),
-    ])();
-  }
-  return [[...statements, 'true'].join('; '), ...words, ':::', ...ITEMS];
-};
-
-for (let seed = 0; seed < amount('FLOCKSTEP_SEEDS', LINES_OF_A_ROUND, 100); seed += 1)
-  test(`an edit of a named path outdates a result, or the run has named it, seed ${seed}`, async (context) => {
-    const shell = new Shell(context);
-    const paths = pathsOf(seed);
-    const write = (name: string, text: string): void => {
-      shell.write(name, text);
-      utimesSync(join(shell.path, name), WRITTEN_AT, WRITTEN_AT);
-    };
-    for (const { files = [], bytes = 1, word = '', isSticky } of paths) {
-      for (const name of files) write(name, 'x'.repeat(bytes));
-      if (isSticky === true) chmodSync(join(shell.path, word), 0o1777);
-    }
-    const command = commandOf(paths, shell.path, new SeededRandom(seed));
-    const makes = paths.flatMap((path) =>
-      path.makes === undefined ? [] : `--makes ${path.makes}`,
-    );
-    const line = ['run --rerun changed --workers 1', ...makes].join(' ');
-    const toRun = async (): Promise<number> => {
-      const { stdout } = await shell.expect(0, `${line} --dry-run --json`, ...command);
-      return (JSON.parse(stdout) as { toRun: number }).toRun;
-    };
-    await shell.expect(0, line, ...command);
-    const { stderr } = await shell.expect(0, line, ...command);
-    const said = `${command.join(' ')}\n${stderr}`;
-    assert.match(stderr, /done already/, said);
-    const notCompared = stderr.split('\n').filter((text) => text.includes('not compared'));
-
-    for (const { files = [], edited = files.at(-1) ?? '', namedAs } of paths) {
-      if (namedAs !== undefined) {
-        assert.ok(
-          notCompared.some((text) => text.includes(namedAs)),
-          `${namedAs} is not named: ${said}`,
-        );
-        continue;
-      }
-      const path = join(shell.path, edited);
-      const text = readFileSync(path, 'utf8');
-      writeFileSync(path, `${text.slice(0, -1)}y`);
-      assert.ok((await toRun()) > 0, `an edit of ${edited} is not noticed: ${said}`);
-      // The next edit must be the only change. Output is remade, because its time cannot be restored.
-      if (files.includes(edited)) write(edited, text);
-      else await shell.expect(0, `${line} --clean`, ...command);
-      assert.equal(await toRun(), 0, said);
-    }
-  });

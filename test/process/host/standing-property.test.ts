@@ -1,0 +1,155 @@
+/**
+ * The invariant of docs/reference/identity.md, on random lines: after an edit of any path that a line
+ * names, a result is outdated or lost, or the run has named the path as not compared.
+ */
+import assert from 'node:assert/strict';
+import { chmodSync, readFileSync, utimesSync, writeFileSync } from 'node:fs';
+import { test } from 'node:test';
+import { DIRECTORY_NAMES_MAX } from '../../../src/base/records/limits.ts';
+import { SeededRandom } from '../../../src/testing/sim/random.ts';
+import { amount } from '../../support/long.ts';
+import { put } from '../../unit/support/inputs.ts';
+import { enterNewDirectory, Line } from '../../unit/support/line.ts';
+
+const WRITTEN_AT = 1e9;
+const ITEMS = ['a', 'b'];
+const OWN_FILES_MAX = 64;
+
+interface Path {
+  /** As the line names it, if it does so as an input. */
+  readonly word?: string;
+  /** The files that exist before the run. */
+  readonly files?: readonly string[];
+  readonly bytes?: number;
+  /** Default: the last of `files`. */
+  readonly edited?: string;
+  /** What the run calls the path if it cannot compare it. Without this, the path must be compared. */
+  readonly namedAs?: string;
+  readonly script?: string;
+  readonly makes?: string;
+  readonly isSticky?: boolean;
+}
+
+const filesIn = (directory: string, count: number): string[] =>
+  Array.from({ length: count }, (_, at) => `${directory}/${at}.dat`);
+const ownFiles = (name: string, count: number): string[] =>
+  ITEMS.flatMap((item) => filesIn(`${name}/${item}`, count));
+
+const declaredDirectory = (name: string, count: number): Path => ({
+  makes: `${name}/{}`,
+  script: `mkdir ${name}/{}; seq -f ${name}/{}/%g.out ${count} | xargs touch`,
+  edited: `${name}/b/${count}.out`,
+});
+
+/** Each has its own names, so any of them can stand in one line. */
+const PATHS: readonly Path[] = [
+  { word: 'ref.fa', files: ['ref.fa'] },
+  { word: 'plain', files: ['plain'] },
+  { word: 'long.bin', files: ['long.bin'], bytes: 70_000 },
+  { word: 'reads/{}.fq', files: ['reads/a.fq', 'reads/b.fq'] },
+  { word: 'test', files: ['test/x'] },
+  { word: 'sort', files: ['sort'] },
+  { word: 'deep', files: ['deep/x/y/z'] },
+  { word: 'full', files: filesIn('full', DIRECTORY_NAMES_MAX) },
+  { word: 'over', files: filesIn('over', DIRECTORY_NAMES_MAX + 1), namedAs: 'over' },
+  { word: 'few/{}', files: ownFiles('few', OWN_FILES_MAX) },
+  { word: 'many/{}', files: ownFiles('many', OWN_FILES_MAX + 1) },
+  { word: 'data', files: ['data/table'], script: 'echo >data/fit-{}.txt' },
+  { word: 'logged', files: ['logged/table'], script: 'echo | tee -a logged/log' },
+  { word: 'bare', files: ['bare/table'], script: 'echo >bare/{}', namedAs: 'bare/table' },
+  { word: 'mixed', files: ['mixed/table'], makes: 'mixed/{}/r', script: 'touch mixed/{}/r' },
+  { word: 'cases/{}', files: ownFiles('cases', 1), script: 'echo >cases/{}/log' },
+  {
+    word: 'alike',
+    files: ['alike/x', 'alike/in.txt'],
+    script: 'echo >alike/{}.txt',
+    namedAs: 'alike/in.txt',
+  },
+  {
+    word: 'filled',
+    script: 'mkdir -p filled; touch filled/"$1"',
+    edited: 'filled/a',
+    namedAs: 'filled',
+  },
+  { word: 'idx/genome', files: ['idx/genome.1.bt2'], namedAs: 'idx/genome.*' },
+  { word: 'public', files: ['public/x'], isSticky: true, namedAs: 'public' },
+  { script: 'ls lanes/*.fq', files: ['lanes/1.fq'], namedAs: 'lanes/*.fq' },
+  { script: 'ls days/$(echo 1).csv', files: ['days/1.csv'], namedAs: 'days/$….csv' },
+  { script: 'echo >{}.log', edited: 'a.log', namedAs: 'a.log' },
+  { makes: '{}.sum', script: 'echo >{}.sum', edited: 'a.sum' },
+  declaredDirectory('frames', DIRECTORY_NAMES_MAX),
+  declaredDirectory('movies', DIRECTORY_NAMES_MAX + 1),
+];
+const PATHS_OF_A_LINE = 5;
+const LINES_OF_A_ROUND = Math.ceil(PATHS.length / PATHS_OF_A_LINE);
+
+/** Each round of seeds has every path once. */
+const pathsOf = (seed: number): Path[] => {
+  const random = new SeededRandom(`round ${Math.floor(seed / LINES_OF_A_ROUND)}`);
+  const shuffled = PATHS.map((path) => ({ path, key: random.unit() })).toSorted(
+    (a, b) => a.key - b.key,
+  );
+  const first = (seed % LINES_OF_A_ROUND) * PATHS_OF_A_LINE;
+  return shuffled.slice(first, first + PATHS_OF_A_LINE).map(({ path }) => path);
+};
+
+/** A script with arguments, with each word in a random position and spelling. */
+const commandOf = (paths: readonly Path[], root: string, random: SeededRandom): string[] => {
+  const choose = <T>(all: readonly T[]): T => all[random.below(all.length)] as T;
+  const statements: string[] = [];
+  const words = ['sh', '{}'];
+  for (const { word, script } of paths) {
+    if (script !== undefined) statements.push(script);
+    if (word === undefined) continue;
+    const isProgram = ['test', 'sort'].includes(word);
+    const spelled = isProgram ? word : choose([word, `./${word}`, `${root}/${word}`, `.//${word}`]);
+    choose([
+      () => words.push(spelled),
+      () => words.push(`--in=${spelled}`),
+      () => words.push(`in=${spelled}`),
+      () => statements.push(`: ${spelled}`),
+      () => statements.push(`: --in="${spelled}"`),
+      () => statements.push(`D=${root}; : "$D"/${word}`),
+    ])();
+  }
+  return ['sh', '-c', [...statements, 'true'].join('; '), ...words];
+};
+
+for (let seed = 0; seed < amount('FLOCKSTEP_SEEDS', LINES_OF_A_ROUND, 100); seed += 1)
+  test(`an edit of a named path outdates a result, or the run has named it, seed ${seed}`, async (context) => {
+    const root = enterNewDirectory(context);
+    const paths = pathsOf(seed);
+    const write = (name: string, text: string): void => {
+      put(root, { [name]: text });
+      utimesSync(name, WRITTEN_AT, WRITTEN_AT);
+    };
+    for (const { files = [], bytes = 1, word = '', isSticky } of paths) {
+      for (const name of files) write(name, 'x'.repeat(bytes));
+      if (isSticky === true) chmodSync(word, 0o1777);
+    }
+    const command = commandOf(paths, root, new SeededRandom(seed));
+    const line = new Line({ command, makes: paths.flatMap(({ makes }) => makes ?? []) });
+    await line.run(ITEMS);
+    const { toRun, findNotCompared } = await line.judge();
+    const notCompared = await findNotCompared();
+    const said = [command.join(' '), ...notCompared].join('\n');
+    assert.deepEqual(toRun, [], said);
+
+    for (const { files = [], edited = files.at(-1) ?? '', namedAs } of paths) {
+      if (namedAs !== undefined) {
+        assert.ok(
+          notCompared.some((text) => text.includes(namedAs)),
+          `${namedAs} is not named: ${said}`,
+        );
+        continue;
+      }
+      const text = readFileSync(edited, 'utf8');
+      writeFileSync(edited, `${text.slice(0, -1)}y`);
+      const { toRun: outdated } = await line.judge();
+      assert.ok(outdated.length > 0, `an edit of ${edited} is not noticed: ${said}`);
+      // The next edit must be the only change. Output is remade, because its time cannot be restored.
+      if (files.includes(edited)) write(edited, text);
+      else await line.run(outdated, { cleans: true });
+      assert.deepEqual((await line.judge()).toRun, [], said);
+    }
+  });

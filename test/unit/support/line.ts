@@ -1,0 +1,115 @@
+/** Runs the commands of a line without a job, and asks the rules what a later run would find. */
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import type { TestContext } from 'node:test';
+import type { ComparedPath, MadePath } from '../../../src/base/records/items/item.ts';
+import {
+  notComparedTexts,
+  uncheckedOutputTexts,
+} from '../../../src/base/records/items/standing.ts';
+import { commandExpander } from '../../../src/base/template/expansion.ts';
+import { fileWordsOf } from '../../../src/base/template/file-words.ts';
+import type { CommandSource } from '../../../src/base/template/template.ts';
+import { DeclaredOutputs } from '../../../src/host/inputs/declared-outputs.ts';
+import { realDependencies } from '../../../src/host/inputs/dependencies.ts';
+import { faultOfMade } from '../../../src/host/inputs/made-paths.ts';
+import { PathComparison } from '../../../src/host/inputs/path-states.ts';
+import { programFiles } from '../../../src/host/workers/command/programs.ts';
+import { PathRule } from '../../../src/runner/ledger/rules/dependencies.ts';
+import { temporaryDirectory } from '../../support/fs.ts';
+
+/** Makes a temporary directory the working directory until the test ends. */
+export const enterNewDirectory = (context: TestContext): string => {
+  const before = process.cwd();
+  context.after(() => process.chdir(before));
+  process.chdir(temporaryDirectory(context));
+  return process.cwd();
+};
+
+/** The values of an item's name are separated by spaces. */
+export const itemOf = (name: string) => ({
+  id: '',
+  out: null,
+  path: name,
+  parameters: name.split(' ').map((value, at) => ({ name: `${at + 1}`, value })),
+});
+
+interface Attempt {
+  readonly paths: readonly ComparedPath[];
+  readonly made: readonly MadePath[];
+}
+
+interface Findings {
+  /** The items that are outdated or lost. */
+  readonly toRun: string[];
+  readonly doubted: string[];
+  readonly findNotCompared: () => Promise<string[]>;
+}
+
+export class Line {
+  private readonly source: CommandSource;
+  private readonly last = new Map<string, Attempt>();
+  private readonly replaced: Attempt[] = [];
+
+  constructor(source: CommandSource) {
+    this.source = source;
+  }
+
+  async run(names: readonly string[], { cleans = false } = {}): Promise<void> {
+    const port = this.openPort();
+    const outputs = new DeclaredOutputs(this.source, cleans ? [] : null);
+    for (const name of names) {
+      const item = itemOf(name);
+      const prepared = await outputs.prepare(item);
+      assert.ok('findMade' in prepared, JSON.stringify(prepared));
+      await port.look();
+      await port.beginCommand();
+      const files = await port.beginFiles(item as never);
+      const expansion = commandExpander(this.source)(item);
+      assert.ok('argv' in expansion);
+      const [program = '', ...words] = expansion.argv;
+      execFileSync(program, words);
+      files?.end();
+      await port.look();
+      const found = await prepared.findMade(false);
+      assert.ok('made' in found, JSON.stringify(found));
+      const earlier = this.last.get(name);
+      if (earlier !== undefined) this.replaced.push(earlier);
+      this.last.set(name, { paths: (await files?.paths(false)) ?? [], made: found.made });
+    }
+  }
+
+  async judge(): Promise<Findings> {
+    const [rule, { differing }] = [new PathRule(), new PathComparison()];
+    const attempts = [];
+    for (const [name, attempt] of this.last)
+      attempts.push({ name, ...attempt, others: await differing(attempt.paths) });
+    for (const { paths } of this.replaced) rule.noteWrites(paths, null);
+    for (const { paths, others } of attempts) rule.noteWrites(paths, others);
+    for (const { name, paths } of attempts) rule.noteReads(name, paths, true);
+    const toRun: string[] = [];
+    const doubted: string[] = [];
+    for (const { name, paths, others, made } of attempts) {
+      const kinds = [...paths, ...others].map((path) => rule.judge(path, others.includes(path)));
+      const faults = await Promise.all(made.map((path) => faultOfMade(path)));
+      if (kinds.includes('edited') || faults.some((fault) => fault !== null)) toRun.push(name);
+      if (kinds.includes('doubted')) doubted.push(name);
+    }
+    return { toRun, doubted, findNotCompared: () => this.notCompared(rule) };
+  }
+
+  private async notCompared(rule: PathRule): Promise<string[]> {
+    const items = [...this.last.keys()].map((name) => ({ ...itemOf(name), name }));
+    const facts = { isCreated: (name: string) => rule.isCreated(name) };
+    const all = (await this.openPort().standingsOf?.(items, facts)) ?? [];
+    return [...notComparedTexts(all), ...uncheckedOutputTexts(all)];
+  }
+
+  private openPort(): ReturnType<typeof realDependencies> {
+    const { source } = this;
+    return realDependencies(() => programFiles(source.command), {
+      fileWords: (namesFile) =>
+        fileWordsOf(source, { environment: {}, here: process.cwd() }, namesFile),
+    });
+  }
+}
