@@ -284,8 +284,6 @@ describe('jobs that the releases since 7f1ba5e stored', { concurrency: 3 }, () =
         join(job.path, ['group', 'rounds'].includes(name) ? 'job' : 'out/.flockstep'),
       )
         .map((path) => relative(job.path, path))
-        // The `inspect` of d545acc does not know the records of `iterate`.
-        .filter((path) => !path.includes('/iterations/'))
         .filter((path) => /\.(json|jsonl|ndjson)$/.test(path));
       const { stdout } = await command(['inspect', '--json', ...paths], {
         cwd: job.path,

@@ -9,6 +9,7 @@
  */
 import { COVERAGE_BYTES_MAX } from '../../../base/records/exploration/entry.ts';
 import { openRecord, openText, type RecordKind } from '../../../base/records/envelope.ts';
+import { ITERATION } from '../../../base/records/generated/iteration.ts';
 import { NONCE } from '../../../base/records/generated/nonce.ts';
 import {
   EVIDENCE_BYTES_MAX,
@@ -62,6 +63,7 @@ import {
   describeRequest,
   describeEndings,
   describeEvidence,
+  describeIteration,
   describeJob,
   describeManifest,
   describeNonce,
@@ -203,6 +205,7 @@ const ROWS: ReadonlyMap<string, Row> = new Map<string, Row>([
   ...sealed('endings of a ledger segment', ENDINGS, describeEndings, TRANSACTION_BYTES_MAX),
   ...sealed('evidence', EVIDENCE, describeEvidence, EVIDENCE_BYTES_MAX),
   ...sealed('delays of a proof', PROOF_DELAYS, describeProofDelays),
+  ...sealed('state of iterate', ITERATION, describeIteration),
   ...sealed('result', RESULT, describeResult, RESULT_BYTES_MAX),
   ...sealed('life of a journal', CALL_LIFE, describeLife),
   // The schema of a journal segment is that of its first line.

@@ -29,6 +29,7 @@ import {
   type Transaction,
   type View,
 } from '../../../base/records/record-kinds.ts';
+import type { Iteration } from '../../../base/records/generated/iteration.ts';
 import type { Nonce } from '../../../base/records/generated/nonce.ts';
 import type { ProofDelays } from '../../../base/records/generated/proof-delays.ts';
 import type { Result } from '../../../base/records/result.ts';
@@ -281,6 +282,12 @@ export const describeProofDelays = ({ view, generation, delays }: ProofDelays): 
       fact(`rank ${reader}`, `confirmed the write of rank ${holder} after ${ms} ms`),
     ),
   );
+
+export const describeIteration = ({ program, state, isLast, members }: Iteration): Description =>
+  description(`after round ${state.round} of computation ${program.position}`, [
+    fact('finished', isLast ? 'yes' : 'no'),
+    fact('group', plural(members, 'member')),
+  ]);
 
 const endOf = ({ exitStatus, signal, timedOut }: Result): string => {
   if (timedOut) return 'timed out';
