@@ -7,12 +7,8 @@ import { describe, it } from 'node:test';
 import { signalEach } from '../support/processes.ts';
 import { breakJob, NO_TIMEOUTS, type Break } from '../support/renewal-failure.ts';
 import { ITEMS, Job, type Settings } from '../support/renewal-job.ts';
-import { shimForSuite, shimMissing } from './shim.ts';
 import { inLongForm, isLong } from '../support/long.ts';
 import { waitUntil } from '../support/wait.ts';
-
-/** Of any view. */
-const LOCKS = '/cluster.';
 
 /** Another file with the same bytes under the same name. */
 const replaceLock = (job: Job): void => {
@@ -40,52 +36,47 @@ const replaceDirectory = (job: Job, path: string): void => {
   }
 };
 
-/** In the middle of a generation: the nonces of the holders lie there, and others are still to take their locks. */
-const amid = async (job: Job, strike: (job: Job) => void): Promise<void> => {
-  job.masters[1]?.setRules([`flock delay 2000 * ${LOCKS}`]);
-  const litmus = job.state('litmus');
-  await waitUntil(
-    () => readdirSync(litmus).some((name) => name.endsWith('.fresh')),
-    'a generation in flight',
-  );
-  strike(job);
-  job.masters[1]?.setRules([]);
-};
-
 type FileBreak = Omit<Break, 'job'> & { masters: number; settings?: Settings; items?: number };
+
+/** Commands that ignore TERM. That of the first item never ends, so the job outlasts any delay. */
+const commandOf = (seconds: number): string[] => [
+  'sh',
+  '-c',
+  `grep -qx 'input 0' "$1" && exec sleep 3600; trap "" TERM; sleep ${seconds}; cat "$1"`,
+  'sh',
+  '{}',
+];
+
+/**
+ * Masters whose coordination directory is exchanged cannot reach each other, so only a timeout ends
+ * them. A renewal gets a third of the TTL, which makes it as patient as every wait of the tests.
+ */
+const TIMEOUTS = { memberTtlMs: 180_000, clusterTimeoutMs: 60_000 };
 
 /** Nothing of the job looks at a file while its commands run: the renewal alone notices. */
 const QUIET = {
   isQuiet: true,
   items: 4,
-  settings: { command: ['sh', '-c', 'sleep 3600', 'sh', '{}'] },
+  settings: { ...TIMEOUTS, command: ['sh', '-c', 'sleep 3600', 'sh', '{}'] },
 };
 
 /** Commands end all the time, so the work may notice before the renewal does. */
-const BUSY = {
-  items: 600,
-  settings: { command: ['sh', '-c', 'trap "" TERM; sleep 0.4; cat "$1"', 'sh', '{}'] },
-};
+const BUSY = { items: 600, settings: { command: commandOf(0.4) } };
 
-/** Struck as soon as a generation is over: the next one is far enough away, also on a busy machine. */
-const BETWEEN_TWO = {
-  settings: { ...NO_TIMEOUTS, renewIntervalMs: 2_000 },
-  ready: (job: Job) => job.reach(Math.max(...job.masters.map((each) => each.generation)) + 1),
-};
+/** The message depends on the phase that a fault meets, so the masters wait for it at one point. */
+const DEFAULTS: Settings = { ...NO_TIMEOUTS, command: commandOf(2), pause: 'at the start' };
 
 const ROOT =
   /state root filesystem identity changed|directories of the job cannot be read|timed out waiting|did not begin in time/;
 
-const BETWEEN: readonly FileBreak[] = [
+const FILES: readonly FileBreak[] = [
   ...inLongForm<FileBreak>({
-    ...BETWEEN_TWO,
     name: 'lock file replaced by a copy, between generations',
     masters: isLong ? 3 : 2,
     strike: replaceLock,
     text: /cluster lock path identity changed between generations/,
   }),
   {
-    ...BETWEEN_TWO,
     name: 'lock file unlinked, between generations',
     masters: 2,
     strike: unlinkLock,
@@ -94,6 +85,7 @@ const BETWEEN: readonly FileBreak[] = [
   // The short form replaces the output directory of a busy job, and this one of a quiet job.
   ...inLongForm(2, 3).map((masters) => ({
     ...BUSY,
+    settings: { ...BUSY.settings, ...TIMEOUTS },
     name: 'coordination directory replaced by a copy',
     masters,
     strike: (job: Job) => replaceDirectory(job, job.dir),
@@ -119,19 +111,18 @@ const BETWEEN: readonly FileBreak[] = [
     strike: (job) => replaceDirectory(job, job.output),
     text: /publication root filesystem identity changed|directories of the job cannot be read/,
   },
-];
-
-const AMID: readonly FileBreak[] = [
   {
     name: 'lock file replaced by a copy, within a generation',
     masters: 2,
-    strike: (job) => amid(job, replaceLock),
-    text: /cluster lock path identity changed/,
+    settings: { pause: 'at the end' },
+    strike: replaceLock,
+    text: /cluster lock path identity changed(?! between)/,
   },
   ...inLongForm<FileBreak>({
     name: 'lock file unlinked, within a generation',
     masters: 2,
-    strike: (job) => amid(job, unlinkLock),
+    settings: { pause: 'at the end' },
+    strike: unlinkLock,
     text: /ENOENT/,
   }),
 ];
@@ -184,6 +175,7 @@ const MORE_MOUNTS: readonly FileBreak[] = [
   {
     name: 'another file system mounted over the coordination directory',
     masters: 3,
+    settings: TIMEOUTS,
     strike: (job) => mount(job, '-t', 'tmpfs', 'none', job.dir),
     text: HIDDEN_ROOT,
   },
@@ -194,6 +186,7 @@ const MOUNTS: readonly FileBreak[] = [
   {
     name: 'another directory mounted over the coordination directory',
     masters: 2,
+    settings: { ...TIMEOUTS, pause: 'at the end' },
     strike: (job) => bindOther(job, job.dir),
     text: HIDDEN_ROOT,
   },
@@ -205,17 +198,15 @@ const MOUNTS: readonly FileBreak[] = [
   },
 ];
 
-/** A renewal gets a third of the TTL, and the first one competes with the start of all masters. */
-const PATIENT = { memberTtlMs: 45_000 };
-
-describe('files exchanged in flight', { concurrency: 2 }, () => {
-  for (const { masters, settings = {}, items = ITEMS, ...broken } of BETWEEN)
+describe('files exchanged in flight', { concurrency: 3 }, () => {
+  for (const { masters, settings, items = ITEMS, ...broken } of FILES)
     it(`stops ${masters} masters with 70 and the same counts: ${broken.name}`, async (context) => {
-      await breakJob(context, { ...broken, job: { masters, items, settings } });
+      const job = { masters, items, settings: { ...DEFAULTS, ...settings } };
+      await breakJob(context, { ...broken, job });
     });
 
   it('stops a master whose directory was replaced before it evicts a silent one', async (context) => {
-    const settings = { ...QUIET.settings, renewIntervalMs: 3_600_000 };
+    const settings = { ...QUIET.settings, memberTtlMs: 60_000, renewIntervalMs: 3_600_000 };
     const job = new Job(context, { masters: 2, items: QUIET.items, settings });
     const [root, other] = job.masters;
     assert.ok(root && other);
@@ -231,26 +222,16 @@ describe('files exchanged in flight', { concurrency: 2 }, () => {
     assert.equal(other.renewals.metrics.failures, 1);
   });
 
-  describe('with slow locks', { skip: shimMissing }, () => {
-    const shim = shimForSuite();
-    for (const { masters, ...broken } of AMID)
-      it(`stops every master with 70 and the same counts: ${broken.name}`, async (context) => {
-        await breakJob(context, {
-          ...broken,
-          job: { masters, settings: NO_TIMEOUTS, preload: shim.environment.LD_PRELOAD },
-        });
-      });
-  });
-
   describe('by mounts that one master sees', { skip: namespacesMissing() }, () => {
-    for (const { masters, settings = PATIENT, items = ITEMS, ...broken } of MOUNTS)
+    for (const { masters, settings, items = ITEMS, ...broken } of MOUNTS)
       it(`stops ${masters} masters with 70 and the same counts: ${broken.name}`, async (context) => {
         // The last master lives in a mount namespace of its own, where `place` is a mount.
         const prefix = (rank: number, place: string): string[] =>
           rank === masters - 1
             ? [...UNSHARE, 'sh', '-c', 'mount --bind "$1" "$1" && shift && exec "$@"', 'sh', place]
             : [];
-        await breakJob(context, { ...broken, job: { masters, items, settings, prefix } });
+        const job = { masters, items, settings: { ...DEFAULTS, ...settings }, prefix };
+        await breakJob(context, { ...broken, job });
       });
   });
 });

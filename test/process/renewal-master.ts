@@ -7,9 +7,15 @@
  * with the outcome's exit code. TERM drains it. Where the plan says so it tells its own use of the
  * machine after every so many generations.
  */
+import { once } from 'node:events';
 import { readdirSync } from 'node:fs';
+import type { MasterPorts } from 'flockstep';
 import type { MasterEvent, MasterOutcome } from '../../src/coordinator/members/events.ts';
+import { overriding } from '../support/overriding.ts';
 import { runAsClient, type Places } from '../support/synthetic-client.ts';
+
+/** A generation starts by looking at its roots, and ends by opening the state root a second time. */
+type Pause = 'at the start' | 'at the end';
 
 export interface RenewalPlan extends Places {
   readonly rank: number;
@@ -23,6 +29,8 @@ export interface RenewalPlan extends Places {
   readonly shutdownGraceMs: number;
   /** Tell the use of the machine after every so many generations; 0 = never. */
   readonly usageEvery: number;
+  /** Where the second renewal waits for SIGUSR2. */
+  readonly pause?: Pause;
 }
 
 export interface Usage {
@@ -35,9 +43,10 @@ export interface Usage {
 export type Said =
   | { readonly at: number; readonly event: MasterEvent }
   | { readonly at: number; readonly usage: Usage }
+  | { readonly at: number; readonly paused: true }
   | { readonly at: number; readonly outcome: MasterOutcome };
 
-const { dir, output, input, usageEvery, ...options } = JSON.parse(
+const { dir, output, input, usageEvery, pause, ...options } = JSON.parse(
   process.argv[2] ?? '',
 ) as RenewalPlan;
 
@@ -56,10 +65,38 @@ const usageAt = (generation: number): Usage => {
 const drain = new AbortController();
 process.on('SIGTERM', () => drain.abort());
 
+let generation = 0;
+let hasPaused = false;
+
+const reach = async (point: Pause): Promise<void> => {
+  if (generation !== 1 || point !== pause || hasPaused) return;
+  hasPaused = true;
+  const resumed = once(process, 'SIGUSR2');
+  say({ paused: true });
+  await resumed;
+};
+
+const withPause = ({ roots, locks, ...others }: MasterPorts): MasterPorts => {
+  let openings = 0;
+  return {
+    ...others,
+    roots: roots.map((root) =>
+      overriding(root, { observe: () => reach('at the start').then(() => root.observe()) }),
+    ),
+    locks: overriding(locks, {
+      anchor: async (path, kind) => {
+        if (generation === 1) openings += 1;
+        if (openings === 2) await reach('at the end');
+        return locks.anchor(path, kind);
+      },
+    }),
+  };
+};
+
 const onEvent = (event: MasterEvent): void => {
   say({ event });
   if (event.kind !== 'renewed') return;
-  const generation = Number(event.generation);
+  generation = Number(event.generation);
   if (usageEvery > 0 && generation % usageEvery === 0) say({ usage: usageAt(generation) });
 };
 
@@ -68,6 +105,7 @@ const outcome = await runAsClient(
   { dir, output, input },
   { ...options, run: 'renewal', shards: null },
   { drain: drain.signal, onEvent },
+  withPause,
 );
 say({ outcome });
 process.exitCode = outcome.exitCode;

@@ -12,8 +12,6 @@ export interface Break {
   readonly job: JobOptions;
   /** No command ends before the fault: only the renewal can notice it. */
   readonly isQuiet?: boolean;
-  /** Resolves when the job is where it is to be struck; left out: after its first renewal. */
-  readonly ready?: (job: Job) => Promise<void>;
   readonly strike: (job: Job) => void | Promise<void>;
   /** Fits the error of every master. */
   readonly text: RegExp;
@@ -25,9 +23,14 @@ export const NO_TIMEOUTS = { memberTtlMs: 3_600_000, clusterTimeoutMs: 3_600_000
 /** Breaks a job in its second generation or later, and holds everything against what was promised. */
 export const breakJob = async (context: TestContext, broken: Break): Promise<Job> => {
   const job = new Job(context, broken.job);
-  await (broken.isQuiet === true ? job.reach(2, false) : job.reach(1));
-  await broken.ready?.(job);
+  await job.reach(1, broken.isQuiet !== true);
+  const paused = job.settings.pause === undefined ? [] : job.masters;
+  await waitUntil(
+    () => paused.every(({ said }) => said.some((each) => 'paused' in each)),
+    'all masters to pause',
+  );
   await broken.strike(job);
+  for (const { child } of paused) child.kill('SIGUSR2');
   const { output } = job;
   const publishedAtFailure = await job.resultsAtFailure(output);
   const statuses = await job.end();

@@ -1,4 +1,4 @@
-import { openHost, runMaster } from 'flockstep';
+import { openHost, runMaster, type MasterPorts } from 'flockstep';
 import { RealIdentity } from '../../src/host/fs/mount/identity.ts';
 import type { MasterOutcome } from '../../src/coordinator/members/events.ts';
 import { MASTER_DEFAULTS, type MasterOptions } from '../../src/runner/master/options.ts';
@@ -23,6 +23,7 @@ export const runAsClient = async (
   { dir, output, input }: Places,
   given: Partial<MasterOptions> & Pick<MasterOptions, 'run' | 'command'>,
   control: Partial<Parameters<typeof runMaster>[2]> = {},
+  wrap = (ports: MasterPorts): MasterPorts => ports,
 ): Promise<MasterOutcome> => {
   const options: MasterOptions = {
     ...MASTER_DEFAULTS,
@@ -56,9 +57,10 @@ export const runAsClient = async (
   const ports = await openHost(host, options);
   const identity = syntheticIdentity(dir, client);
   const never = new AbortController().signal;
-  return runMaster(
-    options,
-    { ...ports, identity },
-    { drain: never, now: never, onEvent: () => undefined, ...control },
-  );
+  return runMaster(options, wrap({ ...ports, identity }), {
+    drain: never,
+    now: never,
+    onEvent: () => undefined,
+    ...control,
+  });
 };
