@@ -15,7 +15,7 @@ export interface Mutant {
   readonly replacement: string;
   /** Paths below test, without `.test.ts`. They run in this order until one fails. */
   readonly tests: readonly [string, ...string[]];
-  /** Selects tests by title, to save time. It must match a test in each file. */
+  /** Selects tests by title, for the gate too. It must match a test in each file. */
   readonly pattern?: RegExp;
 }
 
@@ -1292,7 +1292,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'if path in own:',
     replacement: 'if False:',
     tests: ['process/python/python-executor'],
-    pattern: /plain loop/,
+    pattern: /PlainLoop/,
   },
   {
     name: 'directory-of-a-call-is-never-changed',
@@ -2272,8 +2272,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'coordinator/group/activity.ts',
     text: 'use.usedMs - before.usedMs >',
     replacement: '0 >',
-    tests: ['process/coordinator/group-endings'],
-    pattern: /computes beside/,
+    tests: ['unit/coordinator/activity'],
   },
   {
     name: 'idle-members-leave-a-receive-waiting',

@@ -3,6 +3,8 @@ import assert from 'node:assert/strict';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test, type TestContext } from 'node:test';
+import type { Status } from '../../../src/base/records/generated/status.ts';
+import { command } from '../../support/command.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 import { CLI, signalEach, withDescendants } from '../../support/processes.ts';
 import { missingCloudpickle } from '../../support/python.ts';
@@ -53,9 +55,18 @@ describe('programs in Python', { skip: missingCloudpickle, concurrency: 2 }, () 
   });
 
   test('P-301: a worker that computes beside an open receive is not idle, and the group is then done', async (context) => {
-    const { output, members } = startPrograms(context, 'computing_worker', 3, {
+    const { root, output, members } = startPrograms(context, 'computing_worker', 2, {
       command: ['sh', '-c', '"$@"; :', 'a wrapper', process.execPath, CLI],
     });
+    const statesAre = async (states: string): Promise<boolean> => {
+      const { stdout } = await command(['status', '--json', output]);
+      const { group } = JSON.parse(stdout || '{}') as Status;
+      return group?.members.map(({ state }) => state).join() === states;
+    };
+    await waitUntil(() => statesAre('waits,waits'), 'both members to be idle', PATIENCE_MS);
+    writeFileSync(join(root, 'compute'), '');
+    await waitUntil(() => statesAre('waits,computes'), 'the worker to count as busy', PATIENCE_MS);
+    writeFileSync(join(root, 'go-on'), '');
     assert.equal((await endsOf(members))[0]?.stdout, 'result\n');
     assert.match(
       (await startCli(context, ['status', output]).ended).stdout,

@@ -56,22 +56,17 @@ def slow_rank():
 
 
 def computing_worker():
-    """The last worker computes for longer than idle members may wait, with a receive open."""
+    """With a receive open, the worker first sleeps and then computes, each until a file appears."""
     with member() as m:
         world = m.communicator()
         if world.rank == 0:
-            world.send(1, 0, "stop")
             print(world.receive().data)
-            world.send(2, 0, "stop")
-        elif world.rank == 1:
-            world.receive(0)
+            world.send(1, 0, "stop")
         else:
             listener = threading.Thread(target=world.receive)
             listener.start()
-            while m.size == 3:
-                time.sleep(0.02)
-            until = time.monotonic() + 9
-            while time.monotonic() < until:
+            await_file("compute")
+            while not os.path.exists("go-on"):
                 pass
             world.send(0, 0, "result")
             listener.join()

@@ -1,0 +1,34 @@
+/** Whether a program with an open receive counts as idle, by the processor time that it uses. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Activity } from '../../../src/coordinator/group/activity.ts';
+
+/** The idle time after each second, given the processor time that the program uses in it. */
+const idleTimes = (usedMsBySecond: readonly number[]): number[] => {
+  let [nowMs, usedMs] = [0, 0];
+  const activity = new Activity(
+    { now: () => nowMs, wall: () => nowMs, sleep: async () => {} },
+    {
+      awaitsItem: () => false,
+      isServing: () => false,
+      processUse: () => ({ usedMs, isStopped: false }),
+    },
+  );
+  activity.begin({ type: 'receive', id: 1 });
+  activity.sample();
+  return usedMsBySecond.map((ms) => {
+    nowMs += 1_000;
+    usedMs += ms;
+    activity.sample();
+    return activity.idleMs;
+  });
+};
+
+test('P-301: a program that computes beside an open receive is never idle, even on a tenth of a processor', () => {
+  for (const usedMs of [1_000, 100])
+    assert.deepEqual(idleTimes(Array(60).fill(usedMs)), Array(60).fill(0));
+});
+
+test('P-301: the idle time begins at the end of a computation, and reading events does not end it', () => {
+  assert.deepEqual(idleTimes([0, 0, 1_000, 10, 10]), [1_000, 2_000, 0, 1_000, 2_000]);
+});
