@@ -271,35 +271,33 @@ export interface KillRecord {
   /** The other master: 0 = it took over and finished, 75 = it stopped and the job was resumed. */
   readonly survivor: number | null;
   readonly seconds: number;
-  readonly boundSeconds: number;
   readonly publishedBefore: number;
   readonly executedAgain: number;
 }
 
-/** kill -9 of the master on client b; that on a finishes or stops within the bound. */
+/** Only a master that hangs reaches this limit. */
+const SURVIVOR_MS_MAX = 600_000;
+
+/**
+ * kill -9 of the master on client b; that on a finishes or stops by itself. The time is only
+ * recorded, because model/takeover asserts its bound in virtual time.
+ */
 export const killMaster = async (rig: Rig, directory: string): Promise<KillRecord> => {
-  const ttlSeconds = 6;
-  const options = ['--member-ttl', `${ttlSeconds}`, '--renew-interval', '0'];
+  const options = ['--member-ttl', '6', '--renew-interval', '0'];
   const job = slowJob(directory, 'kill', rig.isSlow ? 48 : 96, options);
   const masters = await startMasters(rig.clients, job, 'first');
   await untilUnderWay(rig, job, masters);
   const from = performance.now();
   const [survivor, victim] = masters as [Running, Running];
   await victim.kill();
+  await waitFor(() => survivor.isOver(), 'the other master to end', SURVIVOR_MS_MAX);
   const ended = await survivor.ended;
   await victim.ended;
   assert.ok(isResumable(ended.status), `${ended.status}: ${lastWords(ended)}`);
-  const took = seconds(ended.endedAtMs - from);
-  // Silence for the TTL, a heartbeat, the slowest visibility, and commands that are let die; a
-  // survivor that goes on has all the other items to do as well.
-  const workSeconds = ended.status === 0 ? 60 : 0;
-  const boundSeconds = ttlSeconds + 0.25 + 5 + 4 + workSeconds;
-  assert.ok(took <= boundSeconds, `the survivor took ${took} s`);
   const { before, again } = await resume(rig.clients, rig.clients, job);
   return {
     survivor: ended.status,
-    seconds: took,
-    boundSeconds,
+    seconds: seconds(ended.endedAtMs - from),
     publishedBefore: before,
     executedAgain: again,
   };
