@@ -12,37 +12,50 @@ import { amount } from '../support/long.ts';
 import { casesOf, describeHistory } from './groups/cases.ts';
 import { check } from './groups/checker.ts';
 import { drawProgram, PROGRAMS } from './groups/programs/programs.ts';
-import { Stage } from './groups/programs/stage.ts';
+import { range, Stage } from './groups/programs/stage.ts';
 import { runScenario } from './groups/run.ts';
 import { drawScenario } from './groups/scenario.ts';
 
-const SHORT_SEEDS = 60;
-const SEEDS = amount('FLOCKSTEP_SEEDS', SHORT_SEEDS, 1_000);
-const PROGRAM_SEEDS = amount('FLOCKSTEP_SEEDS', PROGRAMS.length, 1_000);
+/** Together these reach every case, and expose each mutant that names this file. */
+const STORED_SEEDS = [3, 5, 10, 12, 13, 17, 18, 20, 26, 31, 32, 38, 60];
+/** A case that none of this many seeds reaches is taken to be unreachable. */
+const SEARCHED_SEEDS = 300;
+
 const FIRST_SEED = amount('FLOCKSTEP_FIRST_SEED', 1, 1);
-const LAST_SEED = FIRST_SEED + SEEDS - 1;
+/** 0 selects the stored seeds, and each program once. */
+const SEED_COUNT = amount('FLOCKSTEP_SEEDS', 0, 1_000);
+const seedsFromFirst = (length: number): number[] => range(length).map((at) => FIRST_SEED + at);
+const SEEDS = SEED_COUNT === 0 ? STORED_SEEDS : seedsFromFirst(SEED_COUNT);
 
 const counts: Record<string, number> = Object.fromEntries(PROGRAMS.map(({ name }) => [name, 0]));
+const triedSeeds = new Set<number>();
 let refusedMounts = 0;
 
 const count = (cases: Record<string, number>): void => {
   for (const [name, times] of Object.entries(cases)) counts[name] = (counts[name] ?? 0) + times;
 };
 
-for (let seed = FIRST_SEED; seed <= LAST_SEED; seed += 1) {
+const missingCases = (): string[] => Object.keys(counts).filter((name) => counts[name] === 0);
+
+const checkScenario = async (seed: number): Promise<void> => {
+  const scenario = drawScenario(seed);
+  const history = await runScenario(scenario);
+  const violations = check(history);
+  if (violations.length > 0) assert.fail(`seed ${seed}: ${describeHistory(history, violations)}`);
+  triedSeeds.add(seed);
+  if (history.mountRefusedAt !== undefined) refusedMounts += 1;
+  count(casesOf(scenario, history));
+};
+
+for (const seed of SEEDS) {
   const scenario = drawScenario(seed);
   const isSplit = scenario.blows.some(({ kind }) => kind === 'kill-after-first-answer');
   const what = `${scenario.style}${isSplit ? ' with a split outcome' : ''}`;
-  test(`seed ${seed}: a group of the style ${what} keeps the four rules`, async () => {
-    const history = await runScenario(scenario);
-    const violations = check(history);
-    if (violations.length > 0) assert.fail(describeHistory(history, violations));
-    if (history.mountRefusedAt !== undefined) refusedMounts += 1;
-    count(casesOf(scenario, history));
-  });
+  test(`seed ${seed}: a group of the style ${what} keeps the four rules`, () =>
+    checkScenario(seed));
 }
 
-for (let seed = FIRST_SEED; seed < FIRST_SEED + PROGRAM_SEEDS; seed += 1) {
+for (const seed of seedsFromFirst(SEED_COUNT || PROGRAMS.length)) {
   const draw = drawProgram(seed);
   test(`seed ${seed} without faults: nothing fails or waits for ever with ${draw.program.name}`, async () => {
     const { violations, cases } = await Stage.run(draw);
@@ -52,15 +65,22 @@ for (let seed = FIRST_SEED; seed < FIRST_SEED + PROGRAM_SEEDS; seed += 1) {
   });
 }
 
-if (SEEDS >= SHORT_SEEDS)
-  test('the seeds have reached every case', (context) => {
-    context.diagnostic(JSON.stringify({ ...counts, refusedMounts }));
-    assert.ok(refusedMounts <= SEEDS / 20, 'few runs end early because their mount is unfit');
+if (SEED_COUNT === 0 || SEED_COUNT >= PROGRAMS.length)
+  test('the seeds have reached every case', async (context) => {
     assert.ok('barrier' in counts, 'the histories have been counted');
-    assert.deepEqual(
-      Object.keys(counts).filter((name) => counts[name] === 0),
-      [],
-    );
+    const hasFewRefusals = (): boolean => refusedMounts <= triedSeeds.size / 20;
+    // Any change of the product's timing gives a seed another history, which may miss a rare case.
+    for (const seed of seedsFromFirst(SEARCHED_SEEDS).filter((each) => !triedSeeds.has(each))) {
+      const missing = missingCases();
+      if (missing.length === 0 && hasFewRefusals()) break;
+      await checkScenario(seed);
+      const reached = missing.filter((name) => counts[name] !== 0);
+      if (reached.length > 0)
+        context.diagnostic(`add ${seed} to STORED_SEEDS: it reaches ${reached.join(', ')}`);
+    }
+    context.diagnostic(JSON.stringify({ ...counts, refusedMounts }));
+    assert.ok(hasFewRefusals(), 'few runs end early because their mount is unfit');
+    assert.deepEqual(missingCases(), []);
   });
 
 test('one seed is one run', async () => {
