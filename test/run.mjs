@@ -1,6 +1,7 @@
 // Runs the compiled tests with Node's runner.
 //
 //   node test/run.mjs                 the quick set (test/support/sets.ts)
+//   node test/run.mjs gate            what CI runs after the quick set (test/gate.ts)
 //   node test/run.mjs quick ci        every file
 //   node test/run.mjs unit model      the kinds test/unit and test/model
 //   node test/run.mjs launcher        test files whose name contains "launcher"
@@ -25,7 +26,7 @@ if (!existsSync(compiled)) {
 
 const { isLong } = await import('../dist/test/support/long.js');
 const { default: report } = await import('../dist/test/support/reporter.js');
-const { inStartingOrder, SETS, setOf, testFiles } = await import('../dist/test/support/sets.js');
+const { inStartingOrder, select } = await import('../dist/test/support/sets.js');
 
 const { values: options, positionals: names } = parseArgs({
   allowPositionals: true,
@@ -40,16 +41,20 @@ const { values: options, positionals: names } = parseArgs({
 });
 if (names.length === 0) names.push('quick');
 
-const fits = (file) =>
-  names.some((name) =>
-    SETS.includes(name) ? setOf(file) === name : `${file}.test.ts`.includes(name),
-  );
-const files = testFiles().filter(fits);
-if (files.length === 0) {
+const selection = select(names);
+if (selection.size === 0) {
   console.error(`test/run.mjs: no test file fits ${names.join(' ')}`);
   process.exit(2);
 }
 
+const pathOf = (file) => join(compiled, `${file}.test.js`);
+process.env.FLOCKSTEP_TEST_PATTERNS = JSON.stringify(
+  Object.fromEntries(
+    [...selection]
+      .filter(([, patterns]) => patterns.length > 0)
+      .map(([file, patterns]) => [pathOf(file), patterns.map(String)]),
+  ),
+);
 if (options['update-golden']) process.env.FLOCKSTEP_TEST_UPDATE_GOLDEN = '1';
 // Extra certificates cost each start of Node a tenth of a second, and only npm needs them.
 if (process.env.NODE_EXTRA_CA_CERTS !== undefined) {
@@ -59,9 +64,8 @@ if (process.env.NODE_EXTRA_CA_CERTS !== undefined) {
 // The process of each file inherits this flag, which changes no behaviour. A simulation ends before
 // inlining has paid for its compilation: model/group-histories takes a tenth less processor time.
 process.execArgv.push('--no-turbo-inlining');
-process.execArgv.push(
-  `--import=${new URL('../dist/test/support/untracked-promises.js', import.meta.url).href}`,
-);
+for (const preloaded of ['file-patterns', 'untracked-promises'])
+  process.execArgv.push(`--import=${import.meta.resolve(`../dist/test/support/${preloaded}.js`)}`);
 process.chdir(root);
 
 const stop = new AbortController();
@@ -71,12 +75,12 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.once(signal, () =>
 
 // `node --test` would sort the files by name.
 run({
-  files: inStartingOrder(files).map((file) => join(compiled, `${file}.test.js`)),
+  files: inStartingOrder([...selection.keys()]).map(pathOf),
   concurrency: Number(options['test-concurrency']),
   timeout: Number(options['test-timeout']),
   testNamePatterns: options['test-name-pattern'],
   signal: stop.signal,
 })
   .on('test:fail', () => (process.exitCode = 1))
-  .compose(report)
+  .compose((events) => report(events, { selection }))
   .pipe(process.stdout);

@@ -1,9 +1,12 @@
-/** Each test file is in one set: `npm test` runs quick, and .ci/run runs both. */
+/**
+ * Each test file is in one of the sets `quick` and `ci`. `npm test` runs the first. `.ci/run` adds the
+ * part of the second that test/gate.ts lists, and `.ci/run --all` adds all of it.
+ */
 import { readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { GATE, OUTSIDE_GATE } from '../gate.ts';
 
-export const SETS = ['quick', 'ci'] as const;
-type TestSet = (typeof SETS)[number];
+type TestSet = 'quick' | 'ci';
 
 const QUICK_FOLDERS = /^(unit|tidy)\//;
 
@@ -37,8 +40,33 @@ export const testFiles = (): string[] =>
     .map((name) => name.slice(0, -SUFFIX.length))
     .toSorted();
 
-export const setOf = (file: string): TestSet =>
+const setOf = (file: string): TestSet =>
   EXCEPTIONS[file] ?? (QUICK_FOLDERS.test(file) ? 'quick' : 'ci');
+
+/** The files to run, each with the patterns of its titles. A file without patterns runs whole. */
+export type Selection = ReadonlyMap<string, readonly RegExp[]>;
+
+/** Whether a path of the gate is this file, or a folder that has it. */
+export const covers = (path: string, file: string): boolean =>
+  path.endsWith('/') ? file.startsWith(path) && !OUTSIDE_GATE.includes(file) : file === path;
+
+/** Each name is a set, `gate`, or a part of the names of files. */
+export const select = (names: readonly string[]): Selection => {
+  const fits = (name: string, file: string): boolean =>
+    ['quick', 'ci', 'gate'].includes(name)
+      ? setOf(file) === name
+      : `${file}${SUFFIX}`.includes(name);
+  const selection = new Map<string, RegExp[]>();
+  for (const file of testFiles()) {
+    const gate = names.includes('gate') && setOf(file) === 'ci' ? GATE : [];
+    const entries = gate.filter(([path]) => covers(path, file));
+    const patterns = entries.map(([, ...ofEntry]) => ofEntry);
+    if (names.some((name) => fits(name, file)) || patterns.some(({ length }) => length === 0))
+      selection.set(file, []);
+    else if (patterns.length > 0) selection.set(file, patterns.flat());
+  }
+  return selection;
+};
 
 /** The files that spend minutes waiting for a batch system, a file server or a timeout, longest first. */
 export const WAITING: readonly string[] = [
@@ -48,6 +76,7 @@ export const WAITING: readonly string[] = [
   'process/frontends/submit-steering',
   'released/resumed-jobs',
   'rig/rigs',
+  'fault/renewal-files',
   'process/jobs/scenarios-grid-engine',
   'process/host/afl-campaign',
   'process/library/join',

@@ -76,7 +76,11 @@ export class Shell {
 
   async close(): Promise<void> {
     const { pid } = this.#child;
-    if (pid !== undefined) signalEach(withDescendants(pid), 'SIGKILL');
+    // `script` ends by itself once it has waited for bash, so the runner counts the commands' time.
+    const descendants =
+      pid === undefined ? [] : withDescendants(pid).filter((each) => each !== pid);
+    if (descendants.length > 0) signalEach(descendants, 'SIGKILL');
+    else this.#child.kill('SIGKILL');
     await this.#closed;
   }
 }

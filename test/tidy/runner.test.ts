@@ -4,17 +4,109 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { GATE, OUTSIDE_GATE } from '../gate.ts';
+import { MUTANTS } from '../mutants/catalogue.ts';
+import { costTables } from '../support/costs.ts';
 import { temporaryDirectory } from '../support/fs.ts';
-import { EXCEPTIONS, inStartingOrder, testFiles, WAITING } from '../support/sets.ts';
+import { unusedPatterns } from '../support/reporter.ts';
+import {
+  covers,
+  EXCEPTIONS,
+  inStartingOrder,
+  select,
+  testFiles,
+  WAITING,
+} from '../support/sets.ts';
 
 const REPORTER = join(import.meta.dirname, '../support/reporter.js');
+const FILE_PATTERNS = new URL('../support/file-patterns.js', import.meta.url);
 const UNTRACKED = new URL('../support/untracked-promises.js', import.meta.url);
 
 test('every file that a set names exists', () => {
   const files = testFiles();
   assert.deepEqual(
-    [...Object.keys(EXCEPTIONS), ...WAITING].filter((file) => !files.includes(file)),
+    [...Object.keys(EXCEPTIONS), ...WAITING, ...OUTSIDE_GATE].filter(
+      (file) => !files.includes(file),
+    ),
     [],
+  );
+  assert.deepEqual(
+    GATE.filter(([path]) => !files.some((file) => covers(path, file))),
+    [],
+  );
+});
+
+test('the quick set and the gate run the tests of every mutant, and no file twice', () => {
+  const selection = select(['quick', 'gate']);
+  for (const { name, tests, pattern } of MUTANTS)
+    for (const patterns of tests.map((file) => selection.get(file)))
+      assert.ok(patterns?.length === 0 || patterns?.some((each) => each === pattern), name);
+  assert.equal(select(['quick']).size + select(['gate']).size, selection.size);
+  assert.deepEqual(
+    OUTSIDE_GATE.filter((file) => selection.has(file)),
+    [],
+  );
+});
+
+test('the two sets run every file whole', () => {
+  assert.deepEqual(
+    [...select(['quick', 'ci'])],
+    testFiles().map((file) => [file, []]),
+  );
+});
+
+test('a file runs only the tests that its own patterns select, and keeps its exit status', (context) => {
+  const file = join(temporaryDirectory(context), 'some.test.js');
+  writeFileSync(
+    file,
+    `const { test } = require('node:test');
+    for (const name of ['a', 'b', 'fails'])
+      test(name, () => {
+        console.error(name);
+        if (name === 'fails') throw new Error(name);
+      });`,
+  );
+  const run = (patterns: object) => {
+    const words = [`--import=${FILE_PATTERNS.href}`, file];
+    const env = { FLOCKSTEP_TEST_PATTERNS: JSON.stringify(patterns) };
+    const { status, stderr } = spawnSync(process.execPath, words, { env, encoding: 'utf8' });
+    return [status, stderr];
+  };
+  assert.deepEqual(run({ [file]: ['/^a/', '/^b/'] }), [0, 'a\nb\n']);
+  assert.deepEqual(run({ [file]: ['/fails/'] }), [1, 'fails\n']);
+  assert.deepEqual(run({ other: ['/^a/'] }), [1, 'a\nb\nfails\n']);
+});
+
+test('a pattern is reported unless it matches a test that has run in its file', () => {
+  const pathOf = (name: string): string => join(import.meta.dirname, '..', name);
+  const tests = [
+    { name: 'own', file: pathOf('rig/a.test.js') },
+    { name: 'shared', file: pathOf('rig/helper.js') },
+    { name: 'skipped', file: pathOf('rig/a.test.js'), skip: 'no root' },
+    { name: 'moved', file: pathOf('rig/b.test.js') },
+  ];
+  assert.deepEqual(
+    unusedPatterns(tests, new Map([['rig/a', [/own/, /shared/, /skipped/, /moved/]]])),
+    ['skipped', 'moved'].map((name) => `✖ no test that has run in rig/a matches /${name}/\n`),
+  );
+});
+
+test('files and folders are listed by their processor time', () => {
+  const files = [
+    { name: 'process/host/a', processorS: 2, wallS: 90 },
+    { name: 'model/b', processorS: 4, wallS: 5 },
+    { name: 'process/host/c', processorS: 3, wallS: 10 },
+  ];
+  const rows = costTables(files, []).filter((line) => line.startsWith(' '));
+  assert.deepEqual(
+    rows.map((row) => row.trim().replaceAll(/ +/g, ' ')),
+    [
+      '4.0 5.0 model/b',
+      '3.0 10.0 process/host/c',
+      '2.0 90.0 process/host/a',
+      '5.0 100.0 process/host',
+      '4.0 5.0 model',
+    ],
   );
 });
 
@@ -27,7 +119,7 @@ test('each file starts once, and simulations come between the files that wait', 
   assert.deepEqual(inStartingOrder(testFiles()).toSorted(), testFiles());
 });
 
-test('a run lists its slowest files, and fails on each kind of unexpected skip', (context) => {
+test('a run lists its costs, and fails on each kind of unexpected skip', (context) => {
   const cwd = temporaryDirectory(context);
   writeFileSync(
     join(cwd, 'some.test.js'),
@@ -45,7 +137,10 @@ test('a run lists its slowest files, and fails on each kind of unexpected skip',
   };
   const passed = runExpecting('no gcc\nno gdb\nno root\n');
   assert.equal(passed.status, 0, passed.stdout);
-  assert.match(passed.stdout, /slowest files\n.*some\n.*the whole run\n.* tests 3\n/);
+  assert.match(
+    passed.stdout,
+    /FILES\n.*some\n.*FOLDERS\n.*\n.*TOTALS\n.*all files\n.*the whole machine\n.* tests 3\n/,
+  );
   const { status, stdout } = runExpecting('no GPU\n');
   assert.deepEqual([status, stdout.match(/unexpected skip/g)?.length], [1, 3]);
 });

@@ -85,7 +85,7 @@ test(
   },
 );
 
-/** `.ci/run` installs the current long-term release of Node there. */
+/** `.ci/run --all` installs the current long-term release of Node there. */
 const otherNode = process.env['FLOCKSTEP_TEST_NODE_PREFIX'];
 
 test(

@@ -31,7 +31,7 @@ const SUITES = [
 const TABLE = 'plain_loop.PlainLoop.test_scripts_give_the_results_of_a_plain_loop';
 /** It starts processes by each method of `multiprocessing`, whose internals the package extends. */
 const SPAWNING = 'calls.Calls.test_definitions_of_the_script_work_in_this_run_and_the_next';
-/** `.ci/run` installs the oldest and the newest Python that the package supports, in this order. */
+/** `.ci/run --all` installs the oldest and the newest Python that the package supports, in this order. */
 const OTHER_PYTHONS = process.env['FLOCKSTEP_TEST_PYTHONS']?.split(':') ?? [''];
 /** The one that runs every script of the table in the short form too. */
 const NEWEST_PYTHON = OTHER_PYTHONS.at(-1) || PYTHON;

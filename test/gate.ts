@@ -1,0 +1,106 @@
+/**
+ * The gate: the tests that `.ci/run` runs after the quick set and the linters. `.ci/run --all` also runs
+ * those that are not listed here.
+ *
+ * A new mechanism gets one test with real processes here. Its further variants stay outside, unless a
+ * mutant needs them.
+ */
+import { MUTANTS } from './mutants/catalogue.ts';
+
+/** A folder with a final slash, a whole file, or the tests of a file whose titles match a pattern. */
+type Entry = readonly [path: string, ...titles: RegExp[]];
+
+const RULES_AND_SIMULATIONS: readonly Entry[] = [['unit/'], ['tidy/'], ['model/'], ['calls/']];
+
+/** Released programs keep working, and stored jobs open. */
+const RELEASES: readonly Entry[] = [['released/']];
+
+/** The commands and programs of the manual do what it shows. */
+const MANUAL: readonly Entry[] = [
+  ['process/docs/tutorial'],
+  ['process/docs/manual'],
+  ['process/docs/how-to'],
+  ['process/docs/coming-from'],
+  ['process/docs/launch-scripts'],
+];
+
+/** `npm run mutants` runs exactly these tests, so the gate catches every mutant that it catches. */
+const NEEDED_BY_MUTANTS = MUTANTS.flatMap(({ tests, pattern }) =>
+  tests.map((file): Entry => (pattern === undefined ? [file] : [file, pattern])),
+);
+
+/** Each mechanism once with real processes, unless the manual or the quick set runs it. */
+const MECHANISMS: Readonly<Record<string, Entry>> = {
+  // Outside systems
+  'a shared file system': ['rig/rigs', /^moosefs/],
+  'a batch system': ['process/jobs/scenarios-slurm', /a plain job, which the site suspends/],
+  'the installed wheel': ['process/pack/wheel', /^the wheel$/],
+  'the installed tarball': ['process/pack/installed', /from a tarball, in a project/],
+  'an exploration with AFL++': ['process/host/afl-campaign', /feed each other/],
+
+  // The coordinator
+  'the refusal of local locks': ['process/host/doctor-qualify', /that keep locks/],
+  'another kind of lock': ['fault/lock-kinds', /"local"}: --lock auto/, /finishes with names/],
+  'the lock process': ['fault/lock-process', /killed while it holds a lock/],
+  'a lock that breaks': ['fault/renewal-locks', /granted every try/],
+  'a replaced lock file': ['fault/renewal-files', /replaced by a copy, within a generation/],
+  'deaths, stalls and joins': ['process/runner/storm', /a steered storm/],
+  'a partition': ['fault/partition-mounts', /joins again once it is healed/],
+  'a file call that hangs': ['process/frontends/guard', /an event loop that hangs/],
+  'a master of another release': ['process/coordinator/another-release', /a master that meets/],
+  'a crash during a call': ['process/coordinator/calls', /killed before its reply/],
+
+  // Programs
+  'members in TypeScript': ['process/library/join', /two members share inputs/],
+  'members in Python': ['process/python/python-group', /a death between two collectives/],
+  'a program that computes': ['process/coordinator/group-endings', /computes beside/],
+  iterate: ['process/python/python-group', /a computation fails, resumes/],
+  'the ranks of flockstep.mpi': [
+    'process/python/mpi',
+    /keeps the semantics/,
+    /tasks of a launcher/,
+  ],
+  'the interface to jobs': ['process/library/job-interface', /the programs of the how-to/],
+
+  // The job runner
+  'stop signals': ['process/frontends/cli-signals', /whole process group/, /INT twice/],
+  'the worker host': ['process/host/workers-lifecycle', /killed by KILL/],
+  'the start of a command': ['process/host/workers-starter', /a command meets the same/],
+  'devices and --setup': ['process/jobs/resources', /set it up once/],
+  'pinned processors': ['process/host/processors', /--pin stays within/],
+  'memory limits and retries': ['process/runner/retries', /items that need 50 MB/],
+  'declared paths': ['process/runner/declared-paths', /a mirror tree stays right/],
+  'paths that are not compared': ['process/runner/standing-property'],
+  'watched inputs': ['process/runner/watch', /new files become items/],
+  'revoked leases': ['process/runner/leases', /a lease of a running job/],
+  'a full disk': ['fault/run-no-space', /row 24/],
+  'an unfit directory': ['process/host/bad-input-directory', /a missing coordination/],
+  'the compaction of the ledger': ['process/runner/compaction'],
+  'a killed gc': ['process/jobs/gc', /kill -9 in the middle/],
+
+  // Readers
+  '--print': ['process/display/outputs', /passes each output on whole/],
+  'logs --follow': ['process/jobs/logs-follow', /an item is followed/],
+  inspect: ['process/frontends/inspect', /every file that a job leaves/],
+  top: ['process/display/terminal-sizes', /draws a job and takes keys/],
+  report: ['process/display/report', /a report is replaced/],
+  completion: ['process/frontends/completion', /in bash/],
+};
+
+export const GATE: readonly Entry[] = [
+  ...RULES_AND_SIMULATIONS,
+  ...RELEASES,
+  ...MANUAL,
+  ...NEEDED_BY_MUTANTS,
+  ...Object.values(MECHANISMS),
+];
+
+/** The files that the gate leaves out of the folders above. */
+export const OUTSIDE_GATE: readonly string[] = [
+  // These test a harness, not the product.
+  'calls/mutants',
+  'calls/mutants-store',
+  'model/storm-mutants',
+  // `calls/pure` and `calls/folder` run the same table without processes.
+  'calls/processes',
+];
