@@ -35,11 +35,11 @@ const MECHANISMS: Readonly<Record<string, Entry>> = {
   'a shared file system': ['rig/rigs', /^moosefs/],
   'a batch system': ['process/jobs/scenarios-slurm', /a plain job, which the site suspends/],
   'the installed wheel': ['process/pack/wheel', /^the wheel$/],
-  'the installed tarball': ['process/pack/installed', /from a tarball, in a project/],
+  'the installed tarball': ['process/pack/installed', /from a tarball, global/],
   'an exploration with AFL++': ['process/host/afl-campaign', /feed each other/],
 
   // The coordinator
-  'the refusal of local locks': ['process/host/doctor-qualify', /that keep locks/],
+  'the refusal of local locks': ['process/host/doctor-qualify', /local locks are refused/],
   'another kind of lock': ['fault/lock-kinds', /"local"}: --lock auto/, /finishes with names/],
   'the lock process': ['fault/lock-process', /killed while it holds a lock/],
   'a lock that breaks': ['fault/renewal-locks', /granted every try/],
