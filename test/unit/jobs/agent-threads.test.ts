@@ -33,6 +33,8 @@ test('the members of a host fit under an ordinary limit, whether they start toge
   for (const [size, max] of [
     [16, 1024],
     [64, 4096],
+    // An agent without a size assumes fewer members, so the later ones must take smaller pools.
+    [112, 4096],
   ] as const) {
     assert.ok(size * tasksOf({ ...ON_SERVER, size, limit: limitOf(max) }) <= max, 'together');
     let free: number = max;
