@@ -1776,7 +1776,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'if (untilMs <= now) partners.delete(register)',
     replacement: 'if (untilMs < 0 * now) partners.delete(register)',
     tests: ['model/group-size'],
-    pattern: /group of 4 /,
+    pattern: /group of 64/,
   },
   {
     name: 'root-names-no-caller',
