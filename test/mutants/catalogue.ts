@@ -167,7 +167,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'stale-declared-path-counts-as-made',
-    file: 'host/inputs/made-paths.ts',
+    file: 'host/inputs/paths/made-paths.ts',
     text: 'old !== null && isLeftAlone(old, now)',
     replacement: 'false',
     tests: ['unit/host/made-paths'],
@@ -183,7 +183,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'empty-workdir-counts-as-made',
-    file: 'host/inputs/made-paths.ts',
+    file: 'host/inputs/paths/made-paths.ts',
     text: 'now === null || hasOnlyWorkdir(path, now, workdir)',
     replacement: 'now === null',
     tests: ['unit/host/made-paths'],
@@ -191,7 +191,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'changed-declared-file-is-not-lost',
-    file: 'host/inputs/made-paths.ts',
+    file: 'host/inputs/paths/made-paths.ts',
     text: '!(await fileDiffers(path, file, status))',
     replacement: 'true',
     tests: ['unit/host/made-paths'],
@@ -199,7 +199,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'two-items-share-a-declared-path',
-    file: 'host/inputs/path-owners.ts',
+    file: 'host/inputs/paths/path-owners.ts',
     text: '=> owner !== undefined && owner.identity !== item.identity',
     replacement: '=> owner !== undefined && false',
     tests: ['unit/base/declared-paths'],
@@ -215,7 +215,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'late-declaration-keeps-overwritten-output',
-    file: 'runner/master/declared-losses.ts',
+    file: 'runner/changes/declared-losses.ts',
     text: 'await this.isOverwritten(name, result)',
     replacement: 'false',
     tests: ['process/runner/declared-paths'],
@@ -298,7 +298,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'change-under-a-command-passes-in-silence',
-    file: 'runner/ledger/rules/dependencies.ts',
+    file: 'runner/changes/rules/path-rule.ts',
     text: "path.isOfEarlierRelease === true ? null : 'doubted'",
     replacement: 'null',
     tests: ['unit/host/compared-paths'],
@@ -306,7 +306,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'edited-file-of-a-value-is-only-doubted',
-    file: 'runner/ledger/rules/dependencies.ts',
+    file: 'runner/changes/rules/path-rule.ts',
     text: "this.asLeft.has(name) ? 'doubted' : 'edited'",
     replacement: "place === undefined ? 'edited' : 'doubted'",
     tests: ['unit/host/made-paths'],
@@ -314,7 +314,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'later-declaration-hides-an-edited-input',
-    file: 'runner/ledger/rules/dependencies.ts',
+    file: 'runner/changes/rules/path-rule.ts',
     text: '!within.some(isRead)',
     replacement: 'true',
     tests: ['process/runner/declared-paths'],
@@ -465,7 +465,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'named-file-is-read-on-the-event-loop',
-    file: 'host/inputs/path-states.ts',
+    file: 'host/inputs/paths/path-states.ts',
     text: 'await calls.read(descriptor, head, 0)',
     replacement: "process.getBuiltinModule('fs').readSync(descriptor, head, 0, head.length, 0)",
     tests: ['process/host/blocking-calls'],
@@ -1628,7 +1628,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'swapped-file-counts-by-its-stamp',
-    file: 'host/inputs/path-states.ts',
+    file: 'host/inputs/paths/path-states.ts',
     text: 'hasStamp && file.inode === keyAcrossMounts(now)',
     replacement: 'hasStamp',
     tests: ['unit/host/compared-paths'],
@@ -1636,7 +1636,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'output-of-an-earlier-attempt-is-forgotten',
-    file: 'runner/ledger/rules/dependencies.ts',
+    file: 'runner/changes/rules/path-rule.ts',
     text: "if (during === 'created') this.created.add(name)",
     replacement: "if (during === 'created' && differing !== null) this.created.add(name)",
     tests: ['unit/host/compared-paths'],
@@ -2363,7 +2363,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'path-named-like-a-program-is-dropped',
-    file: 'host/inputs/dependencies.ts',
+    file: 'host/inputs/paths/dependencies.ts',
     text: '({ path }) => tidy(textOfBytes(path))',
     replacement: '({ name }) => tidy(name)',
     tests: ['process/host/standing-property'],
@@ -2379,7 +2379,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'large-declared-directory-is-not-listed',
-    file: 'host/inputs/made-paths.ts',
+    file: 'host/inputs/paths/made-paths.ts',
     text: '{ isWhole: true }',
     replacement: '{ isWhole: false }',
     tests: ['process/host/standing-property'],
@@ -2387,7 +2387,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'clean-removes-what-the-item-reads',
-    file: 'host/inputs/clean-paths.ts',
+    file: 'host/inputs/paths/clean-paths.ts',
     text: '[...ofLine, ...keptOf(named, paths)]',
     replacement: 'ofLine',
     tests: ['unit/host/clean-paths'],
@@ -2427,7 +2427,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'edited-program-of-a-quick-setup-is-missed',
     reverts: '42b817a4',
-    file: 'runner/ledger/selection/verdicts.ts',
+    file: 'runner/changes/verdicts.ts',
     text: '!isRebuilt && isCovered &&',
     replacement: '!isRebuilt &&',
     tests: ['process/runner/changed-files'],
@@ -2444,7 +2444,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'readers-miss-mixed-versions-of-a-setup',
-    file: 'runner/ledger/selection/verdicts.ts',
+    file: 'runner/changes/verdicts.ts',
     text: '!hasSetup(ofRound)',
     replacement: 'hasSetup(ofRound)',
     tests: ['process/runner/changed-files'],
@@ -2452,7 +2452,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'builds-of-two-hosts-outdate-each-other',
-    file: 'runner/ledger/selection/verdicts.ts',
+    file: 'runner/changes/verdicts.ts',
     text: 'newest.from > (before',
     replacement: 'newest.to >= (before',
     tests: ['process/runner/changed-files'],

@@ -9,7 +9,7 @@ import { projectFiles, projectRoot } from './files.ts';
 const GROUPS: Readonly<Record<string, string>> = {
   base: 'strings errors records ports async mounts template',
   coordinator: 'members proof rpc wire group',
-  runner: 'commit ledger explore scheduler steering master',
+  runner: 'commit ledger changes explore scheduler steering master',
   host: 'process fs inputs workers doctor fuzzing',
   jobs: 'store reader export batch site pipelines gc',
   display: 'text html monitoring',

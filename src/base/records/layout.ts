@@ -54,10 +54,10 @@ export const layout = {
   rounds: (epoch: string): SharedPath => `epochs/${epoch}/rounds`,
   round: (epoch: string, round: number): SharedPath => `epochs/${epoch}/rounds/${round}.json`,
   roundEnd: (epoch: string, round: number): SharedPath => `epochs/${epoch}/rounds/${round}.ended`,
-  /** See runner/ledger/selection/verdicts.ts. */
+  /** See runner/changes/verdicts.ts. */
   dependenciesMark: (epoch: string): SharedPath => `epochs/${epoch}/rounds/versions`,
   doubtsMark: (epoch: string): SharedPath => `epochs/${epoch}/rounds/doubts`,
-  /** See runner/ledger/selection/limit-marks.ts. */
+  /** See runner/changes/limit-marks.ts. */
   limitsMark: (epoch: string, name: string): SharedPath => `epochs/${epoch}/rounds/limits.${name}`,
   /** See runner/ledger/selection/published-names.ts. */
   republished: (epoch: string): SharedPath => `epochs/${epoch}/republished`,

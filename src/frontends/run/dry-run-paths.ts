@@ -8,7 +8,7 @@ import {
 } from '../../base/records/items/standing.ts';
 import { fileWordsOf } from '../../base/template/file-words.ts';
 import { namesFile } from '../../host/inputs/named-files.ts';
-import { standingsOf } from '../../host/inputs/standing.ts';
+import { standingsOf } from '../../host/inputs/paths/standing.ts';
 import { exactEnvironment } from '../../host/process/raw-bytes.ts';
 import { programFiles } from '../../host/workers/command/programs.ts';
 import { companionsOf } from '../../jobs/pipelines/shared/files.ts';

@@ -14,9 +14,9 @@ import { isDryRun, whyDryRun, type DryRun } from '../../base/records/generated/d
 import { problemOf } from '../../host/fs/open.ts';
 import { printData, printJson, printMessage, printWarning } from '../terminal/output.ts';
 import type { Settings } from '../../library/options/settings.ts';
-import { withLostRemedy } from '../../runner/ledger/selection/lost-items.ts';
+import { withLostRemedy } from '../../runner/changes/lost-items.ts';
 import { NEVER_RUN } from '../../library/api/preview-reasons.ts';
-import { doubtsTexts } from '../../runner/ledger/rules/doubts.ts';
+import { doubtsTexts } from '../../runner/changes/rules/doubts.ts';
 import {
   kindOf,
   reasonText,

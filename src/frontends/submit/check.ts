@@ -18,7 +18,7 @@ import { eventLine } from '../../display/text/progress.ts';
 import type { Settings } from '../../library/options/settings.ts';
 import type { Order } from './order.ts';
 import { awaitedJobs } from './step.ts';
-import { withLostRemedy } from '../../runner/ledger/selection/lost-items.ts';
+import { withLostRemedy } from '../../runner/changes/lost-items.ts';
 import { SETUP_NOT_COMPARED } from '../../base/records/items/standing.ts';
 
 const REFUSALS_SHOWN = 10;

@@ -46,9 +46,9 @@ import type { Values } from './values/value-inputs.ts';
 import type { Lease } from '../../base/records/items/item.ts';
 import { sourceOf } from '../../base/template/declared-paths.ts';
 import { inputFileOf, textOfValues } from '../../base/records/items/values.ts';
-import { inputsOf, type DeclaredOutputs } from './declared-outputs.ts';
-import { prepareDeclared } from './made-paths.ts';
-import { PathOwners } from './path-owners.ts';
+import { inputsOf, type DeclaredOutputs } from './paths/declared-outputs.ts';
+import { prepareDeclared } from './paths/made-paths.ts';
+import { PathOwners } from './paths/path-owners.ts';
 import { parseMakes, slotsIn } from '../../base/template/template.ts';
 
 /** By default all files are inputs, and the catalog is in memory only. */

@@ -8,7 +8,7 @@ import { capabilityMark } from '../../base/records/capabilities.ts';
 import type { AttemptResult } from '../../base/records/items/item.ts';
 import { declaredByAttempts, presentDeclarations } from '../../base/template/declared-paths.ts';
 import { listNames } from '../../host/fs/read.ts';
-import { faultOfMade } from '../../host/inputs/made-paths.ts';
+import { faultOfMade } from '../../host/inputs/paths/made-paths.ts';
 import { LedgerFollower } from '../../runner/ledger/follower.ts';
 import { readAllRounds } from '../../runner/ledger/selection/rounds.ts';
 import { findJob, portsOf } from '../reader/open.ts';

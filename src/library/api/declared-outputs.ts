@@ -1,7 +1,7 @@
 /** Tells `--makes` and `--clean` what else the command line names. */
 import { outputLayout } from '../../base/records/output-layout.ts';
-import type { Kept } from '../../host/inputs/clean-paths.ts';
-import { DeclaredOutputs } from '../../host/inputs/declared-outputs.ts';
+import type { Kept } from '../../host/inputs/paths/clean-paths.ts';
+import { DeclaredOutputs } from '../../host/inputs/paths/declared-outputs.ts';
 import { filesOf } from '../../host/inputs/values/load.ts';
 import type { MasterOptions } from '../../runner/master/options.ts';
 import type { StepHostOptions } from '../options/host-options.ts';

@@ -45,10 +45,10 @@ import { sourceCatalog } from '../../runner/ledger/selection/source-catalog.ts';
 import type { WorkerPool } from '../../base/ports/workers.ts';
 import { checkCommand } from '../../host/workers/command/check.ts';
 import { SpareHost } from '../../host/workers/host-process.ts';
-import { isFromSetup } from '../../runner/ledger/rules/dependencies.ts';
+import { isFromSetup } from '../../runner/ledger/rules/programs.ts';
 import { programFiles, setupAsProgram } from '../../host/workers/command/programs.ts';
-import { realDependencies } from '../../host/inputs/dependencies.ts';
-import { presentPrograms } from '../../runner/scheduler/attempt-dependencies.ts';
+import { realDependencies } from '../../host/inputs/paths/dependencies.ts';
+import { presentPrograms } from '../../runner/changes/attempt-dependencies.ts';
 import { HostedWorkerPool, type PoolOptions } from '../../host/workers/pool.ts';
 import {
   exactEnvironment,

@@ -1,5 +1,9 @@
 /** Why each item of a dry run would run. */
-import { editText, finishedState, type FinishedFacts } from '../../runner/ledger/rules/finished.ts';
+import {
+  editText,
+  finishedState,
+  type FinishedFacts,
+} from '../../runner/changes/rules/finished.ts';
 import type { NewItem } from '../../runner/ledger/rules/requests.ts';
 import type { Selector } from '../../runner/ledger/selection/selector.ts';
 import type { ItemState } from '../../base/records/items/item.ts';

@@ -28,7 +28,8 @@ import { silentLog, type Log } from '../../base/ports/log.ts';
 import { catalogInMemory } from '../../base/ports/sources.ts';
 import type { ShardState } from '../../runner/ledger/rules/ledger.ts';
 import { contentOf, type NewItem } from '../../runner/ledger/rules/requests.ts';
-import { changesIn, doubtsIn, countsOf, type Change } from '../../runner/ledger/rules/counts.ts';
+import { countsOf } from '../../runner/ledger/rules/counts.ts';
+import { changesIn, doubtsIn, type Change } from '../../runner/changes/rules/totals.ts';
 import type { ItemState, LedgerCounts } from '../../base/records/items/item.ts';
 import type { Job } from '../../base/records/record-kinds.ts';
 import { roundRequest } from '../../runner/ledger/rules/rounds.ts';
@@ -50,8 +51,8 @@ import { readLogEnd, type LogEnd } from '../../runner/steering/log.ts';
 import { CorrectedInputs } from '../../runner/ledger/selection/corrected-inputs.ts';
 import type { MasterOptions } from '../../runner/master/options.ts';
 import { previewRound } from '../../runner/ledger/selection/rounds.ts';
-import { PathComparison } from '../../host/inputs/path-states.ts';
-import type { Doubts } from '../../runner/ledger/rules/doubts.ts';
+import { PathComparison } from '../../host/inputs/paths/path-states.ts';
+import type { Doubts } from '../../runner/ledger/rules/verdict.ts';
 import {
   checkContinued,
   lastSelection,
@@ -62,14 +63,14 @@ import { checkCommand } from '../../host/workers/command/check.ts';
 import { programsOf, setupAsProgram } from '../../host/workers/command/programs.ts';
 import { identityRuleOf } from '../../base/records/legacy/identity-rule.ts';
 import { commandIdentity } from '../../base/template/template.ts';
-import { rerunVerdicts } from '../../runner/ledger/rules/finished.ts';
-import { lostText } from '../../runner/ledger/selection/lost-items.ts';
+import { rerunVerdicts } from '../../runner/changes/rules/finished.ts';
+import { lostText } from '../../runner/changes/lost-items.ts';
 import { realStore } from '../../jobs/store/store-port.ts';
 import { RunReasons } from './preview-reasons.ts';
 import { declarationsOf } from '../../base/template/declared-paths.ts';
-import { faultOfMade } from '../../host/inputs/made-paths.ts';
-import { DeclaredOwners } from '../../runner/master/declared-owners.ts';
-import { judgeResults, type Judgement } from '../../runner/master/judgement.ts';
+import { faultOfMade } from '../../host/inputs/paths/made-paths.ts';
+import { DeclaredOwners } from '../../runner/changes/declared-owners.ts';
+import { judgeResults, type Judgement } from '../../runner/changes/judgement.ts';
 import { lineLimitsOf } from '../../runner/scheduler/attempt-limits.ts';
 
 export interface Names {

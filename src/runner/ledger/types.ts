@@ -8,7 +8,7 @@ import type { Random } from '../../base/ports/random.ts';
 import type { Phase, LeaseRefusal } from '../../base/records/items/item.ts';
 import type { ShardState } from './rules/ledger.ts';
 import type { HeldCancel, Outcome, Request } from './rules/requests.ts';
-import type { Verdicts } from './rules/dependencies.ts';
+import type { Verdicts } from './rules/verdict.ts';
 import type { Transaction } from '../../base/records/record-kinds.ts';
 
 export interface LedgerPorts {

@@ -4,18 +4,18 @@
  */
 import type { Ledger } from '../ledger/ledger.ts';
 import type { JobRound } from '../ledger/rules/rounds.ts';
-import { changesIn, doubtsIn } from '../ledger/rules/counts.ts';
-import type { Verdict } from '../ledger/rules/dependencies.ts';
-import { isMarked, markDependencies, readVerdicts } from '../ledger/selection/verdicts.ts';
-import { doubtsTexts } from '../ledger/rules/doubts.ts';
-import { newerNeighbours } from './newer-neighbours.ts';
+import { changesIn, doubtsIn } from '../changes/rules/totals.ts';
+import type { Verdict } from '../ledger/rules/verdict.ts';
+import { isMarked, markDependencies, readVerdicts } from '../changes/verdicts.ts';
+import { doubtsTexts } from '../changes/rules/doubts.ts';
+import { newerNeighbours } from '../changes/newer-neighbours.ts';
 import { messageOf, isProgrammingError } from '../../base/errors/errors.ts';
 import type { Program } from '../../base/records/record-kinds.ts';
-import { presentPrograms, type DependenciesContext } from '../scheduler/attempt-dependencies.ts';
+import { presentPrograms, type DependenciesContext } from '../changes/attempt-dependencies.ts';
 import type { Membership } from './membership.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
-import { rerunVerdicts, type FinishedFacts } from '../ledger/rules/finished.ts';
-import { lostText, withLostRemedy } from '../ledger/selection/lost-items.ts';
+import { rerunVerdicts, type FinishedFacts } from '../changes/rules/finished.ts';
+import { lostText, withLostRemedy } from '../changes/lost-items.ts';
 import { declaredByAttempts } from '../../base/template/declared-paths.ts';
 import { isResident } from '../../base/template/resident.ts';
 import type { ConflictOf, ListedValues } from '../../base/ports/inputs.ts';
@@ -26,9 +26,9 @@ import {
   uncheckedOutputTexts,
 } from '../../base/records/items/standing.ts';
 import { lineLimitsOf } from '../scheduler/attempt-limits.ts';
-import { DeclaredOwners } from './declared-owners.ts';
-import { judgeResults, type Judgement } from './judgement.ts';
-import { MissingOutputs, restoredText } from './undeclared-outputs.ts';
+import { DeclaredOwners } from '../changes/declared-owners.ts';
+import { judgeResults, type Judgement } from '../changes/judgement.ts';
+import { MissingOutputs, restoredText } from '../changes/undeclared-outputs.ts';
 import { FOR_PEOPLE, DESPITE_QUIET } from '../../base/ports/log.ts';
 
 const LISTING_POLL_MS = 250;

@@ -7,7 +7,7 @@ import type { RootValues } from '../../coordinator/members/agreement.ts';
 import { ensureJobRecord, warnOfUnusedIdentity } from '../ledger/selection/job-record.ts';
 import type { Membership } from './membership.ts';
 import type { Steering } from './steering.ts';
-import { markLimits } from '../ledger/selection/limit-marks.ts';
+import { markLimits } from '../changes/limit-marks.ts';
 import { lineLimitsOf } from '../scheduler/attempt-limits.ts';
 import { openRound } from '../ledger/selection/rounds.ts';
 import { beginSelection, checkContinued, lastSelection } from '../ledger/selection/selections.ts';

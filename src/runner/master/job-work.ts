@@ -17,7 +17,7 @@ import type { View } from '../../base/records/record-kinds.ts';
 import type { JobRound } from '../ledger/rules/rounds.ts';
 import { LatestFailures } from './latest-failures.ts';
 import { Ledger } from '../ledger/ledger.ts';
-import { warnOfAppeared } from './appeared-inputs.ts';
+import { warnOfAppeared } from '../changes/appeared-inputs.ts';
 import { Changes } from './changes.ts';
 import { StartNotices } from './start-notices.ts';
 import { isTimeUp } from './deadline.ts';

@@ -3,7 +3,7 @@ import type { LimitName } from '../../base/records/items/accepted-ends.ts';
 import type { Lease } from '../../base/records/items/item.ts';
 import { NO_RESOURCES, stepOf, type ItemNeeds } from '../../base/records/items/needs.ts';
 import { isResident } from '../../base/template/resident.ts';
-import type { LineLimits } from '../ledger/rules/line-limits.ts';
+import type { LineLimits } from '../changes/rules/line-limits.ts';
 import type { TaskOptions } from './options.ts';
 
 type Item = Pick<Lease, 'parameters' | 'exhausted'>;

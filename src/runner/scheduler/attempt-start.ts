@@ -9,7 +9,7 @@ import { lossesAlone } from '../ledger/rules/lease.ts';
 import { contentOf } from '../ledger/rules/requests.ts';
 import type { Admission } from './admission.ts';
 import { assignmentBuilder, type AssignmentBuilder } from './assignment.ts';
-import { DependencyRecorder } from './attempt-dependencies.ts';
+import { DependencyRecorder } from '../changes/attempt-dependencies.ts';
 import type { AttemptOutcome } from './attempt-outcome.ts';
 import type { Backlog } from './backlog.ts';
 import type { WorkContext } from './context.ts';

@@ -6,7 +6,7 @@ import type { Ledger } from '../ledger/ledger.ts';
 import type { TaskOptions } from './options.ts';
 import type { MembershipOptions } from '../../coordinator/members/options.ts';
 import type { MasterEvent } from '../../coordinator/members/events.ts';
-import type { DependenciesContext } from './attempt-dependencies.ts';
+import type { DependenciesContext } from '../changes/attempt-dependencies.ts';
 import type { Workload } from './workload.ts';
 
 export interface WorkContext {

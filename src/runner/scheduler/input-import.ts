@@ -39,7 +39,7 @@ import type { Ledger } from '../ledger/ledger.ts';
 import type { Selector } from '../ledger/selection/selector.ts';
 import { CorrectedInputs } from '../ledger/selection/corrected-inputs.ts';
 import type { TakenLease } from '../ledger/rules/lease.ts';
-import type { DependenciesContext } from './attempt-dependencies.ts';
+import type { DependenciesContext } from '../changes/attempt-dependencies.ts';
 import { RewrittenInputs } from './rewritten-inputs.ts';
 import type { MasterEvent } from '../../coordinator/members/events.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';

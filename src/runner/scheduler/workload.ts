@@ -8,7 +8,7 @@ import type { CopiedInput } from '../../base/ports/children.ts';
 import type { FindMade, InputPort } from '../../base/ports/inputs.ts';
 import type { OutputFile } from '../../base/ports/results.ts';
 import type { Assignment, CommandResult } from '../../base/ports/workers.ts';
-import type { DependenciesAtEnd } from './attempt-dependencies.ts';
+import type { DependenciesAtEnd } from '../changes/attempt-dependencies.ts';
 import type { Gate } from './rules/gate.ts';
 
 export interface Running {

@@ -12,7 +12,7 @@ import { ContentIndex } from '../../../src/jobs/store/content-index.ts';
 import { stateMarker } from '../../../src/jobs/reader/states/item-states.ts';
 import { listStore, REQUESTS_AT_ONCE } from '../../../src/jobs/store/store-names.ts';
 import { realStore } from '../../../src/jobs/store/store-port.ts';
-import { finishedItems } from '../../../src/runner/ledger/selection/lost-items.ts';
+import { finishedItems } from '../../../src/runner/changes/lost-items.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 
 /** The first item is not in the index, and the others fill one line of it. */

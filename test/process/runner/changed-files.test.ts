@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { openHost, readResults, runMaster } from 'flockstep';
-import { presentPrograms } from '../../../src/runner/scheduler/attempt-dependencies.ts';
+import { presentPrograms } from '../../../src/runner/changes/attempt-dependencies.ts';
 import { command as inProcess } from '../../support/command.ts';
 import { askUntil, flockstep, makeGround } from '../cli-helpers.ts';
 

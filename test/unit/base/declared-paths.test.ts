@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { declaredPathsOf } from '../../../src/base/template/declared-paths.ts';
 import { commandExpander, type CommandValues } from '../../../src/base/template/expansion.ts';
-import { PathOwners } from '../../../src/host/inputs/path-owners.ts';
+import { PathOwners } from '../../../src/host/inputs/paths/path-owners.ts';
 import type { ScanEntry } from '../../../src/base/ports/inputs.ts';
 
 const FILE = { path: '/in/x', id: 'id', out: '/stage/out' };

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FirstListing } from '../../../src/host/inputs/files/appeared-files.ts';
-import { appearedText } from '../../../src/runner/master/appeared-inputs.ts';
+import { appearedText } from '../../../src/runner/changes/appeared-inputs.ts';
 
 const INPUTS = ['a.txt', 'a_2.txt', 'day/b.txt'].map((name) => ({ name }));
 

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { dirname } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { DeclaredOutputs } from '../../../src/host/inputs/declared-outputs.ts';
+import { DeclaredOutputs } from '../../../src/host/inputs/paths/declared-outputs.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 
 const FILES = ['out/a/old', 'out/b/old', 'data/in', 'jobs/a/sub/.flockstep/x', 'cases/a/INPUT'];

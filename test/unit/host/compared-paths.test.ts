@@ -6,11 +6,15 @@ import { dirname, resolve } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { fileWordsOf, type NamedPath } from '../../../src/base/template/file-words.ts';
 import type { CommandSource } from '../../../src/base/template/template.ts';
-import { realDependencies } from '../../../src/host/inputs/dependencies.ts';
-import { FileFinder } from '../../../src/host/inputs/file-finder.ts';
-import { PathRecorder } from '../../../src/host/inputs/path-recorder.ts';
-import { hasDigests, digestsOf, PathComparison } from '../../../src/host/inputs/path-states.ts';
-import { PathRule, withDeclared } from '../../../src/runner/ledger/rules/dependencies.ts';
+import { realDependencies } from '../../../src/host/inputs/paths/dependencies.ts';
+import { FileFinder } from '../../../src/host/inputs/paths/file-finder.ts';
+import { PathRecorder } from '../../../src/host/inputs/paths/path-recorder.ts';
+import {
+  hasDigests,
+  digestsOf,
+  PathComparison,
+} from '../../../src/host/inputs/paths/path-states.ts';
+import { PathRule, withDeclared } from '../../../src/runner/changes/rules/path-rule.ts';
 import type { AttemptResult, ComparedPath } from '../../../src/base/records/items/item.ts';
 import { pathsOf } from '../../../src/base/records/legacy/named-files.ts';
 import { DIRECTORY_NAMES_MAX } from '../../../src/base/records/limits.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { chmodSync, mkdirSync } from 'node:fs';
 import { test } from 'node:test';
 import type { CommandSource } from '../../../src/base/template/template.ts';
-import { DeclaredOutputs } from '../../../src/host/inputs/declared-outputs.ts';
+import { DeclaredOutputs } from '../../../src/host/inputs/paths/declared-outputs.ts';
 import { ground, namesOf, put, scan } from '../support/inputs.ts';
 import { enterNewDirectory, itemOf, Line } from '../support/line.ts';
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { AttemptResult } from '../../../src/base/records/items/item.ts';
-import { misfitOf, type LineLimits } from '../../../src/runner/ledger/rules/line-limits.ts';
+import { misfitOf, type LineLimits } from '../../../src/runner/changes/rules/line-limits.ts';
 import { limitsOf } from '../../../src/runner/scheduler/attempt-limits.ts';
 import { failureOf, noResult } from '../../../src/runner/scheduler/attempt.ts';
 

@@ -5,16 +5,16 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { setImmediate as turn, setTimeout as sleep } from 'node:timers/promises';
 import { Rechecks } from '../../../src/host/inputs/files/rechecks.ts';
-import { realDependencies } from '../../../src/host/inputs/dependencies.ts';
+import { realDependencies } from '../../../src/host/inputs/paths/dependencies.ts';
 import type { Ledger } from '../../../src/runner/ledger/ledger.ts';
 import type { NewItem } from '../../../src/runner/ledger/rules/requests.ts';
 import type { DependenciesPort } from '../../../src/base/ports/inputs.ts';
 import { contentDigest } from '../../../src/base/records/content.ts';
 import { UNKNOWN_VERSION, type Lease } from '../../../src/base/records/items/item.ts';
-import { DependencyRecorder } from '../../../src/runner/scheduler/attempt-dependencies.ts';
+import { DependencyRecorder } from '../../../src/runner/changes/attempt-dependencies.ts';
 import { RewrittenInputs } from '../../../src/runner/scheduler/rewritten-inputs.ts';
 import { ground } from '../support/inputs.ts';
-import { FileFinder } from '../../../src/host/inputs/file-finder.ts';
+import { FileFinder } from '../../../src/host/inputs/paths/file-finder.ts';
 
 test('a program that is edited and restored under a command counts as unknown; a new link does not', async (t) => {
   const path = join(ground(t).inputs, 'solve');

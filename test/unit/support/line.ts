@@ -10,12 +10,12 @@ import {
 import { commandExpander } from '../../../src/base/template/expansion.ts';
 import { fileWordsOf } from '../../../src/base/template/file-words.ts';
 import type { CommandSource } from '../../../src/base/template/template.ts';
-import { DeclaredOutputs } from '../../../src/host/inputs/declared-outputs.ts';
-import { realDependencies } from '../../../src/host/inputs/dependencies.ts';
-import { faultOfMade } from '../../../src/host/inputs/made-paths.ts';
-import { PathComparison } from '../../../src/host/inputs/path-states.ts';
+import { DeclaredOutputs } from '../../../src/host/inputs/paths/declared-outputs.ts';
+import { realDependencies } from '../../../src/host/inputs/paths/dependencies.ts';
+import { faultOfMade } from '../../../src/host/inputs/paths/made-paths.ts';
+import { PathComparison } from '../../../src/host/inputs/paths/path-states.ts';
 import { programFiles } from '../../../src/host/workers/command/programs.ts';
-import { PathRule } from '../../../src/runner/ledger/rules/dependencies.ts';
+import { PathRule } from '../../../src/runner/changes/rules/path-rule.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 
 /** Makes a temporary directory the working directory until the test ends. */

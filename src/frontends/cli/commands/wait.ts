@@ -5,7 +5,7 @@ import { findJob } from '../../../jobs/reader/open.ts';
 import { hasCalls } from '../../../jobs/reader/states/python-files.ts';
 import { readLostText } from '../../../jobs/reader/states/item-states.ts';
 import { remakeAdvice } from '../../../jobs/reader/states/remake-line.ts';
-import { withLostRemedy } from '../../../runner/ledger/selection/lost-items.ts';
+import { withLostRemedy } from '../../../runner/changes/lost-items.ts';
 import { isExpectedFailure } from '../../../base/errors/expected-failures.ts';
 import { campaignLines, findingsHint } from '../../../display/text/campaign.ts';
 import { printable, shellWords } from '../../../base/strings/words.ts';

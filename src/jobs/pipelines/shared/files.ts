@@ -13,7 +13,7 @@ import {
 import { statAsync } from '../../../host/fs/input-calls.ts';
 import { listEntries, yieldIfDue } from '../../../host/fs/listing.ts';
 import { overlapping } from '../../../host/inputs/files/overlapping-reads.ts';
-import { IGNORED, isCheckpoint } from '../../../host/inputs/path-states.ts';
+import { IGNORED, isCheckpoint } from '../../../host/inputs/paths/path-states.ts';
 import { errnoOf, storeError } from '../../../base/errors/errors.ts';
 import { ignoreFailure, unlessFailing } from '../../../base/errors/expected-failures.ts';
 import { isOfFileSystem } from '../../../base/errors/file-failure.ts';

@@ -9,9 +9,9 @@ import type { Program } from '../../../base/records/record-kinds.ts';
 import { hashFile } from '../../../host/fs/content.ts';
 import { forgetRenewedNames } from '../../../host/fs/name-cache.ts';
 import { jobRoundOf, type RoundRequest } from '../../../runner/ledger/rules/rounds.ts';
-import { changedLimits } from '../../../runner/ledger/selection/limit-marks.ts';
+import { changedLimits } from '../../../runner/changes/limit-marks.ts';
 import { readAllRounds } from '../../../runner/ledger/selection/rounds.ts';
-import { isMarked } from '../../../runner/ledger/selection/verdicts.ts';
+import { isMarked } from '../../../runner/changes/verdicts.ts';
 import type { JobReader } from '../open.ts';
 import { workingDirectoryOfJob } from '../stored-line.ts';
 

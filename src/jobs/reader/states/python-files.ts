@@ -17,9 +17,9 @@ import {
   hasDigests,
   stateAt,
   type PathState,
-} from '../../../host/inputs/path-states.ts';
+} from '../../../host/inputs/paths/path-states.ts';
 import { shardOf, type ShardState } from '../../../runner/ledger/rules/ledger.ts';
-import type { Verdict, Verdicts } from '../../../runner/ledger/rules/dependencies.ts';
+import type { Verdict, Verdicts } from '../../../runner/ledger/rules/verdict.ts';
 import { errnoOf } from '../../../base/errors/errors.ts';
 import {
   ignoreFailure,

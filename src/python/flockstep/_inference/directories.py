@@ -1,6 +1,6 @@
 """Watches the directories that a call gets or names, by the names and stamps below them.
 
-The rule and the digests are those of host/inputs/path-states.ts, which compares them.
+The rule and the digests are those of host/inputs/paths/path-states.ts, which compares them.
 """
 from __future__ import annotations
 

@@ -10,7 +10,7 @@ import { createHash } from 'node:crypto';
 import type { Round, Program } from '../../../base/records/record-kinds.ts';
 import { upgradeRounds } from '../../../base/records/legacy/rounds.ts';
 import { escapeRawBytes } from '../../../base/strings/bytes.ts';
-import { editedPrograms } from './dependencies.ts';
+import { editedPrograms } from './programs.ts';
 
 /** The part of a round's record that a run's command line determines. */
 export type RoundRequest = Pick<Round, 'command' | 'sha256' | 'programs' | 'rerun' | 'declared'>;

@@ -13,7 +13,7 @@ import { inputOf, withInput, type ItemInput } from '../../../base/records/items/
 import type { ItemState, OperationOf, Parameters } from '../../../base/records/items/item.ts';
 import { PLACE, valuesOf } from '../../../base/records/items/values.ts';
 import { positionOf } from './order.ts';
-import { editedFor, type Verdicts } from './dependencies.ts';
+import { editedFor, type Verdicts } from './verdict.ts';
 import { merged } from '../../../base/errors/merged.ts';
 
 export const isSelected = (item: Pick<ItemState, 'selection'>, selection: number): boolean =>

@@ -3,14 +3,14 @@ import type { FaultOfMade, PathsNow, RecordedPaths } from '../../base/ports/inpu
 import { withRetry } from '../../base/async/retry-policy.ts';
 import type { LostAttempts, StorePort } from '../../base/ports/store.ts';
 import { declaredByAttempts } from '../../base/template/declared-paths.ts';
-import type { Verdict } from '../ledger/rules/dependencies.ts';
-import type { FinishedFacts, Misfits } from '../ledger/rules/finished.ts';
+import type { Verdict } from '../ledger/rules/verdict.ts';
+import type { FinishedFacts, Misfits } from './rules/finished.ts';
 import type { ShardState } from '../ledger/rules/ledger.ts';
-import { misfitOf, type LineLimits } from '../ledger/rules/line-limits.ts';
+import { misfitOf, type LineLimits } from './rules/line-limits.ts';
 import { jobRoundOf, type JobRound, type RoundRequest } from '../ledger/rules/rounds.ts';
-import { changedLimits } from '../ledger/selection/limit-marks.ts';
-import { finishedItems } from '../ledger/selection/lost-items.ts';
-import { readVerdicts, visitEndings, type Comparison } from '../ledger/selection/verdicts.ts';
+import { changedLimits } from './limit-marks.ts';
+import { finishedItems } from './lost-items.ts';
+import { readVerdicts, visitEndings, type Comparison } from './verdicts.ts';
 import { withDeclaredLosses } from './declared-losses.ts';
 
 type Ports = Parameters<typeof visitEndings>[0];

@@ -15,7 +15,7 @@ import type { FoundEnding } from '../ledger/ended-items.ts';
 import type { Ending } from '../ledger/endings.ts';
 import type { ShardState } from '../ledger/rules/ledger.ts';
 import type { RoundRequest } from '../ledger/rules/rounds.ts';
-import { visitEndings } from '../ledger/selection/verdicts.ts';
+import { visitEndings } from './verdicts.ts';
 import type { FaultOfMade } from '../../base/ports/inputs.ts';
 import type { LostAttempts } from '../../base/ports/store.ts';
 import type { AttemptResult } from '../../base/records/items/item.ts';

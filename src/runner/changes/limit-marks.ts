@@ -4,12 +4,12 @@
  * A reader takes today's limits from the latest. And while a job has had only one set of limits, no run
  * needs to read its endings to judge them.
  */
-import type { SharedDirectory } from '../../../base/ports/directory.ts';
-import { withRetry } from '../../../base/async/retry-policy.ts';
-import { ACCEPTED_WORDS, type AcceptedEnds } from '../../../base/records/items/accepted-ends.ts';
-import { layout } from '../../../base/records/layout.ts';
-import type { LineLimits } from '../rules/line-limits.ts';
-import type { LedgerPorts } from '../types.ts';
+import type { SharedDirectory } from '../../base/ports/directory.ts';
+import { withRetry } from '../../base/async/retry-policy.ts';
+import { ACCEPTED_WORDS, type AcceptedEnds } from '../../base/records/items/accepted-ends.ts';
+import { layout } from '../../base/records/layout.ts';
+import type { LineLimits } from './rules/line-limits.ts';
+import type { LedgerPorts } from '../ledger/types.ts';
 
 type Ports = Pick<LedgerPorts, 'directory' | 'clock'>;
 

@@ -10,15 +10,15 @@
  * its start and after its end. An edit that was taken back in between has changed that status.
  */
 import type { BigIntStats } from 'node:fs';
-import { hashFile } from '../fs/content.ts';
-import { isUnchanged } from '../fs/file-stamp.ts';
-import { statAsync } from '../fs/input-calls.ts';
-import { isAbsent } from '../fs/read.ts';
-import { Batcher } from '../../base/async/queues.ts';
-import { ABSENT_PROGRAM, UNKNOWN_VERSION } from '../../base/records/items/item.ts';
-import type { Program } from '../../base/records/record-kinds.ts';
-import { bytesOfText, escapeRawBytes } from '../../base/strings/bytes.ts';
-import { ignoreFailure } from '../../base/errors/expected-failures.ts';
+import { hashFile } from '../../fs/content.ts';
+import { isUnchanged } from '../../fs/file-stamp.ts';
+import { statAsync } from '../../fs/input-calls.ts';
+import { isAbsent } from '../../fs/read.ts';
+import { Batcher } from '../../../base/async/queues.ts';
+import { ABSENT_PROGRAM, UNKNOWN_VERSION } from '../../../base/records/items/item.ts';
+import type { Program } from '../../../base/records/record-kinds.ts';
+import { bytesOfText, escapeRawBytes } from '../../../base/strings/bytes.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
 /** One period in which the file of a program did not change. */
 export interface ProgramVersion {

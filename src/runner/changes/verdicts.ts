@@ -1,38 +1,32 @@
 /**
- * Compares the dependencies that attempts have recorded with the present ones (rules/dependencies.ts).
+ * Compares the dependencies that attempts have recorded with the present ones (rules/path-rule.ts).
  *
  * The dependencies are in the endings, which are long to read. So a master makes a mark before it stores
  * the first attempt with dependencies, and a job without the mark is not read.
  */
-import { pacer } from '../../../base/async/pacer.ts';
-import { withRetry } from '../../../base/async/retry-policy.ts';
-import type { PathsNow, RecordedPaths } from '../../../base/ports/inputs.ts';
-import { capabilityMark } from '../../../base/records/capabilities.ts';
-import { layout } from '../../../base/records/layout.ts';
-import { pathsOf } from '../../../base/records/legacy/named-files.ts';
-import { upgradeRounds } from '../../../base/records/legacy/rounds.ts';
+import { pacer } from '../../base/async/pacer.ts';
+import { withRetry } from '../../base/async/retry-policy.ts';
+import type { PathsNow, RecordedPaths } from '../../base/ports/inputs.ts';
+import { capabilityMark } from '../../base/records/capabilities.ts';
+import { layout } from '../../base/records/layout.ts';
+import { pathsOf } from '../../base/records/legacy/named-files.ts';
+import { upgradeRounds } from '../../base/records/legacy/rounds.ts';
 import {
   UNKNOWN_VERSION,
   type AttemptResult,
   type ComparedPath,
-} from '../../../base/records/items/item.ts';
-import type { Program } from '../../../base/records/record-kinds.ts';
-import { escapeRawBytes } from '../../../base/strings/bytes.ts';
-import { isAtOrBelow } from '../../../base/strings/paths.ts';
-import { searchEnded, type FoundEnding } from '../ended-items.ts';
-import type { ShardState } from '../rules/ledger.ts';
-import type { RoundRequest } from '../rules/rounds.ts';
-import {
-  editedPrograms,
-  exemptBy,
-  hasSetup,
-  isFromSetup,
-  PathRule,
-  withDeclared,
-  type Verdict,
-} from '../rules/dependencies.ts';
-import { isSelected } from '../rules/selection.ts';
-import type { LedgerPorts } from '../types.ts';
+} from '../../base/records/items/item.ts';
+import type { Program } from '../../base/records/record-kinds.ts';
+import { escapeRawBytes } from '../../base/strings/bytes.ts';
+import { isAtOrBelow } from '../../base/strings/paths.ts';
+import { searchEnded, type FoundEnding } from '../ledger/ended-items.ts';
+import type { ShardState } from '../ledger/rules/ledger.ts';
+import type { RoundRequest } from '../ledger/rules/rounds.ts';
+import { exemptBy, PathRule, withDeclared } from './rules/path-rule.ts';
+import type { Verdict } from '../ledger/rules/verdict.ts';
+import { editedPrograms, hasSetup, isFromSetup } from '../ledger/rules/programs.ts';
+import { isSelected } from '../ledger/rules/selection.ts';
+import type { LedgerPorts } from '../ledger/types.ts';
 
 type Ports = Pick<LedgerPorts, 'directory' | 'clock' | 'log'>;
 

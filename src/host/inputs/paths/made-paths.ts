@@ -7,8 +7,8 @@
 import type { BigIntStats } from 'node:fs';
 import { relative, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { DeclaredPath } from '../../base/template/declared-paths.ts';
-import { directoryOf } from '../fs/file-names.ts';
+import type { DeclaredPath } from '../../../base/template/declared-paths.ts';
+import { directoryOf } from '../../fs/file-names.ts';
 import {
   cachedStatusAsync,
   changeBetween,
@@ -19,16 +19,16 @@ import {
   modifiedUsOf,
   stampOf,
   renewedStatAsync,
-} from '../fs/file-stamp.ts';
-import { lstatAsync, makeInputDirectory } from '../fs/input-calls.ts';
-import type { ConflictOf, FaultOfMade, Made, PreparedPaths } from '../../base/ports/inputs.ts';
-import { NOT_RUN } from '../../base/ports/store.ts';
-import { errnoOf } from '../../base/errors/errors.ts';
-import type { MadePath } from '../../base/records/items/item.ts';
-import { bytesOfText, escapeRawBytes } from '../../base/strings/bytes.ts';
-import { isAtOrBelow } from '../../base/strings/paths.ts';
-import { plural, printable } from '../../base/strings/words.ts';
-import { FileClocks } from './files/file-clocks.ts';
+} from '../../fs/file-stamp.ts';
+import { lstatAsync, makeInputDirectory } from '../../fs/input-calls.ts';
+import type { ConflictOf, FaultOfMade, Made, PreparedPaths } from '../../../base/ports/inputs.ts';
+import { NOT_RUN } from '../../../base/ports/store.ts';
+import { errnoOf } from '../../../base/errors/errors.ts';
+import type { MadePath } from '../../../base/records/items/item.ts';
+import { bytesOfText, escapeRawBytes } from '../../../base/strings/bytes.ts';
+import { isAtOrBelow } from '../../../base/strings/paths.ts';
+import { plural, printable } from '../../../base/strings/words.ts';
+import { FileClocks } from '../files/file-clocks.ts';
 import {
   digestsOf,
   fileDiffers,
@@ -40,7 +40,7 @@ import {
   stateAt,
   type PathState,
 } from './path-states.ts';
-import { ignoreFailure, onFailure } from '../../base/errors/expected-failures.ts';
+import { ignoreFailure, onFailure } from '../../../base/errors/expected-failures.ts';
 
 interface Look extends PathState {
   /** The status of the name itself (lstat), because `ln -sf` leaves the target of a link as it was. */

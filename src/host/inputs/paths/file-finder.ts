@@ -5,11 +5,11 @@
  * the working directory stays unchanged, one listing of it rules those out.
  */
 import { readdir } from 'node:fs/promises';
-import { cachedStatusAsync, freshStatusAsync, touchedNs, versionKey } from '../fs/file-stamp.ts';
-import { Batcher } from '../../base/async/queues.ts';
-import { bytesOfText } from '../../base/strings/bytes.ts';
-import { FileClocks } from './files/file-clocks.ts';
-import { ignoreFailure } from '../../base/errors/expected-failures.ts';
+import { cachedStatusAsync, freshStatusAsync, touchedNs, versionKey } from '../../fs/file-stamp.ts';
+import { Batcher } from '../../../base/async/queues.ts';
+import { bytesOfText } from '../../../base/strings/bytes.ts';
+import { FileClocks } from '../files/file-clocks.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
 /** A listing is made once it would have saved this many lookups, and one more for each KiB of it. */
 const LOOKUPS_PER_LISTING = 16;

@@ -1,11 +1,11 @@
 /** Chooses the items whose stored results are checked, and names those that are lost. */
-import type { FinishedItems, ItemEntries, LostAttempts } from '../../../base/ports/store.ts';
-import { plural, printable } from '../../../base/strings/words.ts';
-import { searchEnded } from '../ended-items.ts';
-import { shardOf, type ShardState } from '../rules/ledger.ts';
-import { isSelected } from '../rules/selection.ts';
-import { attemptsDigest } from '../rules/state-digest.ts';
-import type { LedgerPorts } from '../types.ts';
+import type { FinishedItems, ItemEntries, LostAttempts } from '../../base/ports/store.ts';
+import { plural, printable } from '../../base/strings/words.ts';
+import { searchEnded } from '../ledger/ended-items.ts';
+import { shardOf, type ShardState } from '../ledger/rules/ledger.ts';
+import { isSelected } from '../ledger/rules/selection.ts';
+import { attemptsDigest } from '../ledger/rules/state-digest.ts';
+import type { LedgerPorts } from '../ledger/types.ts';
 
 const NAMES_SHOWN = 3;
 

@@ -1,8 +1,8 @@
 /** The state of a finished item. Runs and all readers take it from `finishedState`. */
 import type { ItemState } from '../../../base/records/items/item.ts';
 import type { Loss, LostAttempts } from '../../../base/ports/store.ts';
-import type { CommandChange, JobRound } from './rounds.ts';
-import { editedFor, type Verdicts } from './dependencies.ts';
+import type { CommandChange, JobRound } from '../../ledger/rules/rounds.ts';
+import { editedFor, type Verdicts } from '../../ledger/rules/verdict.ts';
 
 export type FinishedState =
   { readonly state: 'up-to-date' } | { readonly state: 'outdated'; readonly reason: string } | Loss;

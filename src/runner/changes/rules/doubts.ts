@@ -1,16 +1,7 @@
 /** Says what the results of a job do not vouch for. */
 import { DIRECTORY_NAMES_MAX } from '../../../base/records/limits.ts';
 import { fewNames } from '../../../base/strings/words.ts';
-
-/** What a result does not vouch for. None of these causes a rerun. */
-export interface Doubts {
-  /** The paths that have changed while a command ran. */
-  readonly doubted: readonly string[];
-  /** The directories that are too large to compare. */
-  readonly unlisted: readonly string[];
-  /** The paths that a command has read, and that no longer exist. */
-  readonly gone: readonly string[];
-}
+import type { Doubts } from '../../ledger/rules/verdict.ts';
 
 /** `line` names the command line of the job. */
 export const doubtsTexts = ({ doubted, unlisted, gone }: Doubts, line = 'the line'): string[] =>

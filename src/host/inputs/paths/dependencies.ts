@@ -1,14 +1,14 @@
 /** Implements DependenciesPort on real files. */
 import { dirname } from 'node:path';
-import type { NamesFile } from '../../base/template/expansion.ts';
-import type { FileWords } from '../../base/template/file-words.ts';
-import type { DependenciesPort } from '../../base/ports/inputs.ts';
-import type { ComparedPath } from '../../base/records/items/item.ts';
-import type { Program } from '../../base/records/record-kinds.ts';
-import { textOfBytes } from '../../base/strings/bytes.ts';
-import { tidy } from '../../base/strings/paths.ts';
-import { isDirectoryItem } from './files/reader.ts';
-import { PathValues } from './named-files.ts';
+import type { NamesFile } from '../../../base/template/expansion.ts';
+import type { FileWords } from '../../../base/template/file-words.ts';
+import type { DependenciesPort } from '../../../base/ports/inputs.ts';
+import type { ComparedPath } from '../../../base/records/items/item.ts';
+import type { Program } from '../../../base/records/record-kinds.ts';
+import { textOfBytes } from '../../../base/strings/bytes.ts';
+import { tidy } from '../../../base/strings/paths.ts';
+import { isDirectoryItem } from '../files/reader.ts';
+import { PathValues } from '../named-files.ts';
 import { PathRecorder } from './path-recorder.ts';
 import { PathComparison } from './path-states.ts';
 import { ProgramWatch } from './program-watch.ts';

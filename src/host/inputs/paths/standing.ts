@@ -5,16 +5,16 @@
  * Invariant: an edit of a path whose standing is "compared" makes the result outdated.
  */
 import { basename, dirname, join } from 'node:path';
-import type { StandingFacts } from '../../base/ports/inputs.ts';
-import { onFailure } from '../../base/errors/expected-failures.ts';
-import type { Reason, Standing } from '../../base/records/items/standing.ts';
-import { bytesOfText, escapeRawBytes, textOfBytes } from '../../base/strings/bytes.ts';
-import { tidy } from '../../base/strings/paths.ts';
-import type { Exemption, FileWords, NamedPath } from '../../base/template/file-words.ts';
-import type { ItemValues } from '../../base/template/command-words.ts';
-import { EXPANDED } from '../../base/template/shell/syntax.ts';
-import { cachedStatusAsync } from '../fs/file-stamp.ts';
-import { listEntries } from '../fs/listing.ts';
+import type { StandingFacts } from '../../../base/ports/inputs.ts';
+import { onFailure } from '../../../base/errors/expected-failures.ts';
+import type { Reason, Standing } from '../../../base/records/items/standing.ts';
+import { bytesOfText, escapeRawBytes, textOfBytes } from '../../../base/strings/bytes.ts';
+import { tidy } from '../../../base/strings/paths.ts';
+import type { Exemption, FileWords, NamedPath } from '../../../base/template/file-words.ts';
+import type { ItemValues } from '../../../base/template/command-words.ts';
+import { EXPANDED } from '../../../base/template/shell/syntax.ts';
+import { cachedStatusAsync } from '../../fs/file-stamp.ts';
+import { listEntries } from '../../fs/listing.ts';
 import { stateAt, type PathState } from './path-states.ts';
 
 const OF_LINE: Readonly<Record<Exemption, Reason>> = {

@@ -10,27 +10,9 @@
  * `ref.fa` is common to all items and has no place, and the file that `{}` names has one. A path with a
  * place that only one item names is that item's own.
  */
-import type { Doubts } from './doubts.ts';
-import {
-  ABSENT_PROGRAM,
-  FROM_SETUP,
-  SETUP_PROGRAM,
-  type ComparedPath,
-  type ItemState,
-} from '../../../base/records/items/item.ts';
-import type { Program } from '../../../base/records/record-kinds.ts';
+import type { ComparedPath } from '../../../base/records/items/item.ts';
 import { matcherOf } from '../../../base/template/output-patterns.ts';
 import { isAtOrBelow } from '../../../base/strings/paths.ts';
-
-/** Whether the attempt with this token is outdated. Without a verdict, the attempt's round decides that. */
-export interface Verdict extends Partial<Doubts> {
-  readonly token: number;
-  /** The programs and files that differ now. Empty if the result is up to date. */
-  readonly edited: readonly string[];
-}
-
-/** The verdict on each item. */
-export type Verdicts = ReadonlyMap<string, Verdict>;
 
 /**
  * Applies the present `--makes` to an attempt that ran before it was given: returns the attempt's paths
@@ -201,31 +183,3 @@ export class PathRule {
     return isWithin(this.created, name);
   }
 }
-
-export const hasSetup = (programs: readonly Program[]): boolean =>
-  programs.some(({ name }) => name === SETUP_PROGRAM);
-
-export const isFromSetup = ({ name }: Program): boolean => name.endsWith(FROM_SETUP);
-
-/**
- * If two entries of `run` have one name, the later counts. A program that only one side has does
- * not count as edited, because the command may have written it or a release may not have found it.
- * Neither does one that is gone. The exception is a setup that is no longer given.
- */
-export const editedPrograms = (run: readonly Program[], present: readonly Program[]): string[] => {
-  const digests = new Map(run.map(({ name, sha256 }) => [name, sha256]));
-  return present
-    .filter(({ name, sha256 }) => ![digests.get(name) ?? sha256, ABSENT_PROGRAM].includes(sha256))
-    .map(({ name }) => name)
-    .concat(hasSetup(run) && !hasSetup(present) ? [SETUP_PROGRAM] : []);
-};
-
-/** Undefined if the round decides. */
-export const editedFor = (
-  verdicts: Verdicts | undefined,
-  item: string,
-  { grants }: Pick<ItemState, 'grants'>,
-): readonly string[] | undefined => {
-  const verdict = verdicts?.get(item);
-  return verdict?.token === grants ? verdict.edited : undefined;
-};

@@ -1,20 +1,20 @@
 /** Applies `--makes` and `--clean` of one command line to its items. */
 import { resolve } from 'node:path';
-import type { ConflictOf, PreparedPaths } from '../../base/ports/inputs.ts';
+import type { ConflictOf, PreparedPaths } from '../../../base/ports/inputs.ts';
 import {
   declaredPathsOf,
   type DeclaredPath,
   type DeclaredPaths,
-} from '../../base/template/declared-paths.ts';
-import { commandExpander, type CommandValues } from '../../base/template/expansion.ts';
-import { fileWordsOf, type FileWords } from '../../base/template/file-words.ts';
-import type { ItemValues } from '../../base/template/command-words.ts';
-import type { CommandSource } from '../../base/template/template.ts';
-import { valuesOf } from '../../base/records/items/values.ts';
-import { exactEnvironment } from '../process/raw-bytes.ts';
+} from '../../../base/template/declared-paths.ts';
+import { commandExpander, type CommandValues } from '../../../base/template/expansion.ts';
+import { fileWordsOf, type FileWords } from '../../../base/template/file-words.ts';
+import type { ItemValues } from '../../../base/template/command-words.ts';
+import type { CommandSource } from '../../../base/template/template.ts';
+import { valuesOf } from '../../../base/records/items/values.ts';
+import { exactEnvironment } from '../../process/raw-bytes.ts';
 import { removeDeclared, whyNotCleaned, type Kept } from './clean-paths.ts';
 import { prepareDeclared } from './made-paths.ts';
-import { PathValues } from './named-files.ts';
+import { PathValues } from '../named-files.ts';
 
 /** The item's input and its values, any of which may be a path. */
 export const inputsOf = ({ path, parameters }: ItemValues): string[] =>

@@ -14,20 +14,20 @@ import {
   identityKey,
   keyAcrossMounts,
   stampOf,
-} from '../fs/file-stamp.ts';
-import { callsForInput } from '../fs/input-calls.ts';
-import { listEntries, yieldIfDue } from '../fs/listing.ts';
-import { closeWith, openWith } from '../fs/read.ts';
-import { matcherOf, type OutputPattern } from '../../base/template/output-patterns.ts';
-import type { PathsNow } from '../../base/ports/inputs.ts';
-import type { ComparedPath } from '../../base/records/items/item.ts';
-import { matchesStamp } from '../../base/records/items/stamp.ts';
-import { layout } from '../../base/records/layout.ts';
-import { DIRECTORY_NAMES_MAX } from '../../base/records/limits.ts';
-import { bytesOfText, textOfBytes } from '../../base/strings/bytes.ts';
-import { isAtOrBelow } from '../../base/strings/paths.ts';
-import { ignoreFailure, onFailure } from '../../base/errors/expected-failures.ts';
-import { BoundedMap } from '../../base/async/bounded-map.ts';
+} from '../../fs/file-stamp.ts';
+import { callsForInput } from '../../fs/input-calls.ts';
+import { listEntries, yieldIfDue } from '../../fs/listing.ts';
+import { closeWith, openWith } from '../../fs/read.ts';
+import { matcherOf, type OutputPattern } from '../../../base/template/output-patterns.ts';
+import type { PathsNow } from '../../../base/ports/inputs.ts';
+import type { ComparedPath } from '../../../base/records/items/item.ts';
+import { matchesStamp } from '../../../base/records/items/stamp.ts';
+import { layout } from '../../../base/records/layout.ts';
+import { DIRECTORY_NAMES_MAX } from '../../../base/records/limits.ts';
+import { bytesOfText, textOfBytes } from '../../../base/strings/bytes.ts';
+import { isAtOrBelow } from '../../../base/strings/paths.ts';
+import { ignoreFailure, onFailure } from '../../../base/errors/expected-failures.ts';
+import { BoundedMap } from '../../../base/async/bounded-map.ts';
 
 const HEAD_BYTES = 64 * 1024;
 /** Bounds the caches of paths. It is small, because each entry may hold the listing of a directory. */

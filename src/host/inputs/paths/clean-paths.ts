@@ -1,14 +1,14 @@
 /** `--clean`: removes an item's declared paths before its attempt, unless one of them has more than output. */
 import { readdir, realpath, rm } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
-import { errnoOf } from '../../base/errors/errors.ts';
-import { onFailure } from '../../base/errors/expected-failures.ts';
-import { bytesOfText, textOfBytes } from '../../base/strings/bytes.ts';
-import { isAtOrBelow, pathsUpFrom } from '../../base/strings/paths.ts';
-import type { DeclaredPath } from '../../base/template/declared-paths.ts';
-import type { NamedPath } from '../../base/template/file-words.ts';
-import { EXPANDED } from '../../base/template/shell/syntax.ts';
-import { lstatAsync } from '../fs/input-calls.ts';
+import { errnoOf } from '../../../base/errors/errors.ts';
+import { onFailure } from '../../../base/errors/expected-failures.ts';
+import { bytesOfText, textOfBytes } from '../../../base/strings/bytes.ts';
+import { isAtOrBelow, pathsUpFrom } from '../../../base/strings/paths.ts';
+import type { DeclaredPath } from '../../../base/template/declared-paths.ts';
+import type { NamedPath } from '../../../base/template/file-words.ts';
+import { EXPANDED } from '../../../base/template/shell/syntax.ts';
+import { lstatAsync } from '../../fs/input-calls.ts';
 import { marksJob } from './path-states.ts';
 
 export interface Kept {

@@ -1,5 +1,5 @@
 /**
- * Keeps an item from overwriting the declared path of a done item. host/inputs/path-owners.ts compares the
+ * Keeps an item from overwriting the declared path of a done item. host/inputs/paths/path-owners.ts compares the
  * items of one run before any of them starts, but it knows neither earlier runs nor the final `{#}`.
  */
 import type { ConflictOf, FaultOfMade } from '../../base/ports/inputs.ts';

@@ -1,7 +1,7 @@
 /** Names the files beside a script that are newer than the results which `--rerun changed` keeps. */
 import type { ShardState } from '../ledger/rules/ledger.ts';
 import { isSelected } from '../ledger/rules/selection.ts';
-import { visitEndings } from '../ledger/selection/verdicts.ts';
+import { visitEndings } from './verdicts.ts';
 import type { Neighbour } from '../../base/ports/inputs.ts';
 import { fewNames } from '../../base/strings/words.ts';
 import { escapeRawBytes } from '../../base/strings/bytes.ts';

@@ -15,7 +15,7 @@ import {
   type AttemptDependencies,
 } from '../../base/records/items/item.ts';
 import type { Program } from '../../base/records/record-kinds.ts';
-import { mayBeDoubted, type Need } from '../ledger/selection/verdicts.ts';
+import { mayBeDoubted, type Need } from './verdicts.ts';
 import { valuesOf } from '../../base/records/items/values.ts';
 import { contentOf } from '../ledger/rules/requests.ts';
 

@@ -1,13 +1,13 @@
 /**
  * Records the paths that a command names, from a look before its start and one after its end.
- * runner/ledger/rules/dependencies.ts says what the entries mean.
+ * runner/changes/rules/path-rule.ts says what the entries mean.
  *
  * If several commands name one path, they share one look at it until the next `expire`. A command's
  * first look may then be older than its start, and its second later than its end. So a command may be
  * taken for the writer of a file that it has only read, but never the other way round.
  */
 import type { BigIntStats } from 'node:fs';
-import type { NamedPath } from '../../base/template/file-words.ts';
+import type { NamedPath } from '../../../base/template/file-words.ts';
 import {
   cachedStatusAsync,
   changeBetween,
@@ -16,15 +16,15 @@ import {
   keyAcrossMounts,
   stampOf,
   renewedStatAsync,
-} from '../fs/file-stamp.ts';
-import type { FilesOfCommand } from '../../base/ports/inputs.ts';
-import type { ComparedPath } from '../../base/records/items/item.ts';
-import { DIRECTORY_NAMES_MAX } from '../../base/records/limits.ts';
-import { EXPANDED } from '../../base/template/shell/syntax.ts';
-import { bytesOfText } from '../../base/strings/bytes.ts';
-import { isAtOrBelow } from '../../base/strings/paths.ts';
+} from '../../fs/file-stamp.ts';
+import type { FilesOfCommand } from '../../../base/ports/inputs.ts';
+import type { ComparedPath } from '../../../base/records/items/item.ts';
+import { DIRECTORY_NAMES_MAX } from '../../../base/records/limits.ts';
+import { EXPANDED } from '../../../base/template/shell/syntax.ts';
+import { bytesOfText } from '../../../base/strings/bytes.ts';
+import { isAtOrBelow } from '../../../base/strings/paths.ts';
 import { FileFinder } from './file-finder.ts';
-import { FileClocks } from './files/file-clocks.ts';
+import { FileClocks } from '../files/file-clocks.ts';
 import {
   digestsOf,
   filesExcept,
@@ -36,8 +36,8 @@ import {
   type PathState,
   type Scope,
 } from './path-states.ts';
-import { onFailure } from '../../base/errors/expected-failures.ts';
-import { BoundedMap } from '../../base/async/bounded-map.ts';
+import { onFailure } from '../../../base/errors/expected-failures.ts';
+import { BoundedMap } from '../../../base/async/bounded-map.ts';
 
 const CREATED_REMEMBERED = 65_536;
 /** Up to this many files in an item's own directory get entries, and more share one digest. */

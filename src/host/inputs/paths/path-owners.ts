@@ -1,12 +1,12 @@
 /** Makes sure that no two items of a run declare one path, because each would overwrite the other's. */
 import { dirname, resolve } from 'node:path';
-import { declaredOfItems } from '../../base/template/declared-paths.ts';
-import type { FoundInput, ScanEntry, ScanShare } from '../../base/ports/inputs.ts';
-import { refuseUsage } from '../../base/errors/errors.ts';
-import type { Declarations } from '../../base/records/items/item.ts';
-import { pathsUpFrom } from '../../base/strings/paths.ts';
-import { printable } from '../../base/strings/words.ts';
-import { refusedInput, unreadable } from './files/entry.ts';
+import { declaredOfItems } from '../../../base/template/declared-paths.ts';
+import type { FoundInput, ScanEntry, ScanShare } from '../../../base/ports/inputs.ts';
+import { refuseUsage } from '../../../base/errors/errors.ts';
+import type { Declarations } from '../../../base/records/items/item.ts';
+import { pathsUpFrom } from '../../../base/strings/paths.ts';
+import { printable } from '../../../base/strings/words.ts';
+import { refusedInput, unreadable } from '../files/entry.ts';
 
 interface Owner {
   readonly identity: string;

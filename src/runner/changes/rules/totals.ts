@@ -1,0 +1,82 @@
+/** Sums up the changes and the doubts over all results of a selection. */
+import { compareNames } from '../../../base/strings/name-order.ts';
+import { shardOf, type ShardState } from '../../ledger/rules/ledger.ts';
+import type { CommandChange, JobRound } from '../../ledger/rules/rounds.ts';
+import { hasResult, isSelected } from '../../ledger/rules/selection.ts';
+import type { Doubts, Verdicts } from '../../ledger/rules/verdict.ts';
+import { whyOutdated, type FinishedFacts } from './finished.ts';
+
+export interface Change extends CommandChange {
+  readonly finished: number;
+  readonly commands: number;
+  /** Present if today's limits are the change: what they mean for the first few items. */
+  readonly misfits?: readonly string[];
+}
+
+const MISFITS_SHOWN = 3;
+
+/**
+ * Counts the finished items of the selection that `--rerun changed` would run again: those of other
+ * command lines, with the latest such command, those whose programs or files were edited, and those of
+ * other limits.
+ */
+export const changesIn = (
+  states: readonly ShardState[],
+  facts: Omit<FinishedFacts, 'losses'> & Pick<JobRound, 'rounds'>,
+): Change[] => {
+  const { changes, verdicts, misfits, rounds } = facts;
+  if (changes.size + verdicts.size + misfits.size === 0) return [];
+  const ofCommands = { finished: 0, latest: 0, commands: new Set<string>() };
+  const ofEdits = { finished: 0, edited: new Set<string>() };
+  const ofLimits = { finished: 0, reasons: new Set<string>() };
+  for (const { items, selection } of states)
+    for (const [item, state] of items.started()) {
+      const { phase, round = 0 } = state;
+      const isFinished = phase === 'done' || phase === 'committing' || phase === 'failed';
+      const why =
+        isFinished && isSelected(state, selection) ? whyOutdated(item, state, facts) : null;
+      if (why === null) continue;
+      if ('change' in why) {
+        ofCommands.finished += 1;
+        ofCommands.commands.add(why.change.before);
+        ofCommands.latest = Math.max(ofCommands.latest, round);
+      } else if ('edited' in why) {
+        ofEdits.finished += 1;
+        for (const name of why.edited) ofEdits.edited.add(name);
+      } else {
+        ofLimits.finished += 1;
+        ofLimits.reasons.add(why.misfit);
+      }
+    }
+  const { finished, latest, commands } = ofCommands;
+  const present = { before: rounds.at(-1)?.command ?? '', commands: 1 };
+  const reasons = [...ofLimits.reasons].toSorted(compareNames).slice(0, MISFITS_SHOWN);
+  return [
+    { before: changes.get(latest)?.before ?? '', edited: [], finished, commands: commands.size },
+    { ...present, edited: [...ofEdits.edited].toSorted(compareNames), finished: ofEdits.finished },
+    { ...present, edited: [], finished: ofLimits.finished, misfits: reasons },
+  ].filter((change) => change.finished > 0);
+};
+
+/** The doubts about the results of the selection. */
+export const doubtsIn = (states: readonly ShardState[], ...all: readonly Verdicts[]): Doubts => {
+  const found = {
+    doubted: new Set<string>(),
+    unlisted: new Set<string>(),
+    gone: new Set<string>(),
+  };
+  for (const [item, verdict] of all.flatMap((verdicts) => [...verdicts])) {
+    const { items, selection = 0 } = states[shardOf(item, states.length)] ?? {};
+    const state = items?.get(item);
+    if (state?.grants !== verdict.token || !hasResult(state) || !isSelected(state, selection))
+      continue;
+    for (const kind of ['doubted', 'unlisted', 'gone'] as const)
+      for (const name of verdict[kind] ?? []) found[kind].add(name);
+  }
+  const { doubted, unlisted, gone } = found;
+  return {
+    doubted: [...doubted].toSorted(compareNames),
+    unlisted: [...unlisted].toSorted(compareNames),
+    gone: [...gone].toSorted(compareNames),
+  };
+};

@@ -1,0 +1,21 @@
+/** Compares the programs that rounds and attempts have recorded. */
+import { ABSENT_PROGRAM, FROM_SETUP, SETUP_PROGRAM } from '../../../base/records/items/item.ts';
+import type { Program } from '../../../base/records/record-kinds.ts';
+
+export const hasSetup = (programs: readonly Program[]): boolean =>
+  programs.some(({ name }) => name === SETUP_PROGRAM);
+
+export const isFromSetup = ({ name }: Program): boolean => name.endsWith(FROM_SETUP);
+
+/**
+ * If two entries of `run` have one name, the later counts. A program that only one side has does
+ * not count as edited, because the command may have written it or a release may not have found it.
+ * Neither does one that is gone. The exception is a setup that is no longer given.
+ */
+export const editedPrograms = (run: readonly Program[], present: readonly Program[]): string[] => {
+  const digests = new Map(run.map(({ name, sha256 }) => [name, sha256]));
+  return present
+    .filter(({ name, sha256 }) => ![digests.get(name) ?? sha256, ABSENT_PROGRAM].includes(sha256))
+    .map(({ name }) => name)
+    .concat(hasSetup(run) && !hasSetup(present) ? [SETUP_PROGRAM] : []);
+};
