@@ -2,7 +2,6 @@
  * Finds the inputs of a job and opens their contents. The returned paths are valid only on this host
  * and never enter a record.
  */
-import type { Standing } from '../records/items/standing.ts';
 import type { SizeAndTime, ItemInput } from '../records/items/item-input.ts';
 import type { ComparedPath, Lease, MadePath, Parameters } from '../records/items/item.ts';
 import type { Program } from '../records/record-kinds.ts';
@@ -239,16 +238,38 @@ export type FaultOfMade = (
   since?: { readonly ms: number; readonly path: string },
 ) => Promise<'is missing' | 'has changed' | null>;
 
-/** What the attempts of a job say about the paths that its line names. */
-export interface RecordedPaths {
-  /** Whether a command has created the path, or a directory above it. */
-  readonly isCreated: (name: string) => boolean;
-  /** Whether an attempt has a record of this path, which all items name. */
-  readonly isRecorded: (name: string) => boolean;
-}
+/** What the line alone says about a path, or else what is at the path. */
+export type PathKind =
+  | 'input'
+  | 'program'
+  | 'shared'
+  | 'declared'
+  | 'common'
+  | 'written'
+  | 'working-directory'
+  | 'expanded'
+  | 'searched'
+  | 'wildcard'
+  | 'file'
+  | 'directory'
+  | 'job-directory'
+  | 'public-directory'
+  | 'large-directory'
+  | 'special-file'
+  | 'absent';
 
-export interface StandingFacts extends Partial<RecordedPaths> {
-  readonly doubted?: readonly string[];
+/** A word of the line that may be a path. */
+export interface FoundPath {
+  readonly name: string;
+  /** The column or the position in the command. Absent if every item has this word. */
+  readonly place?: string;
+  /** Null for a word that names no file, and does not look as if it did. */
+  readonly kind: PathKind | null;
+  /**
+   * Files that the line does not name. For a directory, they are those in it that are named like output.
+   * For an absent path, they are those whose names begin with it.
+   */
+  readonly similar?: readonly string[];
 }
 
 /** What is known of an item whose input is not open. */
@@ -374,8 +395,8 @@ export interface DependenciesPort {
   besideScripts?(): Promise<Neighbour[]>;
   /** Begins a comparison with the files that are there now. */
   compare(): PathsNow;
-  /** The standing of each path that the line names for these items. */
-  standingsOf?(items: readonly ListedValues[], facts: StandingFacts): Promise<Standing[]>;
+  /** Looks at the paths that the line names for these items. */
+  findPaths?(items: readonly ListedValues[]): Promise<FoundPath[]>;
   readonly faultOfMade: FaultOfMade;
   /** Whether a value is the path of an existing file of any kind. */
   readonly namesFile: (value: string) => boolean;

@@ -1,14 +1,15 @@
-/** The part of `--dry-run` that gives the standing of each path. */
+/** The part of `--dry-run` that gives the class of each path. */
 import {
-  kindOf,
+  classOf,
   namesWith,
   notComparedTexts,
   type Reason,
-  type Standing,
-} from '../../base/records/items/standing.ts';
+  type ClassifiedPath,
+} from '../../runner/changes/rules/path-classes.ts';
+import { JobPaths } from '../../runner/changes/rules/job-paths.ts';
 import { fileWordsOf } from '../../base/template/file-words.ts';
 import { namesFile } from '../../host/inputs/named-files.ts';
-import { standingsOf } from '../../host/inputs/paths/standing.ts';
+import { findPaths } from '../../host/inputs/paths/found-paths.ts';
 import { exactEnvironment } from '../../host/process/raw-bytes.ts';
 import { programFiles } from '../../host/workers/command/programs.ts';
 import { companionsOf } from '../../jobs/pipelines/shared/files.ts';
@@ -16,10 +17,10 @@ import type { RunPreview } from '../../library/api/preview.ts';
 import type { Settings } from '../../library/options/settings.ts';
 
 /** Covers the items that the dry run lists. */
-export const standingsIn = async (
+export const classifiedPathsIn = async (
   { first, job }: RunPreview,
   { master, step }: Settings,
-): Promise<Standing[]> => {
+): Promise<ClassifiedPath[]> => {
   const { command, workdir, shared = {} } = master;
   const place = { environment: exactEnvironment(), here: process.cwd() };
   const wordsOf = fileWordsOf(
@@ -28,13 +29,16 @@ export const standingsIn = async (
     namesFile,
     Object.values(shared).flatMap(companionsOf),
   );
-  const facts = { ...job?.recorded, programs: () => programFiles(command, undefined, workdir) };
-  const all = await standingsOf([...first, ...(job?.listed ?? [])], wordsOf, facts);
-  const given = (step?.shared ?? []).map(({ given: name }): Standing => ({
+  const programs = await programFiles(command, undefined, workdir);
+  const found = await findPaths([...first, ...(job?.listed ?? [])], wordsOf, programs);
+  // Only the results of today's command have been compared.
+  const keepsResults = job !== undefined && job.done.count > 0 && job.changes.length === 0;
+  const all = (job?.paths ?? new JobPaths()).classify(found, keepsResults);
+  const given = (step?.shared ?? []).map(({ given: name }): ClassifiedPath => ({
     name,
     reason: 'shared',
   }));
-  const isProgram = ({ reason }: Standing): boolean => reason === 'program';
+  const isProgram = ({ reason }: ClassifiedPath): boolean => reason === 'program';
   return [
     ...all.filter(isProgram),
     ...given,
@@ -44,9 +48,10 @@ export const standingsIn = async (
 
 /** The notices of a job name its paths in doubt, and its directories that are too large. */
 export const pathLines = (
-  all: readonly Standing[],
+  all: readonly ClassifiedPath[],
   { job }: RunPreview,
   shown: number,
+  hasSetup: boolean,
 ): string[] => {
   const list = (names: readonly string[]): string =>
     names.slice(0, shown).join(', ') + (names.length > shown ? ' and more (see --verbose)' : '');
@@ -58,13 +63,13 @@ export const pathLines = (
   return [
     ...line(
       'compared',
-      (reason) => kindOf(reason) === 'compared' && reason !== 'input' && reason !== 'absent',
+      (reason) => classOf(reason) === 'compared' && reason !== 'input' && reason !== 'absent',
     ),
     ...line('compared, and absent now', (reason) => reason === 'absent'),
-    ...line('output', (reason) => kindOf(reason) === 'output'),
+    ...line('output', (reason) => classOf(reason) === 'output'),
     ...notComparedTexts(
       all.filter(({ name }) => !unlisted.includes(name.slice(0, -1))),
-      list,
+      { shown: list, skipsSetup: hasSetup && job !== undefined },
     ),
   ];
 };

@@ -18,12 +18,11 @@ import { withLostRemedy } from '../../runner/changes/lost-items.ts';
 import { NEVER_RUN } from '../../library/api/preview-reasons.ts';
 import { doubtsTexts } from '../../runner/changes/rules/doubts.ts';
 import {
-  kindOf,
+  classOf,
   reasonText,
-  SETUP_NOT_COMPARED,
-  type Standing,
-} from '../../base/records/items/standing.ts';
-import { pathLines, standingsIn } from './dry-run-paths.ts';
+  type ClassifiedPath,
+} from '../../runner/changes/rules/path-classes.ts';
+import { pathLines, classifiedPathsIn } from './dry-run-paths.ts';
 import { NOT_RUN } from '../../base/ports/store.ts';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
 
@@ -72,7 +71,7 @@ const warnOfDirectory = (path: string): void => {
 const recordOf = (
   { items, job }: RunPreview,
   lists: Pick<DryRun, 'commands' | 'refused'>,
-  standings: readonly Standing[],
+  paths: readonly ClassifiedPath[],
 ): DryRun => {
   const { pending: toRun, failed } = job?.counts ?? { pending: items, failed: 0 };
   const record: DryRun = {
@@ -83,9 +82,9 @@ const recordOf = (
     failed,
     toRun,
     ...lists,
-    paths: standings.map(({ name, reason }) => ({
+    paths: paths.map(({ name, reason }) => ({
       name,
-      standing: kindOf(reason),
+      standing: classOf(reason),
       reason: reasonText(reason),
     })),
   };
@@ -126,12 +125,12 @@ export const dryRun = async (settings: Settings, host: HostOptions): Promise<num
     refused.push({ name, text });
     await say(`input refused: ${name}: ${text}`);
   }
-  const standings = await standingsIn(found, settings);
-  for (const line of quiet ? [] : pathLines(standings, found, shown)) await say(line);
-  if (!quiet && found.job && host.equipment?.setup !== undefined) await say(SETUP_NOT_COMPARED);
+  const paths = await classifiedPathsIn(found, settings);
+  const hasSetup = host.equipment?.setup !== undefined;
+  for (const line of quiet ? [] : pathLines(paths, found, shown, hasSetup)) await say(line);
   const notices = noticesOf(found);
   for (const line of quiet ? notices : summaryLines(found, notices)) await say(line);
-  const record = recordOf(found, { commands, refused }, standings);
+  const record = recordOf(found, { commands, refused }, paths);
   if (json) await printJson(record);
   return record.exitCode;
 };

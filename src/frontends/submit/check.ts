@@ -19,7 +19,7 @@ import type { Settings } from '../../library/options/settings.ts';
 import type { Order } from './order.ts';
 import { awaitedJobs } from './step.ts';
 import { withLostRemedy } from '../../runner/changes/lost-items.ts';
-import { SETUP_NOT_COMPARED } from '../../base/records/items/standing.ts';
+import { notComparedTexts } from '../../runner/changes/rules/path-classes.ts';
 
 const REFUSALS_SHOWN = 10;
 /** The limit of `directories` in the record of a submission. */
@@ -90,7 +90,8 @@ export const checkOrder = async ({
   const common = { items, refused: refused.length, found, awaited, isSameSelection };
   if (job === undefined) return { ...common, open: items, failed: 0 };
   for (const change of job.changes) warn(eventLine({ kind: 'command-changed', ...change }) ?? '');
-  if (settings.equipment?.setup !== undefined && !settings.master.rerun) say(SETUP_NOT_COMPARED);
+  const skipsSetup = settings.equipment?.setup !== undefined && !settings.master.rerun;
+  for (const text of notComparedTexts([], { skipsSetup })) say(text);
   if (job.lost !== null) warn(withLostRemedy(job.lost));
   const { pending, leased, committing, failed } = job.counts;
   return { ...common, open: pending + leased + committing, failed };

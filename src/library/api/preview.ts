@@ -18,12 +18,7 @@ import {
 import { searchPathOf } from './host.ts';
 import { corpusOptions } from './master.ts';
 import type { HostOptions } from '../options/host-options.ts';
-import type {
-  FoundInput,
-  InputPort,
-  StandingFacts,
-  ListedValues,
-} from '../../base/ports/inputs.ts';
+import type { FoundInput, InputPort, ListedValues } from '../../base/ports/inputs.ts';
 import { silentLog, type Log } from '../../base/ports/log.ts';
 import { catalogInMemory } from '../../base/ports/sources.ts';
 import type { ShardState } from '../../runner/ledger/rules/ledger.ts';
@@ -71,6 +66,7 @@ import { declarationsOf } from '../../base/template/declared-paths.ts';
 import { faultOfMade } from '../../host/inputs/paths/made-paths.ts';
 import { DeclaredOwners } from '../../runner/changes/declared-owners.ts';
 import { judgeResults, type Judgement } from '../../runner/changes/judgement.ts';
+import type { JobPaths } from '../../runner/changes/rules/job-paths.ts';
 import { lineLimitsOf } from '../../runner/scheduler/attempt-limits.ts';
 
 export interface Names {
@@ -93,7 +89,7 @@ export interface RunPreview extends Preview {
     readonly doubts: Doubts;
     /** The first inputs of the line, and what the attempts say about their paths. */
     readonly listed: readonly ListedValues[];
-    readonly recorded: StandingFacts;
+    readonly paths: JobPaths;
     /** Names the lost results that the run would not remake. */
     readonly lost: string | null;
     /** The run would select exactly the items that the last one has selected. */
@@ -271,14 +267,10 @@ const noticesOf = (
   ports: LedgerPorts,
   states: readonly ShardState[],
   judgement: Judgement,
-  keepsResults: boolean,
-): Pick<NonNullable<RunPreview['job']>, 'changes' | 'doubts' | 'recorded' | 'lost'> => {
-  const { verdicts, losses, isCreated, isRecorded } = judgement;
+): Pick<NonNullable<RunPreview['job']>, 'changes' | 'doubts' | 'paths' | 'lost'> => {
+  const { verdicts, losses, paths } = judgement;
   const [changes, doubts] = [changesIn(states, judgement), doubtsIn(states, verdicts)];
-  // Only the results of today's command have been compared.
-  const keepsCompared = keepsResults && changes.length === 0;
-  const recorded = { isCreated, doubted: doubts.doubted, ...(keepsCompared && { isRecorded }) };
-  return { changes, doubts, recorded, lost: lostText(ports, states, losses) };
+  return { changes, doubts, paths, lost: lostText(ports, states, losses) };
 };
 
 const previewInJob = async (
@@ -340,7 +332,7 @@ const previewInJob = async (
         items === before.items &&
         refusesAlike,
       ...named,
-      ...noticesOf(ports, states, judgement, named.done.count > 0),
+      ...noticesOf(ports, states, judgement),
       view,
       request: end.position,
     },

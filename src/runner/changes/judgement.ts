@@ -1,5 +1,5 @@
 /** Decides which results of a job are outdated or lost. Runs, dry runs and all readers ask `judgeResults`. */
-import type { FaultOfMade, PathsNow, RecordedPaths } from '../../base/ports/inputs.ts';
+import type { FaultOfMade, PathsNow } from '../../base/ports/inputs.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
 import type { LostAttempts, StorePort } from '../../base/ports/store.ts';
 import { declaredByAttempts } from '../../base/template/declared-paths.ts';
@@ -11,6 +11,7 @@ import { jobRoundOf, type JobRound, type RoundRequest } from '../ledger/rules/ro
 import { changedLimits } from './limit-marks.ts';
 import { finishedItems } from './lost-items.ts';
 import { readVerdicts, visitEndings, type Comparison } from './verdicts.ts';
+import type { JobPaths } from './rules/job-paths.ts';
 import { withDeclaredLosses } from './declared-losses.ts';
 
 type Ports = Parameters<typeof visitEndings>[0];
@@ -32,7 +33,8 @@ export interface Today extends LossSearch, Pick<Comparison, 'programs' | 'onAtte
   readonly limits?: LineLimits | null;
 }
 
-export interface Judgement extends FinishedFacts, JobRound, RecordedPaths {
+export interface Judgement extends FinishedFacts, JobRound {
+  readonly paths: JobPaths;
   readonly verdicts: Map<string, Verdict>;
 }
 

@@ -6,7 +6,7 @@
  */
 import { pacer } from '../../base/async/pacer.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
-import type { PathsNow, RecordedPaths } from '../../base/ports/inputs.ts';
+import type { PathsNow } from '../../base/ports/inputs.ts';
 import { capabilityMark } from '../../base/records/capabilities.ts';
 import { layout } from '../../base/records/layout.ts';
 import { pathsOf } from '../../base/records/legacy/named-files.ts';
@@ -20,11 +20,12 @@ import type { Program } from '../../base/records/record-kinds.ts';
 import { escapeRawBytes } from '../../base/strings/bytes.ts';
 import { isAtOrBelow } from '../../base/strings/paths.ts';
 import { searchEnded, type FoundEnding } from '../ledger/ended-items.ts';
-import type { ShardState } from '../ledger/rules/ledger.ts';
+import { shardOf, type ShardState } from '../ledger/rules/ledger.ts';
 import type { RoundRequest } from '../ledger/rules/rounds.ts';
 import { exemptBy, PathRule, withDeclared } from './rules/path-rule.ts';
 import type { Verdict } from '../ledger/rules/verdict.ts';
 import { editedPrograms, hasSetup, isFromSetup } from '../ledger/rules/programs.ts';
+import { JobPaths, type ComparedAttempt } from './rules/job-paths.ts';
 import { isSelected } from '../ledger/rules/selection.ts';
 import type { LedgerPorts } from '../ledger/types.ts';
 
@@ -104,38 +105,14 @@ export const visitEndings = async (
     });
 };
 
-/** An attempt whose verdict needs what the others have recorded. */
-interface Open extends Verdict {
-  readonly isDone: boolean;
-  readonly round: number;
-  readonly differing: readonly ComparedPath[];
-  /** The other paths that the rule may have something to say about. */
-  readonly same: readonly ComparedPath[];
-  readonly missing: readonly ComparedPath[];
-}
-
-const verdictOn = (rule: PathRule, { token, isDone, differing, same, ...open }: Open): Verdict => {
-  const names = { edited: new Set(open.edited), doubted: new Set(), unlisted: new Set() } as Record<
-    'edited' | 'doubted' | 'unlisted',
-    Set<string>
-  >;
-  for (const path of [...differing, ...same]) {
-    const kind = rule.judge(path, differing.includes(path), open.round);
-    if (kind === 'edited' || (kind !== null && isDone)) names[kind].add(escapeRawBytes(path.name));
-  }
-  const { edited, doubted, unlisted } = names;
-  const gone = isDone ? rule.inputsAmong(open.missing).map((name) => escapeRawBytes(name)) : [];
-  return { token, edited: [...edited], doubted: [...doubted], unlisted: [...unlisted], gone };
-};
-
 /** Leaves out the attempts about which the rule has nothing to say. */
 function* verdictsOn(
-  rule: PathRule,
-  open: ReadonlyMap<string, Open>,
+  paths: JobPaths,
+  open: ReadonlyMap<string, ComparedAttempt>,
 ): Generator<[string, Verdict]> {
   for (const [item, attempt] of open) {
-    const verdict = verdictOn(rule, attempt);
-    const { edited, doubted = [], unlisted = [], gone = [] } = verdict;
+    const verdict = paths.verdictOn(attempt);
+    const { edited, doubted, unlisted, gone } = verdict;
     if ([edited, doubted, unlisted, gone].flat().length > 0) yield [item, verdict];
   }
 }
@@ -188,7 +165,8 @@ const withLastSetup = async (
   return [...ofRound.filter((each) => !isFromSetup(each)), ...added];
 };
 
-export interface ComparedResults extends RecordedPaths {
+export interface ComparedResults {
+  readonly paths: JobPaths;
   /** Has only the items for which the round alone would decide wrongly, or say too little. */
   readonly verdicts: Map<string, Verdict>;
 }
@@ -199,14 +177,9 @@ export const readVerdicts = async (
   { until = states.map(({ number }) => number), ...now }: Comparison,
 ): Promise<ComparedResults> => {
   const verdicts = new Map<string, Verdict>();
-  const common = new Set<string>();
   let isUnfinished: boolean | undefined;
   const rule = new PathRule(() => (isUnfinished ??= states.some(hasUnfinished)));
-  const compared: ComparedResults = {
-    verdicts,
-    isCreated: (name) => rule.isCreated(name),
-    isRecorded: (name) => common.has(name),
-  };
+  const compared: ComparedResults = { verdicts, paths: new JobPaths(rule) };
   const rounds = upgradeRounds(now.rounds);
   const [first] = states;
   const last = rounds.at(-1);
@@ -218,7 +191,7 @@ export const readVerdicts = async (
   const isCovered = programs.every(({ name }) => last.programs.some((each) => each.name === name));
   if (!isRebuilt && isCovered && !(await isMarked(ports, first.epoch))) return compared;
   if (now.programs === undefined) programs = await withLastSetup(programs, ports, states, until);
-  const open = new Map<string, Open>();
+  const open = new Map<string, ComparedAttempt>();
   const roundOf = ({ state }: FoundEnding): typeof last | null => {
     const round = rounds[(state?.round ?? 0) - 1];
     return round?.sha256 === last.sha256 ? round : null;
@@ -235,8 +208,6 @@ export const readVerdicts = async (
     );
     const { round: number = 0, phase } = found.state ?? {};
     rule.noteWrites(paths, differing, number);
-    for (const { name, place, during } of paths)
-      if (place === undefined && during !== 'created') common.add(name);
     const edited = editedPrograms([...round.programs, ...(result.programs ?? [])], programs)
       .concat(result.inputChanged === true ? [result.name ?? 'an input'] : [])
       .map((name) => escapeRawBytes(name));
@@ -244,9 +215,13 @@ export const readVerdicts = async (
       verdicts.set(item, { token, edited });
     const same = paths.filter((path) => mayBeDoubted(path) && !differing.includes(path));
     const missing = paths.filter((path) => now.isGone?.(path) === true);
-    const isDone = phase !== 'failed';
+    const selection = states[shardOf(item, states.length)]?.selection ?? 0;
+    const state = {
+      isDone: phase !== 'failed',
+      isSelected: isSelected(found.state ?? {}, selection),
+    };
     if (differing.length + same.length + missing.length > 0)
-      open.set(item, { token, edited, differing, same, missing, round: number, isDone });
+      open.set(item, { token, edited, differing, same, missing, round: number, ...state });
   };
   const batch: Promise<void>[] = [];
   await visitEndings(ports, states, until, async (...given) => {
@@ -258,6 +233,6 @@ export const readVerdicts = async (
       if (roundOf(found) !== null)
         rule.noteReads(found.ending.item, paths, found.state?.phase !== 'failed');
     });
-  for (const found of verdictsOn(rule, open)) verdicts.set(...found);
+  for (const found of verdictsOn(compared.paths, open)) verdicts.set(...found);
   return compared;
 };

@@ -20,11 +20,7 @@ import { declaredByAttempts } from '../../base/template/declared-paths.ts';
 import { isResident } from '../../base/template/resident.ts';
 import type { ConflictOf, ListedValues } from '../../base/ports/inputs.ts';
 import type { Lease } from '../../base/records/items/item.ts';
-import {
-  notComparedTexts,
-  SETUP_NOT_COMPARED,
-  uncheckedOutputTexts,
-} from '../../base/records/items/standing.ts';
+import { notComparedTexts, uncheckedOutputTexts } from '../changes/rules/path-classes.ts';
 import { lineLimitsOf } from '../scheduler/attempt-limits.ts';
 import { DeclaredOwners } from '../changes/declared-owners.ts';
 import { judgeResults, type Judgement } from '../changes/judgement.ts';
@@ -132,7 +128,7 @@ export class Changes {
     await this.reportUndeclared(ledger);
     if (options.rerun === undefined) await this.tellKept(ledger, this.earlier);
     if (options.rerun === 'changed' || listed.hasNothingToDo)
-      await this.reportStandings(ledger, listed);
+      await this.reportNotCompared(ledger, listed);
     if (options.rerun !== undefined) return;
     if (ports.versions?.setUp === undefined) return;
     // Not awaited, because a run that has nothing to do ends without its setup.
@@ -202,16 +198,21 @@ export class Changes {
   }
 
   /** Names the paths for which the kept results do not vouch. `reportDoubts` names the large directories. */
-  private async reportStandings(ledger: Ledger, { first, hasNothingToDo }: Listed): Promise<void> {
+  private async reportNotCompared(
+    ledger: Ledger,
+    { first, hasNothingToDo }: Listed,
+  ): Promise<void> {
     const { ports, options } = this.firstMembership;
     const { done, earlier = 0 } = ledger.counts();
     if (this.earlier === null || this.isNewJob || done === earlier || options.feedback) return;
-    const { isCreated, isRecorded } = this.earlier;
+    const found = (await ports.versions?.findPaths?.(first)) ?? [];
     // Only the results of today's command have been compared.
-    const facts = { isCreated, ...(this.reported.size === 0 && { isRecorded }) };
-    const all = (await ports.versions?.standingsOf?.(first, facts)) ?? [];
-    const texts = notComparedTexts(all.filter(({ reason }) => reason !== 'large-directory'));
-    if (ports.versions?.setUp && options.rerun === undefined) texts.push(SETUP_NOT_COMPARED);
+    const all = this.earlier.paths.classify(found, this.reported.size === 0);
+    const skipsSetup = ports.versions?.setUp !== undefined && options.rerun === undefined;
+    const texts = notComparedTexts(
+      all.filter(({ reason }) => reason !== 'large-directory'),
+      { skipsSetup },
+    );
     for (const text of [...texts, ...(hasNothingToDo ? uncheckedOutputTexts(all) : [])])
       ports.log.info(FOR_PEOPLE, text);
   }

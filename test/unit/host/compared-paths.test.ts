@@ -19,6 +19,8 @@ import type { AttemptResult, ComparedPath } from '../../../src/base/records/item
 import { pathsOf } from '../../../src/base/records/legacy/named-files.ts';
 import { DIRECTORY_NAMES_MAX } from '../../../src/base/records/limits.ts';
 import { ground } from '../support/inputs.ts';
+import { JobPaths } from '../../../src/runner/changes/rules/job-paths.ts';
+import { verdictOn } from '../support/line.ts';
 
 const isRecorded = ({ exemption }: NamedPath): boolean => exemption === undefined;
 const itemOf = (value: string) => ({ id: '', path: value, parameters: [{ name: 's', value }] });
@@ -94,12 +96,12 @@ const jobOf = (context: TestContext, ...command: string[]) => {
     for (const { paths, others } of all) rule.noteWrites(paths, others);
     for (const { item, paths } of all) rule.noteReads(item, paths, true);
     return all
-      .flatMap(({ item, paths, others }) =>
-        [...new Set([...paths, ...others])].flatMap((path) => {
-          const kind = rule.judge(path, others.includes(path));
-          return kind === null ? [] : [`${item} ${kind} ${path.name}`];
-        }),
-      )
+      .flatMap(({ item, paths, others }) => {
+        const verdict = verdictOn(new JobPaths(rule), paths, others);
+        return (['edited', 'doubted', 'unlisted'] as const).flatMap((kind) =>
+          verdict[kind].map((name) => `${item} ${kind} ${name}`),
+        );
+      })
       .join(', ');
   };
   return { run, verdicts, last };
@@ -253,7 +255,7 @@ test('a write to a common directory casts no doubt on the attempts of a later ro
   rule.noteWrites([{ ...read, during: 'changed' }], [], 2);
   assert.deepEqual(
     [1, 2, 3].map((round) => rule.judge(read, true, round)),
-    ['doubted', 'doubted', 'edited'],
+    ['doubted', 'doubted', 'directory'],
   );
 });
 

@@ -6,7 +6,7 @@ import type { ComparedPath, MadePath } from '../../../src/base/records/items/ite
 import {
   notComparedTexts,
   uncheckedOutputTexts,
-} from '../../../src/base/records/items/standing.ts';
+} from '../../../src/runner/changes/rules/path-classes.ts';
 import { commandExpander } from '../../../src/base/template/expansion.ts';
 import { fileWordsOf } from '../../../src/base/template/file-words.ts';
 import type { CommandSource } from '../../../src/base/template/template.ts';
@@ -16,6 +16,7 @@ import { faultOfMade } from '../../../src/host/inputs/paths/made-paths.ts';
 import { PathComparison } from '../../../src/host/inputs/paths/path-states.ts';
 import { programFiles } from '../../../src/host/workers/command/programs.ts';
 import { PathRule } from '../../../src/runner/changes/rules/path-rule.ts';
+import { JobPaths } from '../../../src/runner/changes/rules/job-paths.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 
 /** Makes a temporary directory the working directory until the test ends. */
@@ -33,6 +34,17 @@ export const itemOf = (name: string) => ({
   path: name,
   parameters: name.split(' ').map((value, at) => ({ name: `${at + 1}`, value })),
 });
+
+/** The verdict on a done attempt that has recorded `paths`. */
+export const verdictOn = (
+  job: JobPaths,
+  paths: readonly ComparedPath[],
+  differing: readonly ComparedPath[],
+) => {
+  const same = paths.filter((path) => !differing.includes(path));
+  const attempt = { token: 1, round: 0, isDone: true, isSelected: true, edited: [], missing: [] };
+  return job.verdictOn({ ...attempt, differing, same });
+};
 
 interface Attempt {
   readonly paths: readonly ComparedPath[];
@@ -87,21 +99,21 @@ export class Line {
     for (const { paths } of this.replaced) rule.noteWrites(paths, null);
     for (const { paths, others } of attempts) rule.noteWrites(paths, others);
     for (const { name, paths } of attempts) rule.noteReads(name, paths, true);
+    const job = new JobPaths(rule);
     const toRun: string[] = [];
     const doubted: string[] = [];
     for (const { name, paths, others, made } of attempts) {
-      const kinds = [...paths, ...others].map((path) => rule.judge(path, others.includes(path)));
+      const verdict = verdictOn(job, paths, others);
       const faults = await Promise.all(made.map((path) => faultOfMade(path)));
-      if (kinds.includes('edited') || faults.some((fault) => fault !== null)) toRun.push(name);
-      if (kinds.includes('doubted')) doubted.push(name);
+      if (verdict.edited.length > 0 || faults.some((fault) => fault !== null)) toRun.push(name);
+      if (verdict.doubted.length > 0) doubted.push(name);
     }
-    return { toRun, doubted, findNotCompared: () => this.notCompared(rule) };
+    return { toRun, doubted, findNotCompared: () => this.notCompared(job) };
   }
 
-  private async notCompared(rule: PathRule): Promise<string[]> {
+  private async notCompared(job: JobPaths): Promise<string[]> {
     const items = [...this.last.keys()].map((name) => ({ ...itemOf(name), name }));
-    const facts = { isCreated: (name: string) => rule.isCreated(name) };
-    const all = (await this.openPort().standingsOf?.(items, facts)) ?? [];
+    const all = job.classify((await this.openPort().findPaths?.(items)) ?? []);
     return [...notComparedTexts(all), ...uncheckedOutputTexts(all)];
   }
 

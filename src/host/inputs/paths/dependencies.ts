@@ -12,7 +12,7 @@ import { PathValues } from '../named-files.ts';
 import { PathRecorder } from './path-recorder.ts';
 import { PathComparison } from './path-states.ts';
 import { ProgramWatch } from './program-watch.ts';
-import { standingsOf } from './standing.ts';
+import { findPaths } from './found-paths.ts';
 import { faultOfMade } from './made-paths.ts';
 
 /** The limit of `paths` in schemas/shared.json, and of their names in one transaction. */
@@ -85,8 +85,7 @@ export const realDependencies = (
     forget: () => (made = undefined),
     beginFiles,
     compare: () => new PathComparison().port,
-    standingsOf: (items, facts) =>
-      standingsOf(items, wordsOf, { ...facts, programs: findPrograms }),
+    findPaths: async (items) => findPaths(items, wordsOf, await findPrograms()),
     faultOfMade,
     namesFile: paths.namesFile,
   };

@@ -13,6 +13,7 @@
 import type { ComparedPath } from '../../../base/records/items/item.ts';
 import { matcherOf } from '../../../base/template/output-patterns.ts';
 import { isAtOrBelow } from '../../../base/strings/paths.ts';
+import type { Reason } from './path-classes.ts';
 
 /**
  * Applies the present `--makes` to an attempt that ran before it was given: returns the attempt's paths
@@ -89,6 +90,8 @@ export class PathRule {
   private readonly createdMembers = new Set<string>();
   /** The paths that the last attempt of an item has written, each with up to two items that name it. */
   private readonly written = new Map<string, Set<string> | null>();
+  /** The paths that all items name, and of which the last attempt of an item has a record. */
+  private readonly common = new Set<string>();
   /** The written paths that are still as the attempt which changed them has left them. */
   private readonly asLeft = new Set<string>();
   /** The places in which a done item has a file that stayed the same while its command ran. */
@@ -116,6 +119,7 @@ export class PathRule {
     for (const path of paths) {
       const { name, during, place } = path;
       if (during === 'created') this.created.add(name);
+      else if (place === undefined && differing !== null) this.common.add(name);
       if (during === undefined || differing === null) continue;
       if (during === 'created' && place !== undefined) {
         this.createdPlaces.add(place);
@@ -145,32 +149,39 @@ export class PathRule {
     }
   }
 
-  /** Null if the path is as it was, or is output. `round` is that of its attempt. */
-  judge(path: ComparedPath, differs: boolean, round = 0): 'doubted' | 'unlisted' | 'edited' | null {
+  /**
+   * Says why the path is compared, output, in doubt or not compared. An attempt is outdated if a path that
+   * is compared `differs` from its record. `round` is that of the attempt.
+   */
+  judge(path: ComparedPath, differs: boolean, round = 0): Reason {
     const { name, during, place, directory } = path;
     const namers = this.written.get(name);
     const isWritten = namers !== undefined;
     const isOwn = place !== undefined && (namers?.size ?? 1) === 1;
-    if (during === 'created') return null;
+    if (during === 'created') return 'created';
     if (directory !== undefined) {
-      if (isWritten && !isOwn && this.isCreated(name)) return null;
-      if (directory.unlisted === true) return this.isCreated(name) ? null : 'unlisted';
+      if (isWritten && !isOwn && this.isCreated(name)) return 'created';
+      if (directory.unlisted === true) return this.isCreated(name) ? 'created' : 'large-directory';
       // Compare rounds, because the writer may be an item that no run names any more. `--rerun all` does
       // not repeat such an item, so its record would keep the directory in doubt for ever.
       const isWrittenSince = round <= (this.writtenInRound.get(name) ?? -1);
       // The files that have changed in the directory of an item have entries of their own.
-      if (isWrittenSince && !isOwn) return differs || place === undefined ? 'doubted' : null;
-      return differs ? 'edited' : null;
+      return isWrittenSince && !isOwn && (differs || place === undefined) ? 'doubted' : 'directory';
     }
     const isNew = path.file === undefined && during === undefined;
-    if ((isWritten || isNew) && this.isCreated(name)) return null;
-    if (during === undefined) return !differs ? null : this.asLeft.has(name) ? 'doubted' : 'edited';
+    if ((isWritten || isNew) && this.isCreated(name)) return 'created';
+    if (during === undefined) return differs && this.asLeft.has(name) ? 'doubted' : 'file';
     if (isOwn && this.placesLeftAlone.has(place)) return 'edited';
     // The attempt that has created it may have been killed, and so has no record.
     if (isOwn && (this.createdPlaces.has(place) || isWithin(this.createdMembers, place)))
-      return null;
+      return 'created';
     if (!this.asLeft.has(name)) return 'edited';
-    return path.isOfEarlierRelease === true ? null : 'doubted';
+    return path.isOfEarlierRelease === true ? 'created' : 'doubted';
+  }
+
+  /** Whether an attempt has a record of this path, which all items name. */
+  isRecorded(name: string): boolean {
+    return this.common.has(name);
   }
 
   /** The names of these missing paths, except output and what lies below another of them. */

@@ -1,5 +1,5 @@
 /** What flockstep does with a path that a line names (docs/reference/identity.md), and its words for that. */
-import { fewNames } from '../../strings/words.ts';
+import { fewNames } from '../../../base/strings/words.ts';
 
 const NOT_COMPARED = {
   'working-directory':
@@ -18,7 +18,7 @@ const NOT_COMPARED = {
   unrecorded: 'the results have no record of it; --rerun all makes one',
 } as const;
 
-export const SETUP_NOT_COMPARED =
+const SETUP_NOT_COMPARED =
   'not compared: the programs that --setup provides or rebuilds; ' +
   'a run with --rerun changed compares them after the setup';
 
@@ -27,6 +27,7 @@ const COMPARED = {
   program: 'it is a program',
   shared: '--with names it',
   file: 'it is a file',
+  edited: 'it is a file that was edited during or after its command',
   directory: 'it is a directory',
   absent: 'it is absent, and has changed if it appears',
 } as const;
@@ -47,7 +48,7 @@ const REASONS = {
 
 export type Reason = keyof typeof REASONS;
 
-export interface Standing {
+export interface ClassifiedPath {
   /** That of a directory ends with a slash. */
   readonly name: string;
   readonly reason: Reason;
@@ -55,26 +56,38 @@ export interface Standing {
 
 export const reasonText = (reason: Reason): string => REASONS[reason];
 
-export const kindOf = (reason: Reason): 'compared' | 'output' | 'in-doubt' | 'not-compared' => {
+export const classOf = (reason: Reason): 'compared' | 'output' | 'in-doubt' | 'not-compared' => {
   if (reason in COMPARED) return 'compared';
   if (reason in OUTPUT) return 'output';
   return reason === 'doubted' ? 'in-doubt' : 'not-compared';
 };
 
 export const namesWith = (
-  all: readonly Standing[],
+  all: readonly ClassifiedPath[],
   isWanted: (reason: Reason) => boolean,
 ): string[] => all.filter(({ reason }) => isWanted(reason)).map(({ name }) => name);
 
-/** One line for each reason. `shown` chooses among the names. */
-export const notComparedTexts = (all: readonly Standing[], shown = fewNames): string[] =>
-  Object.entries(NOT_COMPARED).flatMap(([reason, text]) => {
+interface Wording {
+  /** Chooses among the names. */
+  readonly shown?: (names: readonly string[]) => string;
+  /** The line has `--setup`, and results are kept without waiting for it. */
+  readonly skipsSetup?: boolean;
+}
+
+/** One line for each reason. */
+export const notComparedTexts = (
+  all: readonly ClassifiedPath[],
+  { shown = fewNames, skipsSetup = false }: Wording = {},
+): string[] => [
+  ...Object.entries(NOT_COMPARED).flatMap(([reason, text]) => {
     const names = namesWith(all, (each) => each === reason);
     return names.length === 0 ? [] : [`not compared: ${shown(names)}: ${text}`];
-  });
+  }),
+  ...(skipsSetup ? [SETUP_NOT_COMPARED] : []),
+];
 
 /** The lines for output whose edit or loss is not noticed. */
-export const uncheckedOutputTexts = (all: readonly Standing[]): string[] => {
+export const uncheckedOutputTexts = (all: readonly ClassifiedPath[]): string[] => {
   const line = (reasons: readonly Reason[], text: string): string[] => {
     const names = namesWith(all, (reason) => reasons.includes(reason));
     return names.length === 0 ? [] : [`not compared: ${fewNames(names)}: ${text}`];
