@@ -221,13 +221,39 @@ export type Made =
 export type FindMade = (isAtLimit: boolean) => Promise<Made>;
 
 export type PreparedPaths =
-  { readonly findMade: FindMade; readonly notice?: string } | { readonly refusal: string };
+  | {
+      readonly findMade: FindMade;
+      /** Call this as soon as the command has ended in any way, or is not going to start. */
+      readonly recordEnd?: () => Promise<void>;
+      readonly notice?: string;
+    }
+  | { readonly refusal: string };
 
-/** Null unless the path holds the result of another item. With a notice, the item may replace it. */
+/** What the preparation of declared paths needs of its attempt. */
+export interface AttemptControl {
+  /** Waits until the lease is known to hold. False if the command is not going to start. */
+  readonly isWanted: () => Promise<boolean>;
+  /** Tells the user what has become of a file of theirs. */
+  readonly warn: (text: string) => void;
+}
+
+/** The last attempt in the ledger that has had a declared path, with the period of its command. */
+export interface EarlierAttempt {
+  readonly startMs: number;
+  readonly endMs: number;
+  /** Absent if the attempt has no record of exactly that path. */
+  readonly made?: Omit<MadePath, 'template'> | undefined;
+}
+
+/** Refuses a path that holds the result of another item. With a notice, the item may replace that result. */
 export type ConflictOf = (declared: {
   readonly template: string;
   readonly path: string;
-}) => Promise<{ readonly refusal: string } | { readonly notice: string } | null>;
+}) => Promise<
+  | { readonly refusal: string }
+  | { readonly notice?: string; readonly earlier?: EarlierAttempt | undefined }
+  | null
+>;
 
 /**
  * Null if the path is as an attempt has left it. Without a stamp, it need only exist, and must not have
@@ -270,6 +296,29 @@ export interface FoundPath {
    * For an absent path, they are those whose names begin with it.
    */
   readonly similar?: readonly string[];
+}
+
+/** A file that the script of one item writes by a redirection or by `tee`. */
+export interface Target {
+  readonly name: string;
+  /** The script does not append to it. */
+  readonly isReplaced: boolean;
+  /** It is at or below one of the item's own paths of `--makes`. */
+  readonly isDeclared: boolean;
+  /** Another word of the command names it too, or all items do. */
+  readonly isNamedAgain: boolean;
+}
+
+/** Paths of this host whose times say when the job began, when its commands ended, and when this run began. */
+export type TimeMarks = Readonly<Record<'job' | 'logs' | 'run', string>>;
+
+export interface OutputChanges {
+  /**
+   * What has happened to the path between the last attempt of the job and this run. It counts as removed
+   * if it is missing and its directory has changed in that time.
+   */
+  changeOf(name: string, looksInside?: boolean): Promise<'changed' | 'removed' | 'missing' | null>;
+  isYoungerThanJob(name: string): Promise<boolean>;
 }
 
 /** What is known of an item whose input is not open. */
@@ -328,8 +377,15 @@ export interface InputPort {
     attempt: { readonly item: string; readonly token: number },
     path: string,
   ): Promise<string>;
-  /** Makes the parents of an attempt's paths of `--makes`, and notes what is at those paths. */
-  prepareDeclared?(attempt: StartingAttempt, conflictOf?: ConflictOf): Promise<PreparedPaths>;
+  /**
+   * Handles what is at an attempt's paths of `--makes`, and makes their parents. Null if `control` has said
+   * that the command is not going to start.
+   */
+  prepareDeclared?(
+    attempt: StartingAttempt,
+    conflictOf?: ConflictOf,
+    control?: AttemptControl,
+  ): Promise<PreparedPaths | null>;
   /** What the placeholders most likely stand for. It looks at no file. */
   valuesOf?(item: ListedItem): ListedValues;
   /** True if the items have `from`, so that each attempt needs a stage. */
@@ -397,6 +453,9 @@ export interface DependenciesPort {
   compare(): PathsNow;
   /** Looks at the paths that the line names for these items. */
   findPaths?(items: readonly ListedValues[]): Promise<FoundPath[]>;
+  /** The targets in the scripts of these items. It looks at none of them. */
+  findTargets?(items: readonly ListedValues[]): Target[];
+  outputChanges?(marks: TimeMarks): OutputChanges;
   readonly faultOfMade: FaultOfMade;
   /** Whether a value is the path of an existing file of any kind. */
   readonly namesFile: (value: string) => boolean;

@@ -86,6 +86,11 @@ export const layout = {
   reusedVersions: (epoch: string): SharedPath => `epochs/${epoch}/reused`,
   reusedVersion: (epoch: string, version: string): SharedPath =>
     `epochs/${epoch}/reused/${version}`,
+  /** See host/inputs/paths/output-records.ts. */
+  declaredOutput: (epoch: string, key: string): SharedPath =>
+    `epochs/${epoch}/made/${key.slice(0, 2)}/${key}.json`,
+  outputHeartbeat: (epoch: string, writer: string): SharedPath =>
+    `epochs/${epoch}/made/${writer}.alive`,
   /** See jobs/reader/step-record.ts. */
   steps: (epoch: string): SharedPath => `epochs/${epoch}/steps`,
   step: (epoch: string, selection: number): SharedPath => `epochs/${epoch}/steps/${selection}`,

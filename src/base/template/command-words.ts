@@ -20,12 +20,14 @@ const OF_ATTEMPT = '/dev/null';
 export interface Word {
   readonly text: string;
   readonly place: string;
-  readonly role?: 'read' | 'program' | 'mkdir' | undefined;
+  readonly role?: 'read' | 'value' | 'program' | 'mkdir' | undefined;
 }
 
 export interface CommandWords {
   readonly words: readonly Word[];
   readonly written: readonly string[];
+  /** Those of `written` to which the command does not append. */
+  readonly replaced: readonly string[];
   readonly declared: readonly string[];
   /** Those of `declared` that belong to no item. */
   readonly common: readonly string[];
@@ -55,6 +57,20 @@ const readBy = (command: ScriptCommand, index: number): Word[] => {
 
 const writtenBy = ({ words, writes, isGuess }: ScriptCommand): readonly string[] =>
   isGuess === true ? [] : [...(words[0] === 'tee' ? words.slice(1) : []), ...writes];
+
+const APPENDS = /^-\w*a|^--append$/;
+
+const replacedBy = ({ words, replaces = [], isGuess }: ScriptCommand): readonly string[] => {
+  if (isGuess === true) return [];
+  const isReplacingTee = words[0] === 'tee' && !words.some((word) => APPENDS.test(word));
+  return [
+    ...(isReplacingTee ? words.slice(1).filter((word) => !word.startsWith('-')) : []),
+    ...replaces,
+  ];
+};
+
+/** `9>lock` opens the file for flock(1), and a script that holds a lock may rightly replace a common file. */
+const takesLock = ({ words }: ScriptCommand): boolean => words[0] === 'flock';
 
 /** Each word with its place, and the targets that the command writes. */
 export const wordsFinder = (
@@ -91,7 +107,7 @@ export const wordsFinder = (
     const words = used.map(({ name, value }): Word => ({
       text: value,
       place: `{${name}}`,
-      role: 'read',
+      role: 'value',
     }));
     if (directory !== '.') words.push({ text: directory, place: 'workdir' });
     const isNamed = (text: string): boolean => text !== '';
@@ -99,6 +115,7 @@ export const wordsFinder = (
     return {
       words: [...words, ...commands.flatMap(readBy)].filter(({ text }) => isNamed(text)),
       written: commands.flatMap(writtenBy).filter(isNamed),
+      replaced: commands.some(takesLock) ? [] : commands.flatMap(replacedBy),
       declared: paths.map((each) => each.path),
       common: paths.filter(({ kind }) => kind === 'common').map((each) => each.path),
     };

@@ -21,6 +21,8 @@ export interface DeclaredPath {
   readonly refusal?: string;
   /** A value has led the path away from the place that the template has for it. */
   readonly isAstray?: true;
+  /** All its placeholders are empty, so that `data{suffix}` is `data`. */
+  readonly lacksValues?: true;
 }
 
 export type DeclaredPaths = (values: CommandValues) => DeclaredPath[];
@@ -95,6 +97,10 @@ export const declaredPathsOf = (
         path,
         kind,
         ...(isAstray(parts, values, template) && { isAstray: true }),
+        ...(words.length > 0 &&
+          words.every((word) => replacementOf(word, values)?.join('') === '') && {
+            lacksValues: true,
+          }),
         ...(why !== null && { refusal: `--makes ${template}: ${why}` }),
       };
     });

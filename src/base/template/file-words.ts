@@ -52,10 +52,14 @@ export interface NamedPath {
   /** For a directory with `outputs` that every item names: the outputs of all items. */
   readonly except?: readonly OutputPattern[];
   readonly exemption?: Exemption;
-  /** It is the item's input, one of its values, or follows `<`. */
+  /** It is the item's input file, or follows `<`. */
   readonly isRead?: boolean;
+  /** It is one of the item's values, which may name an input or an output. */
+  readonly isValue?: boolean;
   /** It is at or below the target of a redirection or of `tee`. */
   readonly isWritten?: boolean;
+  /** It is such a target, to which the command does not append. */
+  readonly isReplaced?: boolean;
 }
 
 /** Null if the command does not run, or is a Python worker, which observes its files itself. */
@@ -140,9 +144,9 @@ const pathsOf = (
     ...line.further.map((text) => ({ text, place: '' })),
     ...[...found.declared, ...found.written].map((text) => ({ text, place: 'output' })),
   ];
-  const read = new Set(
-    words.filter(({ role }) => role === 'read').map(({ text }) => absolute(text)),
-  );
+  const pathsWith = (wanted: Word['role']): Set<string> =>
+    new Set(words.filter(({ role }) => role === wanted).map(({ text }) => absolute(text)));
+  const [read, ofValues] = [pathsWith('read'), pathsWith('value')];
   const paths = new Map<string, NamedPath>();
   const searched: NamedPath[] = [];
   for (const { text, place, role } of words) {
@@ -173,7 +177,9 @@ const pathsOf = (
       ...(!isConstant && { place }),
       isLikePath: LIKE_PATH.test(text) || place.endsWith('.0'),
       isRead: read.has(path),
+      isValue: ofValues.has(path),
       isWritten: writes.written.some((each) => isAtOrBelow(path, each)),
+      isReplaced: found.replaced.some((each) => absolute(each) === path),
       outputs,
       ...(exemption === undefined
         ? holdsOutputs && { except: patternsFor(path, outputs, targets) }

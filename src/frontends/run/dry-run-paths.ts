@@ -1,4 +1,4 @@
-/** The part of `--dry-run` that gives the class of each path. */
+/** The part of `--dry-run` that gives the class of each path, and says what would become of old output. */
 import {
   classOf,
   namesWith,
@@ -8,6 +8,7 @@ import {
 } from '../../runner/changes/rules/path-classes.ts';
 import { JobPaths } from '../../runner/changes/rules/job-paths.ts';
 import { fileWordsOf } from '../../base/template/file-words.ts';
+import { sharedTargetText, targetsOfAll } from '../../base/template/redirections.ts';
 import { namesFile } from '../../host/inputs/named-files.ts';
 import { findPaths } from '../../host/inputs/paths/found-paths.ts';
 import { exactEnvironment } from '../../host/process/raw-bytes.ts';
@@ -72,4 +73,31 @@ export const pathLines = (
       { shown: list, skipsSetup: hasSetup && job !== undefined },
     ),
   ];
+};
+
+const ACTION_TEXTS = {
+  move: 'would move',
+  copy: 'would copy',
+  overwrite: 'may overwrite changes in',
+} as const;
+
+/** What would become of the old output. Each path that may have something of the user's gets a line. */
+export const actionLines = ({ planned: { actions } }: RunPreview, shown: number): string[] => {
+  const deleted = actions.filter(({ action }) => action === 'delete').map(({ path }) => path);
+  const more =
+    deleted.length > shown ? ` and ${deleted.length - shown} more (--verbose lists all)` : '';
+  return [
+    ...(deleted.length === 0 ? [] : [`would delete: ${deleted.slice(0, shown).join(', ')}${more}`]),
+    ...actions.flatMap(({ action, path, keptAs, reason }) =>
+      action === 'delete'
+        ? []
+        : `${ACTION_TEXTS[action]}: ${path}${keptAs === undefined ? '' : ` to ${keptAs}`}: ${reason}`,
+    ),
+  ];
+};
+
+/** The warning of a run whose items would replace one file, or null. */
+export const sharedTargetIn = ({ first }: RunPreview, { master }: Settings): string | null => {
+  const place = { environment: exactEnvironment(), here: process.cwd() };
+  return sharedTargetText(targetsOfAll(first, fileWordsOf(master, place, namesFile)));
 };

@@ -22,7 +22,7 @@ import {
   reasonText,
   type ClassifiedPath,
 } from '../../runner/changes/rules/path-classes.ts';
-import { pathLines, classifiedPathsIn } from './dry-run-paths.ts';
+import { actionLines, sharedTargetIn, pathLines, classifiedPathsIn } from './dry-run-paths.ts';
 import { NOT_RUN } from '../../base/ports/store.ts';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
 
@@ -69,7 +69,7 @@ const warnOfDirectory = (path: string): void => {
 };
 
 const recordOf = (
-  { items, job }: RunPreview,
+  { items, job, planned }: RunPreview,
   lists: Pick<DryRun, 'commands' | 'refused'>,
   paths: readonly ClassifiedPath[],
 ): DryRun => {
@@ -82,6 +82,7 @@ const recordOf = (
     failed,
     toRun,
     ...lists,
+    ...(planned.actions.length > 0 && { oldOutputs: planned.actions }),
     paths: paths.map(({ name, reason }) => ({
       name,
       standing: classOf(reason),
@@ -121,6 +122,10 @@ export const dryRun = async (settings: Settings, host: HostOptions): Promise<num
       await say(`${name}: ${expansion.refusal}`);
     }
   }
+  for (const { name, refusal } of found.planned.refused) {
+    refused.push({ name, text: NOT_RUN + refusal });
+    await say(`${name}: ${NOT_RUN}${refusal}`);
+  }
   for (const { name, text } of found.refused) {
     refused.push({ name, text });
     await say(`input refused: ${name}: ${text}`);
@@ -128,6 +133,9 @@ export const dryRun = async (settings: Settings, host: HostOptions): Promise<num
   const paths = await classifiedPathsIn(found, settings);
   const hasSetup = host.equipment?.setup !== undefined;
   for (const line of quiet ? [] : pathLines(paths, found, shown, hasSetup)) await say(line);
+  for (const line of actionLines(found, shown)) await say(line);
+  const shared = sharedTargetIn(found, settings);
+  if (shared !== null) printWarning(shared);
   const notices = noticesOf(found);
   for (const line of quiet ? notices : summaryLines(found, notices)) await say(line);
   const record = recordOf(found, { commands, refused }, paths);

@@ -334,7 +334,10 @@ const BUSY_DELAYS_MS = [10, 20, 40, 80];
  * rename(2) for a source that only the caller uses. Retries while another client has one of the
  * names open. After an error it checks the target's inode, because the reply may have been lost.
  */
-const renameWithRetry = async (source: string | Buffer, target: string | Buffer): Promise<void> => {
+export const renameWithRetry = async (
+  source: string | Buffer,
+  target: string | Buffer,
+): Promise<void> => {
   const ours = await lookAt(source);
   for (const delayMs of [...BUSY_DELAYS_MS, null]) {
     try {

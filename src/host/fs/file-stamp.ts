@@ -3,7 +3,7 @@
  * numbers or file times; python/flockstep/_file_stamp.py does the same for Python workers.
  *
  * Every status here has bigints, because neighbouring inode numbers on Lustre or GlusterFS are equal
- * as doubles. Times are only compared with those of the same file, so no clock matters.
+ * as doubles. Both rules below compare the times of one file, so no clock matters to them.
  *
  * There are two rules:
  *
@@ -208,3 +208,17 @@ export const fileStatusOf = ({ dev, ino, size, mtimeNs, ctimeNs }: BigIntStats):
 
 /** The time by the file system's own clock at which the file was last written, moved or linked. */
 export const touchedNs = ({ ctimeNs }: BigIntStats): bigint => ctimeNs;
+
+/** The times of a file, to compare them with those of a file that flockstep has written. */
+export interface FileTimes {
+  readonly modifiedMs: number;
+  readonly changedMs: number;
+  /** Null if the file system does not store it. */
+  readonly bornMs: number | null;
+}
+
+export const timesOf = ({ mtimeNs, ctimeNs, birthtimeNs }: BigIntStats): FileTimes => ({
+  modifiedMs: Number(mtimeNs) / 1e6,
+  changedMs: Number(ctimeNs) / 1e6,
+  bornMs: birthtimeNs > 0n ? Number(birthtimeNs) / 1e6 : null,
+});

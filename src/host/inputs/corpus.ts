@@ -16,6 +16,7 @@ import { ResultStore, type ResultStoreOptions } from '../../runner/commit/result
 import { ITEM_BYTES_MAX_DEFAULT, OUTPUT_FILES_MAX_DEFAULT } from '../../base/records/limits.ts';
 import type { CorpusPort } from '../../base/ports/corpus.ts';
 import type {
+  AttemptControl,
   ConflictOf,
   ListedItem,
   AppearedFiles,
@@ -46,8 +47,9 @@ import type { Values } from './values/value-inputs.ts';
 import type { Lease } from '../../base/records/items/item.ts';
 import { sourceOf } from '../../base/template/declared-paths.ts';
 import { inputFileOf, textOfValues } from '../../base/records/items/values.ts';
-import { inputsOf, type DeclaredOutputs } from './paths/declared-outputs.ts';
-import { prepareDeclared } from './paths/made-paths.ts';
+import { inputsOf, type DeclaredOutputs, type Plan } from './paths/declared-outputs.ts';
+import { OutputRecords } from './paths/output-records.ts';
+import type { CommandValues } from '../../base/template/expansion.ts';
 import { PathOwners } from './paths/path-owners.ts';
 import { parseMakes, slotsIn } from '../../base/template/template.ts';
 
@@ -93,6 +95,7 @@ export class RealCorpus extends ResultStore implements CorpusPort {
   private readonly product: MultipliedFiles | null;
   private readonly owners: PathOwners | null;
   private readonly outputs: DeclaredOutputs | undefined;
+  private readonly outputRecords: OutputRecords;
   private readonly catalog: SourceCatalog;
   private readonly kept: KeptContents;
   private readonly optionsDigest: string | undefined;
@@ -146,6 +149,7 @@ export class RealCorpus extends ResultStore implements CorpusPort {
         : undefined;
     this.owners = mayCollide ? new PathOwners(declared, options.watch === true, read) : null;
     this.outputs = options.outputs;
+    this.outputRecords = new OutputRecords(directory, epoch);
     this.kept = new KeptContents(output, bytesMax);
   }
 
@@ -224,8 +228,18 @@ export class RealCorpus extends ResultStore implements CorpusPort {
     return copy;
   }
 
-  prepareDeclared(attempt: StartingAttempt, conflictOf?: ConflictOf): Promise<PreparedPaths> {
-    return this.outputs?.prepare(attempt, conflictOf) ?? prepareDeclared([]);
+  async prepareDeclared(
+    attempt: StartingAttempt,
+    conflictOf?: ConflictOf,
+    control?: AttemptControl,
+  ): Promise<PreparedPaths | null> {
+    if (this.outputs === undefined) return { findMade: async () => ({ made: [] }) };
+    return this.outputs.prepare(attempt, this.outputRecords, conflictOf, control);
+  }
+
+  /** Says what `prepareDeclared` would do. */
+  async planDeclared(item: CommandValues, conflictOf?: ConflictOf): Promise<Plan> {
+    return this.outputs?.plan(item, this.outputRecords, conflictOf) ?? { actions: [] };
   }
 
   valuesOf(item: ListedItem): ListedValues {

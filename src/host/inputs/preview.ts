@@ -10,6 +10,7 @@ import type { Parameters } from '../../base/records/items/item.ts';
 import { textOfValues } from '../../base/records/items/values.ts';
 import { hashFile } from '../fs/content.ts';
 import { RealCorpus, type CorpusOptions } from './corpus.ts';
+import { PlannedActions } from './paths/planned-actions.ts';
 import { InputStore } from './files/store.ts';
 import type { ContentFacts, ContentRefusal } from '../../base/ports/output-files.ts';
 
@@ -21,6 +22,8 @@ export interface Preview {
     readonly refusal?: string;
   })[];
   readonly refused: readonly { readonly name: string; readonly text: string }[];
+  /** What would become of the declared paths of all items that would run. Empty if none is described. */
+  readonly planned: Pick<PlannedActions, 'actions' | 'refused'>;
 }
 
 /** An item that still has to run. */
@@ -113,17 +116,21 @@ export const preview = async (
 ): Promise<Preview> => {
   const corpus = previewCorpus({ ...options, epoch: '', readFilesMax: count });
   const described: FoundInput[] = [];
+  const others: FoundInput[] = [];
   let items = 0;
   const refused = await scanInputs(corpus, (input) => {
     const { name, origin, parameters } = input;
     onOpen?.(parameters ?? [], { name, origin, parameters });
     if (items++ < count) described.push(input);
+    else if (count > 0 && options.outputs?.cleans === true) others.push(input);
   });
   const first: Preview['first'][number][] = [];
+  const planned = new PlannedActions(corpus);
   for (const input of described) {
     const values = await commandValuesOf(corpus, await withDigest(corpus, input), options.output);
-    const refusal = values && (await options.outputs?.refusalOf(values));
+    const refusal = values && (await planned.addShown(values));
     if (values !== null) first.push({ ...values, ...(refusal && { refusal }) });
   }
-  return { items, first, refused };
+  for (const input of others) await planned.addOther(input);
+  return { items, first, refused, planned };
 };

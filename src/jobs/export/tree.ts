@@ -44,6 +44,7 @@ import {
   TEMPORARY_NAME_BYTES,
 } from '../../host/fs/user-files.ts';
 import { freshStatus, modifiedUsOf } from '../../host/fs/file-stamp.ts';
+import { yoursName } from '../../base/strings/yours.ts';
 import { RemovedPaths } from './removed-paths.ts';
 import { renewName } from '../../host/fs/name-cache.ts';
 import { COPIED_BYTES_MAX } from '../store/file-digests.ts';
@@ -244,9 +245,9 @@ export class ExportTree {
 
   /** Gives a file or link a free name beside it, and returns that path. */
   moveAside(path: string): string {
-    let free = `${path}.yours`;
+    let free = yoursName(path, 1);
     for (let count = 2; this.statusOf(free) !== undefined; count += 1)
-      free = `${path}.yours${count}`;
+      free = yoursName(path, count);
     this.move(path, free);
     return free;
   }

@@ -7,6 +7,7 @@ import { Batcher } from '../../base/async/queues.ts';
 import { capabilityMark } from '../../base/records/capabilities.ts';
 import type { AttemptResult } from '../../base/records/items/item.ts';
 import { declaredByAttempts, presentDeclarations } from '../../base/template/declared-paths.ts';
+import { pathsUpFrom } from '../../base/strings/paths.ts';
 import { listNames } from '../../host/fs/read.ts';
 import { faultOfMade } from '../../host/inputs/paths/made-paths.ts';
 import { LedgerFollower } from '../../runner/ledger/follower.ts';
@@ -38,6 +39,12 @@ export class DeclaredOutputs {
   private readonly follower: LedgerFollower;
   private readonly polls = new Batcher(() => this.poll());
   private readonly byItem = new Map<string, Declared>();
+  /** Filled by `overlapping`: each declared path by its absolute name, and one for each directory above. */
+  private readonly index = {
+    items: 0,
+    at: new Map<string, string>(),
+    above: new Map<string, string>(),
+  };
 
   private constructor(job: EarlierJob, workingDirectory: string, placesOf: PlacesOf) {
     this.job = job;
@@ -78,6 +85,18 @@ export class DeclaredOutputs {
         return { name: declared.name ?? item, path, mayAppear: mayStillAppear(this.job, declared) };
     }
     return null;
+  }
+
+  /** A declared path of a done item that is at, below or above this absolute path. */
+  async overlapping(path: string): Promise<string | null> {
+    await this.polls.add('');
+    const { items, at, above } = this.index;
+    const added = items === this.byItem.size ? [] : [...this.byItem.values()].slice(items);
+    this.index.items = this.byItem.size;
+    for (const place of added.flatMap(({ places }) => places.flat()))
+      for (const [level, name] of pathsUpFrom(resolve(this.workingDirectory, place)).entries())
+        (level === 0 ? at : above).set(name, place);
+    return above.get(path) ?? pathsUpFrom(path).flatMap((name) => at.get(name) ?? [])[0] ?? null;
   }
 
   private async existsAtAny(places: readonly string[]): Promise<boolean> {

@@ -1,6 +1,6 @@
 /** Tells `--makes` and `--clean` what else the command line names. */
 import { outputLayout } from '../../base/records/output-layout.ts';
-import type { Kept } from '../../host/inputs/paths/clean-paths.ts';
+import type { Kept, Protected } from '../../host/inputs/paths/clean-paths.ts';
 import { DeclaredOutputs } from '../../host/inputs/paths/declared-outputs.ts';
 import { filesOf } from '../../host/inputs/values/load.ts';
 import type { MasterOptions } from '../../runner/master/options.ts';
@@ -32,6 +32,14 @@ export const declaredOutputsOf = (
   host: StepHostOptions,
   options: MasterOptions,
   directories: OwnDirectories,
-): DeclaredOutputs | undefined =>
-  options.makes &&
-  new DeclaredOutputs(options, options.clean === true ? keptOf(host, options, directories) : null);
+  earlierResultAt?: Protected['earlierResultAt'],
+): DeclaredOutputs | undefined => {
+  if (options.makes === undefined) return undefined;
+  if (options.clean !== true) return new DeclaredOutputs(options, null);
+  const { input, include = [], exclude = [] } = host;
+  return new DeclaredOutputs(options, {
+    paths: keptOf(host, options, directories),
+    inputs: { roots: [input ?? []].flat(), include, exclude },
+    earlierResultAt,
+  });
+};

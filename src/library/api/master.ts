@@ -30,6 +30,8 @@ import {
 } from '../../runner/master/qualification.ts';
 import { Hybrid, openSyncDirectory } from '../../host/fuzzing/afl/hybrid.ts';
 import { LocalChildren } from '../../host/fuzzing/coverage/local-children.ts';
+import { earlierResultFinder } from '../../jobs/pipelines/earlier-paths.ts';
+import { declaredOutputsOf } from './declared-outputs.ts';
 import { namesFile } from '../../host/inputs/named-files.ts';
 import { stepSource } from '../../jobs/pipelines/source.ts';
 import { awaitStartingRuns } from '../../jobs/pipelines/starting-runs.ts';
@@ -73,7 +75,10 @@ export const corpusOptions = async (
   const values = await checkedValues(host, options, step);
   return {
     ...files,
-    ...(step && { step: stepSource(step, directoriesOf(host), options, log, namesFile) }),
+    ...(step && {
+      step: stepSource(step, directoriesOf(host), options, log, namesFile),
+      outputs: declaredOutputsOf(host, options, files, earlierResultFinder(step)),
+    }),
     values,
   };
 };

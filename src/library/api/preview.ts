@@ -63,6 +63,8 @@ import { lostText } from '../../runner/changes/lost-items.ts';
 import { realStore } from '../../jobs/store/store-port.ts';
 import { RunReasons } from './preview-reasons.ts';
 import { declarationsOf } from '../../base/template/declared-paths.ts';
+import type { RealCorpus } from '../../host/inputs/corpus.ts';
+import { PlannedActions } from '../../host/inputs/paths/planned-actions.ts';
 import { faultOfMade } from '../../host/inputs/paths/made-paths.ts';
 import { DeclaredOwners } from '../../runner/changes/declared-owners.ts';
 import { judgeResults, type Judgement } from '../../runner/changes/judgement.ts';
@@ -167,22 +169,26 @@ const firstPending = (states: readonly ShardState[], count: number): Pending[] =
   return firstOf(found);
 };
 
-const firstCommandValues = async (
+const describePending = async (
   states: readonly ShardState[],
-  { corpus, reasons, owners }: { corpus: InputPort; reasons: RunReasons; owners: DeclaredOwners },
+  { corpus, reasons, owners }: { corpus: RealCorpus; reasons: RunReasons; owners: DeclaredOwners },
   { inputs: { output, step, outputs }, options }: Omit<PreviewedRun, 'setup'>,
   count: number,
-): Promise<RunPreview['first']> => {
+): Promise<Pick<RunPreview, 'first' | 'planned'>> => {
   const first: RunPreview['first'][number][] = [];
   const { changed = [] } = (await step?.previewed()) ?? {};
-  for (const item of firstPending(states, count)) {
+  const planned = new PlannedActions(corpus);
+  const pending = firstPending(states, count > 0 && outputs !== undefined ? Infinity : count);
+  for (const item of pending.slice(0, count)) {
     const values = await commandValuesOf(corpus, { ...item, id: contentOf(item) }, output);
     if (values === null) continue;
-    const refusal = await outputs?.refusalOf(values, owners.conflictsOf(item));
+    const refusal = await planned.addShown(values, owners.conflictsOf(item));
     const reason = reasons.of(item, changed, options.rerun === 'all');
     first.push({ ...values, reason, ...(refusal && { refusal }) });
   }
-  return first;
+  for (const item of pending.slice(count))
+    await planned.addOther({ ...item, id: contentOf(item) }, owners.conflictsOf(item));
+  return { first, planned };
 };
 
 /** The options that are checked against the stored job. */
@@ -322,7 +328,7 @@ const previewInJob = async (
   const owners = ownersIn(ports, states, judgement);
   return {
     items,
-    first: await firstCommandValues(states, { corpus, reasons, owners }, line, count),
+    ...(await describePending(states, { corpus, reasons, owners }, line, count)),
     refused,
     job: {
       counts: countsOf(states),

@@ -182,10 +182,13 @@ const PARAMETERS = {
       'attempt that does not make it fails, and the item is lost if it is removed or changed; may be repeated',
     { many: true, notForAgent, notFromEnvironment: true },
   ),
-  clean: toggle("remove an item's paths of --makes before each attempt", {
-    notForAgent,
-    notFromEnvironment: true,
-  }),
+  clean: toggle(
+    "clear an item's paths of --makes before each attempt; your files move to NAME.yours",
+    {
+      notForAgent,
+      notFromEnvironment: true,
+    },
+  ),
   'dry-run': toggle(
     'run nothing; print the first commands that would run and why, which paths are compared, and ' +
       'which items have already ended ' +

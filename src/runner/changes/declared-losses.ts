@@ -75,7 +75,12 @@ class Judge {
       return later && `${escapeRawBytes(name)} ${later}`;
     }
     const name = made?.name ?? paths[0];
-    return name === undefined ? null : `${escapeRawBytes(name)} ${fault ?? 'is missing'}`;
+    // Each reader that shows this reason advises a rerun, which keeps a copy only of a file.
+    const caution =
+      fault === 'has changed' && made?.directory
+        ? ', and a rerun may overwrite your edits in it'
+        : '';
+    return name === undefined ? null : `${escapeRawBytes(name)} ${fault ?? 'is missing'}${caution}`;
   }
 
   private async isOverwritten(path: string, { startedAt = 0 }: AttemptResult): Promise<boolean> {

@@ -2,7 +2,7 @@
  * Keeps an item from overwriting the declared path of a done item. host/inputs/paths/path-owners.ts compares the
  * items of one run before any of them starts, but it knows neither earlier runs nor the final `{#}`.
  */
-import type { ConflictOf, FaultOfMade } from '../../base/ports/inputs.ts';
+import type { ConflictOf, EarlierAttempt, FaultOfMade } from '../../base/ports/inputs.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
 import type { AttemptResult, ItemState, MadePath } from '../../base/records/items/item.ts';
 import { inputFileOf, valuesOf } from '../../base/records/items/values.ts';
@@ -68,6 +68,8 @@ export class DeclaredOwners {
   private readonly owners = new Map<string, Owner>();
   /** For each directory above such a path, one attempt that has written below it. */
   private readonly above = new Map<string, Owner>();
+  /** By absolute path: the attempt that has had it last, whatever has become of its item. */
+  private readonly lastAttempts = new Map<string, EarlierAttempt>();
   private states: readonly ShardState[] = [];
   /** For each shard, the last transaction that was read. */
   private readonly positions: number[] = [];
@@ -93,6 +95,7 @@ export class DeclaredOwners {
         .filter((owner) => owner.item !== item.item)
         .filter((owner) => !isSameInput(owner, item) || valuesText(owner) !== valuesText(item));
       if (others.length > 0 && isNumbered) await awaitListing().then(() => this.read());
+      const earlier = this.lastAttemptAt(absolute);
       for (const owner of others) {
         const holding = await this.holdingOf(owner, item);
         if (holding === null) continue;
@@ -101,12 +104,14 @@ export class DeclaredOwners {
         // With --name, a row of another table has the name of the item that it replaces.
         if (isSameInput(owner, item))
           return {
+            earlier,
             notice: printable(
               `${made} (--makes) is overwritten; it was made for other values of ${name}`,
             ),
           };
         if (!isNumbered && holding === 'set-aside' && mayBeSameRow(item, owner))
           return {
+            earlier,
             notice: printable(
               `${made} (--makes) is overwritten; it was made for ${name}, which the inputs no longer name`,
             ),
@@ -114,12 +119,32 @@ export class DeclaredOwners {
         return {
           refusal: printable(
             `--makes ${template}: ${made} is the output of ${name}; ` +
-              `give each item a path of its own, or remove that one`,
+              `give each item a path of its own, or move that one away`,
           ),
         };
       }
-      return null;
+      return { earlier };
     };
+  }
+
+  private lastAttemptAt(path: string): EarlierAttempt | undefined {
+    const at = pathsUpFrom(path).find((each) => this.lastAttempts.has(each));
+    const attempt = this.lastAttempts.get(at ?? path);
+    return at === path ? attempt : attempt && { ...attempt, made: undefined };
+  }
+
+  private noteAttempt({ ending: { item, result } }: FoundEnding): void {
+    const { startedAt: startMs = 0, durationMs, made: recorded } = result;
+    const paths =
+      recorded?.map((made) => ({ path: made.name, made })) ??
+      (this.declaredBy?.(result, item) ?? [])
+        .filter(({ kind }) => kind === 'own')
+        .map(({ path }) => ({ path, made: undefined }));
+    for (const { path, made } of paths) {
+      const absolute = this.context.absolute(path);
+      if (startMs > (this.lastAttempts.get(absolute)?.startMs ?? 0))
+        this.lastAttempts.set(absolute, { startMs, endMs: startMs + durationMs, made });
+    }
   }
 
   /** Null if the attempt's result is no longer at its path. */
@@ -152,6 +177,7 @@ export class DeclaredOwners {
             onDamage: () => undefined,
           })) {
             this.note(found);
+            this.noteAttempt(found);
             await pace();
           }
         });

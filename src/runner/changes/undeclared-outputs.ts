@@ -12,7 +12,7 @@ import { withRetry } from '../../base/async/retry-policy.ts';
 import type { AttemptResult, ComparedPath } from '../../base/records/items/item.ts';
 import { escapeRawBytes } from '../../base/strings/bytes.ts';
 import { printable } from '../../base/strings/words.ts';
-import type { FaultOfMade } from '../../base/ports/inputs.ts';
+import type { OutputChanges } from '../../base/ports/inputs.ts';
 
 type Ports = Pick<LedgerPorts, 'directory' | 'clock'>;
 
@@ -34,13 +34,16 @@ const firstOf = (names: Iterable<string>): string | null => {
 const isWritten = ({ during, place }: ComparedPath): boolean =>
   during !== undefined && place !== undefined;
 
-export class MissingOutputs {
-  private readonly faultOf: FaultOfMade;
+/** Looks at the paths that attempts have written. */
+export class WrittenPaths {
+  /** Those that have changed since the last attempt of the job. */
+  readonly changed: string[] = [];
+  private readonly outputs: OutputChanges;
   private readonly created = new Set<string>();
   private readonly missing: (Pick<Ending, 'item' | 'token'> & { readonly name: string })[] = [];
 
-  constructor(faultOf: FaultOfMade) {
-    this.faultOf = faultOf;
+  constructor(outputs: OutputChanges) {
+    this.outputs = outputs;
   }
 
   /** Takes every attempt of the job. */
@@ -49,14 +52,16 @@ export class MissingOutputs {
     paths: readonly ComparedPath[],
   ): Promise<void> => {
     for (const { name, during } of paths.filter(isWritten)) {
-      if ((await this.faultOf({ name })) === null) continue;
+      const change = await this.outputs.changeOf(name);
+      if (change === 'changed') this.changed.push(name);
+      if (change === null || change === 'changed') continue;
       if (during === 'created') this.created.add(name);
       this.missing.push({ item, token, name });
     }
   };
 
   /** Call this when all inputs are listed. */
-  text(states: readonly ShardState[]): string | null {
+  missingText(states: readonly ShardState[]): string | null {
     const gone = this.missing.filter((each) => this.created.has(each.name) && isKept(states, each));
     const first = firstOf(gone.map(({ name }) => name));
     return (

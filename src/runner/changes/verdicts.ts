@@ -131,7 +131,7 @@ const exemptIn = (
  * Whether an item has started and has not ended. One that is set aside counts too, because a run
  * compares the paths before it selects its items.
  */
-const hasUnfinished = ({ items }: ShardState): boolean => {
+export const hasUnfinished = ({ items }: ShardState): boolean => {
   for (const [, { phase, grants }] of items.started())
     if ((phase === 'pending' || phase === 'leased') && grants > 0) return true;
   return false;

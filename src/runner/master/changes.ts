@@ -6,7 +6,7 @@ import type { Ledger } from '../ledger/ledger.ts';
 import type { JobRound } from '../ledger/rules/rounds.ts';
 import { changesIn, doubtsIn } from '../changes/rules/totals.ts';
 import type { Verdict } from '../ledger/rules/verdict.ts';
-import { isMarked, markDependencies, readVerdicts } from '../changes/verdicts.ts';
+import { hasUnfinished, isMarked, markDependencies, readVerdicts } from '../changes/verdicts.ts';
 import { doubtsTexts } from '../changes/rules/doubts.ts';
 import { newerNeighbours } from '../changes/newer-neighbours.ts';
 import { messageOf, isProgrammingError } from '../../base/errors/errors.ts';
@@ -18,13 +18,16 @@ import { rerunVerdicts, type FinishedFacts } from '../changes/rules/finished.ts'
 import { lostText, withLostRemedy } from '../changes/lost-items.ts';
 import { declaredByAttempts } from '../../base/template/declared-paths.ts';
 import { isResident } from '../../base/template/resident.ts';
-import type { ConflictOf, ListedValues } from '../../base/ports/inputs.ts';
+import type { ConflictOf, ListedValues, OutputChanges } from '../../base/ports/inputs.ts';
 import type { Lease } from '../../base/records/items/item.ts';
-import { notComparedTexts, uncheckedOutputTexts } from '../changes/rules/path-classes.ts';
+import { notComparedTexts } from '../changes/rules/path-classes.ts';
+import { changedOutputText, examinePaths } from '../changes/path-notices.ts';
+import { layout } from '../../base/records/layout.ts';
+import { sharedTargetText } from '../../base/template/redirections.ts';
 import { lineLimitsOf } from '../scheduler/attempt-limits.ts';
 import { DeclaredOwners } from '../changes/declared-owners.ts';
 import { judgeResults, type Judgement } from '../changes/judgement.ts';
-import { MissingOutputs, restoredText } from '../changes/undeclared-outputs.ts';
+import { WrittenPaths, restoredText } from '../changes/undeclared-outputs.ts';
 import { FOR_PEOPLE, DESPITE_QUIET } from '../../base/ports/log.ts';
 
 const LISTING_POLL_MS = 250;
@@ -53,13 +56,25 @@ export class Changes {
   private earlier: Judgement | null = null;
   private owners: DeclaredOwners | undefined;
   /** Null with `--makes`, and until the results of earlier runs have been read. */
-  private missing: MissingOutputs | null = null;
+  private written: WrittenPaths | null = null;
+  private readonly outputs: OutputChanges | undefined;
+  /** An item had started and not ended when this master began. */
+  private wasInterrupted = false;
   private readonly reported = new Set<string>();
 
   constructor(firstMembership: Membership, fatal: (error: unknown) => void, round: () => JobRound) {
     this.firstMembership = firstMembership;
     this.fatal = fatal;
     this.round = round;
+    const {
+      ports: { versions, directory },
+      view,
+    } = firstMembership;
+    this.outputs = versions?.outputChanges?.({
+      job: directory.hostPath(layout.job(view.epoch)),
+      logs: directory.hostPath(layout.logs(view.epoch)),
+      run: directory.hostPath(layout.view(view.view)),
+    });
   }
 
   get recording(): DependenciesContext | undefined {
@@ -86,6 +101,8 @@ export class Changes {
     if (reruns) await ledger.recoverDeferred();
     this.until = ledger.states().map(({ number }) => number);
     this.ledger = ledger;
+    const { pending, leased, setAside = 0 } = ledger.counts();
+    this.wasInterrupted = pending + leased + setAside > 0 && ledger.states().some(hasUnfinished);
     if (reruns) await this.fill(ledger);
   }
 
@@ -122,13 +139,16 @@ export class Changes {
     const { options, ports } = this.firstMembership;
     // A Python executor judges each call itself.
     if (isResident(options.command)) return;
+    const shared = listed.hasNothingToDo
+      ? null
+      : sharedTargetText(ports.versions?.findTargets?.(listed.first) ?? []);
+    if (shared !== null) ports.log.warn(DESPITE_QUIET, shared);
     if (options.rerun === 'changed') await this.reportNeighbours(ledger);
     if (options.rerun === undefined)
       await this.reportLosses(ledger, await this.judge(ledger, listed));
     await this.reportUndeclared(ledger);
     if (options.rerun === undefined) await this.tellKept(ledger, this.earlier);
-    if (options.rerun === 'changed' || listed.hasNothingToDo)
-      await this.reportNotCompared(ledger, listed);
+    await this.reportNotCompared(ledger, listed);
     if (options.rerun !== undefined) return;
     if (ports.versions?.setUp === undefined) return;
     // Not awaited, because a run that has nothing to do ends without its setup.
@@ -168,12 +188,12 @@ export class Changes {
 
   private async reportUndeclared(ledger: Ledger): Promise<void> {
     const { options, ports } = this.firstMembership;
-    if (this.missing === null || this.isNewJob) return;
+    if (this.written === null || this.isNewJob) return;
     await ledger.catchUp(ledger.owners.knownPositions());
     const states = ledger.states();
     // With feedback, items that commands have left may share a name without being contents of one input.
     const restored = options.feedback ? null : await restoredText(ports, states);
-    for (const text of [this.missing.text(states), restored])
+    for (const text of [this.written.missingText(states), restored])
       if (text !== null) ports.log.warn(DESPITE_QUIET, text);
   }
 
@@ -202,19 +222,29 @@ export class Changes {
     ledger: Ledger,
     { first, hasNothingToDo }: Listed,
   ): Promise<void> {
-    const { ports, options } = this.firstMembership;
-    const { done, earlier = 0 } = ledger.counts();
+    const {
+      ports: { versions, log },
+      options,
+    } = this.firstMembership;
+    const { done, failed, earlier = 0 } = ledger.counts();
     if (this.earlier === null || this.isNewJob || done === earlier || options.feedback) return;
-    const found = (await ports.versions?.findPaths?.(first)) ?? [];
+    if (versions === undefined || this.outputs === undefined) return;
+    const { paths } = this.earlier;
     // Only the results of today's command have been compared.
-    const all = this.earlier.paths.classify(found, this.reported.size === 0);
-    const skipsSetup = ports.versions?.setUp !== undefined && options.rerun === undefined;
-    const texts = notComparedTexts(
-      all.filter(({ reason }) => reason !== 'large-directory'),
-      { skipsSetup },
-    );
-    for (const text of [...texts, ...(hasNothingToDo ? uncheckedOutputTexts(all) : [])])
-      ports.log.info(FOR_PEOPLE, text);
+    const areCurrent = this.reported.size === 0;
+    const sample = { first, expectsAll: hasNothingToDo && areCurrent && failed === 0 };
+    const { inputs, changed } = await examinePaths(sample, paths, versions, this.outputs);
+    if (options.rerun === 'changed' || hasNothingToDo) {
+      const all = paths
+        .classify(inputs, areCurrent)
+        .filter(({ reason }) => reason !== 'large-directory');
+      const skipsSetup = versions.setUp !== undefined && options.rerun === undefined;
+      for (const text of notComparedTexts(all, { skipsSetup })) log.info(FOR_PEOPLE, text);
+    }
+    const recorded = (this.written?.changed ?? []).filter((name) => paths.isOutput(name));
+    const text = changedOutputText([...changed, ...recorded]);
+    // A command that was killed may have written after the last line of its log.
+    if (text !== null && (hasNothingToDo || !this.wasInterrupted)) log.info(FOR_PEOPLE, text);
   }
 
   private async tellKept(ledger: Ledger, judgement: Judgement | null): Promise<void> {
@@ -240,7 +270,7 @@ export class Changes {
     const { versions, store } = ports;
     if (versions === undefined) return null;
     const { faultOfMade } = versions;
-    if (options.makes === undefined) this.missing = new MissingOutputs(faultOfMade);
+    if (options.makes === undefined && this.outputs) this.written = new WrittenPaths(this.outputs);
     // A run that will see the setup's programs does not infer them from the results.
     const awaitsSetup = versions.setUp !== undefined && listed?.hasNothingToDo !== true;
     this.earlier = await judgeResults(ports, ledger.states(), {
@@ -252,7 +282,7 @@ export class Changes {
       limits: lineLimitsOf(options),
       programs: this.afterSetup ?? (awaitsSetup ? this.recording?.programs() : undefined),
       until: this.until,
-      onAttempt: ledger.owners.rank === 0 ? this.missing?.note : undefined,
+      onAttempt: ledger.owners.rank === 0 ? this.written?.note : undefined,
     });
     return this.earlier;
   }

@@ -240,7 +240,7 @@ export class JobWork {
       awaitMayStart: this.context.awaitMayStart,
       isSilent: () => this.context.firstMembership.own.isSilent,
       isTimeUp: () => isTimeUp(control),
-      warn: (text) => ports.log.warn({}, text),
+      warn: (text, switches = {}) => ports.log.warn(switches, text),
       stop: this.context.stop,
       nudge: () => ports.wakeup.nudge(),
       fatal: this.context.fatal,

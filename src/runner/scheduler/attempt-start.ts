@@ -3,6 +3,7 @@
  * paths, and records what the command depends on. attempt-outcome.ts continues when the command has ended.
  */
 import type { PreparedPaths, StartingAttempt } from '../../base/ports/inputs.ts';
+import { DESPITE_QUIET } from '../../base/ports/log.ts';
 import type { StartTurns } from '../../base/ports/workers.ts';
 import type { Lease } from '../ledger/ledger.ts';
 import { lossesAlone } from '../ledger/rules/lease.ts';
@@ -81,10 +82,15 @@ export class AttemptStart {
     const laidOut = (lease.from ?? options.shared) && (await corpus.layOut?.(lease, isOver));
     const copied = workload.copyInput && (await workload.copyInput(lease, opened.path));
     const found = { ...opened, ...laidOut, ...copied };
-    const input = {
-      ...found,
-      ...('refusal' in found ? {} : await this.prepareDeclared(lease, found, out, isOver)),
-    };
+    const isWanted = (): boolean =>
+      mayStart(this.parts.gate()) && !this.context.ledger.wasRevoked(lease);
+    const prepared =
+      'refusal' in found
+        ? undefined
+        : await this.prepareDeclared(lease, { ...found, out }, { isOver, isWanted });
+    if (prepared === null) return this.cancelStart(worker, lease, out !== null);
+    const input = { ...found, ...prepared };
+    const { findMade, recordEnd } = prepared && 'findMade' in prepared ? prepared : {};
     this.parts.contents.prefetch(this.parts.queue.leases.slice(0, pool.size));
     // A command must not start under a lease that may have expired. Any file call can hang for longer
     // than a lease lives, so `awaitMayStart` comes both before and after the file calls of `begin`. Even
@@ -93,17 +99,19 @@ export class AttemptStart {
     // is awaited between that condition and the assignment.
     let dependenciesAtEnd: Running['dependenciesAtEnd'];
     const { turns } = this.parts.slots;
-    const isWanted = (): boolean =>
-      mayStart(this.parts.gate()) && !this.context.ledger.wasRevoked(lease);
     do {
       if (turns !== undefined) await this.awaitTurn(turns, isOver);
       await this.context.awaitMayStart();
       dependenciesAtEnd = await this.dependencies?.begin(lease, opened);
       await this.context.awaitMayStart();
     } while (this.context.isSilent?.() === true || (isWanted() && turns?.take(lease) === false));
-    if (!isWanted()) return this.cancelStart(worker, lease, out !== null);
+    if (!isWanted()) {
+      await recordEnd?.();
+      return this.cancelStart(worker, lease, out !== null);
+    }
     const assignment = 'refusal' in input ? input : this.assignmentOf(lease, input, out);
     if ('refusal' in assignment) {
+      await recordEnd?.();
       turns?.end(lease);
       this.parts.slots.giveBack(worker);
       this.parts.backlog.noteFailure(0, true);
@@ -111,28 +119,41 @@ export class AttemptStart {
       return this.parts.outcome.fail(lease, assignment.refusal, { final: true });
     }
     const findDamage = laidOut && 'findDamage' in laidOut ? laidOut.findDamage : undefined;
-    const findMade = 'findMade' in input ? input.findMade : undefined;
-    this.parts.assign({ worker, lease, assignment, dependenciesAtEnd, findDamage, findMade });
+    this.parts.assign({
+      worker,
+      lease,
+      assignment,
+      dependenciesAtEnd,
+      findDamage,
+      findMade,
+      recordEnd,
+    });
   }
 
+  /** Undefined without `--makes`, and null if the command is not going to start. */
   private async prepareDeclared(
     lease: Lease,
-    { path, shared }: Pick<StartingAttempt, 'path' | 'shared'>,
-    out: string | null,
-    isOver: () => boolean,
-  ): Promise<PreparedPaths | undefined> {
-    const { corpus, options, dependencies } = this.context;
+    { path, shared, out }: Pick<StartingAttempt, 'path' | 'shared' | 'out'>,
+    { isOver, isWanted }: Readonly<Record<'isOver' | 'isWanted', () => boolean>>,
+  ): Promise<PreparedPaths | null | undefined> {
+    const { corpus, options, dependencies, awaitMayStart, warn } = this.context;
     if (options.makes === undefined) return undefined;
-    // A master that has lost the lease must not remove what the next holder writes.
-    if (options.clean === true) await this.context.awaitMayStart();
-    if (isOver()) return undefined;
+    // The old output stays until the command is about to start.
+    const { turns } = this.parts.slots;
+    if (turns !== undefined) await this.awaitTurn(turns, isOver);
     const attempt = { ...lease, id: contentOf(lease), path, shared, out };
     const prepared = await corpus.prepareDeclared?.(
       attempt,
       dependencies?.conflictOf?.(lease, isOver),
+      {
+        isWanted: async () => {
+          await awaitMayStart();
+          return isWanted();
+        },
+        warn: (text) => warn?.(text, DESPITE_QUIET),
+      },
     );
-    if (prepared !== undefined && 'notice' in prepared)
-      this.parts.outcome.warnOnce('replaced', prepared.notice);
+    if (prepared && 'notice' in prepared) this.parts.outcome.warnOnce('replaced', prepared.notice);
     return prepared;
   }
 

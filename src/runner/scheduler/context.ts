@@ -1,4 +1,5 @@
 /** The dependencies of one master's work loop. */
+import type { LogSwitches } from '../../base/ports/log.ts';
 import type { Clock } from '../../base/ports/clock.ts';
 import type { CorpusPort } from '../../base/ports/corpus.ts';
 import type { AttemptListener, WorkerPool } from '../../base/ports/workers.ts';
@@ -38,7 +39,7 @@ export interface WorkContext {
   readonly isSilent?: () => boolean;
   /** True if the master's time limit has made it kill its commands. */
   readonly isTimeUp?: () => boolean;
-  readonly warn?: (text: string) => void;
+  readonly warn?: (text: string, switches?: LogSwitches) => void;
   /** Set if the pool has not been started. Called once, when the job has an open item. */
   readonly startWorkers?: (() => void) | undefined;
   /** Asks all masters to finish their running commands and stop. */

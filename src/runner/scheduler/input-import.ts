@@ -78,7 +78,7 @@ type Counts = Pick<ListingReport, 'found' | 'added'>;
  */
 export const BATCH = 1024;
 /** The inputs whose paths a run looks at, to say what it does not compare. */
-const SAMPLED = 10;
+const SAMPLED = 1000;
 const FROZEN_POLL_MS = 50;
 /** After its second scan, a master waits this long to count the inputs that other masters add. */
 const COUNT_MS = 500;

@@ -15,6 +15,8 @@ export interface SlotsContext {
   readonly pool: WorkerPool;
   /** False if each item must be chosen when its worker is free. */
   readonly mayTakeAhead: boolean;
+  /** No assignment may wait behind a running command. */
+  readonly startsAtOnce?: boolean;
   /** The number of masters in the view. */
   readonly masters: () => number;
 }
@@ -122,7 +124,7 @@ export class Slots {
 
   private allowsMoreThan(open: number): boolean {
     const { pool, mayTakeAhead, masters } = this.context;
-    if (this.turns !== undefined) return false;
+    if (this.turns !== undefined || this.context.startsAtOnce === true) return false;
     // With one worker in the job, a returned assignment could be overtaken by a later one.
     if (!mayTakeAhead || (pool.size === 1 && masters() === 1)) return false;
     const isQuick = this.recentMs < QUICK_COMMAND_MS;

@@ -118,7 +118,9 @@ export class Work {
     const masters = (): number => context.ledger.owners.masters;
     // With needs, a free worker may lack the resources for an item that was chosen earlier.
     const mayTakeAhead = this.admission === null && !context.workload.claimsPerResult;
-    this.slots = new Slots({ pool: context.pool, mayTakeAhead, masters });
+    // `--clean` deletes the old output before the assignment, and one that waits may never start.
+    const startsAtOnce = context.options.clean === true;
+    this.slots = new Slots({ pool: context.pool, mayTakeAhead, startsAtOnce, masters });
     context.ledger.claims.wants = this.slots.wants;
     this.prefetch = new Prefetch({
       clock: context.clock,
@@ -562,7 +564,7 @@ export class Work {
   }
 
   private endAttempt(
-    { worker, lease, assignment, dependenciesAtEnd, findDamage, findMade }: Running,
+    { worker, lease, assignment, dependenciesAtEnd, findDamage, findMade, recordEnd }: Running,
     result: CommandResult,
     judged?: Promise<CommandResult>,
   ): void {
@@ -585,7 +587,11 @@ export class Work {
     const looked = hasRun ? dependenciesAtEnd?.(mayWait, result.exitStatus !== 0) : undefined;
     // `finish` reports the error, possibly after a wait in the backlog.
     looked?.catch(handledElsewhere);
+    const recorded = recordEnd?.();
+    if (recorded !== undefined) this.track(recorded);
     const finish = async (): Promise<void> => {
+      // The next attempt, which may run on another host, reads that record.
+      if (recorded !== undefined) await recorded;
       const ended = judged === undefined ? result : await judged;
       this.context.attempts?.commandEnded(assignment, ended);
       await this.context.workload.submit(lease, ended, async () => {

@@ -20,6 +20,7 @@ export interface Running {
   readonly findDamage?: (() => Promise<string | null>) | undefined;
   /** See `PreparedPaths`. */
   readonly findMade?: FindMade | undefined;
+  readonly recordEnd?: (() => Promise<void>) | undefined;
 }
 
 /** What a workload may ask of the work loop. */

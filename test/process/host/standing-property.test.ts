@@ -137,8 +137,14 @@ for (let seed = 0; seed < amount('FLOCKSTEP_SEEDS', LINES_OF_A_ROUND, 100); seed
 
     for (const { files = [], edited = files.at(-1) ?? '', namedAs } of paths) {
       if (namedAs !== undefined) {
+        const isNamedIn = (texts: string[]): boolean =>
+          texts.some((text) => text.includes(namedAs));
+        // An input that cannot be compared is always named, and output only after an edit.
+        assert.equal(isNamedIn(notCompared), files.length > 0, `${namedAs}: ${said}`);
+        if (files.length > 0) continue;
+        writeFileSync(edited, 'edited');
         assert.ok(
-          notCompared.some((text) => text.includes(namedAs)),
+          isNamedIn(await (await line.judge()).findNotCompared()),
           `${namedAs} is not named: ${said}`,
         );
         continue;

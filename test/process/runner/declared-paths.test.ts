@@ -46,11 +46,12 @@ test('a mirror tree stays right after a source is added, edited or restored, and
     /2 results are lost: a.png \(thumbs\/a.jpg has changed\), day one\/a.png \(.* is missing\)/;
   assert.match((await shell.expect(0, 'why')).stdout.replaceAll('\n', ' '), lost);
   assert.match((await shell.expect(0, `${MIRROR} --dry-run`, CONVERT)).stderr, /2 would run/);
-  await expect(['a.png', 'day one/a.png'], both);
-  await expect([], both);
+  const withCopy = { ...both, 'a.jpg.yours': 'OWN' };
+  await expect(['a.png', 'day one/a.png'], withCopy);
+  await expect([], withCopy);
   await shell.expect(0, 'gc --replaced --files --yes');
   await shell.expect(0, 'gc --retire --yes');
-  assert.deepEqual(treeOf(shell, 'thumbs'), both);
+  assert.deepEqual(treeOf(shell, 'thumbs'), withCopy);
 });
 
 test('an attempt fails unless it has made each declared path itself', async (context) => {
@@ -66,7 +67,7 @@ test('an attempt fails unless it has made each declared path itself', async (con
     .map((row) => (JSON.parse(row) as { reason: string }).reason);
   assert.deepEqual(reasons, [
     'did not make made/absent (--makes)',
-    'did not make made/stale (--makes); if the command skips what exists, remove the old one or give --clean',
+    'did not make made/stale (--makes); if the command skips what exists, give --clean',
     'did not make {out}/sub/f (--makes)',
   ]);
 });
@@ -272,4 +273,34 @@ test('a directory that is declared later is compared, and a missing input is nam
   const { stderr } = await shell.expect(0, `${line} --makes {case}`, script);
   assert.match(stderr, /missing or a dangling link: ref.txt; /);
   assert.doesNotMatch(stderr, /in doubt/);
+});
+
+test('--clean keeps what the job has not made, says so in advance, and spares an earlier step', async (context) => {
+  const shell = new Shell(context);
+  shell.write('runs/l/INPUT', 'by hand');
+  shell.write('items', 'abcdefghijkl'.replaceAll(/./g, '$&\n'));
+  const line = 'run --output first --each-line items --makes runs/{}';
+  const script = 'mkdir -p runs/{}; echo $$ >runs/{}/OUTPUT';
+  const { stderr: advice } = await shell.expect(0, line, script);
+  assert.match(advice, /such as INPUT; if that is your own/);
+  assert.doesNotMatch(advice, /--clean/);
+  const again = `${line} --clean --rerun all --quiet`;
+  const { stderr: plan } = await shell.expect(0, `${again} --dry-run`, script);
+  assert.match(
+    plan,
+    /would delete: runs\/a, .* and 1 more .*\n.*would move: runs\/l to runs\/l.yours:/,
+  );
+  const failsOnce = `${script}; [ {} != l -o $FLOCKSTEP_ATTEMPT = 2 ]`;
+  assert.match(
+    (await shell.expect(0, again, failsOnce)).stderr,
+    /has moved runs\/l to runs\/l.yours/,
+  );
+  const tree = treeOf(shell, 'runs');
+  assert.deepEqual(
+    Object.keys(tree).filter((name) => name.includes('yours')),
+    ['l.yours/INPUT', 'l.yours/OUTPUT'],
+  );
+  const later = 'run --output second --from first --clean --makes runs/{1}';
+  assert.match((await shell.expect(1, later, 'true')).stderr, /a result of first/);
+  assert.deepEqual(treeOf(shell, 'runs'), tree);
 });

@@ -19,9 +19,11 @@ test('a run names the paths that it does not compare, and notices an edit of the
   const { stderr } = await shell.expect(0, line, ...command);
   assert.match(stderr, /done already/);
   assert.match(stderr, /not compared: .*into over/);
-  assert.match(stderr, /not compared: .*filled/);
+  assert.doesNotMatch(stderr, /filled/);
   assert.match(stderr, /not compared: idx\/genome\.\*/);
-  assert.equal(await toRun(), 0);
+  shell.write('filled/a', 'edited');
+  const afterEdit = await shell.expect(0, line, ...command);
+  assert.match(afterEdit.stderr, /changed since the last command ran: filled[^]*done already/);
   shell.write('mixed/a/r', 'edited');
   assert.equal(await toRun(), 1);
   shell.write('mixed/table', 'edited');

@@ -5,6 +5,7 @@ import { dirname } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { DeclaredOutputs } from '../../../src/host/inputs/paths/declared-outputs.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
+import { recordsOf } from '../support/line.ts';
 
 const FILES = ['out/a/old', 'out/b/old', 'data/in', 'jobs/a/sub/.flockstep/x', 'cases/a/INPUT'];
 const KEPT = [
@@ -23,14 +24,19 @@ const prepare = (context: TestContext) => {
   return async (makes: string, value: string, script = ':'): Promise<string> => {
     const line = { command: ['sh', '-c', script], makes: makes.split(' ') };
     const item = { id: '', out: null, path: value, parameters: [{ name: '1', value }] };
-    const prepared = await new DeclaredOutputs(line, KEPT).prepare(item);
+    const prepared = await new DeclaredOutputs(line, { paths: KEPT }).prepare(
+      item,
+      recordsOf('job'),
+    );
+    assert.ok(prepared);
+    if ('findMade' in prepared) await prepared.recordEnd?.();
     return 'refusal' in prepared ? prepared.refusal : '';
   };
 };
 
 const left = (): string[] => FILES.filter((name) => fs.existsSync(name));
 
-test('it removes the paths of one item, and a link instead of its target', async (context) => {
+test('it moves the paths of one item, and a link instead of its target', async (context) => {
   const clean = prepare(context);
   fs.symlinkSync('../../data', 'out/a/link');
   fs.symlinkSync('../data', 'out/c');
@@ -38,7 +44,7 @@ test('it removes the paths of one item, and a link instead of its target', async
   assert.equal(await clean('out/{}', 'a', 'x -o out/{} >out/{}/old'), '');
   assert.equal(await clean('out/{}/', 'c'), '');
   assert.equal(await clean('out/{}/.', 'd'), '');
-  assert.deepEqual(fs.readdirSync('out'), ['b']);
+  assert.deepEqual(fs.readdirSync('out'), ['a.yours', 'b', 'c.yours', 'd.yours']);
   assert.deepEqual(left(), FILES.slice(1));
 });
 
@@ -54,7 +60,8 @@ test('it refuses a path that has more than the output of the item, and then remo
     ['cases/{}', 'a', 'cat cases/{}/IN*', /cases\/a, which the command names/],
     ['out/{}', '../cases', ':', /is not the item's own/],
     ['out/b{} d{}', 'ata', ':', /data\/in, an input/],
-    ['{}', 'cases/a', ':', /cases\/a, which the item reads/],
+    ['{}', 'cases/a', ':', /cases\/a, which a value of the item names/],
+    ['cases{}', '', ':', /an empty value turns cases\{\} into cases,/],
     ['{}', process.cwd(), ':', /the working directory/],
     ['out/{} cases/{}', 'a', 'x cases/{}/INPUT', /INPUT, which the command names/],
     ['cases/{}/INPUT', 'a', 'x <cases/{}/INPUT', /which the item reads/],

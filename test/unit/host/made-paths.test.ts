@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import type { CommandSource } from '../../../src/base/template/template.ts';
 import { DeclaredOutputs } from '../../../src/host/inputs/paths/declared-outputs.ts';
 import { ground, namesOf, put, scan } from '../support/inputs.ts';
-import { enterNewDirectory, itemOf, Line } from '../support/line.ts';
+import { enterNewDirectory, itemOf, Line, recordsOf } from '../support/line.ts';
 
 /** Why the item `a` fails if only `action` happens during its attempt. */
 const failureOf = async (
@@ -13,9 +13,10 @@ const failureOf = async (
   action?: () => unknown,
 ): Promise<string> => {
   const outputs = new DeclaredOutputs({ command: ['true'], ...options }, null);
-  const prepared = await outputs.prepare(itemOf('a'));
-  assert.ok('findMade' in prepared);
+  const prepared = await outputs.prepare(itemOf('a'), recordsOf('job'));
+  assert.ok(prepared && 'findMade' in prepared);
   action?.();
+  await prepared.recordEnd?.();
   const found = await prepared.findMade(false);
   return 'failure' in found ? found.failure : '';
 };

@@ -1,12 +1,11 @@
 /** Runs the commands of a line without a job, and asks the rules what a later run would find. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
+import { mkdirSync, statSync } from 'node:fs';
+import { resolve } from 'node:path';
 import type { TestContext } from 'node:test';
 import type { ComparedPath, MadePath } from '../../../src/base/records/items/item.ts';
-import {
-  notComparedTexts,
-  uncheckedOutputTexts,
-} from '../../../src/runner/changes/rules/path-classes.ts';
+import { notComparedTexts } from '../../../src/runner/changes/rules/path-classes.ts';
 import { commandExpander } from '../../../src/base/template/expansion.ts';
 import { fileWordsOf } from '../../../src/base/template/file-words.ts';
 import type { CommandSource } from '../../../src/base/template/template.ts';
@@ -17,6 +16,11 @@ import { PathComparison } from '../../../src/host/inputs/paths/path-states.ts';
 import { programFiles } from '../../../src/host/workers/command/programs.ts';
 import { PathRule } from '../../../src/runner/changes/rules/path-rule.ts';
 import { JobPaths } from '../../../src/runner/changes/rules/job-paths.ts';
+import { layout } from '../../../src/base/records/layout.ts';
+import { outputChanges } from '../../../src/host/inputs/paths/output-changes.ts';
+import { OutputRecords } from '../../../src/host/inputs/paths/output-records.ts';
+import { changedOutputText, examinePaths } from '../../../src/runner/changes/path-notices.ts';
+import { put } from './inputs.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 
 /** Makes a temporary directory the working directory until the test ends. */
@@ -26,6 +30,23 @@ export const enterNewDirectory = (context: TestContext): string => {
   process.chdir(temporaryDirectory(context));
   return process.cwd();
 };
+
+/** The records of a job whose coordination directory is `.flockstep`, as one master writes them. */
+export const recordsOf = (epoch: string): OutputRecords => {
+  mkdirSync(`.flockstep/${layout.state(epoch)}`, { recursive: true });
+  return new OutputRecords(resolve('.flockstep'), epoch);
+};
+
+/** Waits until the next write gets a later time than the last one. */
+export const awaitTick = (): void => {
+  const touch = (): bigint => {
+    put('.', { '.flockstep/tick': 'now' });
+    return statSync('.flockstep/tick', { bigint: true }).mtimeNs;
+  };
+  for (const before = touch(); touch() === before;) continue;
+};
+
+const MARKS = { job: '.flockstep/job', logs: '.flockstep/logs', run: '.flockstep/view' };
 
 /** The values of an item's name are separated by spaces. */
 export const itemOf = (name: string) => ({
@@ -65,15 +86,17 @@ export class Line {
 
   constructor(source: CommandSource) {
     this.source = source;
+    awaitTick();
+    put('.', { [MARKS.job]: 'begun' });
   }
 
   async run(names: readonly string[], { cleans = false } = {}): Promise<void> {
     const port = this.openPort();
-    const outputs = new DeclaredOutputs(this.source, cleans ? [] : null);
+    const outputs = new DeclaredOutputs(this.source, cleans ? { paths: [] } : null);
     for (const name of names) {
       const item = itemOf(name);
-      const prepared = await outputs.prepare(item);
-      assert.ok('findMade' in prepared, JSON.stringify(prepared));
+      const prepared = await outputs.prepare(item, recordsOf('job'));
+      assert.ok(prepared && 'findMade' in prepared, JSON.stringify(prepared));
       await port.look();
       await port.beginCommand();
       const files = await port.beginFiles(item as never);
@@ -82,6 +105,8 @@ export class Line {
       const [program = '', ...words] = expansion.argv;
       execFileSync(program, words);
       files?.end();
+      await prepared.recordEnd?.();
+      put('.', { [`${MARKS.logs}/master.ndjson`]: 'ended' });
       await port.look();
       const found = await prepared.findMade(false);
       assert.ok('made' in found, JSON.stringify(found));
@@ -89,6 +114,7 @@ export class Line {
       if (earlier !== undefined) this.replaced.push(earlier);
       this.last.set(name, { paths: (await files?.paths(false)) ?? [], made: found.made });
     }
+    awaitTick();
   }
 
   async judge(): Promise<Findings> {
@@ -113,8 +139,16 @@ export class Line {
 
   private async notCompared(job: JobPaths): Promise<string[]> {
     const items = [...this.last.keys()].map((name) => ({ ...itemOf(name), name }));
-    const all = job.classify((await this.openPort().findPaths?.(items)) ?? []);
-    return [...notComparedTexts(all), ...uncheckedOutputTexts(all)];
+    awaitTick();
+    put('.', { [MARKS.run]: 'begun' });
+    const sample = { first: items, expectsAll: true };
+    const { inputs, changed } = await examinePaths(
+      sample,
+      job,
+      this.openPort(),
+      outputChanges(MARKS),
+    );
+    return [...notComparedTexts(job.classify(inputs)), changedOutputText(changed) ?? []].flat();
   }
 
   private openPort(): ReturnType<typeof realDependencies> {

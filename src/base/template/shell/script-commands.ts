@@ -17,6 +17,8 @@ export interface ScriptCommand {
   /** The targets of its redirections. */
   readonly reads: readonly string[];
   readonly writes: readonly string[];
+  /** Those of `writes` to which it does not append. */
+  readonly replaces?: readonly string[];
   /** The command is repeated for a directory to which the script may have returned. */
   readonly isGuess?: boolean;
 }
@@ -51,7 +53,7 @@ const below = (directory: string, word: string): string => {
 
 export const inDirectory = (
   directory: string,
-  { words, reads, writes }: ScriptCommand,
+  { words, reads, writes, replaces = [] }: ScriptCommand,
 ): ScriptCommand => ({
   words: words.map((word, at) => {
     const isFile = word.includes('/') || (at > 0 && !INTERPRETER.test(word));
@@ -59,6 +61,7 @@ export const inDirectory = (
   }),
   reads: reads.map((path) => below(directory, path)),
   writes: writes.map((path) => below(directory, path)),
+  replaces: replaces.map((path) => below(directory, path)),
 });
 
 export function* scriptCommands(
@@ -85,7 +88,12 @@ export function* scriptCommands(
         command.redirections
           .filter(({ operator }) => operators.test(operator))
           .map(({ target }) => valueOf(target, variable));
-      const found = { words: values, reads: targetsOf(/^<$/), writes: targetsOf(/>(?!&)/) };
+      const found = {
+        words: values,
+        reads: targetsOf(/^<$/),
+        writes: targetsOf(/>(?!&)/),
+        replaces: targetsOf(/^&?>\|?$/),
+      };
       yield inDirectory(directory, found);
       for (const other of left) yield { ...inDirectory(other, found), isGuess: true };
       yield* scriptCommands(values, environment, directory);

@@ -70,6 +70,7 @@ import {
   describeOverview,
   describeProof,
   describeProofDelays,
+  describeDeclaredOutput,
   describeRegister,
   describeResult,
   describeRoster,
@@ -101,6 +102,7 @@ import {
 } from '../../../base/records/inspection.ts';
 import { plural, printable } from '../../../base/strings/words.ts';
 import { readableVersions } from '../../../base/records/legacy/versions.ts';
+import { DECLARED_OUTPUT } from '../../../base/records/generated/declared-output.ts';
 import { PROOF_DELAYS } from '../../../base/records/generated/proof-delays.ts';
 import { CALL } from '../../../base/records/generated/call.ts';
 import { REPLY } from '../../../base/records/generated/reply.ts';
@@ -205,6 +207,7 @@ const ROWS: ReadonlyMap<string, Row> = new Map<string, Row>([
   ...sealed('endings of a ledger segment', ENDINGS, describeEndings, TRANSACTION_BYTES_MAX),
   ...sealed('evidence', EVIDENCE, describeEvidence, EVIDENCE_BYTES_MAX),
   ...sealed('delays of a proof', PROOF_DELAYS, describeProofDelays),
+  ...sealed('declared output', DECLARED_OUTPUT, describeDeclaredOutput),
   ...sealed('state of iterate', ITERATION, describeIteration),
   ...sealed('result', RESULT, describeResult, RESULT_BYTES_MAX),
   ...sealed('life of a journal', CALL_LIFE, describeLife),

@@ -31,6 +31,7 @@ import {
 } from '../../../base/records/record-kinds.ts';
 import type { Iteration } from '../../../base/records/generated/iteration.ts';
 import type { Nonce } from '../../../base/records/generated/nonce.ts';
+import type { DeclaredOutput } from '../../../base/records/generated/declared-output.ts';
 import type { ProofDelays } from '../../../base/records/generated/proof-delays.ts';
 import type { Result } from '../../../base/records/result.ts';
 import { viewFault } from '../../../coordinator/members/rules/view.ts';
@@ -274,6 +275,12 @@ export const describeEvidence = (evidence: Evidence): Description => {
   if (evidence.clean) return described;
   return { ...described, verdict: 'the record is intact: the lock was NOT proved' };
 };
+
+export const describeDeclaredOutput = ({ path, found, left }: DeclaredOutput): Description =>
+  description(
+    `${path} ${found === 'foreign' ? 'has files that this job has not made' : 'was made by this job'}`,
+    [fact('last attempt', left === undefined ? 'running or killed' : 'ended')],
+  );
 
 export const describeProofDelays = ({ view, generation, delays }: ProofDelays): Description =>
   description(

@@ -76,6 +76,8 @@ interface Remarks extends Omit<DirectoryListing, 'entries'> {
   readonly unmatched: readonly string[];
   /** The number of files that `--makes` declares. */
   readonly made?: number;
+  /** One of the names like `NAME.yours`. */
+  readonly yours?: string | undefined;
 }
 
 interface Listed {
@@ -298,11 +300,20 @@ export class Inputs {
     if (share.rank === 0 && share.only === undefined) {
       if (selection.leavesNone && sources.length === this.directories.length && !share.known?.count)
         refuseUsage(selection.whyNone);
+      // A job that has run expects its own output among the inputs, and the copies that it has kept.
+      const isNewJob = !share.known?.count;
+      const isUnexpected =
+        isNewJob ||
+        (await this.madeFiles()?.hasOrphan(
+          listings.flatMap(({ entries }) => entries),
+          inputs,
+        )) === true;
       this.remark({
         hidden: listings.reduce((sum, { hidden }) => sum + hidden, 0),
         jobDirectories: listings.flatMap(({ jobDirectories }) => jobDirectories),
         unmatched: selection.unmatched,
-        made,
+        made: isUnexpected ? made : 0,
+        yours: isNewJob ? selection.firstYours : undefined,
       });
     }
     yield* this.readFiles(inputs, share, { seen, order });
@@ -431,12 +442,15 @@ export class Inputs {
     );
   }
 
-  private remark({ hidden, jobDirectories, unmatched, made = 0 }: Remarks): void {
-    if (this.hasRemarked || hidden + made + jobDirectories.length + unmatched.length === 0) return;
+  private remark({ hidden, jobDirectories, unmatched, made = 0, yours }: Remarks): void {
+    const count = hidden + made + jobDirectories.length + unmatched.length;
+    if (this.hasRemarked || (count === 0 && yours === undefined)) return;
     this.hasRemarked = true;
     for (const text of unmatched) this.options.remark(text);
     if (hidden > 0) this.options.remark(`hidden files and directories left out: ${hidden}`);
     if (made > 0) this.options.remark(`files that fit --makes left out: ${made}`);
+    if (yours !== undefined)
+      this.options.remark(`names that end in .yours left out, such as ${shortened(yours)}`);
     if (jobDirectories.length === 0) return;
     const more = jobDirectories.length > DIRECTORIES_SHOWN ? ', …' : '';
     const names = jobDirectories.slice(0, DIRECTORIES_SHOWN).map(shortened).join(', ');

@@ -3,10 +3,11 @@
  *
  * A pattern without a slash matches the last component of a name, at any depth. A pattern with a
  * slash matches the path below the input directory. A trailing slash means a directory with
- * everything in it. An excluded directory is not entered.
+ * everything in it. An excluded directory is not entered. `NAME.yours` is never selected.
  */
 import type picomatch from 'picomatch';
 import { baseName } from '../../../base/strings/paths.ts';
+import { isYours } from '../../../base/strings/yours.ts';
 
 export interface Patterns {
   readonly include: readonly string[];
@@ -38,6 +39,8 @@ export class InputSelection {
   /** The numbers of files that were tested and that were accepted. */
   private tested = 0;
   private accepted = 0;
+  /** The first `NAME.yours` that was left out. */
+  firstYours: string | undefined;
 
   private constructor(include: readonly Pattern[], exclude: readonly Pattern[]) {
     this.include = include;
@@ -58,6 +61,10 @@ export class InputSelection {
 
   /** `name` is relative to the input directory. */
   admits(name: string, isDirectory: boolean): boolean {
+    if (isYours(name)) {
+      this.firstYours ??= name;
+      return false;
+    }
     if (!isDirectory) this.tested += 1;
     if (matchesAny(this.exclude, name)) return false;
     if (isDirectory) return true;

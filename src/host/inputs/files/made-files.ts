@@ -87,15 +87,35 @@ export class MadeFiles {
   async leaveOut(listed: readonly ListedInput[]): Promise<ListedInput[]> {
     const others = listed.filter((input) => !this.has(input));
     if (this.fittingAll.size === 0) return others;
+    const isMade = await this.madeFor(others, (template) => this.fittingAll.has(template));
+    return others.filter(({ origin }) => !isMade(origin));
+  }
+
+  /** Whether a file that was left out is declared for none of the `inputs`, and so may be meant as one. */
+  async hasOrphan(
+    listed: readonly ListedInput[],
+    inputs: readonly ListedInput[],
+  ): Promise<boolean> {
+    const fitting = listed.filter((input) => this.has(input));
+    if (fitting.length === 0) return false;
+    const isMade = await this.madeFor(inputs, () => true);
+    return fitting.some(({ origin }) => !isMade(origin));
+  }
+
+  /** Returns the test for an origin at or below a path that a wanted template gives one of the inputs. */
+  private async madeFor(
+    inputs: readonly ListedInput[],
+    isWanted: (template: string) => boolean,
+  ): Promise<(origin: string) => boolean> {
     const made = new Set<string>();
-    for (const { name, path, origin } of others) {
+    for (const { name, path, origin } of inputs) {
       await yieldIfDue();
       for (const [template, each] of this.originsFor({ name, path: String(path) }))
-        if (this.fittingAll.has(template) && each !== origin) made.add(each);
+        if (isWanted(template) && each !== origin) made.add(each);
     }
     const isMade = (origin: string): boolean =>
       made.has(origin) || (origin.includes('/') && isMade(parentOf(origin)));
-    return others.filter(({ origin }) => !isMade(origin));
+    return isMade;
   }
 
   /** Yields each template with the origin that its path would have as an input. */

@@ -1,7 +1,6 @@
-/** `--clean`: removes an item's declared paths before its attempt, unless one of them has more than output. */
-import { readdir, realpath, rm } from 'node:fs/promises';
-import { basename, dirname, join, resolve } from 'node:path';
-import { errnoOf } from '../../../base/errors/errors.ts';
+/** Says which paths `--clean` must neither delete nor move, because the job or its commands need them. */
+import { realpath } from 'node:fs/promises';
+import { basename, dirname, join, relative, resolve } from 'node:path';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
 import { bytesOfText, textOfBytes } from '../../../base/strings/bytes.ts';
 import { isAtOrBelow, pathsUpFrom } from '../../../base/strings/paths.ts';
@@ -9,6 +8,9 @@ import type { DeclaredPath } from '../../../base/template/declared-paths.ts';
 import type { NamedPath } from '../../../base/template/file-words.ts';
 import { EXPANDED } from '../../../base/template/shell/syntax.ts';
 import { lstatAsync } from '../../fs/input-calls.ts';
+import { InputSelection, type Patterns } from '../files/filters.ts';
+import type { OldOutput } from './old-output.ts';
+import { isOwn } from './ownership.ts';
 import { marksJob } from './path-states.ts';
 
 export interface Kept {
@@ -18,6 +20,23 @@ export interface Kept {
   /** No declared path may lie below it either. */
   readonly isWhole?: boolean;
 }
+
+/** What `--clean` must leave for every item. */
+export interface Protected {
+  readonly paths: readonly Kept[];
+  /** The values of `--input`, and the patterns that choose among the files of its directories. */
+  readonly inputs?: Patterns & { readonly roots: readonly string[] };
+  /** Describes a result of an earlier step that is at, below or above an absolute path. */
+  readonly earlierResultAt?: ((path: string) => Promise<string | null>) | undefined;
+}
+
+/** What the line has for one item. */
+interface ItemPaths {
+  readonly paths: readonly DeclaredPath[];
+  readonly named: readonly NamedPath[];
+}
+
+const MOVE_ADVICE = 'if that is old output, move it away';
 
 const realOf = (path: string): Promise<string | null> =>
   realpath(bytesOfText(path), 'buffer').then(textOfBytes, onFailure(null));
@@ -39,17 +58,6 @@ const removes = async (place: string, path: string): Promise<boolean> => {
   return false;
 };
 
-const holdsJob = async (directory: string): Promise<boolean> => {
-  const options = { encoding: 'buffer', withFileTypes: true } as const;
-  const entries = await readdir(bytesOfText(directory), options).catch(onFailure([]));
-  for (const entry of entries) {
-    const name = textOfBytes(entry.name);
-    if (marksJob(name) || (entry.isDirectory() && (await holdsJob(`${directory}/${name}`))))
-      return true;
-  }
-  return false;
-};
-
 /** For a name with a wildcard or a computed part: the directory in which its files lie. */
 const fixedPartOf = (name: string): string => {
   const open = Array.from(name).findIndex((character) => `*?[${EXPANDED}`.includes(character));
@@ -57,63 +65,81 @@ const fixedPartOf = (name: string): string => {
 };
 
 /**
- * A word that equals a declared path is the command's output. A word below it may be an input, unless the
- * script writes it or it is declared too.
+ * A word that equals a declared path is the command's output, and so is such a value once the job has
+ * created the path. A word below it may be an input, unless the script writes it, it is declared too, or
+ * the job has made all that is there.
  */
-const keptOf = (named: readonly NamedPath[], paths: readonly DeclaredPath[]): Kept[] =>
+const keptOf = ({ named, paths }: ItemPaths, old: OldOutput): Kept[] =>
   named
-    .filter(({ name, place, isRead = false, isWritten = false }) => {
+    .filter(({ name, place, isRead = false, isValue = false, isWritten = false }) => {
+      if (isRead || isOwn(old)) return isRead;
       const isDeclared = paths.some(({ path }) => resolve(path) === resolve(name));
-      return isRead || !(isDeclared || isWritten || place === 'workdir');
+      return isValue
+        ? !(isDeclared && old.isCreated)
+        : !(isDeclared || isWritten || place === 'workdir');
     })
-    .flatMap(({ name, isRead }) =>
-      [...new Set([name, fixedPartOf(name)])].map((path) => ({ path, isRead })),
-    )
-    .map(({ path, isRead }) => ({
-      path,
-      what:
-        isRead === true
-          ? 'which the item reads'
-          : 'which the command names; if that is output, declare it too',
-    }));
+    .flatMap(({ name, isRead = false, isValue = false }) => {
+      const unlessRead = isValue
+        ? `which a value of the item names; ${MOVE_ADVICE}`
+        : 'which the command names; if that is output, declare it too';
+      const what = isRead ? 'which the item reads' : unlessRead;
+      return [...new Set([name, fixedPartOf(name)])].map((path) => ({ path, what }));
+    });
 
-const ownOf = (paths: readonly DeclaredPath[]): DeclaredPath[] =>
-  paths.filter(({ kind }) => kind === 'own');
+/** `name` is relative to the input directory. */
+const wouldBeInput = (name: string, selection: InputSelection): boolean =>
+  !/(?:^|\/)\./.test(name) &&
+  pathsUpFrom(`/${name}`).every((path, at) => selection.admits(path.slice(1), at > 0));
 
-/** Null if all of the item's paths may be removed. It removes nothing. */
-export const whyNotCleaned = async (
-  paths: readonly DeclaredPath[],
-  named: readonly NamedPath[],
-  ofLine: readonly Kept[],
+/**
+ * A file at or below the path that would be an input without `--makes`. Every file of the job's own output
+ * may be one, so in a path that the job has created, only what `--include` selects inside it counts.
+ */
+const leftOutInput = async (
+  { path, tree, isCreated }: OldOutput,
+  place: string,
+  { inputs }: Protected,
 ): Promise<string | null> => {
-  for (const { template, path, isAstray } of ownOf(paths)) {
-    if (isAstray === true)
-      return `--clean: a value turns ${template} into ${path}, which is not the item's own`;
-    const place = await placeOf(path);
-    if (place === null) continue;
-    for (const { path: kept, what, isWhole } of [...ofLine, ...keptOf(named, paths)]) {
-      const isInside = isWhole === true && isAtOrBelow(place, (await realOf(kept)) ?? kept);
-      if (isInside) return `--clean would remove ${path} from ${kept}, ${what}`;
-      if (await removes(place, kept)) return `--clean would remove ${kept}, ${what}`;
+  if (inputs === undefined || (isCreated && inputs.include.length === 0)) return null;
+  for (const root of inputs.roots) {
+    const top = await realOf(root);
+    if (top === null || !isAtOrBelow(place, top)) continue;
+    const selection = await InputSelection.of(inputs);
+    for (const [below, status] of tree ?? []) {
+      if (status.isDirectory() || (isCreated && below === '.')) continue;
+      if (wouldBeInput(relative(top, join(place, below)), selection)) return join(path, below);
     }
-    const isDirectory = (
-      await lstatAsync(bytesOfText(place)).catch(onFailure(null))
-    )?.isDirectory();
-    if (isDirectory === true && (await holdsJob(place)))
-      return `--clean would remove the job in ${path}`;
   }
   return null;
 };
 
-/** Removes a link, and not its target. Resolves to the reason of a failure. */
-export const removeDeclared = async (paths: readonly DeclaredPath[]): Promise<string | null> => {
-  for (const { path } of ownOf(paths))
-    try {
-      await rm(bytesOfText(path), { recursive: true, force: true });
-    } catch (error) {
-      const errno = errnoOf(error);
-      if (errno === undefined) throw error;
-      return `--clean cannot remove ${path}: ${errno}`;
-    }
-  return null;
+/** Null if the path may be deleted or moved. It changes nothing. */
+export const whyNotCleaned = async (
+  old: OldOutput & DeclaredPath,
+  item: ItemPaths,
+  line: Protected,
+): Promise<string | null> => {
+  const { template, path, tree } = old;
+  const place = await placeOf(path);
+  if (place === null) return null;
+  for (const { path: kept, what, isWhole } of [...line.paths, ...keptOf(item, old)]) {
+    const isInside = isWhole === true && isAtOrBelow(place, (await realOf(kept)) ?? kept);
+    if (isInside) return `--clean would remove ${path} from ${kept}, ${what}`;
+    if (await removes(place, kept)) return `--clean would remove ${kept}, ${what}`;
+  }
+  if ([...(tree?.keys() ?? [])].some((name) => marksJob(basename(name))))
+    return `--clean would remove the job in ${path}`;
+  if (isOwn(old)) return null;
+  if (old.lacksValues === true && !old.isCreated)
+    return `--clean: an empty value turns ${template} into ${path}, which this job has not made`;
+  for (const absolute of new Set([resolve(path), place])) {
+    const result = (await line.earlierResultAt?.(absolute)) ?? null;
+    if (result !== null)
+      return `--clean would remove all or part of ${result}; declare only what this step writes`;
+  }
+  const input = await leftOutInput(old, place, line);
+  return (
+    input &&
+    `--clean would remove ${input}, which --makes has left out of the inputs; ${MOVE_ADVICE}`
+  );
 };

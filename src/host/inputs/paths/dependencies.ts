@@ -13,6 +13,8 @@ import { PathRecorder } from './path-recorder.ts';
 import { PathComparison } from './path-states.ts';
 import { ProgramWatch } from './program-watch.ts';
 import { findPaths } from './found-paths.ts';
+import { targetsOfAll } from '../../../base/template/redirections.ts';
+import { outputChanges } from './output-changes.ts';
 import { faultOfMade } from './made-paths.ts';
 
 /** The limit of `paths` in schemas/shared.json, and of their names in one transaction. */
@@ -86,6 +88,12 @@ export const realDependencies = (
     beginFiles,
     compare: () => new PathComparison().port,
     findPaths: async (items) => findPaths(items, wordsOf, await findPrograms()),
+    findTargets: (items) =>
+      targetsOfAll(
+        items,
+        fileWords(() => true),
+      ),
+    outputChanges,
     faultOfMade,
     namesFile: paths.namesFile,
   };

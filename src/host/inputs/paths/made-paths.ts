@@ -21,8 +21,7 @@ import {
   renewedStatAsync,
 } from '../../fs/file-stamp.ts';
 import { lstatAsync, makeInputDirectory } from '../../fs/input-calls.ts';
-import type { ConflictOf, FaultOfMade, Made, PreparedPaths } from '../../../base/ports/inputs.ts';
-import { NOT_RUN } from '../../../base/ports/store.ts';
+import type { FaultOfMade, FindMade, Made } from '../../../base/ports/inputs.ts';
 import { errnoOf } from '../../../base/errors/errors.ts';
 import type { MadePath } from '../../../base/records/items/item.ts';
 import { bytesOfText, escapeRawBytes } from '../../../base/strings/bytes.ts';
@@ -35,7 +34,7 @@ import {
   filesExcept,
   hasDigests,
   headOf,
-  isCheckpoint,
+  isCopy,
   readHead,
   stateAt,
   type PathState,
@@ -68,6 +67,18 @@ const isLeftAlone = (before: Look, after: Look): boolean => {
   });
 };
 
+export const fileRecordOf = async (
+  path: string,
+  status: BigIntStats,
+): Promise<NonNullable<MadePath['file']>> => {
+  const head = await headOf(path, status);
+  return {
+    ...stampOf(status),
+    inode: keyAcrossMounts(status),
+    ...(head !== undefined && { head }),
+  };
+};
+
 const recordOf = async (
   { template, path }: DeclaredPath,
   { status, listing }: Look,
@@ -75,15 +86,7 @@ const recordOf = async (
   const entry = { template, name: path };
   if (listing) return { ...entry, directory: digestsOf(filesExcept(listing, [])) };
   if (!status.isFile()) return entry;
-  const head = await headOf(path, status);
-  return {
-    ...entry,
-    file: {
-      ...stampOf(status),
-      inode: keyAcrossMounts(status),
-      ...(head !== undefined && { head }),
-    },
-  };
+  return { ...entry, file: await fileRecordOf(path, status) };
 };
 
 /** Resolves to what is at the path before the command. */
@@ -108,22 +111,33 @@ const hasOnlyWorkdir = (path: string, { listing }: Look, workdir: string | undef
   isAtOrBelow(resolve(workdir), resolve(path)) &&
   [...(listing?.keys() ?? [])].every((below) => isAtOrBelow(relative(path, workdir), below));
 
+const CLEAN_ADVICE = 'repeat the line with --clean --rerun all';
+
 /** Null if nothing suggests that the path still has a part of what was there before the command. */
-const leftoverIn = async (path: string, before: Look, after: Look): Promise<string | null> => {
+const leftoverIn = async (
+  path: string,
+  before: Look,
+  after: Look,
+  isForeign: boolean,
+): Promise<string | null> => {
   const kept = filesExcept(before.listing ?? new Map(), []).filter(([below, status]) => {
     const now = after.listing?.get(below);
-    return now !== undefined && changeBetween(status, now) === 'none' && !isCheckpoint(below);
+    return now !== undefined && changeBetween(status, now) === 'none' && !isCopy(below);
   });
   const [first] = kept.map(([below]) => below).toSorted();
+  // `--clean` would take a hand-written input away from the command.
+  const advice = isForeign
+    ? 'if that is your own, declare only the files that the command writes'
+    : `if that is old output, ${CLEAN_ADVICE}`;
   if (first !== undefined)
-    return `still has ${plural(kept.length, 'file')} from before its command, such as ${first}; if that is old output`;
+    return `still has ${plural(kept.length, 'file')} from before its command, such as ${first}; ${advice}`;
   const [old, now] = [before.status, after.status];
   if (!old.isFile() || !isSameFile(old, now) || old.size === 0n || old.size >= now.size)
     return null;
   const isContinued =
     (await headOf(path, old)) === (await readHead(bytesOfText(path), Number(old.size)));
   return isContinued
-    ? 'has grown from the file that was there before; if the command appends'
+    ? `has grown from the file that was there before; if the command appends, ${CLEAN_ADVICE}`
     : null;
 };
 
@@ -131,16 +145,15 @@ const leftoverIn = async (path: string, before: Look, after: Look): Promise<stri
 export interface Preparation {
   readonly workdir?: string | undefined;
   /** The absolute paths that the item reads. A declared directory with one of them has more than output. */
-  readonly read?: readonly string[];
-  readonly conflictOf?: ConflictOf | undefined;
-  /** Removes the paths, and resolves to why the item must not run. */
-  readonly clean?: (() => Promise<string | null>) | undefined;
+  readonly read: readonly string[];
+  /** Whether the path has files that this job has not made. */
+  readonly isForeign: (path: string) => boolean;
 }
 
 const findMade = async (
   paths: readonly DeclaredPath[],
   before: readonly (Look | null)[],
-  { workdir, read = [], isAtLimit }: Preparation & { readonly isAtLimit: boolean },
+  { workdir, read, isForeign, isAtLimit }: Preparation & { readonly isAtLimit: boolean },
 ): Promise<Made> => {
   const made: MadePath[] = [];
   let notice: string | undefined;
@@ -158,46 +171,22 @@ const findMade = async (
     }
     if (old !== null && isLeftAlone(old, now))
       return {
-        failure: `${failure}; if the command skips what exists, remove the old one or give --clean`,
+        failure: `${failure}; if the command skips what exists, give --clean`,
       };
     const holdsInput = read.some((each) => isAtOrBelow(each, resolve(path)));
-    const left = old === null || holdsInput ? null : await leftoverIn(path, old, now);
-    if (left !== null)
-      notice ??= printable(
-        escapeRawBytes(`${path} (--makes) ${left}, repeat the line with --clean --rerun all`),
-      );
+    const left =
+      old === null || holdsInput ? null : await leftoverIn(path, old, now, isForeign(path));
+    if (left !== null) notice ??= printable(escapeRawBytes(`${path} (--makes) ${left}`));
     if (kind === 'own') made.push(await recordOf(declared, now));
   }
   return { made, ...(notice !== undefined && { notice }) };
 };
 
-const firstConflict = async (
+/** Makes the parents of the paths, and notes what is at them before the command. */
+export const watchDeclared = async (
   paths: readonly DeclaredPath[],
-  conflictOf: ConflictOf | undefined,
-): ReturnType<ConflictOf> => {
-  let notice: Awaited<ReturnType<ConflictOf>> = null;
-  for (const declared of paths.filter(({ kind }) => kind === 'own')) {
-    if (conflictOf === undefined || (await freshStatusAsync(bytesOfText(declared.path))) === null)
-      continue;
-    const conflict = await conflictOf(declared);
-    if (conflict !== null && 'refusal' in conflict) return conflict;
-    notice ??= conflict;
-  }
-  return notice;
-};
-
-/** Implements `InputPort.prepareDeclared`. */
-export const prepareDeclared = async (
-  paths: readonly DeclaredPath[],
-  preparation: Preparation = {},
-): Promise<PreparedPaths> => {
-  const refuse = (why: string): PreparedPaths => ({ refusal: NOT_RUN + escapeRawBytes(why) });
-  const unfit = paths.find(({ refusal }) => refusal !== undefined)?.refusal;
-  if (unfit !== undefined) return refuse(unfit);
-  const conflict = await firstConflict(paths, preparation.conflictOf);
-  if (conflict !== null && 'refusal' in conflict) return refuse(conflict.refusal);
-  const unclean = (await preparation.clean?.()) ?? null;
-  if (unclean !== null) return refuse(unclean);
+  preparation: Preparation,
+): Promise<{ readonly findMade: FindMade } | { readonly refusal: string }> => {
   const before: (Look | null)[] = [];
   for (const declared of paths)
     try {
@@ -205,10 +194,9 @@ export const prepareDeclared = async (
     } catch (error) {
       const errno = errnoOf(error);
       if (errno === undefined) throw error;
-      return refuse(`the directory of ${declared.path} (--makes) cannot be made: ${errno}`);
+      return { refusal: `the directory of ${declared.path} (--makes) cannot be made: ${errno}` };
     }
   return {
-    ...conflict,
     findMade: (isAtLimit) => findMade(paths, before, { ...preparation, isAtLimit }),
   };
 };
@@ -235,7 +223,7 @@ const isWrittenSince = async (
     (status.isDirectory() ? await stateAt(path, freshStatusAsync, WHOLE) : null) ?? {};
   const statuses = listing
     ? filesExcept(listing, [])
-        .filter(([below]) => !isCheckpoint(below))
+        .filter(([below]) => !isCopy(below))
         .map(([, each]) => each)
     : [status];
   return statuses.some(

@@ -29,7 +29,7 @@ import {
   digestsOf,
   filesExcept,
   headOf,
-  isCheckpoint,
+  isCopy,
   NAMES_REMEMBERED,
   stateAt,
   type Listing,
@@ -97,7 +97,7 @@ export class PathRecorder {
     const ownFiles =
       place === undefined || !before?.listing
         ? []
-        : filesExcept(before.listing, outputs).filter(([below]) => !isCheckpoint(below));
+        : filesExcept(before.listing, outputs).filter(([below]) => !isCopy(below));
     const files = ownFiles.length > OWN_FILES_MAX ? [] : ownFiles;
     if (before?.status.isFile() === true) await headOf(name, before.status);
     await Promise.all(files.map(([below, status]) => headOf(`${name}/${below}`, status)));
@@ -215,7 +215,7 @@ export class PathRecorder {
       one === undefined || other === undefined || changeBetween(one, other) === 'written';
     const all = old && now ? [...new Set([...old.keys(), ...now.keys()])] : [];
     const changed = all.filter(
-      (below) => !isCheckpoint(below) && isWritten(old?.get(below), now?.get(below)),
+      (below) => !isCopy(below) && isWritten(old?.get(below), now?.get(below)),
     );
     const hasChanged = changed.length > 0 || isWritten(before.status, after.status);
     if (hasChanged && (old?.size === 0 || this.created.has(name)))

@@ -26,6 +26,7 @@ import { layout } from '../../../base/records/layout.ts';
 import { DIRECTORY_NAMES_MAX } from '../../../base/records/limits.ts';
 import { bytesOfText, textOfBytes } from '../../../base/strings/bytes.ts';
 import { isAtOrBelow } from '../../../base/strings/paths.ts';
+import { isYours } from '../../../base/strings/yours.ts';
 import { ignoreFailure, onFailure } from '../../../base/errors/expected-failures.ts';
 import { BoundedMap } from '../../../base/async/bounded-map.ts';
 
@@ -49,6 +50,9 @@ export const IGNORED =
  */
 export const isCheckpoint = (path: string): boolean =>
   /(?:^|\/)\.ipynb_checkpoints(?:\/|$)/.test(path);
+
+/** A copy that JupyterLab or flockstep has made inside a directory is no change of that directory. */
+export const isCopy = (path: string): boolean => isCheckpoint(path) || isYours(path);
 
 export type StatusOf = (path: Buffer) => Promise<BigIntStats | null>;
 
@@ -76,7 +80,7 @@ export interface Scope {
 }
 
 /** The names whose statuses are asked for at the same time. */
-const STATUSES_AT_ONCE = 1000;
+export const STATUSES_AT_ONCE = 1000;
 
 const listBelow = async (
   root: string,
@@ -174,8 +178,8 @@ export const fileDiffers = async (
 const modifiedNsOf = (status: BigIntStats): bigint => fileStatusOf(status).modifiedNs;
 
 const digestOf = (files: readonly [string, BigIntStats][], unitNs: bigint): string => {
-  const lines = files.map(
-    ([name, status]) => `${name}\0${status.size} ${modifiedNsOf(status) / unitNs}`,
+  const lines = files.map(([name, status]) =>
+    status.isDirectory() ? `${name}/` : `${name}\0${status.size} ${modifiedNsOf(status) / unitNs}`,
   );
   return hash('sha256', lines.toSorted().join('\0')).slice(0, 32);
 };
@@ -187,23 +191,31 @@ type Files = readonly [string, BigIntStats][];
 type Digests = NonNullable<ComparedPath['directory']>;
 
 /** A copy keeps times to the microsecond, or only to the second. */
-const digestsOfAll = (files: Files): Digests =>
+export const digestsOfAll = (files: Files): Digests =>
   files.length === 0
     ? {}
     : { digest: digestOf(files, MICROSECOND_NS), coarse: digestOf(files, SECOND_NS) };
 
-const withoutCheckpoints = (files: Files): Files => files.filter(([name]) => !isCheckpoint(name));
+export const fitsDigests = (files: Files, { digest, coarse }: Digests): boolean => {
+  const isCut = files.every(
+    ([, status]) => status.isDirectory() || modifiedNsOf(status) % SECOND_NS === 0n,
+  );
+  const now = digestsOfAll(files);
+  return now.digest === digest || (isCut && now.coarse === coarse);
+};
 
-export const digestsOf = (files: Files): Digests => digestsOfAll(withoutCheckpoints(files));
+const withoutCopies = (files: Files): Files => files.filter(([name]) => !isCopy(name));
 
-export const hasDigests = (files: Files, { digest, coarse }: Digests): boolean => {
-  const fits = (chosen: Files): boolean => {
-    const isCut = chosen.every(([, status]) => modifiedNsOf(status) % SECOND_NS === 0n);
-    const now = digestsOfAll(chosen);
-    return now.digest === digest || (isCut && now.coarse === coarse);
-  };
-  const own = withoutCheckpoints(files);
-  return fits(own) || (own.length < files.length && fits(files));
+export const digestsOf = (files: Files): Digests => digestsOfAll(withoutCopies(files));
+
+/** The digests of release 0.2.0 cover `NAME.yours`, and older ones the checkpoints too. */
+export const hasDigests = (files: Files, digests: Digests): boolean => {
+  const own = withoutCopies(files);
+  if (fitsDigests(own, digests)) return true;
+  if (own.length === files.length) return false;
+  return [files.filter(([name]) => !isCheckpoint(name)), files].some((each) =>
+    fitsDigests(each, digests),
+  );
 };
 
 /**
@@ -303,7 +315,7 @@ export class PathComparison {
     if (known.has(key)) return known.get(key) === true ? [] : [path];
     const rest = filesExcept(listing, belows);
     if (digest === undefined)
-      return withoutCheckpoints(rest).map(([below]) => ({ name: `${name}/${below}` }));
+      return withoutCopies(rest).map(([below]) => ({ name: `${name}/${below}` }));
     const isSame = hasDigests(rest, directory);
     this.digests.set(listing, known.set(key, isSame));
     return isSame ? [] : [path];

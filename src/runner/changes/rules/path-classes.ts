@@ -85,18 +85,3 @@ export const notComparedTexts = (
   }),
   ...(skipsSetup ? [SETUP_NOT_COMPARED] : []),
 ];
-
-/** The lines for output whose edit or loss is not noticed. */
-export const uncheckedOutputTexts = (all: readonly ClassifiedPath[]): string[] => {
-  const line = (reasons: readonly Reason[], text: string): string[] => {
-    const names = namesWith(all, (reason) => reasons.includes(reason));
-    return names.length === 0 ? [] : [`not compared: ${fewNames(names)}: ${text}`];
-  };
-  return [
-    ...line(
-      ['written', 'created'],
-      'it is output; keep inputs elsewhere, and declare results with --makes',
-    ),
-    ...line(['common'], OUTPUT.common),
-  ];
-};

@@ -1,0 +1,41 @@
+/** The files to which the script of an item redirects its output. */
+import type { Target } from '../ports/inputs.ts';
+import { escapeRawBytes } from '../strings/bytes.ts';
+import { printable } from '../strings/words.ts';
+import type { ItemValues } from './command-words.ts';
+import type { FileWords } from './file-words.ts';
+import { EXPANDED } from './shell/syntax.ts';
+
+const targetsOf = (item: ItemValues, wordsOf: FileWords): Target[] =>
+  (wordsOf(item) ?? [])
+    .filter(
+      ({ name, isWritten }) =>
+        isWritten === true && !name.includes(EXPANDED) && !/^\/(?:dev|proc|sys)\//.test(name),
+    )
+    .map(({ name, place, exemption, isReplaced = false }) => ({
+      name,
+      isReplaced,
+      isDeclared: exemption === 'declared',
+      isNamedAgain: place !== 'output',
+    }));
+
+/** Lists a target once for each item. If the first item has none, the other commands are not parsed. */
+export const targetsOfAll = (items: readonly ItemValues[], wordsOf: FileWords): Target[] =>
+  items.slice(0, 1).some((item) => targetsOf(item, wordsOf).length > 0)
+    ? items.flatMap((item) => targetsOf(item, wordsOf))
+    : [];
+
+/** The warning for a file that several items replace, or null. A run refuses such a path if it is declared. */
+export const sharedTargetText = (targets: readonly Target[]): string | null => {
+  const seen = new Set<string>();
+  for (const { name, isReplaced, isDeclared } of targets) {
+    if (!isReplaced || isDeclared) continue;
+    if (seen.has(name))
+      return (
+        `several items write ${printable(escapeRawBytes(name))}, and each replaces what the others have ` +
+        'written; put the values of the item into its name, or append to it'
+      );
+    seen.add(name);
+  }
+  return null;
+};

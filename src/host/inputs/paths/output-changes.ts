@@ -1,0 +1,79 @@
+/**
+ * Finds the undeclared output that has changed between the last attempt of a job and the present run.
+ *
+ * No attempt records the state of such output. A master logs the end of each command, so the newest log
+ * of the earlier runs has the time of the last attempt, by the clock of the file system.
+ */
+import type { BigIntStats } from 'node:fs';
+import { dirname } from 'node:path';
+import { onFailure } from '../../../base/errors/expected-failures.ts';
+import type { OutputChanges, TimeMarks } from '../../../base/ports/inputs.ts';
+import { bytesOfText, textOfBytes } from '../../../base/strings/bytes.ts';
+import {
+  cachedStatusAsync,
+  freshStatusAsync,
+  renewedStatAsync,
+  timesOf,
+  type FileTimes,
+} from '../../fs/file-stamp.ts';
+import { listEntries } from '../../fs/listing.ts';
+import { faultOfMade } from './made-paths.ts';
+import { isCopy, stateAt } from './path-states.ts';
+
+type IsBetweenRuns = (status: BigIntStats | null) => boolean;
+
+const timesAt = async (path: string): Promise<FileTimes | null> => {
+  const status = await freshStatusAsync(bytesOfText(path));
+  return status && timesOf(status);
+};
+
+const periodOf = async ({ logs, run }: TimeMarks): Promise<IsBetweenRuns> => {
+  const untilMs = (await timesAt(run))?.modifiedMs ?? 0;
+  const names = (await listEntries(logs).catch(onFailure([]))).map(({ bytes }) =>
+    textOfBytes(bytes),
+  );
+  const all = await Promise.all(
+    names.filter((name) => name.endsWith('.ndjson')).map((name) => timesAt(`${logs}/${name}`)),
+  );
+  const [last] = all
+    .filter((times) => times !== null)
+    .filter(({ modifiedMs }) => modifiedMs <= untilMs)
+    .toSorted((a, b) => b.modifiedMs - a.modifiedMs);
+  if (last === undefined) return () => false;
+  const isBetween = (ms: number): boolean => last.modifiedMs < ms && ms < untilMs;
+  // Only the status change time shows `mv` and `cp -p`, but a copy of the project renews it for all files.
+  const isCopied = last.changedMs !== last.modifiedMs;
+  return (status) => {
+    if (status === null) return false;
+    const { modifiedMs, changedMs } = timesOf(status);
+    return isBetween(modifiedMs) || (!isCopied && isBetween(changedMs));
+  };
+};
+
+export const outputChanges = (marks: TimeMarks): OutputChanges => {
+  let period: Promise<IsBetweenRuns> | undefined;
+  let start: Promise<FileTimes | null> | undefined;
+  return {
+    changeOf: async (name, looksInside = false) => {
+      const isBetweenRuns = await (period ??= periodOf(marks));
+      const state = looksInside ? await stateAt(name, freshStatusAsync) : null;
+      const status =
+        state?.status ?? (await renewedStatAsync(bytesOfText(name)).catch(onFailure(null)));
+      if (status === null) {
+        if ((await faultOfMade({ name })) === null) return null;
+        return isBetweenRuns(await cachedStatusAsync(bytesOfText(dirname(name))))
+          ? 'removed'
+          : 'missing';
+      }
+      if (!status.isFile() && !status.isDirectory()) return null;
+      const inside = [...(state?.listing ?? [])].filter(([below]) => !isCopy(below));
+      return isBetweenRuns(status) || inside.some(([, each]) => isBetweenRuns(each))
+        ? 'changed'
+        : null;
+    },
+    isYoungerThanJob: async (name) => {
+      const [job, file] = [await (start ??= timesAt(marks.job)), await timesAt(name)];
+      return job !== null && file !== null && file.modifiedMs >= job.modifiedMs;
+    },
+  };
+};

@@ -1,0 +1,127 @@
+/** Finds out whether the attempts of this job have made all that is at a declared path. */
+import type { BigIntStats } from 'node:fs';
+import type { EarlierAttempt } from '../../../base/ports/inputs.ts';
+import type { DeclaredOutput } from '../../../base/records/generated/declared-output.ts';
+import { bytesOfText } from '../../../base/strings/bytes.ts';
+import { cachedStatusAsync, timesOf } from '../../fs/file-stamp.ts';
+import { faultOfMade, fileRecordOf } from './made-paths.ts';
+import { HEARTBEAT_MS, type OutputRecords } from './output-records.ts';
+import { digestsOfAll, fitsDigests } from './path-states.ts';
+import { cachedLstat, holdsNothing, readTree, type Tree } from './trees.ts';
+
+export interface Ownership {
+  /** When the last attempt ended, the path had only what attempts of this job have made. */
+  readonly isCreated: boolean;
+  /** The path differs from what the last attempt has left. */
+  readonly isChanged: boolean;
+}
+
+export const isOwn = ({ isCreated, isChanged }: Ownership): boolean => isCreated && !isChanged;
+
+const UNKNOWN: Ownership = { isCreated: false, isChanged: false };
+
+/** How long after its master's last heartbeat a command may still have written. */
+const AFTER_HEARTBEAT_MS = HEARTBEAT_MS + 3_000;
+/** How far the clocks of two file systems may differ. More costs a needless `NAME.yours`. */
+const SKEW_MS = 2_000;
+/** How far the time of a command's write may lie outside the period that the ledger gives. */
+const MARGIN_MS = 50;
+
+/** The earliest time that `status` can have if it is younger than the record. */
+const earliestAfter = (record: BigIntStats, status: BigIntStats): number =>
+  timesOf(record).modifiedMs - (record.dev === status.dev ? 0 : SKEW_MS);
+
+/** Whether an older file was moved into the tree, which may then have the only copy of it. */
+const hasOlderFile = (tree: Tree, record: BigIntStats): boolean =>
+  [...tree.values()].some((status) => {
+    const { bornMs, changedMs } = timesOf(status);
+    return (
+      status.isFile() &&
+      status.nlink === 1n &&
+      (bornMs ?? changedMs) < earliestAfter(record, status)
+    );
+  });
+
+/** Whether a name was added or written after the time of all these files, when no command ran any more. */
+const hasLaterChange = (tree: Tree, signsOfLife: readonly BigIntStats[]): boolean =>
+  // A copy of the project renews all status change times, and `mv` keeps a modification time.
+  (['modifiedMs', 'changedMs'] as const).some((time) => {
+    const lastMs = Math.max(...signsOfLife.map((status) => timesOf(status)[time]));
+    return [...tree.values()].some((status) => timesOf(status)[time] > lastMs + AFTER_HEARTBEAT_MS);
+  });
+
+/**
+ * For an attempt that ran without the declaration, or under release 0.2.0 or older. The ledger does not
+ * say what such an attempt has found, so each file must date from the period of its command.
+ */
+const ownershipByLedger = async (
+  path: string,
+  tree: Tree,
+  { startMs, endMs, made }: EarlierAttempt,
+  records: OutputRecords,
+): Promise<Ownership> => {
+  const job = await records.startOfJob();
+  // The clocks of a host and of a file server may differ, so a file must be young enough by both.
+  const fromMs = Math.max(startMs - MARGIN_MS, job === null ? Infinity : timesOf(job).modifiedMs);
+  const times = [...tree.values()].filter((status) => !status.isDirectory()).map(timesOf);
+  const hasOlder = times.some(
+    ({ modifiedMs, bornMs }) => Math.min(modifiedMs, bornMs ?? Infinity) < fromMs,
+  );
+  const hasLater = times.some(({ modifiedMs }) => modifiedMs > endMs + MARGIN_MS);
+  const isChanged =
+    made === undefined ? hasLater : (await faultOfMade({ ...made, name: path })) !== null;
+  return { isCreated: !hasOlder && !hasLater, isChanged };
+};
+
+/** `tree` is what is at the path now. `earlier` is the last attempt with that path in the ledger. */
+export const ownershipOf = async (
+  path: string,
+  tree: Tree | null,
+  records: OutputRecords,
+  earlier?: EarlierAttempt,
+): Promise<Ownership> => {
+  if (tree === null) return UNKNOWN;
+  if (holdsNothing(tree)) return { isCreated: true, isChanged: false };
+  const stored = await records.read(path);
+  if (stored === null)
+    return earlier === undefined ? UNKNOWN : ownershipByLedger(path, tree, earlier, records);
+  const { record, status } = stored;
+  if (record === null) return { isCreated: false, isChanged: true };
+  const { found, left } = record;
+  const isCreated = found !== 'foreign';
+  if (left === undefined) {
+    const heartbeat = (await records.lastHeartbeatOf(record)) ?? status;
+    const hasOlder = found === 'nothing' && hasOlderFile(tree, status);
+    return { isCreated, isChanged: hasOlder || hasLaterChange(tree, [status, heartbeat]) };
+  }
+  const { file } = left;
+  if (file !== undefined && (await faultOfMade({ name: path, file })) !== null)
+    return { isCreated, isChanged: true };
+  // A small file is compared by its content, so its time does not count.
+  const isSameFile = file !== undefined && tree.get('.')?.isFile() === true;
+  return { isCreated, isChanged: !isSameFile && !fitsDigests([...tree], left.tree) };
+};
+
+/** Await this before the command starts, and call the function that it resolves to after the command. */
+export const recordAttempt = async (
+  path: string,
+  found: DeclaredOutput['found'],
+  records: OutputRecords,
+): Promise<() => Promise<void>> => {
+  const end = await records.begin(path, found);
+  return () =>
+    end(async (begun) => {
+      const tree = await readTree(path, cachedLstat);
+      if (tree === null) return { found: 'foreign', left: { tree: {} } };
+      // A command writes through the user's link, whereas its own link may lead to any file.
+      const status =
+        found === 'foreign' ? await cachedStatusAsync(bytesOfText(path)) : tree.get('.');
+      return {
+        found: found === 'nothing' && hasOlderFile(tree, begun) ? 'foreign' : found,
+        left: {
+          tree: digestsOfAll([...tree]),
+          ...(status?.isFile() === true && { file: await fileRecordOf(path, status) }),
+        },
+      };
+    });
+};

@@ -1,0 +1,16 @@
+/** Keeps `--clean` away from the paths that the earlier steps of a job have declared. */
+import { DeclaredOutputs } from './declared-outputs.ts';
+import { jobsOf, type EarlierJob, type Step } from './step.ts';
+
+/** Implements `Protected.earlierResultAt`. */
+export const earlierResultFinder = (step: Step): ((path: string) => Promise<string | null>) => {
+  const opened = new Map<EarlierJob, Promise<DeclaredOutputs | null>>();
+  return async (path) => {
+    for (const job of jobsOf(step)) {
+      if (!opened.has(job)) opened.set(job, DeclaredOutputs.open(job));
+      const result = (await (await opened.get(job))?.overlapping(path)) ?? null;
+      if (result !== null) return `${result}, a result of ${job.name}`;
+    }
+    return null;
+  };
+};

@@ -1,0 +1,58 @@
+/** What a run says about output that `--makes` does not declare. */
+import assert from 'node:assert/strict';
+import { rmSync } from 'node:fs';
+import { test } from 'node:test';
+import { fileWordsOf } from '../../../src/base/template/file-words.ts';
+import { sharedTargetText, targetsOfAll } from '../../../src/base/template/redirections.ts';
+import { put } from '../support/inputs.ts';
+import { enterNewDirectory, itemOf, Line } from '../support/line.ts';
+
+const noticesOf = async (line: Line): Promise<string> =>
+  (await (await line.judge()).findNotCompared()).join('\n');
+
+test('output is named once it is edited or removed, also beyond the first ten items', async (t) => {
+  enterNewDirectory(t);
+  const script =
+    'echo >{}.txt; echo >{}.tmp; rm {}.tmp; mkdir -p out; : out/{}; echo {} | xargs -I@ touch out/@.bam';
+  const line = new Line({ command: ['sh', '-c', script] });
+  await line.run('a b c d e f g h i j k l'.split(' '));
+  assert.equal(await noticesOf(line), '');
+  put('.', { 'l.txt': 'edited' });
+  rmSync('b.txt');
+  assert.match(await noticesOf(line), /last command ran: b\.txt, l\.txt: it is output/);
+});
+
+test('the files of a prefix are output if they are younger than the job', async (t) => {
+  put(enterNewDirectory(t), { 'reads/a.fq': '', 'out/README': '', tool: 'touch "$2.bam"' });
+  const line = new Line({ command: ['sh', 'tool', 'reads/{}', 'out/{}'] });
+  await line.run(['a']);
+  assert.match(await noticesOf(line), /^not compared: reads\/a\.\*: [^\n]*$/);
+  put('.', { 'out/a.bam': 'edited' });
+  assert.match(await noticesOf(line), /last command ran: out\/a\.bam:/);
+});
+
+test('a file that several items replace gets a warning', () => {
+  const sharedIn = (script: string): string | undefined => {
+    const wordsOf = fileWordsOf(
+      { command: ['sh', '-c', script] },
+      { environment: {}, here: '/work' },
+      () => false,
+    );
+    const text = sharedTargetText(targetsOfAll(['a x', 'b x', 'b y'].map(itemOf), wordsOf));
+    return /write (\S+),/.exec(text ?? '')?.[1];
+  };
+  assert.equal(sharedIn('f {} >result.txt'), 'result.txt');
+  assert.equal(sharedIn('f {} | tee log'), 'log');
+  assert.equal(sharedIn('f {2} >out/{1}.txt'), 'out/b.txt');
+  for (const script of [
+    'f >{1}-{2}.txt 2>&1',
+    'f {} >>all.txt 2>/dev/null',
+    'f {} | tee -a log >/dev/stderr',
+    'cd {1}/{2} && f >log',
+    'cd "$(mktemp -d)" && f {} >log',
+    'f {} >tmp.$$',
+    'f {} >{out}/r 2>{scratch}/e',
+    '(flock 9; f {}) 9>lock',
+  ])
+    assert.equal(sharedIn(script), undefined, script);
+});
