@@ -54,10 +54,8 @@ const spellingsOf = (name: FlagName): Option[] => {
 /** Converts Commander's message into a one-line usage error. */
 const usageError = (error: CommanderError, words: readonly string[]): FlockstepError => {
   const said = error.message.replace(/^error: /, '').replaceAll(/\s*\n\s*/g, ' ');
-  const isUnknown = error.code === 'commander.unknownOption';
-  const typed = words.find(
-    (word) => isUnknown && word.startsWith('-') && said.includes(`'${word}'`),
-  );
+  // Of `-kX`, Commander names only the rest that it does not know.
+  const [, typed] = (error.code === 'commander.unknownOption' && /'(.*)'/.exec(said)) || [];
   const command = COMMANDS.find(({ name }) => name === commandNamed(words));
   const hint = typed === undefined || command === undefined ? null : hintForOption(typed, command);
   const message = hint === null ? said : `unknown option '${typed}': ${hint}`;

@@ -575,7 +575,7 @@ const FILE_SYSTEM = {
 
 const OUTPUT = {
   print: toggle('print the whole output of each command when it has ended', { notForAgent }),
-  'keep-order': toggle('with --print: in the order of the inputs', { notForAgent }),
+  'keep-order': toggle('with --print: in the order of the inputs', { short: 'k', notForAgent }),
   tag: toggle('with --print: the name of the input before each line', {
     notForAgent,
     notForwarded,

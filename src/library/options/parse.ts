@@ -7,6 +7,7 @@ import { readSwitch, refuseValue } from './values.ts';
 import { requireUtf8 } from '../../host/process/raw-bytes.ts';
 import { invariant } from '../../base/errors/assert.ts';
 import { splitLine, type HelpOrVersion } from './arguments.ts';
+import { hintForValue } from './parallel-options.ts';
 import { withHome } from './home-paths.ts';
 import { namesOf, textsOf, type JobFlags, type JobSpec } from './job-spec.ts';
 
@@ -55,9 +56,10 @@ const readValue = (name: FlagName, source: string, raw: string): unknown => {
   const spec: FlagSpec = FLAGS[name];
   if (spec.anyBytes !== true) requireUtf8(source, raw);
   const value = spec.value === null ? readSwitch(raw) : spec.value.read(raw);
-  if (value === undefined)
-    throw refuseValue(source, raw, spec.value?.accepts ?? 'one of 1, 0, yes, no', name);
-  return value;
+  if (value !== undefined) return value;
+  const accepts = spec.value?.accepts ?? 'one of 1, 0, yes, no';
+  const hint = hintForValue(name, raw);
+  throw refuseValue(source, raw, hint === null ? accepts : `${accepts}; ${hint}`, name);
 };
 
 /** The flags keep the expanded text, so that other masters and stored lines have the same path. */

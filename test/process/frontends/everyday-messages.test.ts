@@ -74,7 +74,7 @@ test('an option of another tool gets the name that it has here', async () => {
     'submit --mem 4G': /--memory-per-item sets.*--batch-option sets/,
     'submit --cpus-per-task 4': /--cpus-per-item sets.*--cpus sets/,
     'run -c4': /--cpus-per-item sets the processors of one command\. /,
-    'run -p gpu': /unknown option '-p'\. /,
+    'run -A lab': /unknown option '-A'\. /,
   };
   for (const [line, hint] of Object.entries(hints)) {
     const { status, stderr } = await command([...line.split(' '), '--', 'true']);

@@ -1,6 +1,8 @@
 /** A line from another tool works, causes a warning or is refused. It never goes wrong silently. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { PARALLEL_OPTIONS } from '../../../src/library/options/parallel-options.ts';
+import { hintForOption } from '../../../src/library/options/foreign-options.ts';
 import { parse, type Parsed } from '../../../src/library/options/parse.ts';
 import { placeholderWarnings } from '../../../src/library/options/placeholders.ts';
 import { ground } from '../support/values.ts';
@@ -15,6 +17,26 @@ test('-j and --jobs mean --workers, and only before the command', () => {
   for (const flags of ['-j3', '-j 3', '--jobs 3', '--jobs=3', '--workers 1 --jobs 2 -j3'])
     assert.deepEqual(parsed(`${flags} make`).flags, { workers: ['3'] }, flags);
   assert.equal(parsed('make -j3').values.workers, undefined);
+});
+
+test('-k means --keep-order', () => {
+  assert.deepEqual(parsed('-kj2 make').flags, { workers: ['2'], 'keep-order': true });
+});
+
+test('an option of GNU parallel or xargs gets advice, and no similar spelling', () => {
+  const hints = {
+    '--halt now,fail=1': /': --max-failures 1/,
+    '--pipe': /does not split a stream/,
+    '-0P4': /'-P4': -j N/,
+    '--colsep=,': /--table FILE/,
+    '--results dir': /--export DIR/,
+  };
+  for (const [flags, hint] of Object.entries(hints))
+    assert.throws(() => parsed(`${flags} c`), hint);
+  const { command } = parsed('c');
+  for (const [spellings, advice] of PARALLEL_OPTIONS)
+    for (const spelling of spellings.split(' '))
+      assert.ok(hintForOption(spelling, command)?.endsWith(advice), spelling);
 });
 
 test('a placeholder of GNU parallel that stays as it is causes a warning', () => {

@@ -1,0 +1,117 @@
+/** What flockstep has in place of the options of GNU parallel 20221122 and of GNU xargs 4.9. */
+import type { FlagName } from './flags.ts';
+
+/** The spellings, and the advice. A command gives the advice only if it has the flags that it names. */
+export const PARALLEL_OPTIONS: readonly (readonly [spellings: string, advice: string])[] = [
+  // Inputs
+  ['-a --arg-file --argfile', '--each-line FILE makes an item of each line'],
+  [
+    '-C --colsep --col-sep --csv',
+    '--table FILE splits lines at commas, semicolons, tabs or bars; with --no-header, the values are {1}, {2} and so on',
+  ],
+  ['--skip-first-line', '--table FILE takes the first line as the names of the columns'],
+  [
+    '-d --delimiter',
+    '--each-line FILE splits at line ends, or with -0 at NUL; convert other delimiters with tr',
+  ],
+  ['--link --xapply', ':::+ pairs values, as in ::: a b :::+ 1 2'],
+  [
+    '-n -N -L -l -m -X -s -x --xargs --max-args --max-replace-args --max-lines --max-chars --exit',
+    'each command gets one item, and there is no option for several',
+  ],
+  [
+    '--pipe --spreadstdin --pipepart --pipe-part --block --block-size --block-timeout --recstart --recend ' +
+      '--regexp --remove-rec-sep --rrs --round-robin --round --cat --fifo --tee --shard --bin',
+    'flockstep does not split a stream; make files with split, and give their directory as --input',
+  ],
+  [
+    '-E -e --eof --filter --shuf --trim',
+    'flockstep has no such option; prepare the list with another tool, and pipe it to --each-line -',
+  ],
+  ['-r --no-run-if-empty', 'leave it out, because no command runs for an empty line or list'],
+
+  // The command
+  ['-i --replace', '{} needs no option, and -I STRING chooses another placeholder'],
+  [
+    '--plus --rpl --parens --bnr --bner --dnr --er',
+    `flockstep has no further placeholders; edit the value in a shell, as in sh -c 'echo "\${1%.fq.gz}"' sh {}`,
+  ],
+  ['-q --quote', 'leave it out, because flockstep starts no shell'],
+  ['--env --record-env --session', 'leave it out, because commands inherit all exported variables'],
+  ['--process-slot-var', 'a command has its slot, counted from 1, in $FLOCKSTEP_WORKER'],
+  ['--nice', 'put nice before the command, as in nice -n 10 CMD'],
+  [
+    '--tmpdir --tempdir',
+    'output is stored below --output, and {scratch} is a temporary directory for the command',
+  ],
+  ['-p --interactive', 'flockstep does not ask before a command; --dry-run shows the commands'],
+  ['--open-tty --tty --tmux --tmuxpane', 'flockstep does not give commands a terminal'],
+
+  // Limits and failures
+  ['-P --max-procs', '-j N sets the number of commands that run at once'],
+  [
+    '--load --noswap --limit',
+    'flockstep has no limit by load; -j and --memory-per-item limit the commands that run at once',
+  ],
+  [
+    '--halt --halt-on-error',
+    '--max-failures 1 stops the run after a failed item; no option stops it after a success',
+  ],
+  ['--resume', 'leave it out, because a repeated line runs only the unfinished items'],
+  ['--resume-failed', '--retry-failed runs the failed and the unfinished items'],
+  ['--termseq --term-seq', '--shutdown-grace sets the time between TERM and KILL'],
+  ['--wait', '`flockstep wait JOB` waits until a job has ended'],
+
+  // Output
+  ['--group', '--print prints the whole output of each command when it has ended'],
+  [
+    '-u --ungroup --line-buffer --line-buffered --linebuffer --lb --latest-line --ll',
+    '--print prints the output of a command when it has ended, and `flockstep logs -f JOB ITEM` while it runs',
+  ],
+  [
+    '--tagstring --tag-string --ctag --ctagstring',
+    '--print --tag puts the name of the item before each line, and --name sets that name',
+  ],
+  [
+    '--files --output-as-files --res --result',
+    '--export DIR writes the output of each item to files',
+  ],
+  ['--jl', '--joblog FILE writes the job log'],
+  [
+    '-t -v --dryrun --dr --shellquote --shell-quote',
+    '--dry-run prints the commands, and runs nothing',
+  ],
+  [
+    '--bar --eta --total-jobs --total',
+    'progress is shown without an option, and --progress sets how',
+  ],
+  [
+    '--will-cite --no-notice --citation --gnu --plain --silent --no-keep-order',
+    'leave it out, because flockstep does not need it',
+  ],
+
+  // Other hosts
+  [
+    '-S -M --sshlogin --sshloginfile --slf --ssh --sshdelay --ssh-delay --controlmaster --filter-hosts ' +
+      '--hostgroups --hgrp --onall --nonall --sqlmaster --sql-master --sqlworker --sql-worker --sqlandworker --sql-and-worker',
+    'flockstep does not connect to hosts; start `flockstep master` on hosts that share a directory, or use `flockstep submit`',
+  ],
+  [
+    '--transfer --transferfile --transfer-file --tf --return --trc --cleanup --basefile --bf --rsync-opts',
+    'flockstep does not copy files between hosts, which must share a directory',
+  ],
+
+  [
+    '-J --profile --semaphore --id --fg --bg --shebang --compress --color --color-failed --template --tmpl ' +
+      '--arg-sep --arg-file-sep --show-limits --number-of-cores --number-of-cpus --number-of-threads',
+    'flockstep has nothing like this option',
+  ],
+];
+
+/** For a refused value of a flag that GNU parallel has too, with other values. */
+export const hintForValue = (name: FlagName, value: string): string | null => {
+  if (name === 'results') return '--export DIR writes the output of each item to files';
+  if (name === 'workers' && /^\+|%$/.test(value))
+    return 'without -j, one command runs on each processor';
+  return null;
+};
