@@ -1562,7 +1562,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'row-names-take-the-place-of-the-first-value',
-    file: 'host/inputs/values/table.ts',
+    file: 'host/inputs/values/headings.ts',
     text: 'const name = isMultiplied ?',
     replacement: 'const name = false ?',
     tests: ['unit/host/written-tables'],
@@ -1594,6 +1594,34 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'host/inputs/values/sections.ts',
     text: 'endLine: part.endLine',
     replacement: 'endLine: Infinity',
+    tests: ['unit/host/written-tables'],
+  },
+  {
+    name: 'repeated-heading-is-used',
+    file: 'base/template/column-names.ts',
+    text: 'if (count > 1)',
+    replacement: 'if (count > 2)',
+    tests: ['unit/host/column-names'],
+  },
+  {
+    name: 'note-beside-a-row-is-not-in-its-identity',
+    file: 'host/inputs/values/value-inputs.ts',
+    text: 'values.push(...entry.beside)',
+    replacement: 'values.push()',
+    tests: ['unit/host/column-names'],
+  },
+  {
+    name: 'new-row-is-not-described',
+    file: 'host/inputs/values/value-inputs.ts',
+    text: '!this.hasDescribed &&',
+    replacement: 'this.hasDescribed &&',
+    tests: ['unit/host/column-names'],
+  },
+  {
+    name: 'empty-last-column-shifts-the-others',
+    file: 'host/inputs/values/headings.ts',
+    text: 'if (mayHaveRowNames(header, rows))',
+    replacement: 'if (mayHaveRowNames(header, []))',
     tests: ['unit/host/written-tables'],
   },
   {

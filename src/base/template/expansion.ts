@@ -32,6 +32,8 @@ import { baseName } from '../strings/paths.ts';
 import { holdsSyntax, limitAgainst, quoted, type Limit, type Place } from './shell/quoting.ts';
 import { bytesOfText, escapeRawBytes, hasRawBytes } from '../strings/bytes.ts';
 import { forBaseName } from './base-names.ts';
+import { namesUsedBy, whyAmbiguous } from './column-names.ts';
+import { possiblePlaceholders } from './other-languages.ts';
 import { below, continuesPath, isRelativePath } from './working-directory.ts';
 import {
   parseCommand,
@@ -204,7 +206,8 @@ export const usesScratch = (source: CommandSource): boolean =>
 
 /** These placeholders always mean directories, even if a column has the same name. */
 const DIRECTORIES: readonly string[] = ['out', 'scratch'];
-const NAME_LIKE = /^(?:[\p{L}_][\p{L}\p{N}_ .-]*|\d+[/.]{0,2})$/u;
+/** Sample sheets have names such as `comment[data file]`. */
+const NAME_LIKE = /^(?:[\p{L}_][\p{L}\p{N}_ .-]*(?:\[[\p{L} ]{2,}\](?:__\d+)?)?|\d+[/.]{0,2})$/u;
 
 /**
  * Finds likely mistakes in placeholders, given the parameter `names`. `unknown` match no parameter.
@@ -220,7 +223,7 @@ export const suspectPlaceholders = (
   const isUnknown = (word: string): boolean =>
     NAME_LIKE.test(word) && replacementOf(word, values) === undefined;
   return {
-    unknown: [...new Set(words.filter(isUnknown))],
+    unknown: [...new Set(possiblePlaceholders(command).filter(isUnknown))],
     hidden: DIRECTORIES.filter((word) => words.includes(word) && names.includes(word)),
   };
 };
@@ -327,7 +330,11 @@ export const commandExpander = (
   const parsed = parseCommand(source);
   const [workdir] = parseWorkdir(source);
   const { here = '.' } = source;
+  const used = namesUsedBy(source);
   return (given) => {
+    // A run without input options, or a step that follows a running job, has not seen the columns.
+    const ambiguity = whyAmbiguous(used, given.parameters?.map(({ name }) => name) ?? []);
+    if (ambiguity !== null) return { refusal: `not run: ${ambiguity}` };
     const typed = withSource(given, source);
     const absolute = workdir === undefined ? typed : withAbsolutePaths(typed, here, namesFile);
     const argv: string[] = [];

@@ -1,7 +1,8 @@
 /** Finds the placeholders of GNU parallel that flockstep leaves as they are, so that users can be told. */
+import { possiblePlaceholders } from './other-languages.ts';
 
-/** `{2}` or `{2/.}`, unless it is the shell's, or counts repetitions as in `[0-9]{2}` and `\d{2}`. */
-const POSITION = /(?<![$\])\\]|\\[a-zA-Z])\{([1-9]\d?)(?:\/\/|\/\.|\/|\.)?\}/g;
+/** The word of `{2}` or `{2/.}`. */
+const POSITION = /^([1-9]\d?)(?:\/\/|\/\.|\/|\.)?$/;
 
 const SHELL_EDIT = `edit the value in a shell, as in sh -c 'echo "\${1%.fq.gz}"' sh {}`;
 
@@ -18,8 +19,12 @@ const FOREIGN: readonly (readonly [pattern: RegExp, remedy: string])[] = [
 ];
 
 /** The first placeholder of a position that an item with `count` values lacks. */
-export const positionBeyond = (command: readonly string[], count: number): string | undefined =>
-  [...command.join(' ').matchAll(POSITION)].find(([, position]) => Number(position) > count)?.[0];
+export const positionBeyond = (command: readonly string[], count: number): string | undefined => {
+  const word = possiblePlaceholders(command).find(
+    (each) => Number(POSITION.exec(each)?.[1]) > count,
+  );
+  return word === undefined ? undefined : `{${word}}`;
+};
 
 const positionRemedy = (count: number, hasFile: boolean): string => {
   if (count === 0) return 'the path of an input file is {}';

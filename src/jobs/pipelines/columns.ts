@@ -6,6 +6,7 @@ import { QueuedJob } from '../batch/queued-job.ts';
 import { portsOf } from '../reader/open.ts';
 import { LedgerFollower } from '../../runner/ledger/follower.ts';
 import type { FoundInput } from '../../base/ports/inputs.ts';
+import { refuseAmbiguous } from '../../base/template/column-names.ts';
 import { goesOn, readActivity } from './activity.ts';
 import { rowOf, type Row } from './earlier-results.ts';
 import { groupsOf, parametersOf } from './items.ts';
@@ -36,13 +37,17 @@ const knownItemsOf = async ({ directory }: EarlierJob, count: number): Promise<K
   return known;
 };
 
-/** `rows` are those of the step's own values. Throws E_USAGE. */
+/** `rows` are those of the step's own values, and `used` are the names in its line. Throws E_USAGE. */
 export const checkColumns = async (
   step: Step,
   rows: readonly FoundInput[] | null,
+  used: readonly string[],
 ): Promise<void> => {
   const { from, gathers, groupBy, nameTemplate, shared } = step;
-  if ((groupBy ?? nameTemplate ?? rows ?? shared[0]) === undefined) return;
+  const column = gathers
+    ? undefined
+    : used.find((name) => !/^(?:\d+|out|scratch)[/.]*$/.test(name));
+  if ((groupBy ?? nameTemplate ?? rows ?? shared[0] ?? column) === undefined) return;
   const count = nameTemplate === undefined ? 1 : Infinity;
   const [first = [], ...others] = await Promise.all(from.map((job) => knownItemsOf(job, count)));
   const partners = others.map((items) => new Map(items.map((item) => [item.name, item])));
@@ -55,5 +60,10 @@ export const checkColumns = async (
     ? groupsOf(matches, groupBy, []).map((group) => ({ ...group, origin: group.name }))
     : matches.map((match) => ({ ...match[0], parameters: parametersOf(match) }));
   const product = new Product(step, rows);
-  for (const base of bases) product.itemsOf({ ...base, id: '', bytes: 0 });
+  for (const base of bases)
+    for (const { parameters } of product.itemsOf({ ...base, id: '', bytes: 0 }))
+      refuseAmbiguous(
+        used,
+        parameters.map(({ name }) => name),
+      );
 };

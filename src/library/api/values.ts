@@ -1,6 +1,7 @@
 /** Opens the values of a job, and checks them and the columns of a step before anything is stored. */
 import { isResident } from '../../base/template/resident.ts';
 import { resolve } from 'node:path';
+import { namesUsedBy } from '../../base/template/column-names.ts';
 import { shellSyntaxWarner } from '../../base/template/expansion.ts';
 import { textsWithColumns } from '../../base/template/template.ts';
 import { noticeOfUnnamed } from '../../base/template/unnamed-values.ts';
@@ -26,7 +27,9 @@ export const checkedValues = async (
   options: MasterOptions,
   step: Step | null,
 ): Promise<Values | null> => {
+  const used = namesUsedBy(options);
   const common = {
+    used,
     command: textsWithColumns(options),
     shared: Object.keys(options.shared ?? {}),
     remark: (text: string) => log.info(FOR_PEOPLE, text),
@@ -35,11 +38,15 @@ export const checkedValues = async (
   };
   const hasFiles = spec?.kind === 'combinations' && spec.multiplies === 'files';
   const hasResults = step !== null && step.from.length > 0;
-  const onColumns = ({ columns, added = [] }: Pick<Loaded, 'columns' | 'added'>): void => {
+  const onColumns = (
+    { columns, added = [] }: Pick<Loaded, 'columns' | 'added'>,
+    areNew: boolean,
+  ): void => {
     const others = hasResults ? 'results' : hasFiles ? 'files' : 'values';
     const notice = noticeOfUnnamed(options, { others, columns, added });
-    if (notice?.isPassed === true) common.remark(notice.text);
-    else if (notice !== null) log.warn(DESPITE_QUIET, notice.text);
+    if (notice === null) return;
+    if (!notice.isPassed) log.warn(DESPITE_QUIET, notice.text);
+    else if (areNew) common.remark(notice.text);
   };
   // Only a master that may become the root checks the values, because only the root reads them.
   const checks = (options.rank ?? 0) === 0;
@@ -60,9 +67,9 @@ export const checkedValues = async (
   // The rows are only a part of the items, which the step names and checks.
   const ofRows = { ...common, hasOtherColumns: true };
   const trial = spec && new Values(spec, { ...ofRows, remark: () => undefined });
-  if (trial === null) await checkColumns(step, null);
+  if (trial === null) await checkColumns(step, null, used);
   else if (checks && (await trial.check()))
-    await checkColumns(step, inputsAmong(await allEntries(trial.scan({ rank: 0, size: 1 }))));
+    await checkColumns(step, inputsAmong(await allEntries(trial.scan({ rank: 0, size: 1 }))), used);
   return spec && new Values(spec, { ...ofRows, onColumns });
 };
 

@@ -43,6 +43,15 @@ test('wrong sources and names are refused before anything is stored', async (con
   assert.match((await shell.expect(2, 'add b ::: 2')).stderr, /--with/);
 });
 
+test('a later step gets each column of a repeated heading, and may not use the heading', async (context) => {
+  const shell = new Shell(context);
+  shell.write('sheet', 'sample,unit,unit\nann,mg,day\n');
+  await shell.expect(0, 'run --table sheet --name {sample} --output a', 'echo {sample}');
+  assert.match((await shell.expect(2, 'run --from a --output b', 'echo $unit')).stderr, /unit__2/);
+  await shell.expect(0, 'run --from a --output b', 'echo {unit__1} $unit__2');
+  assert.deepEqual(await rowsOf(shell, 'b'), ['ann\tmg day']);
+});
+
 test('names stand in results, exports and groups, and a corrected row replaces its result', async (context) => {
   const shell = new Shell(context);
   for (const value of ['old', 'new']) {

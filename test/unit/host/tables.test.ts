@@ -121,9 +121,7 @@ test('the names in the command show where the header is', async (t) => {
   assert.deepEqual((await table(commented, ['p', '{name/.}'])).rows, ['A|1']);
   assert.deepEqual((await table('Runs,\nname,mode\nA,x\n', ['sh', '-c', 'p $mode'])).rows, ['A|x']);
   const noted = await table('file,\na,\nb,check\nc,\n', ['p', '{file}']);
-  assert.deepEqual(noted.rows, ['a', 'c']);
-  assert.deepEqual(linesNamedIn(noted.refused), [3]);
-  golden(t, noted.refused.join());
+  assert.deepEqual(noted.rows, ['a', 'b|check', 'c']);
   const late = table('Exported,today\nname,size\nA,1\n', ['p', '{name}']);
   await assert.rejects(late, goldenError(t, 'E_USAGE'));
 });
@@ -172,7 +170,7 @@ test('positions in the command, and rows that may not be meant as rows, cause no
   const { table } = ground(t);
   const { rows, remarks } = await table('a,b\n"1\n2",3\n# 4,5\na,b\n', ['{1}', '{2/}', '{3}']);
   assert.equal(rows.length, 3);
-  assert.deepEqual(linesNamedIn(remarks), [4, 5, 2]);
+  assert.deepEqual(linesNamedIn(remarks), [2, 4, 5]);
   golden(t, remarks.join('\n'));
 });
 

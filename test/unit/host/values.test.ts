@@ -130,8 +130,6 @@ test('titles above a table are told, or refused with their line', async (t) => {
 test('a table that may mean two things is refused in one line, with its line', async (t) => {
   const { table } = ground(t);
   const refusals: string[] = [
-    'a,b,a\n1,2,3\n',
-    'a,,c\n1,2,3\n',
     'a,b\n1,2,3\n',
     'x.cnf,10\ny.cnf,20\n',
     '1\n2\n',

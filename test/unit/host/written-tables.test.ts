@@ -29,7 +29,7 @@ test('the row names of R and pandas are the first value, however they are writte
   assert.deepEqual((await table('"x"\n"1" "say \\"a\\""\n')).rows, ['1|say "a"']);
 });
 
-test('an empty last column shifts no column of R, or the run says that it may', async (t) => {
+test('an empty last column shifts no column of R, or the table is refused', async (t) => {
   const { table } = ground(t);
   const quoted = '"sample"|"note"\n"1"|"ann"|\n"2"|"bob"|\n';
   for (const separator of ['\t', ',', ' ']) {
@@ -37,10 +37,16 @@ test('an empty last column shifts no column of R, or the run says that it may', 
     assert.deepEqual(rows, ['1|ann|', '2|bob|'], separator);
   }
   const plain = 'sample\tnote\n1\tann\t\n2\tbob\t\n';
-  assert.match((await table(plain)).remarks.join(), /row names.*shifted/);
-  const mended = await table(`\t${plain}`);
-  assert.deepEqual(mended.rows, ['1|ann|', '2|bob|']);
-  assert.doesNotMatch(mended.remarks.join(), /shifted/);
+  const named = 'sample\tnote\nlow\tann\t\nhigh\tbob\t\n';
+  const partlyEmpty = `${plain}3\tcat\tlate\n`;
+  for (const text of [plain, named, partlyEmpty, plain + plain])
+    for (const separator of ['\t', ',', ';'])
+      await assert.rejects(
+        table(text.replaceAll('\t', separator), ['{sample}']),
+        failsWith('E_USAGE', /row names/),
+      );
+  assert.deepEqual((await table(`\t${plain}`)).rows, ['1|ann|', '2|bob|']);
+  assert.deepEqual((await table(plain.replace('\n', '\t\n'))).rows, ['1|ann', '2|bob']);
 });
 
 test('a row that begins with # gets a notice, unless all rows do', async (t) => {
@@ -57,7 +63,7 @@ test('a surplus value is no row name if R would not have written the table so', 
   const unclear = ['a,b\nx,1,5\ny,2,5\n', 'a\tb\nx\t1\t2\nx\t3\t4\n', 'a\tb\nx\t1\tnote\ny\t2\n'];
   for (const text of unclear)
     await assert.rejects(table(text), failsWith('E_USAGE', /column 3 has no name.*first column/));
-  assert.deepEqual((await table('a\tb\nx\t1\t\ny\t2\t\n')).rows, ['x|1', 'y|2']);
+  assert.deepEqual((await table('a\tb\nx\t1\t\nx\t2\t\n')).rows, ['x|1', 'x|2']);
   assert.deepEqual((await table('Title\n\na\tb\n1\t2\n')).rows, ['1|2']);
 });
 

@@ -11,6 +11,8 @@ export interface KnownColumns {
    * A notice that columns were added or removed, which makes every row a new item. Otherwise null.
    */
   readonly remark: string | null;
+  /** The job's last table had other columns, or there was none. */
+  readonly areNew: boolean;
 }
 
 const lacking = (columns: readonly string[], others: readonly string[]): string[] =>
@@ -36,6 +38,7 @@ export const recordColumns = async (
 ): Promise<KnownColumns> => {
   let first = columns;
   let remark: string | null = null;
+  let areNew = true;
   await catalog.update((known) => {
     const same = known.tables.find(
       (table) => table.length === columns.length && lacking(table, columns).length === 0,
@@ -43,8 +46,9 @@ export const recordColumns = async (
     const last = known.tables.at(-1);
     first = same ?? columns;
     remark = same === undefined && last !== undefined ? remarkOn(columns, last) : null;
-    if (same !== undefined && same === last) return known;
+    areNew = same === undefined || same !== last;
+    if (!areNew) return known;
     return { ...known, tables: [...known.tables.filter((table) => table !== same), [...first]] };
   });
-  return { order: first.map((name) => columns.indexOf(name)), remark };
+  return { order: first.map((name) => columns.indexOf(name)), remark, areNew };
 };

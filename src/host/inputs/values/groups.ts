@@ -1,5 +1,6 @@
 /** Names the groups of values after `:::`, and combines them with the rows of a table. */
 import { refuseUsage } from '../../../base/errors/errors.ts';
+import { nameByPosition, withRepeatsNumbered } from '../../../base/template/column-names.ts';
 import { NUMBER } from './header.ts';
 import type { Line, Loaded } from './loaded.ts';
 import { quoted } from './rows.ts';
@@ -27,8 +28,13 @@ const checkName = (name: string, group: Group): void => {
 /** `--header :`. As in GNU parallel, the first line of a file may name several columns, with tabs. */
 export const headedColumns = (group: Group, isFile: boolean): Column[] => {
   const [head = { text: '' }, ...lines] = group.lines;
-  const names = (isFile ? head.text.split('\t') : [head.text]).map((name) => name.trim());
-  for (const name of names) checkName(name, group);
+  const headings = isFile
+    ? head.text
+        .split('\t')
+        .map((name, at, all) => name.trim() || (all.length > 1 ? nameByPosition(at + 1) : ''))
+    : [head.text.trim()];
+  for (const heading of headings) checkName(heading, group);
+  const names = withRepeatsNumbered(headings);
   if (!isFile && lines.length === 0)
     refuseUsage(`--header: ${quoted(head.text)} is the name of a group that has no values`);
   const rows = lines.map(({ line, text }) => {
@@ -65,7 +71,7 @@ export function* productOf(
         const { line = 0 } = row;
         const values = [...row.values, ...('values' in group ? group.values : [])];
         const why = whyNotItem(values);
-        yield why === '' ? { values, line } : { line, why };
+        yield why === '' ? { ...row, values, line } : { line, why };
       }
   }
 }

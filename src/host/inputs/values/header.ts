@@ -147,6 +147,24 @@ const indexOfHeader = (rows: readonly Row[], isNamed: (row: Row) => boolean): nu
   return at;
 };
 
+/** A line with empty or repeated cells may be a title, or name groups of the columns below it. */
+const checkPartialHeader = (
+  header: Row,
+  [next, ...below]: readonly Row[],
+  isNamed: (row: Row) => boolean,
+): void => {
+  if (next === undefined || !(isNamed(next) || isAboveNumbers(next, below))) return;
+  const hasGap = next.cells.some(
+    (cell, at) => at > 0 && !isEmpty(cell) && isEmpty(header.cells[at] ?? ''),
+  );
+  const names = header.cells.filter((cell) => !isEmpty(cell));
+  if (hasGap || new Set(names).size < names.length)
+    refuseLine(
+      header.line,
+      `it may be a title or the names of the columns: give --header-line ${next.line} or --header-line ${header.line}`,
+    );
+};
+
 /** The index of the header in `rows`, which has at least one row and no empty ones. */
 export const findHeader = (rows: readonly Row[], command: readonly string[]): number => {
   const placeholders = wordsOf(command, PLACEHOLDER);
@@ -166,10 +184,12 @@ export const findHeader = (rows: readonly Row[], command: readonly string[]): nu
       );
   }
   const value = valueIn(header, below);
-  if (value === undefined) return at;
-  return refuseLine(
-    header.line,
-    `${quoted(value)} looks like a value, not like the name of a column: ` +
-      `give --no-header, or the line that has the names, such as --header-line ${header.line}`,
-  );
+  if (value !== undefined)
+    refuseLine(
+      header.line,
+      `${quoted(value)} looks like a value, not like the name of a column: ` +
+        `give --no-header, or the line that has the names, such as --header-line ${header.line}`,
+    );
+  checkPartialHeader(header, below, isNamed);
+  return at;
 };

@@ -54,6 +54,7 @@ export const NOTHING: Loaded = {
   columns: [],
   entries: () => [],
   isDistinct: true,
+  description: [],
   remarks: [],
 };
 
@@ -123,7 +124,8 @@ const loadLines = async (
       }
     },
     isDistinct: areDistinct(lines()),
-    remarks: [...(isGuessed ? [guessed(file)] : []), ...checkNames(placeholders, ['1'])],
+    description: isGuessed ? [guessed(file)] : [],
+    remarks: checkNames(placeholders, ['1']),
   };
 };
 
@@ -175,10 +177,19 @@ const ROWS_PER_TEXT = 1024;
 const entriesOf = (columns: readonly string[], rows: readonly TableRow[]): Loaded['entries'] => {
   const texts: Buffer[] = [];
   for (let first = 0; first < rows.length; first += ROWS_PER_TEXT) {
-    const entries = rows.slice(first, first + ROWS_PER_TEXT).map(({ line, cells }): Entry => {
-      const why = typeof cells === 'string' ? cells : whyNotRow(columns, cells);
-      return typeof cells === 'string' || why !== '' ? { line, why } : { values: cells, line };
-    });
+    const entries = rows
+      .slice(first, first + ROWS_PER_TEXT)
+      .map(({ line, cells, beside }): Entry => {
+        if (typeof cells === 'string') return { line, why: cells };
+        const why =
+          beside === undefined
+            ? whyNotRow(columns, cells)
+            : whyNotRow(
+                [...columns, ...beside.map(({ name }) => name)],
+                [...cells, ...beside.map(({ value }) => value)],
+              );
+        return why === '' ? { values: cells, line, ...(beside && { beside }) } : { line, why };
+      });
     texts.push(Buffer.from(JSON.stringify(entries)));
   }
   return function* () {
@@ -197,7 +208,7 @@ const loadTable = async (
   if (access.signal?.aborted === true) return NOTHING;
   const decoded = isWorkbook(bytes) ? null : decode(bytes, shownAs(file));
   try {
-    const { columns, rows, remarks } = await readTable(
+    const { columns, rows, description, remarks } = await readTable(
       decoded?.text ?? bytes,
       { ...options, isMultiplied },
       placeholders.command,
@@ -206,9 +217,12 @@ const loadTable = async (
       columns,
       entries: entriesOf(columns, rows),
       isDistinct: false,
-      remarks: [
+      description: [
         ...(decoded?.isGuessed === true ? [guessed(file)] : []),
         `columns of ${shownAs(file)}: ${columns.join(', ')}`,
+        ...description.map((text) => `${shownAs(file)}: ${text}`),
+      ],
+      remarks: [
         ...remarks.map((text) => `${shownAs(file)}: ${text}`),
         ...(isMultiplied ? [] : checkPlaceholders(placeholders, columns)),
       ],
@@ -246,7 +260,8 @@ type LinkedColumn = Column & { readonly isLinked: boolean };
 const readGroups = async (
   { sources, endsWithNul, hasHeader }: CombinationsSpec,
   access: Access,
-): Promise<{ groups: LinkedColumn[][]; remarks: string[] }> => {
+): Promise<{ groups: LinkedColumn[][]; description: string[]; remarks: string[] }> => {
+  const description: string[] = [];
   const remarks: string[] = [];
   const groups: LinkedColumn[][] = [];
   let previous: Group | null = null;
@@ -254,13 +269,14 @@ const readGroups = async (
     let group: Group;
     if ('file' in from) {
       const { lines, isGuessed } = await readLines(from.file, endsWithNul, access);
-      if (isGuessed) remarks.push(guessed(from.file));
+      if (isGuessed) description.push(guessed(from.file));
       group = { name: shownAs(from.file), lines: [...lines()] };
     } else {
       const lines = from.words.map((text, at) => ({ line: at + 1, text }));
       group = { name: `source ${groups.length + 1}`, lines };
     }
-    if (access.signal?.aborted === true && group.lines.length === 0) return { groups: [], remarks };
+    if (access.signal?.aborted === true && group.lines.length === 0)
+      return { groups: [], description, remarks };
     if (isLinked && previous !== null)
       remarks.push(...checkLinked(previous, group, hasHeader ? 1 : 0));
     previous = group;
@@ -269,7 +285,7 @@ const readGroups = async (
       : [{ name: null, values: group.lines.map(({ text }) => text) }];
     groups.push(columns.map((column, at) => ({ ...column, isLinked: isLinked || at > 0 })));
   }
-  return { groups, remarks };
+  return { groups, description, remarks };
 };
 
 /** `factor` is the number of rows with which each combination goes. */
@@ -328,14 +344,14 @@ const loadCombinations = async (
   placeholders: Placeholders,
   access: Access,
 ): Promise<Loaded> => {
-  const { groups, remarks } = await readGroups(spec, access);
+  const { groups, description, remarks } = await readGroups(spec, access);
   const loaded = groups.flat();
   const table = spec.table && (await loadTable(spec.table, placeholders, access, true));
   if (groups.length === 0 || table === NOTHING) return NOTHING;
   const before = table?.columns ?? (spec.multiplies === 'files' ? [FILE] : []);
   const names = namesAfter(before, loaded);
   const rows = table === undefined ? 1 : Array.from(table.entries(), () => null).length;
-  const combined = { ...combine(loaded, rows), columns: names, remarks };
+  const combined = { ...combine(loaded, rows), columns: names, description, remarks };
   // A file has `{rel}` too.
   const shared = [...(placeholders.shared ?? []), ...(spec.multiplies === 'files' ? ['rel'] : [])];
   const columns = [...before, ...names];
@@ -353,6 +369,7 @@ const loadCombinations = async (
       entries: () => productOf(table, combined, whyNotItem),
       isDistinct: false,
     }),
+    description: [...(table?.description ?? []), ...description],
     remarks: [...(table?.remarks ?? []), ...remarks, ...notices],
   };
 };

@@ -8,6 +8,7 @@ export interface Row {
   readonly cells: readonly string[];
   /** The indexes of the cells that had blanks before their opening quote, as in `a, "b"`. */
   readonly typedQuotes?: readonly number[];
+  readonly isOfWorkbook?: true;
   /** A spreadsheet does not show the row. */
   readonly isHidden?: boolean;
   /** The first line from which a merged cell with a value reaches down into this row. */

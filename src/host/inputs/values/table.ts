@@ -7,9 +7,11 @@
  */
 import { randomUUID } from 'node:crypto';
 import { refuseUsage } from '../../../base/errors/errors.ts';
-import { PLACE } from '../../../base/records/items/values.ts';
+import type { Parameters } from '../../../base/records/items/item.ts';
+import { nameByPosition, namesUsedBy } from '../../../base/template/column-names.ts';
 import { findHeader, isComment } from './header.ts';
-import { countOf, isEmpty, quoted, refuseLine as refuse, widthOf, type Row } from './rows.ts';
+import { checkNames, namedColumns, numberedColumns, valuesBeside } from './headings.ts';
+import { isEmpty, refuseLine as refuse, widthOf, type Row } from './rows.ts';
 import { findSection, isTitle, roughRows } from './sections.ts';
 import { splitRows, type Range } from './separated.ts';
 import { wellFormed, withNewlines } from './text.ts';
@@ -32,97 +34,23 @@ export interface TableRow {
   readonly line: number;
   /** One cell per column, or the reason why the row is refused. */
   readonly cells: readonly string[] | string;
+  /** The values to the right of the last column. */
+  readonly beside?: Parameters;
 }
 
 export interface Table {
   readonly columns: readonly string[];
   readonly rows: readonly TableRow[];
-  /** Notices for the user about how the table was read. */
+  /** How the table was read. */
+  readonly description: readonly string[];
+  /** Notices about likely mistakes. */
   readonly remarks: readonly string[];
 }
 
 export const BINARY_TABLE = 'it is binary: save the table as CSV or .xlsx';
 
-const COLUMNS_MAX = 255;
-const COLUMN_CHARACTERS_MAX = 256;
 /** JSON.stringify takes a frame of the stack for each level. */
 const JSON_DEPTH_MAX = 2048;
-
-const RENUMBERED =
-  'row numbers are part of each item, so a finished row runs again if its number changes; ' +
-  'write the table with row.names = FALSE or index=False';
-
-interface Columns {
-  /** The index and name of each column that is used. */
-  readonly columns: readonly { readonly at: number; readonly name: string }[];
-  readonly remarks: readonly string[];
-}
-
-/** R and pandas write row numbers or row names in a first column without a name. */
-const unnamedColumn = (rows: readonly Row[], isMultiplied: boolean): Columns => {
-  const areNumbers = rows.every(({ cells: [first = ''] }) => /^\s*\d+\s*$/.test(first));
-  if (isMultiplied && areNumbers)
-    return { columns: [], remarks: ['the row numbers in the unnamed first column are left out'] };
-  const name = isMultiplied ? 'row' : '1';
-  const remark = `the first column has no name: {${name}} is its value`;
-  return { columns: [{ at: 0, name }], remarks: [remark, ...(areNumbers ? [RENUMBERED] : [])] };
-};
-
-const namedColumns = (header: Row, rows: readonly Row[], isMultiplied: boolean): Columns => {
-  const { line, cells } = header;
-  const remarks: string[] = [];
-  const columns: { at: number; name: string }[] = [];
-  const width = Math.max(widthOf(header), widthOf(rows[0] ?? header));
-  for (let at = 0; at < width; at += 1) {
-    const name = (cells[at] ?? '').trim();
-    if (name !== '') {
-      columns.push({ at, name });
-      continue;
-    }
-    const user = rows.find((row) => !isEmpty(row.cells[at] ?? ''));
-    if (user === undefined) continue;
-    const mayBeShifted = at === cells.length && at === width - 1;
-    if (at > 0 || countOf(header) !== width - 1)
-      refuse(
-        line,
-        `column ${at + 1} has no name, and a value on line ${user.line}: ` +
-          (mayBeShifted ? 'name it (or the first column, if that has row names), ' : 'name it, ') +
-          'or give --header-line N if another line has the names',
-      );
-    const first = unnamedColumn(rows, isMultiplied);
-    columns.push(...first.columns);
-    remarks.push(...first.remarks);
-  }
-  return { columns, remarks };
-};
-
-const numberedColumns = (rows: readonly Row[]): Columns => {
-  const length = rows.reduce((width, row) => Math.max(width, widthOf(row)), 0);
-  return { columns: Array.from({ length }, (_, at) => ({ at, name: `${at + 1}` })), remarks: [] };
-};
-
-const checkNames = (names: readonly string[], line: number): void => {
-  if (names.length > COLUMNS_MAX) refuse(line, `${names.length} columns, more than ${COLUMNS_MAX}`);
-  for (const [at, name] of names.entries()) {
-    if (names.indexOf(name) !== at) refuse(line, `two columns are called ${quoted(name)}`);
-    if (name === '') refuse(line, 'a column has no name');
-    if (name === PLACE)
-      refuse(line, `no column may be called ${quoted(PLACE)}: {${PLACE}} is the number of the row`);
-    if (name.length > COLUMN_CHARACTERS_MAX || name.includes('\0'))
-      refuse(line, `${quoted(name)} cannot be the name of a column`);
-  }
-};
-
-const SURPLUS_SEPARATOR =
-  'the rows end with a separator, and the header does not; if they begin with row names, ' +
-  'as from R, the columns are shifted: put a separator before the header';
-
-/** Without quotes, R's row names and an empty last column look like rows that end with a separator. */
-const mayHaveRowNames = (header: Row, rows: readonly Row[]): boolean =>
-  rows.length > 0 &&
-  !header.cells.some(isEmpty) &&
-  rows.every(({ cells }) => cells.length === header.cells.length + 1 && cells.at(-1) === '') &&
-  new Set(rows.map(({ cells }) => cells[0])).size === rows.length;
 
 /** Notices about rows that run, but may not be meant as rows. */
 const oddRowsOf = (header: Row | undefined, rows: readonly Row[]): string[] => {
@@ -135,14 +63,36 @@ const oddRowsOf = (header: Row | undefined, rows: readonly Row[]): string[] => {
     ({ cells }) => cells[0] === header?.cells[0] && cells.join() === names,
   );
   const title = (header?.cells.length ?? 0) > 1 ? rows.find(isTitle) : undefined;
-  const broken = rows.find(({ cells }) => cells.some((cell) => /[\r\n]/.test(cell)));
   return [
     ...(comment ? [`line ${comment.line} begins with #, and runs like any other row`] : []),
     ...(repeated ? [`line ${repeated.line} repeats the header, and runs like any other row`] : []),
     ...(title ? [`line ${title.line} may begin a section, and runs like any other row`] : []),
-    ...(header && mayHaveRowNames(header, rows) ? [SURPLUS_SEPARATOR] : []),
-    ...(broken ? [`line ${broken.line} has a value with a line break`] : []),
   ];
+};
+
+const unusualValuesOf = (rows: readonly TableRow[]): string[] => {
+  const broken = rows.find(
+    ({ cells }) => typeof cells !== 'string' && cells.some((cell) => /[\r\n]/.test(cell)),
+  );
+  const wide = rows.find(({ beside }) => beside !== undefined);
+  return [
+    ...(broken ? [`line ${broken.line} has a value with a line break`] : []),
+    ...(wide
+      ? [
+          `line ${wide.line} has a value to the right of the last column; only such rows have ${wide.beside?.[0]?.name}`,
+        ]
+      : []),
+  ];
+};
+
+/** The other rows would run with the text of the placeholder. */
+const refusePartialColumn = (rows: readonly TableRow[], command: readonly string[]): void => {
+  const used = namesUsedBy({ command });
+  for (const { line, beside } of rows) {
+    const value = beside?.find(({ name }) => used.includes(name));
+    if (value !== undefined)
+      refuse(line, `only some rows have ${value.name}: name that column in the header`);
+  }
 };
 
 const hiddenRowsOf = (rows: readonly Row[], areSkipped: boolean): string[] => {
@@ -179,39 +129,46 @@ const tableOf = (
   const merged = header === undefined ? 0 : headingRowsOf(header, all.slice(at + 1));
   const below = header === undefined ? all : all.slice(at + 1 + merged);
   const rest = skipsHiddenRows ? below.filter(({ isHidden }) => isHidden !== true) : below;
-  const { columns, remarks } = header
-    ? namedColumns(header, rest, isMultiplied)
-    : numberedColumns(rest);
+  const { columns, remarks, isTrimmed } = header
+    ? namedColumns(header, rest, isMultiplied, command)
+    : numberedColumns(first, rest);
   const names = columns.map(({ name }) => name);
   const top = header ?? first;
   checkNames(names, top.line);
-  // Spaces around the cells of the first row indicate a hand-typed table, whose values are trimmed.
-  const isHandTyped =
-    top.typedQuotes !== undefined ||
-    (header === undefined
-      ? top.cells.some((cell) => cell !== cell.trim())
-      : columns.some((column) => header.cells[column.at] !== column.name));
+  const isHandTyped = isTrimmed || top.typedQuotes !== undefined;
   const width = (columns.at(-1)?.at ?? 0) + 1;
   const rows = rest.map((row): TableRow => {
     const { line, cells, typedQuotes } = row;
     const own = widthOf(row);
-    if (own > width)
+    const beside = own > width ? valuesBeside(row, top, width, names) : undefined;
+    if (beside === null)
       return { line, cells: `has ${own} values, and line ${top.line} names ${width} columns` };
     if (!isHandTyped && cells.length === width && columns.length === width) return { line, cells };
     const valueAt = (index: number): string => {
       const cell = cells[index] ?? '';
       return isHandTyped && typedQuotes?.includes(index) !== true ? cell.trim() : cell;
     };
-    return { line, cells: columns.map((column) => valueAt(column.at)) };
+    return { line, cells: columns.map((column) => valueAt(column.at)), ...(beside && { beside }) };
   });
+  refusePartialColumn(rows, command);
   const skipped =
     at > 0 ? [`the column names are on line ${top.line}; the lines above were skipped`] : [];
   if (merged > 0)
     skipped.push(
       `a heading is merged down to line ${all[at + merged]?.line}; the rows begin below it`,
     );
-  const odd = [...hiddenRowsOf(below, skipsHiddenRows), ...oddRowsOf(header, rest)];
-  return { columns: names, rows, remarks: [...remarks, ...skipped, ...odd] };
+  const hidden = hiddenRowsOf(below, skipsHiddenRows);
+  return {
+    columns: names,
+    rows,
+    description: [
+      ...remarks,
+      ...skipped,
+      ...unusualValuesOf(rows),
+      ...(skipsHiddenRows ? hidden : []),
+    ],
+    remarks: [...(skipsHiddenRows ? [] : hidden), ...oddRowsOf(header, rest)],
+  };
 };
 
 const separatedTableOf: typeof tableOf = (rows, options, command) => {
@@ -264,27 +221,30 @@ const readJsonLines = (text: string): Table => {
   const [first] = lines;
   if (first === undefined || first.object === null)
     return refuse(first?.line ?? 1, 'is not a JSON object: each line must be one');
-  const columns = [...new Set(lines.flatMap(({ object }) => Object.keys(object ?? {})))];
+  const keys = [...new Set(lines.flatMap(({ object }) => Object.keys(object ?? {})))];
+  const columns = keys.map((key, at) => key || nameByPosition(at + 1));
   checkNames(columns, first.line);
   const rows = lines.map(({ line, object, isDeep }): TableRow => {
     if (object === null) return { line, cells: 'is not a JSON object' };
     if (isDeep) return { line, cells: `is nested more than ${JSON_DEPTH_MAX} levels deep` };
     return {
       line,
-      cells: columns.map((name) => (Object.hasOwn(object, name) ? cellOf(object[name]) : '')),
+      cells: keys.map((name) => (Object.hasOwn(object, name) ? cellOf(object[name]) : '')),
     };
   });
-  return { columns, rows, remarks: [] };
+  return { columns, rows, description: [], remarks: [] };
 };
 
 /**
  * Returns a notice about rows that lack values which most rows have, such as a row of totals or of
- * units.
+ * units. Only the columns `among` these names count.
  */
-const gapsOf = ({ columns, rows }: Table): string[] => {
+const gapsOf = ({ columns, rows }: Table, among: readonly string[]): string[] => {
   const full = rows.filter((row): row is Row => typeof row.cells !== 'string');
   const isUsual = columns.map(
-    (_, at) => 2 * full.filter(({ cells }) => !isEmpty(cells[at] ?? '')).length > full.length,
+    (name, at) =>
+      among.includes(name) &&
+      2 * full.filter(({ cells }) => !isEmpty(cells[at] ?? '')).length > full.length,
   );
   const isGap = (cell: string, at: number): boolean => isUsual[at] === true && isEmpty(cell);
   const lacking = full.filter(({ cells }) => cells.some(isGap));
@@ -305,7 +265,7 @@ const parseTable = async (
   const inSection = (rows: readonly Row[], read: (range: Range) => Table): Table => {
     const section = header === 'none' ? null : findSection(rows, header, command);
     const table = read(section ?? { firstLine, endLine: Infinity });
-    return { ...table, remarks: [...(section?.remarks ?? []), ...table.remarks] };
+    return { ...table, description: [...(section?.remarks ?? []), ...table.description] };
   };
   if (typeof content !== 'string') {
     const rows = await readSheet(content, { sheet, firstLine, skipsHiddenRows });
@@ -342,5 +302,11 @@ export const readTable = async (
 ): Promise<Table> => {
   const table = await parseTable(content, options, command);
   const spaces = typeof content === 'string' ? checkSpaces(table.columns, table.rows, command) : [];
-  return { ...table, remarks: [...table.remarks, ...spaces, ...gapsOf(table)] };
+  const usedGaps = gapsOf(table, namesUsedBy({ command }));
+  const otherGaps = usedGaps.length > 0 ? [] : gapsOf(table, table.columns);
+  return {
+    ...table,
+    description: [...table.description, ...otherGaps],
+    remarks: [...table.remarks, ...spaces, ...usedGaps],
+  };
 };

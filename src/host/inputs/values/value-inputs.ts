@@ -20,11 +20,16 @@ import { refusedInput, unreadable } from '../files/entry.ts';
 import { InputOrder, placed } from '../files/order.ts';
 import { sourcesOf } from '../files/source.ts';
 import { yieldToEventLoop } from '../../fs/listing.ts';
-import { recordColumns } from './columns.ts';
+import { recordColumns, type KnownColumns } from './columns.ts';
 import { NOTHING, checkNeeds, filesOf, load, type Placeholders, type ValuesSpec } from './load.ts';
 import type { Loaded } from './loaded.ts';
 import { isRegular, shownAs, wellFormed } from './text.ts';
 import { escapeRawBytes } from '../../../base/strings/bytes.ts';
+import {
+  namesUsedBy,
+  refuseAmbiguous,
+  variablesReadBy,
+} from '../../../base/template/column-names.ts';
 import { checkSharedNames } from '../../../base/template/expansion.ts';
 import { ItemNames, NAME_CHARACTERS_MAX } from '../../../base/template/item-names.ts';
 
@@ -70,12 +75,14 @@ const namesByTemplate = (
 };
 
 interface ValuesOptions extends Placeholders {
+  /** The names by which the line may ask for columns. Default: those in `command`. */
+  readonly used?: readonly string[];
   readonly nameTemplate?: string | undefined;
   readonly remark: (text: string) => void;
   /** Sees the values of each item while the root master scans them. */
   readonly onValues?: (values: Parameters) => void;
   /** Sees the columns once, before the root master scans the values. */
-  readonly onColumns?: (loaded: Pick<Loaded, 'columns' | 'added'>) => void;
+  readonly onColumns?: (loaded: Pick<Loaded, 'columns' | 'added'>, areNew: boolean) => void;
   readonly needs?: ItemNeeds | undefined;
   readonly copies?: Copies | undefined;
 }
@@ -87,6 +94,7 @@ export class Values {
   private givenNames: readonly (string | null)[] = [];
   private allRows: readonly FoundInput[] | null = null;
   private hasRemarked = false;
+  private hasDescribed = false;
   /** The lines whose refusal has been reported. */
   private readonly refused = new Set<number>();
 
@@ -135,8 +143,10 @@ export class Values {
     if (share.rank !== 0) return;
     const loaded = await this.load(share.signal);
     const { columns, entries, isDistinct } = loaded;
-    this.remarkOn(loaded);
-    const columnOrder = await this.columnOrder(columns, share, catalog);
+    const known = await this.knownColumns(columns, share, catalog);
+    this.remarkOn(loaded, known, share);
+    const columnOrder = known?.order ?? [...columns.keys()];
+    const tableWidth = columns.length - (loaded.added?.length ?? 0);
     const names = new Names();
     const order = new InputOrder(share);
     let visited = 0;
@@ -155,6 +165,7 @@ export class Values {
         name: columns[at] as string,
         value: entry.values[at] as string,
       }));
+      if (entry.beside) values.push(...entry.beside);
       this.options.onValues?.(values);
       const text = escapeRawBytes(values.map(({ value }) => value).join(' '));
       // An escaped value can equal a value that was typed with a backslash.
@@ -166,7 +177,10 @@ export class Values {
         (isUnique ? text : names.next(isLong ? cutWithDigest(text, digestOfValues(values)) : text));
       const place = order.next(name);
       if (share.only?.(name) === false) continue;
+      if (!this.hasDescribed && share.known?.has(name, given ?? undefined) === false)
+        this.describe(loaded);
       const cells = entry.values.map((value, at) => ({ name: columns[at] as string, value }));
+      if (entry.beside) cells.splice(tableWidth, 0, ...entry.beside);
       const bytes = Buffer.byteLength(text);
       // By its origin, a corrected row supersedes the result of that name.
       const origin = given === null ? {} : { origin: given };
@@ -188,12 +202,22 @@ export class Values {
     return files.includes('-') ? null : sourcesOf(files, options);
   }
 
-  private remarkOn(loaded: Loaded): void {
+  /** A repeated run describes its values only beside a notice, or once it finds a new item. */
+  private remarkOn(loaded: Loaded, known: KnownColumns | null, share: ScanShare): void {
     if (this.hasRemarked) return;
     this.hasRemarked = true;
-    for (const text of [...loaded.remarks, ...this.taken(loaded.columns)])
-      this.options.remark(text);
-    this.options.onColumns?.(loaded);
+    const areNew = known?.areNew ?? (share.known?.count ?? 0) === 0;
+    const read = variablesReadBy(this.options.command);
+    const readsTaken = this.taken(loaded.columns.filter((name) => read.includes(name))).length > 0;
+    if (areNew || readsTaken || loaded.remarks.length > 0) this.describe(loaded);
+    for (const text of loaded.remarks) this.options.remark(text);
+    this.options.onColumns?.(loaded, areNew);
+    if (known !== null && known.remark !== null) this.options.remark(known.remark);
+  }
+
+  private describe({ description, columns }: Loaded): void {
+    this.hasDescribed = true;
+    for (const text of [...description, ...this.taken(columns)]) this.options.remark(text);
   }
 
   /** The files that have no copy. */
@@ -201,21 +225,19 @@ export class Values {
     return filesOf(this.spec).filter((file) => copyOf(this.options.copies, file) === undefined);
   }
 
-  /** The order in which the values of an entry form its name and its digest. */
-  private async columnOrder(
+  /** Null if the job does not record such columns. Their order forms an entry's name and digest. */
+  private async knownColumns(
     columns: readonly string[],
     { persist = (step) => step() }: ScanShare,
     catalog: SourceCatalog,
-  ): Promise<readonly number[]> {
+  ): Promise<KnownColumns | null> {
     const { spec } = this;
     const isRecorded =
       spec.kind === 'combinations'
         ? (spec.table ?? spec.hasHeader ?? spec.multiplies) !== undefined
         : spec.kind === 'table';
-    if (!isRecorded || columns.length === 0) return [...columns.keys()];
-    const { order, remark } = await persist(() => recordColumns(catalog, columns));
-    if (remark !== null) this.options.remark(remark);
-    return order;
+    if (!isRecorded || columns.length === 0) return null;
+    return persist(() => recordColumns(catalog, columns));
   }
 
   /** Gives the values to `listed`. */
@@ -226,13 +248,14 @@ export class Values {
     for (const entry of (await this.load(signal)).entries()) {
       if (++visited % ENTRIES_PER_TURN === 0) await yieldToEventLoop();
       if (signal?.aborted === true) return;
-      listed(JSON.stringify('values' in entry ? entry.values : entry));
+      listed(JSON.stringify('values' in entry && !entry.beside ? entry.values : entry));
     }
   }
 
   private load(signal?: AbortSignal): Promise<Loaded> {
-    const { copies, needs, shared = [], nameTemplate } = this.options;
+    const { command, used, copies, needs, shared = [], nameTemplate } = this.options;
     this.loaded ??= load(this.spec, this.options, { signal, copies }).then((loaded) => {
+      refuseAmbiguous(used ?? namesUsedBy({ command }), loaded.columns);
       checkSharedNames(shared, [...loaded.columns, ...(this.multipliesFiles ? [FILE] : [])]);
       if (nameTemplate !== undefined && !this.multipliesFiles)
         this.givenNames = namesByTemplate(nameTemplate, loaded);

@@ -122,7 +122,7 @@ class Grid {
   add(place: Place, text: string): void {
     const { line, column } = place;
     // The second cell lets findHeader see a title as padded, as it is in a CSV file of the sheet.
-    const row = this.byLine.get(line) ?? { line, cells: ['', ''] };
+    const row = this.byLine.get(line) ?? { line, cells: ['', ''], isOfWorkbook: true };
     this.byLine.set(line, row);
     if ((row.cells[column] ?? '') !== '') refuseDamaged(`${shown(place)} has two values`);
     this.set(row, column, text);

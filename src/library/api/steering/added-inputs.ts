@@ -5,6 +5,7 @@
 import { refuseUsage } from '../../../base/errors/errors.ts';
 import type { FoundInput } from '../../../base/ports/inputs.ts';
 import { silentLog, type Log } from '../../../base/ports/log.ts';
+import { namesUsedBy, refuseAmbiguous } from '../../../base/template/column-names.ts';
 import { keepsOwnTime } from '../../../host/fs/mount/mount.ts';
 import { RealCorpus } from '../../../host/inputs/corpus.ts';
 import type { NewItem } from '../../../runner/ledger/rules/requests.ts';
@@ -57,6 +58,7 @@ const checkColumns = (
   command: string,
 ): void => {
   const given = new Set(items[0]?.parameters?.map(({ name }) => name));
+  refuseAmbiguous(namesUsedBy({ command: [command] }), [...given]);
   const isUsed = (name: string): boolean =>
     ['', '/', '//', '.', '/.'].some((part) => command.includes(`{${name}${part}}`));
   const missing = columns.find((name) => !given.has(name) && isUsed(name));

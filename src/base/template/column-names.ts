@@ -1,0 +1,78 @@
+/**
+ * Gives a name of its own to each column whose heading is repeated or empty, and finds the lines that
+ * use a repeated heading. Items store only the new names, so these also tell a later step what was
+ * repeated. They are valid as variables if the heading is.
+ */
+import { refuseUsage } from '../errors/errors.ts';
+import type { ItemNeeds } from '../records/items/needs.ts';
+import { parseCommand, slotsIn, textsWithColumns, type CommandSource } from './template.ts';
+
+const numbered = (heading: string, number: number): string => `${heading}__${number}`;
+
+/** The name of a column without a heading. `position` counts from 1. */
+export const nameByPosition = (position: number): string => `column_${position}`;
+
+/** No column keeps a repeated heading, so that no reader can take one of them for the only one. */
+export const withRepeatsNumbered = (headings: readonly string[]): string[] => {
+  const counts = new Map<string, number>();
+  const numbers = headings.map((heading) => {
+    const number = (counts.get(heading) ?? 0) + 1;
+    counts.set(heading, number);
+    return { heading, number };
+  });
+  return numbers.map(({ heading, number }) =>
+    counts.get(heading) === 1 ? heading : numbered(heading, number),
+  );
+};
+
+/** `$x` and `${x}`, and forms such as `ENVIRON["x"]`, `getenv('x')` and `env.x`. */
+const VARIABLE = /(?:\$(?!ENV\b)\{?|env(?:iron)?(?:\.get)?(?:\.|[[({]["']?))([a-z_]\w*)/gi;
+const ASSIGNMENT = /(?:^|[;&({]|\b(?:do|then|export|local|my)\b) *\$?(\w+) *=|\bfor (\w+) in\b/gm;
+
+/** The variables that a command reads, and does not set itself. */
+export const variablesReadBy = (command: readonly string[]): string[] =>
+  command.flatMap((argument) => {
+    const own = Array.from(argument.matchAll(ASSIGNMENT), ([, name, ofLoop]) => name ?? ofLoop);
+    const read = Array.from(argument.matchAll(VARIABLE), ([, name = '']) => name);
+    return read.filter((name) => !own.includes(name));
+  });
+
+/** The names by which a line may ask for columns. `--name` and `--group-by` check their own. */
+export const namesUsedBy = (
+  source: CommandSource & { readonly needs?: ItemNeeds | undefined },
+): string[] => {
+  const words = slotsIn(parseCommand({ command: textsWithColumns(source) })).map(
+    ({ word }) => word,
+  );
+  const names = new Set([
+    ...words,
+    ...words.map((word) => word.replace(/(?:\/\/|\/\.|\/|\.)$/, '')),
+    ...variablesReadBy(source.command),
+    ...(source.needs?.columns ?? []).map(({ column }) => column),
+  ]);
+  return [...names].filter((name) => /[^#/.]/.test(name));
+};
+
+/** Null unless one of the `used` names is the heading of several `columns`. */
+export const whyAmbiguous = (
+  used: readonly string[],
+  columns: readonly string[],
+): string | null => {
+  for (const name of used) {
+    if (columns.includes(name)) continue;
+    let count = 0;
+    while (columns.includes(numbered(name, count + 1))) count += 1;
+    if (count > 1)
+      return (
+        `${count === 2 ? 'two' : count} columns are called ${JSON.stringify(name)}: write ` +
+        `${numbered(name, 1)} for the first, or ${numbered(name, count)} for the last`
+      );
+  }
+  return null;
+};
+
+/** Throws E_USAGE. */
+export const refuseAmbiguous = (used: readonly string[], columns: readonly string[]): void => {
+  const why = whyAmbiguous(used, columns);
+  if (why !== null) refuseUsage(why);
+};

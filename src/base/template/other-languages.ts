@@ -1,0 +1,72 @@
+/**
+ * Recognises braces that belong to another language, so that no notice calls them a mistaken
+ * placeholder. This never decides what is replaced: braces around a column's name always are.
+ */
+
+/** Each part that is given must match. A line break stands between two arguments. */
+interface Syntax {
+  /** Occurs anywhere before the braces. */
+  readonly program?: RegExp;
+  readonly before?: RegExp;
+  readonly word?: RegExp;
+  readonly after?: RegExp;
+}
+
+/** Bounds the time that the patterns take on a long script. */
+const CONTEXT_CHARACTERS = 400;
+
+const COUNT = /^\d+$/;
+
+const SYNTAXES: readonly Syntax[] = [
+  // Perl: $h{x}, $h{a}{b}, $r->{x}, $+{x}, q{x} and s{a}{b}.
+  {
+    program: /\bperl/,
+    before: /(?:[$@%](?:\w+|\+)|->|[\s;(=~](?:q[qwr]?|[msy]|tr))(?:\{[^{}]*\}|\[[^\]]*\])*$/,
+  },
+  // LaTeX: \emph{x} and \frac{a}{b}. Most words after \n and \t are the text of printf.
+  { before: /\\(?:[a-mo-su-zA-Z]|new|text|title)[a-zA-Z]*\*?(?:\{[^{}]*\}|\[[^\]]*\])*$/ },
+  // curl and rpm: %{size}. Ruby: #{x}. Git: @{u} and ^{tree}.
+  { before: /(?:%|\bruby\b.*#|\bgit\b.*[@^])$/s },
+  // Templates: {{x}}.
+  { before: /(?:^|[^\w$])\{$/, after: /^\}/ },
+  // A statement of awk or Perl.
+  {
+    program: /awk\b|\bperl/,
+    word: /^(?:printf?|say|next|nextfile|last|exit|getline|delete|break|continue|return|chomp)\b/,
+  },
+  // A command of sed after its address.
+  { program: /\bsed\b/, before: /[\s'";,](?:\/[^/]*\/|\d+) ?!?$/, word: /^[dDgGhHnNpPqQx]$/ },
+  // An object at the start of a filter of jq.
+  { program: /\b[jy]q\b/, before: /(?:q(?:\s-[\w-]+)*\s'?|[|([]\s*)$/, word: /^\D/ },
+  // A field of a Python f-string or of R's glue, and one of str.format.
+  { before: /(?:[(=,+[ ]r?fr?|\bglue\()(?:\\?"[^"\n]*|'[^'\n]*)$/, word: /^\D/ },
+  { after: /^[^"'\n]*["']\.format\(/ },
+  // A block in R or JavaScript.
+  { before: /\b(?:function|if|for|while) ?\([^{}\n]*\) ?$|\} ?else ?$/ },
+  // A repetition in a regular expression: [0-9]{2}, \d{2}, and grep -E 'A{2}'.
+  { before: /(?:[\])\\]|\\[a-zA-Z])$/, word: COUNT },
+  { before: /\b(?:z?grep|sed)\s(?:-\w+\s)*-\w*[EPr]\w*\s(?:-\w+\s)*[^\s]*[\w.]$/, word: COUNT },
+  {
+    program: /awk\b|\bperl/,
+    before: /[\s'~!(][ms]?\/[^/\s]*[\w.]$/,
+    word: COUNT,
+    after: /^[^\s]*\//,
+  },
+];
+
+/** The words in braces that may be meant as placeholders. Braces after `$` are the shell's. */
+export const possiblePlaceholders = (command: readonly string[]): string[] => {
+  const line = command.join('\n');
+  return [...line.matchAll(/(?<!\$)\{([^{}\n]+)\}/g)].flatMap(
+    ({ 0: text, 1: word = '', index }) => {
+      const before = line.slice(Math.max(0, index - CONTEXT_CHARACTERS), index);
+      const after = line.slice(index + text.length, index + text.length + CONTEXT_CHARACTERS);
+      const fits = (syntax: Syntax): boolean =>
+        (syntax.word?.test(word) ?? true) &&
+        (syntax.after?.test(after) ?? true) &&
+        (syntax.before?.test(before) ?? true) &&
+        (syntax.program?.test(line.slice(0, index)) ?? true);
+      return SYNTAXES.some(fits) ? [] : [word];
+    },
+  );
+};

@@ -1,0 +1,169 @@
+/** Chooses the columns of a table, and names them after its header. */
+import type { Parameters } from '../../../base/records/items/item.ts';
+import { PLACE } from '../../../base/records/items/values.ts';
+import { nameByPosition, withRepeatsNumbered } from '../../../base/template/column-names.ts';
+import { possiblePlaceholders } from '../../../base/template/other-languages.ts';
+import { countOf, isEmpty, quoted, refuseLine as refuse, widthOf, type Row } from './rows.ts';
+
+const COLUMNS_MAX = 255;
+const COLUMN_CHARACTERS_MAX = 256;
+
+const RENUMBERED =
+  'row numbers are part of each item, so a finished row runs again if its number changes; ' +
+  'write the table with row.names = FALSE or index=False';
+
+interface Columns {
+  /** The index and name of each column that is used. */
+  readonly columns: readonly { readonly at: number; readonly name: string }[];
+  readonly remarks: readonly string[];
+  /** The blanks around the values are removed. */
+  readonly isTrimmed: boolean;
+}
+
+/** R and pandas write row numbers or row names in a first column without a name. */
+const unnamedColumn = (rows: readonly Row[], isMultiplied: boolean): Omit<Columns, 'isTrimmed'> => {
+  const areNumbers = rows.every(({ cells: [first = ''] }) => /^\s*\d+\s*$/.test(first));
+  if (isMultiplied && areNumbers)
+    return { columns: [], remarks: ['the row numbers in the unnamed first column are left out'] };
+  const name = isMultiplied ? 'row' : '1';
+  const remark = `the first column has no name: {${name}} is its value`;
+  return { columns: [{ at: 0, name }], remarks: [remark, ...(areNumbers ? [RENUMBERED] : [])] };
+};
+
+/**
+ * A value beyond the separators of the header may have shifted the others, as a row name or a decimal
+ * comma does. The cells of a workbook cannot shift.
+ */
+const hasPlace = (header: Row, at: number): boolean =>
+  header.isOfWorkbook === true || at < header.cells.length;
+
+/** Without quotes, R's row names and an empty last column look like rows that end with a separator. */
+const mayHaveRowNames = (header: Row, below: readonly Row[]): boolean => {
+  const { length } = header.cells;
+  if (hasPlace(header, length) || header.cells.some(isEmpty)) return false;
+  // With `append = TRUE`, R repeats the header, and counts the rows from 1 again.
+  const rows = below.filter(({ cells }) => cells[0] !== header.cells[0]);
+  if (rows.length === 0 || rows.some(({ cells }) => cells.length !== length + 1)) return false;
+  const names = rows.map(({ cells }) => cells[0]);
+  const isCounted = names.every(
+    (name, at) => name === '1' || name === `${Number(names[at - 1]) + 1}`,
+  );
+  return isCounted || new Set(names).size === names.length;
+};
+
+const refuseShifted = (header: Row, rows: readonly Row[]): void => {
+  const [first = header] = rows;
+  const width = widthOf(first);
+  const remedy =
+    width === header.cells.length + 1
+      ? 'name it (or the first column, if that has row names)'
+      : 'name it';
+  if (width > widthOf(header) && !hasPlace(header, first.cells.length - 1))
+    refuse(
+      header.line,
+      `column ${width} has no name, and a value on line ${first.line}: ${remedy}, ` +
+        'or give --header-line N if another line has the names',
+    );
+  if (mayHaveRowNames(header, rows))
+    refuse(
+      header.line,
+      'each row has one separator more than this header: add one at the start of the header ' +
+        'if the rows begin with row names, as from R, and otherwise at its end',
+    );
+};
+
+const remarksOnRepeats = (headings: readonly string[], names: readonly string[]): string[] => {
+  const repeated = new Set(headings.filter((heading, at) => heading !== names[at]));
+  if (repeated.size === 0) return [];
+  return [
+    `repeated names are numbered, in placeholders and in variables: ${[...repeated].join(', ')}`,
+  ];
+};
+
+/** Throws E_USAGE if the command asks by its position for a column that has no heading. */
+const refusePositions = (
+  header: Row,
+  unnamed: readonly number[],
+  command: readonly string[],
+): void => {
+  const words = new Set(possiblePlaceholders(command).map((word) => word.replace(/[/.]+$/, '')));
+  const position = unnamed.map((at) => at + 1).find((each) => words.has(`${each}`));
+  if (position !== undefined && !header.cells.includes(`${position}`))
+    refuse(
+      header.line,
+      `column ${position} has no name: write {${nameByPosition(position)}} for {${position}}`,
+    );
+};
+
+/** Throws E_USAGE if the values may not stand below their headings. */
+export const namedColumns = (
+  header: Row,
+  rows: readonly Row[],
+  isMultiplied: boolean,
+  command: readonly string[],
+): Columns => {
+  refuseShifted(header, rows);
+  const width = Math.max(widthOf(header), widthOf(rows[0] ?? header));
+  const headingAt = (at: number): string => (header.cells[at] ?? '').trim();
+  const used = Array.from({ length: width }, (_, at) => at).filter(
+    (at) => headingAt(at) !== '' || rows.some(({ cells }) => !isEmpty(cells[at] ?? '')),
+  );
+  const hasRowNames = used[0] === 0 && headingAt(0) === '' && countOf(header) === width - 1;
+  const first = hasRowNames ? unnamedColumn(rows, isMultiplied) : { columns: [], remarks: [] };
+  const others = hasRowNames ? used.slice(1) : used;
+  if (!isMultiplied)
+    refusePositions(
+      header,
+      others.filter((at) => headingAt(at) === ''),
+      command,
+    );
+  const headings = others.map((at) => headingAt(at) || nameByPosition(at + 1));
+  const names = withRepeatsNumbered(headings);
+  const isPadded = others.some((at) => headingAt(at) !== '' && headingAt(at) !== header.cells[at]);
+  return {
+    columns: [
+      ...first.columns,
+      ...others.map((at, index) => ({ at, name: names[index] as string })),
+    ],
+    remarks: [...first.remarks, ...remarksOnRepeats(headings, names)],
+    // Spaces around the names indicate a hand-typed table. Stored items with row names are trimmed too.
+    isTrimmed: isPadded || first.columns.length > 0,
+  };
+};
+
+/**
+ * The values to the right of the table's `width` columns, such as a note. Only their own row has them,
+ * so that a note does not make a new item of every other row. Null if the row must be refused.
+ */
+export const valuesBeside = (
+  row: Row,
+  header: Row,
+  width: number,
+  names: readonly string[],
+): Parameters | null => {
+  if (!hasPlace(header, row.cells.length - 1) || widthOf(row) > COLUMNS_MAX) return null;
+  const values = row.cells.flatMap((value, at) =>
+    at < width || isEmpty(value) ? [] : [{ name: nameByPosition(at + 1), value }],
+  );
+  return values.some(({ name }) => names.includes(name)) ? null : values;
+};
+
+export const numberedColumns = (top: Row, rows: readonly Row[]): Columns => {
+  const length = rows.reduce((width, row) => Math.max(width, widthOf(row)), 0);
+  return {
+    columns: Array.from({ length }, (_, at) => ({ at, name: `${at + 1}` })),
+    remarks: [],
+    isTrimmed: top.cells.some((cell) => cell !== cell.trim()),
+  };
+};
+
+export const checkNames = (names: readonly string[], line: number): void => {
+  if (names.length > COLUMNS_MAX) refuse(line, `${names.length} columns, more than ${COLUMNS_MAX}`);
+  for (const [at, name] of names.entries()) {
+    if (names.indexOf(name) !== at) refuse(line, `two columns are called ${quoted(name)}`);
+    if (name === PLACE)
+      refuse(line, `no column may be called ${quoted(PLACE)}: {${PLACE}} is the number of the row`);
+    if (name.length > COLUMN_CHARACTERS_MAX || name.includes('\0'))
+      refuse(line, `${quoted(name)} cannot be the name of a column`);
+  }
+};
