@@ -7,7 +7,8 @@ export const PARALLEL_OPTIONS: readonly (readonly [spellings: string, advice: st
   ['-a --arg-file --argfile', '--each-line FILE makes an item of each line'],
   [
     '-C --colsep --col-sep --csv',
-    '--table FILE splits lines at commas, semicolons, tabs or bars; with --no-header, the values are {1}, {2} and so on',
+    '--table FILE splits lines at commas, semicolons, tabs or bars; ' +
+      'with --no-header, the values are {1}, {2} and so on',
   ],
   ['--skip-first-line', '--table FILE takes the first line as the names of the columns'],
   [
@@ -93,8 +94,10 @@ export const PARALLEL_OPTIONS: readonly (readonly [spellings: string, advice: st
   // Other hosts
   [
     '-S -M --sshlogin --sshloginfile --slf --ssh --sshdelay --ssh-delay --controlmaster --filter-hosts ' +
-      '--hostgroups --hgrp --onall --nonall --sqlmaster --sql-master --sqlworker --sql-worker --sqlandworker --sql-and-worker',
-    'flockstep does not connect to hosts; start `flockstep master` on hosts that share a directory, or use `flockstep submit`',
+      '--hostgroups --hgrp --onall --nonall --sqlmaster --sql-master ' +
+      '--sqlworker --sql-worker --sqlandworker --sql-and-worker',
+    'flockstep does not connect to hosts; ' +
+      'start `flockstep master` on hosts that share a directory, or use `flockstep submit`',
   ],
   [
     '--transfer --transferfile --transfer-file --tf --return --trc --cleanup --basefile --bf --rsync-opts',

@@ -79,7 +79,8 @@ const unusualValuesOf = (rows: readonly TableRow[]): string[] => {
     ...(broken ? [`line ${broken.line} has a value with a line break`] : []),
     ...(wide
       ? [
-          `line ${wide.line} has a value to the right of the last column; only such rows have ${wide.beside?.[0]?.name}`,
+          `line ${wide.line} has a value to the right of the last column; ` +
+            `only such rows have ${wide.beside?.[0]?.name}`,
         ]
       : []),
   ];
