@@ -4,6 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { deferred } from '../../src/base/async/queues.ts';
 import { CoverageLog, lastEntry, SEGMENT_ENTRIES } from '../../src/runner/explore/log.ts';
 import type { MasterOptions } from '../../src/runner/master/options.ts';
 import type { ChildrenPort, MeasuredFile } from '../../src/base/ports/children.ts';
@@ -65,6 +66,8 @@ class Campaign {
   readonly #durationMs: number;
   readonly #outs = new Map<string, string[]>();
   #made = 0;
+  /** How long the children of one execution take to measure. */
+  measuringMs = 0;
 
   constructor(world: SimulatedWorld, nodes: number, durationMs = 40) {
     this.#durationMs = durationMs;
@@ -103,6 +106,7 @@ class Campaign {
   /** The path of a child is its content. */
   #childrenPort(lacks: Plan['lacks']): ChildrenPort {
     const refusal = { failed: `the ${lacks} cannot be started`, isOfHost: true } as const;
+    const aborted = deferred();
     const fileOf = (text: string, index: number): MeasuredFile => ({
       name: text,
       path: text,
@@ -116,6 +120,10 @@ class Campaign {
       equip: (_batch, _worker, assignment) => assignment,
       collect: async (batch, input) => {
         if (lacks === 'coverage build') return refusal;
+        if (this.measuringMs > 0) {
+          const measured = this.#world.sleep(this.measuringMs).then(() => true);
+          if (!(await Promise.race([aborted.promise, measured]))) return { failed: 'stopped' };
+        }
         const files = (this.#outs.get(batch) ?? []).map(fileOf);
         return { files: files.slice(input === null ? 1 : 0), skipped: 0 };
       },
@@ -131,7 +139,7 @@ class Campaign {
         return new Map(crashing.map((path) => [path, crash]));
       },
       remove: async () => {},
-      abort: () => {},
+      abort: () => aborted.resolve(),
       close: async () => {},
     };
   }
@@ -384,6 +392,74 @@ test('P-194: workers go on while children wait for a valid proof, and no child i
     assert.ok(campaign.executed.length >= executed + 10, `${campaign.executed.length - executed}`);
     assert.equal(kept(), keptBefore);
     await campaign.assertComplete([root]);
+  }));
+
+const LONG = { timeoutMs: 90_000, workers: 1 };
+const SHORT_RUN = { ...LONG, size: 1, maxTime: { ms: 12_000, why: '--max-time' } };
+
+const STOPS: Readonly<Record<string, (master: Started) => void>> = {
+  'a stop': ({ now }) => now.abort(),
+  'a master that leaves': ({ leave, now }) => {
+    leave.abort();
+    now.abort();
+  },
+  'the time limit': () => {},
+};
+
+for (const [name, stop] of Object.entries(STOPS))
+  test(`an execution that is ended by ${name} keeps its children, and stays open`, async () => {
+    for (const size of [1, 2])
+      await simulate({ seed: size, clients: size }, async (world) => {
+        const campaign = new Campaign(world, 3, 80_000);
+        campaign.measuringMs = 2_000;
+        const options = { ...SHORT_RUN, size, renewIntervalMs: 1_000 };
+        const masters = Array.from({ length: size }, (_, rank) =>
+          campaign.start(rank, { options: { ...options, rank } }),
+        );
+        await world.until(() => campaign.executed.length > 0, 5_000, 'the execution');
+        for (const master of masters) stop(master);
+        for (const { exit } of masters) assert.equal(outcomeOf(await exit).exitCode, 75);
+        assert.equal(campaign.entries.at(-1)?.totals.kept, 2);
+        const { summary } = outcomeOf(await (masters[0] as Started).exit);
+        assert.deepEqual([summary?.items, summary?.done, summary?.failed], [3, 0, 0]);
+      });
+  });
+
+for (const { name, measuringMs, done } of [
+  { name: 'is done at last', measuringMs: 100, done: [0, 0, 1] },
+  { name: 'stays open if its children are too slow', measuringMs: 60_000, done: [0, 0, 0] },
+])
+  test(`P-169: an input that is too long for every run never fails, and ${name}`, () =>
+    simulate({ seed: 1 }, async (world) => {
+      const campaign = new Campaign(world, 1, 80_000);
+      campaign.measuringMs = measuringMs;
+      for (const count of done) {
+        const beganMs = world.now;
+        const { summary } = outcomeOf(await campaign.start(0, { options: SHORT_RUN }).exit);
+        assert.deepEqual([summary?.done, summary?.failed], [count, 0]);
+        assert.ok(world.now - beganMs <= SHORT_RUN.maxTime.ms, 'the run ends in time');
+      }
+    }));
+
+test('a stop waits only seconds for children that are slow to measure', () =>
+  simulate({ seed: 1 }, async (world) => {
+    const campaign = new Campaign(world, 3, 80_000);
+    campaign.measuringMs = 60_000;
+    const { now, exit } = campaign.start(0, { options: { ...LONG, size: 1 } });
+    await world.until(() => campaign.executed.length > 0, 5_000, 'the execution');
+    const stoppedMs = world.now;
+    now.abort();
+    assert.equal(outcomeOf(await exit).summary?.done, 0);
+    assert.ok(world.now - stoppedMs < 6_000);
+  }));
+
+test('--plateau names the coverage that the running executions have added', () =>
+  simulate({ seed: 1 }, async (world) => {
+    const campaign = new Campaign(world, 31, 5_000);
+    const options = { size: 1, explore: { ...EXPLORE, plateauMs: 1_000 } };
+    const { exitCode, error } = outcomeOf(await campaign.start(0, { options }).exit);
+    assert.equal(exitCode, 75);
+    assert.match(error?.message ?? '', /--plateau.* 4 new edges/);
   }));
 
 const RUNGS = 10;

@@ -95,6 +95,8 @@ export interface CommandResult {
    * fields say.
    */
   readonly isStopped?: true;
+  /** With `isStopped`, in an exploration: the master has stopped before it had kept the children. */
+  readonly hasLostChildren?: true;
   /**
    * The signal that was sent to the job's processes from outside while the command ran. The item is
    * not done.

@@ -94,14 +94,16 @@ export const campaignHints = (campaign: Campaign, executions: number): string[] 
   if (executions === 0) return [];
   if (kept + discarded + crashes + hangs === 0)
     return [
-      'no execution left a child: a target must be built with SymCC and open {}',
-      '(or give --stdin); any other executor must write into {out}.',
+      'no execution left a child: a target must be built with SymCC, run without',
+      'SYMCC_NO_SYMBOLIC_INPUT, and open {}; give --stdin only if it reads standard input instead.',
+      'Any other executor must write into {out}.',
       'Once that is corrected, --rerun all runs the seeds again',
     ];
   if (edges > 0 && kept + imported + crashes + hangs === 0)
     return [
       'no child reached anything new. If all inputs look alike to the coverage build,',
-      "give it its arguments, as in --coverage './app-afl -x {}'",
+      "give it its arguments, as in --coverage './app-afl -x {}', or --stdin for standard input.",
+      'Once that is corrected, --rerun all runs the seeds again',
     ];
   return edges === 0 && kept > 0
     ? ['no child was measured, so every content was kept: give --coverage']

@@ -5,9 +5,9 @@ import { refuseUsage } from '../../base/errors/errors.ts';
 import { usesOut } from '../../base/template/expansion.ts';
 import { hasRawBytes } from '../../base/strings/bytes.ts';
 import { openCoverageBuild } from '../../host/fuzzing/coverage/coverage-build.ts';
-import { AFL_INPUT } from '../../host/fuzzing/coverage/harness.ts';
+import { AFL_INPUT, STDIN_PATH } from '../../host/fuzzing/coverage/harness.ts';
 import { withSanitizerBuild } from '../../host/fuzzing/crashes/sanitizer-build.ts';
-import { splitWords } from '../../base/strings/words.ts';
+import { printable, splitWords } from '../../base/strings/words.ts';
 import type { Parsed } from '../../library/options/parse.ts';
 import { isExploring } from '../../library/options/unused.ts';
 import { hybridOf } from './hybrid.ts';
@@ -23,6 +23,18 @@ const wordsOf = (flag: string, typed: string): string[] =>
   (existsSync(typed) ? [typed] : splitWords(typed)) ??
   refuseUsage(`${flag}: a quote is not closed in ${typed}`);
 
+/** A name such as {}.out, for a file beside the input. */
+const DERIVED_NAME = new RegExp(String.raw`${AFL_INPUT}[\w.~-]`);
+
+const withStdinPath = (word: string): string => {
+  if (DERIVED_NAME.test(word))
+    refuseUsage(
+      `with --stdin, a build gets ${STDIN_PATH} for {}, so it cannot use ` +
+        `${printable(word.replaceAll(AFL_INPUT, '{}'))}; give the build arguments without that name`,
+    );
+  return word.replaceAll(AFL_INPUT, STDIN_PATH);
+};
+
 /**
  * A program without arguments of its own gets those of a SymCC target, which is another build of
  * it. For any other executor it gets the input alone.
@@ -35,7 +47,8 @@ const coverageWords = (
   const [program = '', ...own] = wordsOf('--coverage', typed);
   const given = own.length > 0 || engine !== 'symcc' ? own : withoutWrappers(command).slice(1);
   const words = given.map((word) => word.replaceAll(placeholder, AFL_INPUT));
-  const hasInput = readsStdin || words.some((word) => word.includes(AFL_INPUT));
+  if (readsStdin) return [program, ...words.map(withStdinPath)];
+  const hasInput = words.some((word) => word.includes(AFL_INPUT));
   return [program, ...words, ...(hasInput ? [] : [AFL_INPUT])];
 };
 
@@ -77,7 +90,8 @@ const openBuilds = async (
   );
   if (other === undefined) return build;
   const words = wordsOf('--sanitizer-build', other);
-  return withSanitizerBuild(build, words.length > 1 ? coverageWords(other, master, how) : words);
+  const own = words.length > 1 ? coverageWords(other, master, how) : words;
+  return withSanitizerBuild(build, own, argv);
 };
 
 /** Leaves the settings of a job that does not explore unchanged. Throws E_USAGE. */

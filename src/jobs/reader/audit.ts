@@ -384,8 +384,11 @@ const resultsOf = (
       if (found !== null) visible.add(item);
       for (const finding of found ?? []) findings.push({ ...finding, items: [item] });
     }
+  // The ledger alone holds the result of a command that has left nothing to publish.
+  let inLedger = 0;
   for (const [item, state] of items) {
     pickles.noteItem(item, state);
+    if (state.phase === 'done' && !mustBePublished(state) && !visible.has(item)) inLedger += 1;
     if (
       mustBePublished(state) &&
       !visible.has(item) &&
@@ -399,7 +402,7 @@ const resultsOf = (
         path: outputLayout.file(sha256),
         text: 'is missing, the coverage log has it',
       });
-  return { count: visible.size, findings: [...findings, ...pickles.findings()] };
+  return { count: visible.size + inLedger, findings: [...findings, ...pickles.findings()] };
 };
 
 interface Expected {

@@ -18,12 +18,13 @@ import { byPlace } from '../../base/records/exploration/bugs.ts';
 import { campaignOf, type Campaign, type KeptInput } from '../../base/records/exploration/entry.ts';
 import { plainFinding } from '../../base/records/exploration/features.ts';
 import { KILLED, OUT_OF_MEMORY } from '../../base/records/exploration/memory.ts';
-import { timeText } from '../../base/strings/error-text.ts';
 import { FlockstepError } from '../../base/errors/errors.ts';
+import { ExecutorNotices } from './executor-notices.ts';
 import { formerFindings, unmeasuredFindings, type FormerFinding } from './former-findings.ts';
 import { Keeper, type KeeperContext, type LocalCandidate } from './keeper.ts';
 import { entriesOf } from './log.ts';
 import { RANKS } from './rules/judge.ts';
+import { plateauText } from './rules/plateau.ts';
 import { isUnstarted, lacksInstruction, withStartError } from './rules/unstarted.ts';
 import { Sanitizing } from './sanitizing.ts';
 import { Seeds, type SeedsContext } from './seeds.ts';
@@ -40,6 +41,8 @@ const FILES_AT_ONCE = 1024;
 /** Executors give the children of all inputs the same names, so a name begins with this much of the id. */
 const ID_CHARACTERS = 12;
 const ILLEGAL_INSTRUCTION = 'the executor died of SIGILL, as one does that needs a newer processor';
+/** The exit statuses of a script whose program has died of ABRT, BUS, FPE or SEGV. */
+const STATUSES_OF_CRASHES: readonly number[] = [134, 135, 136, 139];
 
 export interface ExplorerContext extends KeeperContext, SeedsContext {
   readonly children: ChildrenPort;
@@ -72,10 +75,20 @@ const crashOf = (
   return hasCrashed ? { finding: { kind: 'crash', signal: signal ?? '' } } : null;
 };
 
+/** After a signal to stop, a program may exit with any status, or crash in its handler. */
+const isCutShort = ({ isStopped, interruptedBy }: CommandResult): boolean =>
+  isStopped === true || interruptedBy !== undefined;
+
+const showsCrash = ({ result, hasCrashed, listedStatuses }: Execution): boolean => {
+  const status = result.timedOut ? 0 : (result.exitStatus ?? 0);
+  return hasCrashed || (STATUSES_OF_CRASHES.includes(status) && !listedStatuses.includes(status));
+};
+
 export class Explorer {
   readonly #context: ExplorerContext;
   readonly #keeper: Keeper;
   readonly #seeds: Seeds;
+  readonly #notices: ExecutorNotices;
   /** Null without a sanitizer build. */
   readonly #sanitizing: Sanitizing | null;
   readonly #firstView: number;
@@ -87,16 +100,19 @@ export class Explorer {
   #hasEntered = false;
   #isAdopting = false;
   #isDraining = false;
+  readonly #aborted = new AbortController();
+  /** The time of `abortAfter` has passed. */
+  #isOutOfTime = false;
   #polling: Promise<void> | null = null;
   #polledAtMs = Number.NEGATIVE_INFINITY;
   /** The size of the map, and since when this master has known it. */
   #growth = { features: -1, atMs: 0 };
   #batches = 0;
-  #hasWarnedOfMemory = false;
 
   constructor(context: ExplorerContext) {
     this.#context = context;
     this.#keeper = new Keeper(context);
+    this.#notices = new ExecutorNotices(context.warn);
     const hasSanitizer = context.explore.coverage?.sanitizerArgv !== undefined;
     this.#sanitizing = hasSanitizer ? new Sanitizing(this.#keeper, context.children) : null;
     this.#seeds = new Seeds(context, {
@@ -270,25 +286,21 @@ export class Explorer {
     const { children, explore } = this.#context;
     const { lease } = execution;
     const result = explore.readsStdin ? withStartError(execution.result) : execution.result;
-    const isCutShort = result.isStopped === true || result.interruptedBy !== undefined;
     try {
-      if (result.released === true || isCutShort) return result;
-      if (result.startError !== null) return { ...result, isOfHost: true };
-      if (result.exceededMemory === true) this.#warnOfMemory();
-      const failure = await this.#judgeChildren(execution);
-      if (failure === null) return result;
-      return this.#isDraining ? { ...result, isStopped: true } : { ...result, ...failure };
+      if (result.released === true) return result;
+      if (result.startError !== null)
+        return isCutShort(result) ? result : { ...result, isOfHost: true };
+      if (result.exceededMemory === true) this.#notices.noteMemoryLimit();
+      if (!this.#aborted.signal.aborted) {
+        const failure = await this.#judgeChildren(execution);
+        if (failure === null) return result;
+        if (!this.#isDraining) return isCutShort(result) ? result : { ...result, ...failure };
+      }
+      if (this.#isOutOfTime) this.#notices.noteUnmeasured(lease.name ?? lease.item);
+      return { ...result, isStopped: true, hasLostChildren: true };
     } finally {
       await children.remove(batchOf(lease));
     }
-  }
-
-  #warnOfMemory(): void {
-    if (this.#hasWarnedOfMemory) return;
-    this.#hasWarnedOfMemory = true;
-    this.#context.warn(
-      'an executor above --memory-limit was ended, and its children count; `flockstep results` names each such input',
-    );
   }
 
   async #judgeChildren(execution: Execution): Promise<Unmeasured | null> {
@@ -298,7 +310,8 @@ export class Explorer {
     if (!keeper.isOpen) await keeper.refresh();
     // If there is a coverage build, only its crashes count, because a symbolic executor has crashes of
     // its own.
-    const crash = explore.coverage === null ? crashOf(result, hasCrashed) : null;
+    const crash =
+      explore.coverage === null && !isCutShort(result) ? crashOf(result, hasCrashed) : null;
     const path = assignment.environment['FLOCKSTEP_INPUT'] ?? '';
     // A failing seed has been counted, even if it was not kept.
     const isNew =
@@ -307,7 +320,8 @@ export class Explorer {
     const batch = await children.collect(batchOf(lease), input, (id) => keeper.map.hasContent(id));
     if ('failed' in batch) return batch;
     const hasChildren = batch.skipped > 0 || batch.files.some(({ isInput }) => !isInput);
-    if (!hasChildren && isUnstarted(result, listedStatuses))
+    const isOwnEnd = !isCutShort(result);
+    if (isOwnEnd && !hasChildren && isUnstarted(result, listedStatuses))
       return {
         failed: `the executor did not start (exit status ${result.exitStatus})`,
         isOfHost: true,
@@ -317,9 +331,12 @@ export class Explorer {
     const runsWell =
       explore.coverage !== null &&
       lease.rank !== RANKS.failingSeed &&
-      batch.files.every(({ finding }) => finding === undefined);
-    if (!hasChildren && runsWell && lacksInstruction(result, listedStatuses))
+      batch.files.every(({ isInput, finding }) => !isInput || finding === undefined);
+    if (isOwnEnd && !hasChildren && runsWell && lacksInstruction(result, listedStatuses))
       return { failed: ILLEGAL_INSTRUCTION, isOfHost: true };
+    const isFinding = keeper.map.bugOf(lease.content ?? lease.item) !== undefined;
+    if (isOwnEnd && runsWell && !isFinding && showsCrash(execution))
+      this.#notices.noteCrash(lease.name ?? lease.item, result);
     const candidateOf = (file: MeasuredFile): LocalCandidate =>
       file.isInput
         ? {
@@ -401,13 +418,15 @@ export class Explorer {
 
   /** Why the campaign ends before its work does, or null. */
   get end(): FlockstepError | null {
-    const { end } = this.#keeper.map;
+    const { end, totals, totalsAtEnd } = this.#keeper.map;
     if (end === undefined || end.view < this.#firstView) return null;
     if (end.cause === 'finding')
       return new FlockstepError('E_FINDING', 'stopped at a new finding (--stop-on-finding)');
     const { plateauMs } = this.#context.explore;
-    const time = plateauMs === null ? '' : ` for ${timeText(plateauMs)}`;
-    return new FlockstepError('E_INTERRUPTED', `stopped without new coverage${time} (--plateau)`);
+    return new FlockstepError(
+      'E_INTERRUPTED',
+      plateauText(plateauMs, totalsAtEnd ?? totals, totals),
+    );
   }
 
   /** Call this often. It reads the log when that is due, and never writes to the ledger. */
@@ -445,17 +464,38 @@ export class Explorer {
     if (this.end !== null) stop();
   }
 
-  /** The master starts nothing more. With `isNow`, running measurements are ended too. */
-  drain(isNow = false): void {
+  /** The master starts nothing more. */
+  drain(): void {
     this.#isDraining = true;
     this.#keeper.adoption.mayDefer = false;
     this.#seeds.stop();
-    if (isNow) this.#context.children.abort();
+  }
+
+  /** Also ends the running measurements. */
+  abort(): void {
+    this.drain();
+    this.#aborted.abort();
+    this.#context.children.abort();
+  }
+
+  /** Leaves this long to measure the children of the executions that the master is ending. */
+  abortAfter(delayMs: number): void {
+    const { clock, fatal } = this.#context;
+    const { signal } = this.#aborted;
+    clock
+      .sleep(delayMs, signal)
+      .then(() => {
+        if (signal.aborted) return;
+        this.#isOutOfTime = true;
+        this.abort();
+      })
+      .catch(fatal);
   }
 
   /** Call this when the master has no work left: reports what it has discarded. */
   async report(): Promise<void> {
     this.drain();
+    this.#notices.report();
     await this.#polling;
     const { discards, map } = this.#keeper;
     if (!discards.isEmpty || map.lastEntries.has(this.#context.incarnation))
@@ -468,7 +508,7 @@ export class Explorer {
   }
 
   async close(): Promise<void> {
-    this.drain(true);
+    this.abort();
     await this.#context.children.close();
   }
 }

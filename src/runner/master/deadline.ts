@@ -8,8 +8,8 @@
  */
 import type { Clock } from '../../base/ports/clock.ts';
 import type { FlockstepError } from '../../base/errors/errors.ts';
-import { graceWithin, reserveMs, DurationEstimate } from './rules/deadline.ts';
-import type { MasterControl } from './membership.ts';
+import { graceWithin, measuringMs, reserveMs, DurationEstimate } from './rules/deadline.ts';
+import type { MasterControl, Membership } from './membership.ts';
 import type { MasterOptions } from './options.ts';
 import type { MasterOutcome } from '../../coordinator/members/events.ts';
 
@@ -33,6 +33,13 @@ export const timeLimitReason = ({ leave, drain }: Requests): string =>
 /** Whether the time limit, and not a user, made this master kill its commands. */
 export const isTimeUp = ({ now }: Pick<MasterControl, 'now'>): boolean =>
   now.reason instanceof TimeUp;
+
+/** See `measuringMs`. */
+export const measuringMsOf = ({ options, control, ports }: Membership): number => {
+  const { maxTime, killGraceMs = 0 } = options;
+  const leftMs = (control.endsAtMs ?? Infinity) - ports.clock.now();
+  return measuringMs(killGraceMs, maxTime === undefined ? null : { totalMs: maxTime.ms, leftMs });
+};
 
 /** The error of a master's outcome. An interruption names the time limit, if that has caused it. */
 export const outcomeErrorOf = (

@@ -20,7 +20,7 @@ import { Ledger } from '../ledger/ledger.ts';
 import { warnOfAppeared } from '../changes/appeared-inputs.ts';
 import { Changes } from './changes.ts';
 import { StartNotices } from './start-notices.ts';
-import { isTimeUp } from './deadline.ts';
+import { isTimeUp, measuringMsOf } from './deadline.ts';
 import { isAskedToStop } from './enter.ts';
 import { hybridOf } from './hybrid.ts';
 import type { Membership } from './membership.ts';
@@ -290,6 +290,7 @@ export class JobWork {
       hasValidProof,
       explorer,
       hybrid,
+      measuringMs: () => measuringMsOf(firstMembership),
     });
     return { workload, explorer, hybrid };
   }

@@ -13,6 +13,7 @@ import { isFaultInjected } from '../../base/errors/fault-points.ts';
 import { STAGE_DIRECTORY } from '../../base/records/output-layout.ts';
 import type { FoundInput, MissingContent } from '../../base/ports/inputs.ts';
 import type { Inventory, OutputFile } from '../../base/ports/results.ts';
+import { printable } from '../../base/strings/words.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
 import type { CommandResult, Settlement } from '../../base/ports/workers.ts';
 import {
@@ -173,7 +174,7 @@ export class AttemptOutcome {
   }
 
   /** One item stands for the others, which most likely have the same cause. */
-  warnOnce(subject: 'leftover' | 'replaced', text: string | undefined): void {
+  warnOnce(subject: 'overrun' | 'leftover' | 'replaced', text: string | undefined): void {
     if (text === undefined || this.warned.has(subject)) return;
     this.warned.add(subject);
     this.context.warn?.(text);
@@ -246,8 +247,29 @@ export class AttemptOutcome {
     const cause = interruptions.causeOf(lease, result?.interruptedBy !== undefined);
     const reason =
       cause === 'overrun' ? interruptions.whyLast(lease, result?.durationMs ?? 0) : null;
+    if (cause === 'overrun' && result !== undefined && this.context.options.explore !== undefined)
+      return this.endLongExecution(lease, result, reason !== null);
     if (reason === null) return this.releaseAttempt(lease, result, cause);
     return this.fail(lease, reason, { ...failure, final: true });
+  }
+
+  /**
+   * An execution that is too long for a whole run never fails. Its input runs again, because the next
+   * run may have more time, and the last overrun counts as the execution's timeout [P-169].
+   */
+  private endLongExecution(lease: Lease, result: CommandResult, isLast: boolean): Promise<void> {
+    if (result.hasLostChildren === true) return this.releaseAttempt(lease, result, 'overrun');
+    const next = isLast
+      ? 'the input is done (--max-interruptions)'
+      : 'the input runs again; give more time, or a --timeout that fits into a run';
+    this.warnOnce(
+      'overrun',
+      `the execution of ${printable(lease.name ?? lease.item)} was too long for this run: ` +
+        `its children count, and ${next}`,
+    );
+    if (!isLast) return this.releaseAttempt(lease, result, 'overrun');
+    const { isStopped: _isStopped, interruptedBy: _interruptedBy, ...ended } = result;
+    return this.finish(lease, { ...ended, timedOut: true });
   }
 
   private async reportSettlement(lease: Lease, settlement: Settlement): Promise<void> {

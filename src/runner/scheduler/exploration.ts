@@ -18,6 +18,8 @@ interface ExplorationContext extends Pick<WorkContext, 'options' | 'ledger' | 'h
   readonly explorer: Explorer;
   /** Null unless fuzzers may find new inputs at any time. */
   readonly hybrid: HybridPort | null;
+  /** How long children may still be measured if the commands are killed now. */
+  readonly measuringMs: () => number;
 }
 
 interface Pending {
@@ -121,7 +123,11 @@ export class Exploration implements Workload {
     if (hybrid !== null) loop.track(hybrid.stop());
   }
 
+  stopSoon(): void {
+    this.context.explorer.abortAfter(this.context.measuringMs());
+  }
+
   abort(): void {
-    this.context.explorer.drain(true);
+    this.context.explorer.abort();
   }
 }

@@ -618,7 +618,7 @@ export class Work {
   /** Also kills the running commands, whose leases are then released. */
   stopNow(): void {
     this.drain();
-    this.context.workload.abort();
+    this.context.workload.stopSoon();
     this.context.pool.killAll();
   }
 }

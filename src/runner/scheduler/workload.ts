@@ -63,7 +63,9 @@ export interface Workload {
   tick(loop: WorkLoop): void;
   /** Starts nothing more. */
   drain(loop: WorkLoop): void;
-  /** Also ends what is running. */
+  /** The commands are being killed. What they have left may be judged for a bounded time. */
+  stopSoon(): void;
+  /** Ends what is running at once. */
   abort(): void;
 }
 
@@ -81,6 +83,7 @@ export const plainWorkload = (usesOut: boolean): Workload => ({
   itemsOf: () => [],
   tick: () => undefined,
   drain: () => undefined,
+  stopSoon: () => undefined,
   abort: () => undefined,
 });
 

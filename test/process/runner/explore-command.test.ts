@@ -199,6 +199,40 @@ test('the files of an execution that runs out of time count', async (t) => {
   assert.deepEqual(job.contents('out/crashes'), ['child']);
 });
 
+test('the children of an execution count after a second signal', { skip }, async (t) => {
+  const job = prepare(t, 'printf E >"$2/c"; echo began >>marks; exec sleep 600');
+  job.build('-O0');
+  const options = '--coverage ./faulty --hang-timeout 60 --shutdown-grace 3600 --json';
+  const run = job.start(`${EXPLORE} ${options} -- ./executor {} {out}`);
+  await waitUntil(() => job.executions().length > 0, 'the execution');
+  run.child.kill('SIGINT');
+  run.child.kill('SIGHUP');
+  assert.equal(reportIn(await run.ended).remaining, 2);
+  assert.deepEqual(job.contents('out/corpus'), ['E', 'seed']);
+});
+
+test('a crash of the executor alone is named, and is no finding', { skip }, async (t) => {
+  const job = prepare(
+    t,
+    'ulimit -c 0; printf E >"$2/c"; grep -q E "$1" || kill -SEGV $$; exit 134',
+  );
+  job.build('-O0');
+  // The coverage build crashes on this seed too.
+  writeFileSync(job.path('in/crashing'), 'A');
+  const line = `${EXPLORE} --coverage ./faulty --hang-timeout 60 --accept-exit any`;
+  const { stderr } = await job.call(0, `${line} -- ./executor {} {out}`);
+  assert.match(stderr, /executor crashed on \S*seed \(SIGSEGV\)[^]*crashed on 2 inputs/);
+  assert.deepEqual(job.contents('out/crashes'), ['A']);
+});
+
+test('an exported SYMCC_NO_SYMBOLIC_INPUT is named, and does not reach SymCC', async (t) => {
+  const job = prepare(t, '[ -n "$SYMCC_NO_SYMBOLIC_INPUT" ] || printf c >"$SYMCC_OUTPUT_DIR/0"');
+  const where = { cwd: job.path('.'), environment: { SYMCC_NO_SYMBOLIC_INPUT: 'yes' } };
+  const { stderr } = await inProcess(`${EXPLORE} -- ./executor {}`.split(' '), where);
+  assert.match(stderr, /SYMCC_NO_SYMBOLIC_INPUT is ignored/);
+  assert.deepEqual(job.contents('out/corpus'), ['c', 'seed']);
+});
+
 /** Each execution leaves three children of known edges, two of them with a new signature. */
 const NEW_SIGNATURES = `seq 40 >"$2/.features"
 for name in a b; do echo $$ $name >"$2/$name"; shuf -n 20 -i 1-40 >"$2/$name.features"; done
@@ -317,7 +351,10 @@ test('verify checks the coverage log, and the files that it names', async (t) =>
   const job = prepare(t, 'echo 1 >"$2/.features"; echo child >"$2/c"; echo 2 >"$2/c.features"');
   await job.call(0, `${EXPLORE} -- ./executor {} {out}`);
   await job.call(0, 'status out');
-  assert.match((await job.call(0, 'verify out')).stdout, / [2-9] coverage records/);
+  assert.match(
+    (await job.call(0, 'verify out')).stdout,
+    / 2 items, [2-9] coverage records, 2 results/,
+  );
   const child = contentDigest(Buffer.from('child\n'));
   rmSync(job.path(`out/files/${child.slice(0, 2)}/${child}`));
   assert.match((await job.call(1, 'verify out')).stdout, new RegExp(`${child}: is missing`));

@@ -14,10 +14,30 @@ interface Place {
 /** SymCC takes standard input as symbolic only if SYMCC_INPUT_FILE is not set at all. */
 const FROM_STDIN = 'unset SYMCC_INPUT_FILE; exec "$@" <"$FLOCKSTEP_INPUT"';
 
+/** Users export this to build with SymCC. The values are those that SymCC reads as false. */
+const inheritsNoSymbolicInput = (): boolean =>
+  !/^(?:|0|off|no)$/i.test(process.env['SYMCC_NO_SYMBOLIC_INPUT'] ?? '');
+
+/** Warns of the exported variables with which SymCC would write fewer children, or none. */
+export const warnOfVariables = (
+  { engine, prunes }: ExploreOptions,
+  warn: (text: string) => void,
+): void => {
+  if (engine !== 'symcc') return;
+  if (inheritsNoSymbolicInput())
+    warn('SYMCC_NO_SYMBOLIC_INPUT is ignored, because SymCC would write no children with it');
+  if (!prunes && (process.env['SYMCC_AFL_COVERAGE_MAP'] ?? '') !== '')
+    warn(
+      'SYMCC_AFL_COVERAGE_MAP is set, so SymCC skips the branches in that file, ' +
+        'which all workers rewrite without a lock; unset it, or use --prune',
+    );
+};
+
 const symccVariables = (input: string, place: Place): Record<string, string> => ({
   SYMCC_OUTPUT_DIR: place.out,
   SYMCC_INPUT_FILE: input,
   SYMCC_ENABLE_LINEARIZATION: process.env['SYMCC_ENABLE_LINEARIZATION'] ?? '1',
+  ...(inheritsNoSymbolicInput() ? { SYMCC_NO_SYMBOLIC_INPUT: '' } : {}),
   ...(place.explore.prunes ? { SYMCC_AFL_COVERAGE_MAP: place.pruningMap } : {}),
 });
 

@@ -6,6 +6,12 @@ import { onFailure } from '../../../base/errors/expected-failures.ts';
 
 /** AFL++ replaces this word by the path of the input. */
 export const AFL_INPUT = '@@';
+/**
+ * The path of the input for a build that also gets it on standard input, because AFL++ gives /dev/null
+ * to a program with @@. Standard input is always a regular file here, which Linux opens anew under this
+ * path, with an offset of its own. Unlike /dev/stdin, the name cannot be removed, even by root.
+ */
+export const STDIN_PATH = '/dev/fd/0';
 
 export interface Harness {
   /** The main program is AFL++'s driver for `LLVMFuzzerTestOneInput`. */
@@ -90,7 +96,7 @@ const isLoopCount = (word: string): boolean => /^-\d+$/.test(word);
 
 /** Outside AFL++ the driver runs its arguments as files, but crashes if the first is an option. */
 export const standaloneDriverWords = (words: readonly string[]): string[] => {
-  const own = words.filter((word) => word !== AFL_INPUT && word !== '-');
+  const own = words.filter((word) => ![AFL_INPUT, STDIN_PATH, '-'].includes(word));
   return own[0]?.startsWith('-') === true ? [AFL_INPUT, ...own] : [...own, AFL_INPUT];
 };
 

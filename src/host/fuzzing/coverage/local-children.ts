@@ -32,7 +32,7 @@ import { killMarked } from '../../process/process-group.ts';
 import { makePrivateDirectory, scratchParent } from '../../workers/host-resources.ts';
 import { type Neighbours, newScratch, registerScratch } from '../../workers/neighbours.ts';
 import { BuildWatch } from './build-watch.ts';
-import { equipped } from './engines.ts';
+import { equipped, warnOfVariables } from './engines.ts';
 import { TargetChecks } from './target-checks.ts';
 import { Workspace, type Source } from './workspace.ts';
 import { ignoreFailure, isProgrammingError } from '../../../base/errors/expected-failures.ts';
@@ -69,6 +69,7 @@ export class LocalChildren implements ChildrenPort {
     this.#checks = new TargetChecks(options.warn, extension !== undefined || readsStdin);
     this.#builds = new BuildWatch(options.explore.coverage, options.warn);
     this.#neighbours = registerScratch(this.#root);
+    warnOfVariables(options.explore, options.warn);
   }
 
   outOf(batch: string): string {

@@ -40,17 +40,22 @@ const probe = async (build: CoverageBuild, directory: string): Promise<string> =
   }
 };
 
-/** Without `words`, the program gets the arguments of the coverage build. Throws E_USAGE. */
+/**
+ * Without `words`, the program gets the arguments of `coverageLine`. That is the line from which the
+ * coverage build was opened, because the `argv` of a libFuzzer harness names a file even with --stdin.
+ * Throws E_USAGE.
+ */
 export const withSanitizerBuild = async (
   coverage: CoverageBuild,
   [program = '', ...words]: readonly string[],
+  coverageLine: readonly string[] = coverage.argv,
 ): Promise<CoverageBuild> => {
   const located = locateProgram(program, process.env['PATH']);
   if (located.file === null) return refuse(located.refusal);
   const target = targetFileOf(located.file, words);
   const found = await hashFile(target, { maxBytes: Number.MAX_SAFE_INTEGER, follow: true });
   if (found.kind !== 'content') return refuse(`${program} ${found.text}`);
-  const own = words.length > 0 ? anchoredWords(words) : withoutWrappers(coverage.argv).slice(1);
+  const own = anchoredWords(words.length > 0 ? words : withoutWrappers(coverageLine).slice(1));
   // The constant changes the digest of jobs of earlier releases, which did not run kept inputs with this
   // build. Their corpus is therefore measured again.
   const parts = ['kept inputs', coverage.digest, found.sha256, portableWords(words)];

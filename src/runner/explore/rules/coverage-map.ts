@@ -28,6 +28,8 @@ export class CoverageMap {
   /** True while files that were kept under another program have not been measured again. */
   isStale = false;
   end: CoverageEntry['end'];
+  /** The totals in the entry that has set `end`. Null for a reader that began after that entry. */
+  totalsAtEnd: CoverageTotals | null = null;
   /** The number of each incarnation's last entry, if that entry keeps files. */
   readonly lastEntries = new Map<string, number>();
   #bits = new Uint8Array(MAP_BYTES);
@@ -87,6 +89,7 @@ export class CoverageMap {
     else this.lastEntries.delete(incarnation);
     if (entry.remeasured === true) this.isStale = false;
     this.end = entry.end ?? this.end;
+    if (entry.end !== undefined) this.totalsAtEnd = entry.totals;
     this.totals = entry.totals;
     this.number = number;
   }

@@ -25,6 +25,27 @@ export const graceWithin = (totalMs: number, graceMs: number): number => {
   return graceMs <= (1 - WORK_SHARE_MIN) * usableMs ? graceMs : Math.floor(usableMs / 2);
 };
 
+/** A stop that is meant to be immediate waits this long for measurements. */
+const MEASURING_MS = 5_000;
+/** This share of the reserve is left for storing the measured children, and for leaving. */
+const LEAVING_SHARE = 0.25;
+
+/**
+ * How long an exploration may measure children after it has begun to kill its commands. `limit` is the
+ * master's time limit, and what is left of it.
+ */
+export const measuringMs = (
+  graceMs: number,
+  limit: { readonly totalMs: number; readonly leftMs: number } | null,
+): number => {
+  const usualMs = graceMs + MEASURING_MS;
+  if (limit === null) return usualMs;
+  const reserve = reserveMs(limit.totalMs);
+  // The time limit of a master that has started a little earlier stops this one too.
+  const isNearLimit = limit.leftMs <= reserve + usualMs;
+  return isNearLimit ? Math.max(0, limit.leftMs - LEAVING_SHARE * reserve) : usualMs;
+};
+
 /** Number of recent durations on which the estimate is based. */
 const RECENT_MAX = 64;
 /** The estimate is 1.5 times the 90th percentile. */

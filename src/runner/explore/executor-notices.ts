@@ -1,0 +1,54 @@
+/** Warns of executions that have ended early without failing, which the summary would not show. */
+import type { CommandResult } from '../../base/ports/workers.ts';
+import { printable } from '../../base/strings/words.ts';
+
+/** The first input stands for the others, so a master gives each warning once. */
+export class ExecutorNotices {
+  private readonly warn: (text: string) => void;
+  private readonly said = new Set<string>();
+  private crashes = 0;
+
+  constructor(warn: (text: string) => void) {
+    this.warn = warn;
+  }
+
+  private warnOnce(subject: 'memory' | 'crash' | 'unmeasured', text: string): void {
+    if (!this.said.has(subject)) this.warn(text);
+    this.said.add(subject);
+  }
+
+  noteMemoryLimit(): void {
+    this.warnOnce(
+      'memory',
+      'an executor above --memory-limit was ended, and its children count; `flockstep results` names each such input',
+    );
+  }
+
+  /** For an input that the coverage build runs well. */
+  noteCrash(name: string, { signal, exitStatus }: CommandResult): void {
+    this.crashes += 1;
+    this.warnOnce(
+      'crash',
+      `the executor crashed on ${printable(name)} (${signal ?? `exit status ${exitStatus}`}), ` +
+        'but the coverage build does not, so this is no finding; ' +
+        'the children written before the crash count',
+    );
+  }
+
+  noteUnmeasured(name: string): void {
+    this.warnOnce(
+      'unmeasured',
+      `the run had to stop before it had measured the children of ${printable(name)}, ` +
+        'so that input runs again; --shutdown-grace or a lower --timeout leaves more time to measure',
+    );
+  }
+
+  /** Call this when the master has no work left. */
+  report(): void {
+    if (this.crashes < 2) return;
+    this.warn(
+      `only the executor crashed on ${this.crashes} inputs of this master; ` +
+        '`flockstep results --columns input,exit,signal` shows them',
+    );
+  }
+}

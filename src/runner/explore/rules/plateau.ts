@@ -1,0 +1,20 @@
+/** Words the end of a run at `--plateau`. */
+import type { CoverageTotals } from '../../../base/records/exploration/entry.ts';
+import { timeText } from '../../../base/strings/error-text.ts';
+import { plural } from '../../../base/strings/words.ts';
+
+/** Children are measured when their execution ends, so the coverage may still grow after `atStop`. */
+export const plateauText = (
+  plateauMs: number | null,
+  atStop: CoverageTotals,
+  last: CoverageTotals,
+): string => {
+  const edges = last.edges - atStop.edges;
+  const features = last.features - atStop.features;
+  if (features <= 0) {
+    const time = plateauMs === null ? '' : ` for ${timeText(plateauMs)}`;
+    return `stopped without new coverage${time} (--plateau)`;
+  }
+  const added = edges > 0 ? plural(edges, 'new edge') : plural(features, 'new hit count');
+  return `stopped by --plateau, but the work that was still running then found ${added}; give a longer --plateau`;
+};
