@@ -18,6 +18,11 @@ export class FailureLimit {
     this.limit = limit;
   }
 
+  /** Whether the job would stop if `more` further items failed. Call `check` first. */
+  wouldStop(counts: Ended, more: number): boolean {
+    return this.check({ ...counts, failed: counts.failed + more }) !== '';
+  }
+
   /** Returns why the job must stop, or ''. */
   check({ done, failedBefore = 0, ...counts }: Ended): string {
     const { limit } = this;

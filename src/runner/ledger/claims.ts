@@ -9,6 +9,7 @@ import type { Clock } from '../../base/ports/clock.ts';
 import { helperWaitMs, shardToHelp } from './rules/helping.ts';
 import { HostHealth, type Failure } from './rules/host-health.ts';
 import { lossesAlone } from './rules/lease.ts';
+import { OpenRetries } from './rules/open-retries.ts';
 import { inStartOrder, priorityOf, sharesOf } from './rules/order.ts';
 import { Draft, claimableIn, type Choice, type ShardState } from './rules/ledger.ts';
 import { REQUEST_OPERATIONS_MAX, type Outcome, type Request } from './rules/requests.ts';
@@ -21,9 +22,10 @@ import type { ShardLog } from './shard/shard.ts';
 
 /**
  * `alone` claims items that must run alone. `trial` claims items that have an attempt left after
- * this one. `too-large` claims items that no host can hold, in order to fail them.
+ * this one. `too-large` claims items that no host can hold, in order to fail them. `retry` claims
+ * only items that have failed before, and so lets them overtake the others.
  */
-export type ClaimFilter = 'any' | 'alone' | 'trial' | 'too-large';
+export type ClaimFilter = 'any' | 'alone' | 'trial' | 'too-large' | 'retry';
 
 /** Restricts claims by the needs of items (runner/scheduler/admission.ts). */
 export interface ClaimLimits {
@@ -53,6 +55,13 @@ const NEAR_TRANSACTIONS = 64;
 const WORKING_MS = 5_000;
 const SEARCH_PAUSE_FACTOR = 20;
 const LONG_SEARCH_MS = 5;
+/** The interval at which a master that claims retries first looks for those of other masters. */
+const RETRY_POLL_MS = 1_000;
+/**
+ * Another master takes a retry only when one of its commands ends. A faulty host must not use up the
+ * item's attempts before that, so it waits this many times as long as its attempt took.
+ */
+const RETRY_PATIENCE_DURATIONS = 10;
 
 /** The state of a master whose commands all fail quickly while another master is healthy. */
 export interface Trouble {
@@ -77,6 +86,8 @@ export class Claims {
   private waitingSinceMs: number | null = null;
   /** The shards to which this master has moved since its last lease. */
   private misses = 0;
+  private readonly retries = new OpenRetries();
+  private retriesPolledAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(context: ClaimContext) {
     this.context = context;
@@ -84,11 +95,12 @@ export class Claims {
   }
 
   /** Call this before each transaction is applied. */
-  note(transaction: Transaction, { items }: ShardState): void {
+  note(transaction: Transaction, { items, shard }: ShardState): void {
     const { clock, incarnation } = this.context;
     const isCounted = transaction.incarnation === incarnation;
     this.health.note(transaction, { items, atMs: clock.now(), isCounted });
     this.waits.note(transaction.operations);
+    this.retries.note(shard, transaction.operations);
   }
 
   /** Updates the health of the other members from their work reports. */
@@ -130,22 +142,33 @@ export class Claims {
     const actor = { incarnation, members: members() };
     const nowMs = clock.now();
     if (filter === 'too-large') return (_, state) => this.limits?.isTooLarge(state) === true;
-    return (item, state) =>
+    const durations = filter === 'retry' ? this.retryPatience : 0;
+    const isWanted: Choice = (item, state) =>
       this.wants?.(item) !== false &&
       !this.waits.isWaiting(item, state, nowMs) &&
       this.limits?.canHold(state, item) !== false &&
       (lossesAlone(state) !== null) === (filter === 'alone') &&
       (filter !== 'trial' || state.attempts + 1 < maxAttempts) &&
       !(owners.masters === 1 && isAheadOfList(state)) &&
-      !this.health.isForOthers(item, actor, nowMs);
+      !this.health.isForOthers(item, actor, nowMs, durations);
+    return filter === 'retry' ? this.retries.narrow(isWanted) : isWanted;
+  }
+
+  /** The masters of a large view do not look for each other's retries. */
+  private get retryPatience(): number {
+    return this.isLargeView ? 0 : RETRY_PATIENCE_DURATIONS;
   }
 
   /** Whether any shard may have an item for this master. */
   has(filter: ClaimFilter): boolean {
     const now = this.context.clock.now();
     if (now < (this.noneUntilMs.get(filter) ?? now)) return false;
-    const has = this.candidateShards(this.choiceOf(filter)).length > 0;
-    if (has) return true;
+    const isWanted = this.choiceOf(filter);
+    const logs =
+      filter === 'retry'
+        ? [...this.shardsToPoll(), ...this.shardsKnownToHold(isWanted)]
+        : this.candidateShards(isWanted);
+    if (logs.length > 0) return true;
     // Every pending item may be too large, wait or be unwanted, and passing over them all is too slow
     // to repeat for each question.
     const searchedMs = this.context.clock.now() - now;
@@ -153,6 +176,47 @@ export class Claims {
     if (isLong || this.limits !== null || this.waits.size > 0)
       this.noneUntilMs.set(filter, now + SEARCH_PAUSE_FACTOR * searchedMs);
     return false;
+  }
+
+  private shardsKnownToHold(isWanted: Choice): ShardLog[] {
+    const { owners, incarnation } = this.context;
+    return owners.inOrder.filter(
+      ({ state }) => claimableIn(state, incarnation, { count: 1, isWanted }) > 0,
+    );
+  }
+
+  /**
+   * The logs in which another master may have left a retry to this one (rules/host-health.ts), if
+   * they are cheap to read.
+   */
+  private shardsToPoll(): ShardLog[] {
+    const { owners, clock } = this.context;
+    if (this.isLargeView || clock.now() - this.retriesPolledAtMs < RETRY_POLL_MS) return [];
+    return owners.inOrder.filter(
+      (log) => this.unread(log) > 0 && this.unread(log) <= NEAR_TRANSACTIONS,
+    );
+  }
+
+  private async shardsWithRetries(isWanted: Choice): Promise<ShardLog[]> {
+    const polled = this.shardsToPoll();
+    await Promise.all(polled.map((log) => log.refresh()));
+    if (polled.length > 0) this.retriesPolledAtMs = this.context.clock.now();
+    return this.shardsKnownToHold(isWanted);
+  }
+
+  /** Whether this master holds the item, or only waits for the time at which it may claim it. */
+  isHeldOrDeferred(item: string, state: ItemState): boolean {
+    const { incarnation, members, clock } = this.context;
+    if (state.phase !== 'pending') return state.phase === 'leased' && state.owner === incarnation;
+    return (
+      this.waits.isWaiting(item, state, clock.now()) ||
+      this.health.isForOthers(
+        item,
+        { incarnation, members: members() },
+        clock.now(),
+        this.retryPatience,
+      )
+    );
   }
 
   /** Whether a preferred shard has an item of rank 0, which no item of another shard precedes. */
@@ -242,7 +306,9 @@ export class Claims {
     // A failed claim updates the state, so each turn chooses from newer information.
     for (let turn = 0; turn <= logs.length && leases.length === 0; turn++) {
       const submitted: Promise<Outcome>[] = [];
-      const found = await this.shardsWithItems({ count, claimable, isWanted });
+      const found = await (filter === 'retry'
+        ? this.shardsWithRetries(isWanted)
+        : this.shardsWithItems({ count, claimable, isWanted }));
       const queues = found.map(({ state }) => new Draft(state, incarnation).pending(isWanted));
       const admits = filter === 'too-large' ? undefined : this.limits?.newBudget();
       const shares = sharesOf(queues, { count, fewQueues: isBulk && owners.masters > 1, admits });

@@ -3,6 +3,8 @@ import type { Lease } from '../ledger/ledger.ts';
 import { inStartOrder } from '../ledger/rules/order.ts';
 import type { WorkContext } from './context.ts';
 
+const isRetry = ({ attempts }: Lease): boolean => attempts > 1;
+
 export class LeaseQueue {
   private readonly context: WorkContext;
   private queue: Lease[] = [];
@@ -21,8 +23,17 @@ export class LeaseQueue {
     return this.queue;
   }
 
+  get retryCount(): number {
+    return this.queue.filter(isRetry).length;
+  }
+
+  private sorted(leases: readonly Lease[]): Lease[] {
+    if (this.context.options.maxFailures === undefined) return inStartOrder(leases);
+    return [...leases.filter(isRetry), ...inStartOrder(leases.filter((lease) => !isRetry(lease)))];
+  }
+
   add(leases: readonly Lease[]): void {
-    this.queue = inStartOrder([...this.queue, ...leases]);
+    this.queue = this.sorted([...this.queue, ...leases]);
   }
 
   /** Adds a lease that has had its turn and waited for its input. */
@@ -33,7 +44,7 @@ export class LeaseQueue {
   /** Adds a lease that a worker has returned unstarted. */
   addReturned(lease: Lease): void {
     if (this.context.workload.stagesOut) this.staged.add(lease);
-    this.queue = inStartOrder([lease, ...this.queue]);
+    this.queue = this.sorted([lease, ...this.queue]);
   }
 
   take(): Lease | undefined {

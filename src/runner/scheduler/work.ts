@@ -3,13 +3,14 @@
  * attempt-outcome.ts. runner/commit/commit.ts lists the steps after that, and what a crash after each
  * leaves. What differs between kinds of jobs is in workload.ts, and between pools in slots.ts.
  *
- * Four parts decide how much the loop claims and starts. Each `tick` asks all of them.
+ * Five parts decide how much the loop claims and starts. Each `tick` asks all of them.
  *
  *   part      while                                   the loop                      until
  *   gate      a hold is placed, or the master drains  claims and starts nothing     the hold is lifted
  *   prefetch  commands are quick                      claims leases ahead           they are slow, or others idle
  *   backlog   too many outcomes are not stored yet    starts nothing                they are stored
  *   backoff   only this host's commands fail at once  claims one item now and then  one succeeds, or all fail
+ *   failures  open retries may reach --max-failures   claims only retries           one succeeds, or they fail
  */
 import { CommitPath } from '../commit/commit.ts';
 import { invariant } from '../../base/errors/assert.ts';
@@ -90,6 +91,7 @@ export class Work {
   /** Starts, commits and releases that are in progress. */
   private readonly tasks = new Set<Promise<void>>();
   private isAdvanceDue = false;
+  private hasWarnedOfHold = false;
   private awaitsDemand: boolean;
   private readonly backoff = new FailureBackoff();
   /** Also checked after a stop, so that all masters report the cause that one of them detected. */
@@ -371,10 +373,25 @@ export class Work {
     if (this.slots.freeCount > 0) this.interruptions.noteReady();
     this.admission?.observe();
     const startsMore = mayStart(this.gate) && !this.backlog.blocksStarts;
+    const holdsNewItems = startsMore && limit === Infinity && this.failures.holdsNewItems;
+    if (holdsNewItems) this.holdNewItems();
     if (startsMore) this.fillSlots();
     if (!this.mayDelayRequests) this.context.ledger.batch.flush();
     this.releaseSurplus();
-    if (startsMore && mayClaim(this.gate, this.inProgressCount)) this.claimMore(limit);
+    if (startsMore && mayClaim(this.gate, this.inProgressCount))
+      this.claimMore(limit, holdsNewItems);
+  }
+
+  private holdNewItems(): void {
+    const { queue, context } = this;
+    const count = queue.length - queue.retryCount;
+    if (count > 0) this.track(queue.releaseLast(count));
+    const { pending, delayed = 0 } = context.ledger.counts();
+    if (this.hasWarnedOfHold || delayed === 0 || delayed === pending) return;
+    this.hasWarnedOfHold = true;
+    context.warn?.(
+      'so many items in a row have failed that --max-failures may stop the job: new items wait for their retries',
+    );
   }
 
   /**
@@ -414,11 +431,18 @@ export class Work {
     }
   }
 
-  private claimMore(limit: number): void {
+  private claimMore(limit: number, holdsNewItems: boolean): void {
     if (this.admission?.isFull === true || this.contents.isFull) return;
     if (this.context.workload.holdsClaims) return;
     const ahead = this.slots.takesLeasesAhead ? this.prefetch.leaseCount() : 0;
     const free = this.slots.claimableCount(this.starting);
+    if (limit === Infinity && this.failures.isLimited) {
+      // A retry does not wait for the leases that were claimed ahead.
+      const room = free + Math.min(ahead, this.context.pool.size) - this.queue.retryCount;
+      if (room > 0 && this.context.ledger.claims.has('retry'))
+        return this.beginClaim(room, 'retry');
+    }
+    if (holdsNewItems) return;
     const wanted = Math.min(limit, free + ahead - this.queue.length);
     // Busy workers let the queue drain to half, so that each claim takes many leases.
     if (wanted <= 0 || (this.isBusy && wanted < ahead / 2)) return;
@@ -431,6 +455,10 @@ export class Work {
     const count = filter === 'any' ? this.fairShare.allow(wanted, held) : wanted;
     if (count === 0) return;
     if (filter === 'trial') this.backoff.pause(this.context.clock.now());
+    this.beginClaim(count, filter);
+  }
+
+  private beginClaim(count: number, filter: ClaimFilter): void {
     this.step({ kind: 'claim-began', leases: filter === 'alone' ? 'alone' : 'shared' });
     this.claim(filter === 'alone' ? 1 : count, filter).then(
       () => {
@@ -580,8 +608,13 @@ export class Work {
       const { options } = this.context;
       if (failureOf(result, options, this.draining, limitsOf(lease, options)) === null) {
         this.backlog.noteSuccess();
+        this.failures.noteSuccess(lease);
         this.warnOfPipe(assignment, result);
-      } else this.backlog.noteFailure(result.durationMs, this.outcome.isLastAttempt(lease, result));
+      } else {
+        const isLast = this.outcome.isLastAttempt(lease, result);
+        this.backlog.noteFailure(result.durationMs, isLast);
+        this.failures.noteFailure(lease, isLast);
+      }
     }
     const mayWait = this.hasSteadyQueue && result.exitStatus === 0;
     const looked = hasRun ? dependenciesAtEnd?.(mayWait, result.exitStatus !== 0) : undefined;

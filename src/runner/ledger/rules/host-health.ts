@@ -2,8 +2,8 @@
  * Tracks on which members an item has failed, and which members fail every item, for example
  * because their host lacks the program.
  *
- * A member leaves an item to others only while one of them may succeed, and for at most
- * ELSEWHERE_MS. Members may judge differently. That only affects which of them claims an item
+ * A member leaves an item to others only while one of them may succeed, and for a bounded
+ * time. Members may judge differently. That only affects which of them claims an item
  * first.
  */
 import type { Transaction } from '../../../base/records/record-kinds.ts';
@@ -45,8 +45,8 @@ interface MemberHealth {
 }
 
 export class HostHealth {
-  /** When each item failed on each member. */
-  private readonly failed = new Map<string, Map<string, number>>();
+  /** When each item failed on each member, and how long that attempt took. */
+  private readonly failed = new Map<string, Map<string, { atMs: number; durationMs: number }>>();
   private readonly members = new Map<string, MemberHealth>();
   /** The latest items that have failed for good. */
   readonly examples: Failure[] = [];
@@ -82,7 +82,10 @@ export class HostHealth {
         this.failed.delete(item);
         this.examples.push(failure);
         if (this.examples.length > EXAMPLES_MAX) this.examples.shift();
-      } else this.failed.set(item, (this.failed.get(item) ?? new Map()).set(incarnation, atMs));
+      } else {
+        const attempt = { atMs, durationMs: result?.durationMs ?? 0 };
+        this.failed.set(item, (this.failed.get(item) ?? new Map()).set(incarnation, attempt));
+      }
     }
   }
 
@@ -143,15 +146,20 @@ export class HostHealth {
     return reportedFailing ?? (isUnfit || failures >= Math.max(FAILURES_MIN, 2 * longest));
   }
 
-  /** Whether the item recently failed on this member, and a healthy member has not tried it yet. */
+  /**
+   * Whether the item recently failed on this member, and a healthy member has not tried it yet.
+   * `durations` extends the wait by that many times the duration of the failed attempt.
+   */
   isForOthers(
     item: string,
     { incarnation, members }: { readonly incarnation: string; readonly members: Iterable<string> },
     nowMs: number,
+    durations = 0,
   ): boolean {
     const failed = this.failed.get(item);
-    const atMs = failed?.get(incarnation);
-    if (failed === undefined || atMs === undefined || nowMs - atMs >= ELSEWHERE_MS) return false;
+    const own = failed?.get(incarnation);
+    if (failed === undefined || own === undefined) return false;
+    if (nowMs - own.atMs >= ELSEWHERE_MS + durations * own.durationMs) return false;
     for (const member of members) if (!failed.has(member) && !this.isFailing(member)) return true;
     return false;
   }

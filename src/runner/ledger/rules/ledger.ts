@@ -138,7 +138,11 @@ export const emptyShard = (
 });
 
 /** Whether a member wants to claim this pending item now. */
-export type Choice = (item: string, state: ItemState) => boolean;
+export interface Choice {
+  (item: string, state: ItemState): boolean;
+  /** The pending items to consider, in their order. Default: all, in the order of order.ts. */
+  readonly among?: (state: ShardState) => Iterable<string>;
+}
 
 /** Counts the pending items that this member may claim and wants, up to `count`. */
 export const claimableIn = (
@@ -244,7 +248,7 @@ export class Draft {
       !isForOthers(state, this.actor) &&
       isWanted(item, state);
     let passed = 0;
-    for (const item of this.base.pending) {
+    for (const item of isWanted.among?.(this.base) ?? this.base.pending) {
       const state = this.get(item);
       if (state !== undefined && isOpen(item, state)) yield [item, state];
       // Every claim passes the items that this host cannot run, so they must not be decoded each time.

@@ -1,0 +1,28 @@
+/** The items that have failed and get another attempt, as far as this master has read the logs. */
+import type { Operation } from '../../../base/records/items/item.ts';
+import type { Choice, ShardState } from './ledger.ts';
+
+export class OpenRetries {
+  private readonly byShard = new Map<number, Set<string>>();
+
+  note(shard: number, operations: readonly Operation[]): void {
+    const items = this.byShard.get(shard) ?? new Set<string>();
+    this.byShard.set(shard, items);
+    for (const operation of operations) {
+      const { kind } = operation;
+      if (kind === 'fail' && !operation.final) items.add(operation.item);
+      else if (kind === 'fail' || kind === 'complete' || kind === 'commit')
+        items.delete(operation.item);
+    }
+  }
+
+  /** Narrows a choice to the retries, in the order of their first failures. */
+  narrow(isWanted: Choice): Choice {
+    const isRetry: Choice = (item, state) => state.attempts > 0 && isWanted(item, state);
+    return Object.assign(isRetry, { among: (state: ShardState) => this.pendingIn(state) });
+  }
+
+  private *pendingIn({ shard, pending }: ShardState): Generator<string> {
+    for (const item of this.byShard.get(shard) ?? []) if (pending.has(item)) yield item;
+  }
+}
