@@ -155,6 +155,8 @@ export interface SettledLease {
   readonly token: number;
   readonly name?: string | null;
   readonly parameters?: Parameters;
+  /** Its position in the present list of inputs, if that differs from the parameter "#". */
+  readonly position?: number;
 }
 
 export interface ShutdownOutcome {

@@ -69,6 +69,8 @@ export const layout = {
     `epochs/${epoch}/selections/${selection}.listed`,
   selectionRefused: (epoch: string, selection: number): SharedPath =>
     `epochs/${epoch}/selections/${selection}.refused`,
+  /** The positions of the inputs in the last selections. */
+  orders: (epoch: string): SharedPath => `epochs/${epoch}/orders`,
   /** The list of items of each `add`. */
   additions: (epoch: string): SharedPath => `epochs/${epoch}/additions`,
   addition: (epoch: string, digest: string): SharedPath =>

@@ -130,6 +130,7 @@ export class EndedItems implements AttemptListener {
       item: lease.item,
       name: lease.name ?? null,
       place: placeOf(lease),
+      ...(lease.position !== undefined && { position: lease.position }),
       command: lineIn(
         assignment.directory,
         (assignment.argv.some(needsEscapes) ? shellLine : shellWords)(assignment.argv),

@@ -74,11 +74,10 @@ export const mastersWithGaps = async (
     .filter(({ incarnation }) => own.has(incarnation) || !members.has(incarnation));
 };
 
-/** `output` is the output directory, quoted for a shell. */
-export const gapWarning = (flag: OutputFlag, output: string): string => {
+/** `line` is the command line that gives what may be missing. */
+export const gapWarning = (flag: OutputFlag, line: string): string => {
   const cause = 'a master of this job was interrupted, or could not write';
   return flag === 'print'
-    ? `--print may have skipped items that had finished: ${cause}. ` +
-        `\`flockstep results ${output} --export DIR\` writes the output of every item`
-    : `--joblog may lack items that had finished: ${cause}. \`flockstep results ${output}\` lists every item`;
+    ? `--print may have skipped items that had finished: ${cause}. \`${line}\` prints the whole output`
+    : `--joblog may lack items that had finished: ${cause}. \`${line}\` lists every item`;
 };

@@ -11,6 +11,7 @@ import { outsideLines } from './selection-text.ts';
 import { openText, duration, plural, printable, shellWords } from '../../base/strings/words.ts';
 import { paint, wrap } from './format.ts';
 import { withKind } from '../../base/records/lock-kinds.ts';
+import type { LimitName } from '../../base/records/items/accepted-ends.ts';
 import { TO_REMAKE } from '../../base/ports/store.ts';
 
 export interface TextContext {
@@ -27,6 +28,8 @@ export interface TextContext {
   readonly suggestsExport?: boolean;
   /** What each failed command has said, by item key. */
   readonly messages?: ReadonlyMap<string, FailureMessage>;
+  /** How many of the done items were ended at each accepted limit. */
+  readonly limitEnds?: Readonly<Record<LimitName, number>> | null | undefined;
   /** Width of the terminal, for wrapping long messages. Without it they are not wrapped. */
   readonly columns?: number;
 }
@@ -93,9 +96,20 @@ const verdictOf = ({ earlier = 0, ...whole }: Report): Verdict => {
 const timeOf = ({ elapsedSeconds, exitCode }: Report): string =>
   `(${duration(elapsedSeconds)}, exit ${exitCode})`;
 
-const headline = (report: Report, colour: boolean): string => {
+const limitEndsText = ({ limitEnds }: TextContext): string => {
+  const { timeout = 0, memory = 0 } = limitEnds ?? {};
+  const parts = [
+    ...(timeout === 0 ? [] : [`${timeout} at the time limit`]),
+    ...(memory === 0 ? [] : [`${memory} at the memory limit`]),
+  ];
+  return parts.length === 0 ? '' : `, ${parts.join(' and ')}`;
+};
+
+const headline = (report: Report, context: TextContext): string => {
+  const { colour } = context;
   const [how, verdict, more = ''] = verdictOf(report);
-  return `${paint('flockstep', 'bold', colour)}: ${paint(verdict, how, colour)}${more} ${timeOf(report)}`;
+  const counts = more + limitEndsText(context);
+  return `${paint('flockstep', 'bold', colour)}: ${paint(verdict, how, colour)}${counts} ${timeOf(report)}`;
 };
 
 /** The failed items with one cause. `words` are the reason and the message of the first. */
@@ -222,15 +236,16 @@ const campaignRows = ({ campaign, published }: Report, { output }: TextContext):
 };
 
 /** A single line, for a master that leaves the full report to another one. */
-export const textLine = (report: Report, { colour }: TextContext): string => {
+export const textLine = (report: Report, context: TextContext): string => {
+  const { colour } = context;
   const { error } = report;
-  if (error === null) return `${headline(report, colour)}\n`;
+  if (error === null) return `${headline(report, context)}\n`;
   return `${paint('flockstep', 'bold', colour)}: ${printable(error.message)} ${timeOf(report)}\n`;
 };
 
 /** For quiet runs: only why the run failed. Refused inputs have been printed already. */
 export const textOfFailure = (report: Report, context: TextContext): string =>
-  [headline(report, context.colour), ...failedRows(report, context), ''].join('\n');
+  [headline(report, context), ...failedRows(report, context), ''].join('\n');
 
 /**
  * The text that `flockstep run` prints at its end. It ends with a newline.
@@ -244,7 +259,7 @@ export const textReport = (report: Report, context: TextContext): string => {
   const hasFiles =
     context.suggestsExport === true && report.published > 0 && report.campaign === undefined;
   return [
-    headline(report, context.colour),
+    headline(report, context),
     ...errorRows(report, context),
     ...outsideLines(report, report.incomplete).map((line) => `  ${line}`),
     ...refusedRows(report),

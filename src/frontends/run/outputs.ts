@@ -6,14 +6,14 @@
  * files, and long output is streamed. A failed write does not stop the job. The command fails at
  * its end (output.ts), and the next run reports the gap (output-gaps.ts).
  */
-import { createReadStream, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { unlink } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { FlockstepError, storeError, refuseUsage } from '../../base/errors/errors.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { RealDirectory } from '../../host/fs/directory.ts';
 import { LockProcess } from '../../host/fs/locks/lock-process.ts';
-import { plural, printable, shellWords } from '../../base/strings/words.ts';
+import { printable, shellWords } from '../../base/strings/words.ts';
 import type { Told } from '../../base/records/generated/told.ts';
 import type { FlagValues } from '../../library/options/flags.ts';
 import { JoblogLock } from '../../display/monitoring/joblog-lock.ts';
@@ -26,7 +26,7 @@ import {
   type MasterId,
   type OutputFlag,
 } from '../../display/monitoring/output-gaps.ts';
-import { DATA, failureWarning, noteWriteFailure, printMessage } from '../terminal/output.ts';
+import { DATA, failureWarning, noteWriteFailure } from '../terminal/output.ts';
 import type { Settings } from '../../library/options/settings.ts';
 import {
   flagsOf,
@@ -38,9 +38,11 @@ import type { SharedTerminal } from './terminal.ts';
 import { locksOfKind } from '../../base/ports/locks.ts';
 import type { LockKind } from '../../base/records/lock-kinds.ts';
 import { streams } from '../terminal/streams.ts';
+import { NEWLINE, printStream } from '../terminal/item-output.ts';
+import type { Report } from '../../jobs/reader/report-record.ts';
+import { printLine, unprintedWarning } from './unprinted.ts';
 
 const WAITING_BYTES_MAX = 16 * 1024 * 1024;
-const NEWLINE = 0x0a;
 
 /** Null if neither --print nor --joblog is given. Throws E_USAGE. */
 export const requestedOutput = (values: FlagValues, isOnePlace: boolean): OutputWishes | null => {
@@ -55,24 +57,17 @@ export const requestedOutput = (values: FlagValues, isOnePlace: boolean): Output
   return print || joblog !== null ? { print, keepOrder, tag, joblog } : null;
 };
 
-type Stream = 'stdout' | 'stderr';
-
 type Context = Pick<
   Settings,
   'output' | 'outputAsTyped' | 'dir' | 'localMasters' | 'master' | 'quiet'
 > & { readonly terminal: SharedTerminal };
 
-/** Inserts `tag` before each line. */
-const tagged = (bytes: Buffer, tag: Buffer, isLineStart: boolean): Buffer => {
-  const parts: Buffer[] = isLineStart ? [tag] : [];
-  for (let start = 0; start < bytes.length;) {
-    const end = bytes.indexOf(NEWLINE, start) + 1 || bytes.length;
-    parts.push(bytes.subarray(start, end));
-    if (end < bytes.length) parts.push(tag);
-    start = end;
-  }
-  return Buffer.concat(parts);
-};
+/** Whether this process starts all masters of the run, and so prints for all of them. */
+export const hasAllMasters = ({
+  master,
+  localMasters,
+}: Pick<Settings, 'master' | 'localMasters'>): boolean =>
+  master.size === localMasters && !master.join;
 
 export class Outputs {
   private readonly requested: OutputWishes;
@@ -81,6 +76,7 @@ export class Outputs {
   private readonly order: InOrder<EndedCommand> | null;
   private printed: Promise<void> = Promise.resolve();
   private waitingBytes = 0;
+  private printedCount = 0;
   /** Incarnations of the masters whose output this process writes. */
   private readonly own = new Set<string>();
   /** The masters of `own` that have reported all their items. */
@@ -141,9 +137,10 @@ export class Outputs {
   private add(message: EndedCommand): void {
     this.joblog?.add(message);
     if (!this.requested.print) return;
+    this.printedCount += 1;
     const ended = this.spillToFiles(message);
     if (this.order === null) this.queue(ended);
-    else this.order.add(ended.place, ended);
+    else this.order.add(ended.position ?? ended.place, ended);
   }
 
   /** The master sends no more messages. */
@@ -171,10 +168,26 @@ export class Outputs {
     for (const master of this.complete) await removeMarker(dir, master, flag);
     const gaps = await mastersWithGaps(dir, flag, this.own);
     if (gaps.length === 0) return;
-    const warning = gapWarning(flag, shellWords([outputAsTyped]));
-    // Also with --quiet: nothing else says that the output is incomplete.
-    this.context.terminal.write(`flockstep: warning: ${printable(warning)}\n`);
+    const line =
+      flag === 'print'
+        ? printLine(this.context, this.requested.tag)
+        : shellWords(['flockstep', 'results', outputAsTyped]);
+    this.warn(gapWarning(flag, line));
     if (isJobComplete) for (const master of gaps) await removeMarker(dir, master, flag);
+  }
+
+  /** Call this after `end`, in the process that reports the end of the job. */
+  reportUnprinted(report: Report): void {
+    const { context, requested } = this;
+    if (!requested.print) return;
+    const printed = hasAllMasters(context) ? this.printedCount : null;
+    const warning = unprintedWarning(report, printed, printLine(context, requested.tag));
+    if (warning !== null) this.warn(warning);
+  }
+
+  /** Also with --quiet: nothing else says that the output is incomplete. */
+  private warn(text: string): void {
+    this.context.terminal.write(`flockstep: warning: ${printable(text)}\n`);
   }
 
   private fail(flag: OutputFlag, failure: FlockstepError): void {
@@ -217,42 +230,14 @@ export class Outputs {
   private async print(ended: EndedCommand): Promise<boolean> {
     let isEnded = true;
     for (const stream of ['stdout', 'stderr'] as const) {
-      const last = await this.printStream(ended, stream).catch((error: unknown) => {
-        this.fail('print', storeError('read', ended[stream].file?.path ?? stream, error));
-        return null;
-      });
+      const last = await printStream(ended, stream, this.requested.tag).catch(
+        (failure: FlockstepError) => {
+          this.fail('print', failure);
+          return null;
+        },
+      );
       if (last !== null && streams[stream].isTTY) isEnded = last === NEWLINE;
     }
     return isEnded;
-  }
-
-  /** Returns the last byte written. */
-  private async printStream(ended: EndedCommand, stream: Stream): Promise<number | null> {
-    const { base64, file, bytes } = ended[stream];
-    const name = ended.name ?? ended.item.slice(0, 12);
-    const tag = this.requested.tag
-      ? Buffer.from(`${streams[stream].isTTY ? printable(name) : name}\t`)
-      : null;
-    let last: number | null = null;
-    let written = 0;
-    const pass = async (chunk: Buffer): Promise<void> => {
-      const isLineStart = last === null || last === NEWLINE;
-      await DATA[stream].writeInBackground(tag === null ? chunk : tagged(chunk, tag, isLineStart));
-      last = chunk.at(-1) ?? last;
-      written += chunk.length;
-    };
-    if (base64 !== '') await pass(Buffer.from(base64, 'base64'));
-    if (file !== null && streams[stream].writable)
-      for await (const chunk of createReadStream(file.path)) await pass(chunk as Buffer);
-    if (tag !== null && last !== null && last !== NEWLINE) {
-      await DATA[stream].writeInBackground(Buffer.from('\n'));
-      last = NEWLINE;
-    }
-    if (written < bytes && streams[stream].writable) {
-      const words = `${stream} had ${plural(bytes, 'byte')} and was cut; --max-output keeps more`;
-      const isLineOpen = streams.stderr.isTTY && last !== NEWLINE;
-      await printMessage(`${isLineOpen ? '\n' : ''}flockstep: ${printable(name)}: ${words}\n`);
-    }
-    return last;
   }
 }

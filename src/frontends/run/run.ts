@@ -47,7 +47,8 @@ import { placementOf } from '../../jobs/site/launcher.ts';
 import { combinedReport, nothingReported, remarks, runLocalMasters } from './local-masters.ts';
 import { Notes } from './notes.ts';
 import { wantsMetricsOrNotify, MetricsAndNotify, type MayNotify } from './metrics-and-notify.ts';
-import { Outputs, requestedOutput } from './outputs.ts';
+import { countLimitEnds } from './limit-ends.ts';
+import { hasAllMasters, Outputs, requestedOutput } from './outputs.ts';
 import {
   errorText,
   printJsonOrNoteFailure,
@@ -141,7 +142,12 @@ const plainContext = ({ outputAsTyped, commandName }: Settings): TextContext => 
  */
 type Part = 'whole' | 'line' | 'failure';
 
-const finalText = (settings: Settings, report: Report, part: Part): string => {
+const finalText = (
+  settings: Settings,
+  report: Report,
+  part: Part,
+  limitEnds: TextContext['limitEnds'],
+): string => {
   const { error, view, exitCode } = report;
   // Before a view was joined, the report has nothing but the cause.
   if (error !== null && (part === 'failure' || view === null || settings.quiet))
@@ -153,7 +159,7 @@ const finalText = (settings: Settings, report: Report, part: Part): string => {
   const render = part === 'line' ? textLine : settings.quiet ? textOfFailure : textReport;
   // A write failure changes the status here, and gets a line of its own afterwards.
   const shown = { ...report, exitCode: withWriteFailures(report).exitCode };
-  return render(shown, contextOf(settings, report));
+  return render(shown, { ...contextOf(settings, report), limitEnds });
 };
 
 /**
@@ -181,9 +187,11 @@ const conclude = async (
   const { items, published: done, failed } = report;
   await monitoring?.endMetrics(withWriteFailures(final).exitCode, { items, done, failed });
   if (settings.json && part !== 'failure') await printJsonOrNoteFailure(withWriteFailures(final));
-  if (settings.isEmbedded !== true) await printMessage(finalText(settings, final, part));
+  const limitEnds = part === 'whole' ? await countLimitEnds(settings, report) : null;
+  if (settings.isEmbedded !== true) await printMessage(finalText(settings, final, part, limitEnds));
   const last = withWriteFailures(final);
-  await monitoring?.end(last, part === 'whole' ? textReport(last, plainContext(settings)) : null);
+  const plain = { ...plainContext(settings), limitEnds };
+  await monitoring?.end(last, part === 'whole' ? textReport(last, plain) : null);
   return final.exitCode;
 };
 
@@ -261,11 +269,13 @@ const concludeOne = async (
     readonly startedMs: number;
     readonly monitoring: MetricsAndNotify | null;
     readonly hooks: MasterHooks;
+    readonly outputs: Outputs | null;
   },
 ): Promise<number> => {
   const elapsedMs = performance.now() - run.startedMs;
   const report = reportOf(outcome, { run: settings.master.run, elapsedMs });
   const part = partToPrint(settings, outcome);
+  if (part === 'whole') run.outputs?.reportUnprinted(report);
   const failure = part === 'whole' ? await finishJob(settings, report) : null;
   if (failure !== null) run.hooks.onOutcome?.({ ...outcome, ...failure });
   return conclude(settings, { ...report, ...failure }, { part, monitoring: run.monitoring });
@@ -350,7 +360,7 @@ const runOne = async (
     progress.finish();
   }
   for (const message of handedOver) await printMessage(message);
-  return concludeOne(settings, outcome, { startedMs, monitoring, hooks });
+  return concludeOne(settings, outcome, { startedMs, monitoring, hooks, outputs });
 };
 
 const runMany = async (
@@ -381,6 +391,7 @@ const runMany = async (
     report = combinedReport(run);
     for (const line of remarks(run, report)) await printMessage(`${line}\n`);
     if (report === null) throw nothingReported(run);
+    outputs?.reportUnprinted(report);
   } catch (error) {
     const outcome = failedOutcome(error);
     const elapsedMs = performance.now() - startedMs;
@@ -439,8 +450,7 @@ export const runOrMaster = async (parsed: Parsed, hooks: MasterHooks = {}): Prom
   // The parent `run` has already checked the limits for all its masters.
   if (settings.parent === null)
     checkResources({ masters: settings.localMasters, workers: settings.master.workers });
-  const { join, size } = settings.master;
-  const isOnePlace = settings.parent !== null || (size === settings.localMasters && !join);
+  const isOnePlace = settings.parent !== null || hasAllMasters(settings);
   const requested = {
     outputs: requestedOutput(parsed.values, isOnePlace),
     flags: parsed.values,

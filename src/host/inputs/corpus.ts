@@ -35,6 +35,8 @@ import type {
 import { catalogInMemory, type SourceCatalog } from '../../base/ports/sources.ts';
 import { outputLayout } from '../../base/records/output-layout.ts';
 import type { InputSource } from './files/source.ts';
+import { storingOrder } from './stored-order.ts';
+import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { InputStore, openStored } from './files/store.ts';
 import { Inputs, type InputsOptions } from './files/file-inputs.ts';
 import { MultipliedFiles, openFile } from './files/multiplied.ts';
@@ -84,6 +86,8 @@ export interface CorpusOptions extends Partial<Omit<InputsOptions, 'bytesMax' | 
   readonly store?: InputStore;
   /** See `InputPort.inputOptions`. */
   readonly inputOptions?: string;
+  /** The coordination directory, if scans are to store the order of the inputs there. */
+  readonly storesOrderIn?: SharedDirectory;
   /** See `RootsOptions.isAddition`. */
   readonly isAddition?: boolean;
 }
@@ -101,6 +105,8 @@ export class RealCorpus extends ResultStore implements CorpusPort {
   private readonly optionsDigest: string | undefined;
   private readonly skipsPipes: boolean;
   private readonly stepOptions: Pick<CorpusOptions, 'step' | 'epoch' | 'isPreview'>;
+  private readonly storesOrderIn: SharedDirectory | undefined;
+  private selection = 0;
   private step: EnteredStep | undefined;
 
   constructor(options: CorpusOptions) {
@@ -120,6 +126,7 @@ export class RealCorpus extends ResultStore implements CorpusPort {
     const bytesMax = options.itemBytesMax ?? ITEM_BYTES_MAX_DEFAULT;
     this.output = output;
     this.stepOptions = options;
+    this.storesOrderIn = options.storesOrderIn;
     this.enterStep(null);
     this.optionsDigest = options.inputOptions;
     this.skipsPipes = options.skipsPipes === true && options.watch !== true;
@@ -166,6 +173,7 @@ export class RealCorpus extends ResultStore implements CorpusPort {
   }
 
   enterJob(job: EnteredJob): void {
+    this.selection = job.selection;
     this.enterStep(job);
     const entered = this.step?.job ?? job;
     this.inputs.roots.job = this.product?.enter(entered) ?? entered;
@@ -179,7 +187,11 @@ export class RealCorpus extends ResultStore implements CorpusPort {
   scan(share: ScanShare): AsyncIterable<ScanEntry> {
     const scanAll = (part: ScanShare): AsyncIterable<ScanEntry> =>
       this.step?.scan(part, (own) => this.scanOwn(own)) ?? this.scanOwn(part);
-    return this.owners?.scan(share, scanAll) ?? scanAll(share);
+    const entries = this.owners?.scan(share, scanAll) ?? scanAll(share);
+    const { storesOrderIn: directory, selection } = this;
+    // A filtered scan cannot count positions.
+    if (directory === undefined || selection <= 1 || share.only !== undefined) return entries;
+    return storingOrder(entries, share, { directory, epoch: this.stepOptions.epoch, selection });
   }
 
   private scanOwn(given: ScanShare): AsyncIterable<ScanEntry> {

@@ -34,7 +34,6 @@ import { folderOfEntry, leftoverKindOf, type LeftoverKind, type Present } from '
 import { ExportLosses } from './losses.ts';
 import { hasViewsOf } from '../reader/records.ts';
 import { faultOfFile } from '../store/damage.ts';
-import { LOST_RECORD } from '../store/lost-results.ts';
 import { forEachConcurrently } from '../../base/async/queues.ts';
 import { writeErrorsFromLogs } from './logged-errors.ts';
 import { rivalsOf } from './rivals.ts';
@@ -207,16 +206,9 @@ export class Export {
   /** Null if the command has left nothing. An unusable result is counted or noted. */
   private async wholeRecordOf(result: ItemResult): Promise<Result | null | 'unusable'> {
     if (result.path === null) return null;
-    const { records, epoch } = this.source;
-    const found = records.of(result);
-    const isOther =
-      found?.epoch === epoch && (result.startedAt ?? found.startedAt) !== found.startedAt;
-    const record = found === null || isOther ? await this.losses.committedRecord(result) : found;
-    if (record === null) {
-      if (await this.losses.hasLostRecord(result)) this.losses.note(result, LOST_RECORD);
-      else this.counts.missing += 1;
-      return 'unusable';
-    }
+    const record = await this.losses.recordOf(result, this.source.records);
+    if (record === 'unread') this.counts.missing += 1;
+    if (record === 'unread' || record === 'lost') return 'unusable';
     const loss = await this.losses.check(record);
     if (loss !== null) this.losses.note(result, loss);
     return loss === null ? record : 'unusable';

@@ -1,6 +1,6 @@
-/** Exports the standard errors that only the logs of the job hold. */
+/** Reads and exports the standard errors that only the logs of the job hold. */
 import { digestOf, type ExportGuard } from './guard.ts';
-import { findJob } from '../reader/open.ts';
+import { findJob, type JobReader } from '../reader/open.ts';
 import { extractLog, type LogEntry } from '../reader/logs/log-reader.ts';
 import { forEachConcurrently } from '../../base/async/queues.ts';
 import { WRITES_AT_ONCE } from './tree.ts';
@@ -25,6 +25,16 @@ function* lastErrors(entries: Iterable<LogEntry>): Generator<readonly [string, B
     } else if (entry.kind === 'output' && entry.stream === 'stderr') chunks.push(entry.bytes);
   if (item !== null) yield [item, Buffer.concat(chunks)];
 }
+
+/** The standard error of each of these items that the logs have. */
+export const readLoggedErrors = (
+  job: JobReader | null,
+  items: ReadonlySet<string>,
+): ReadonlyMap<string, Buffer> => {
+  if (job === null || items.size === 0) return new Map();
+  const entries = extractLog(job.directory.root, job.view.epoch, ({ item }) => items.has(item));
+  return new Map(lastErrors(entries));
+};
 
 /**
  * A command that succeeded without output has no record, so its standard error is only in the logs.

@@ -1,6 +1,6 @@
 /**
- * Keeps an export from writing a result whose stored files are missing or damaged, and names those
- * results.
+ * Keeps an export and `results --print` from writing a result whose stored files are missing or damaged,
+ * and names those results.
  */
 import { join } from 'node:path';
 import { freshStatus } from '../../host/fs/file-stamp.ts';
@@ -25,7 +25,9 @@ const NAMES_SHOWN = 10;
 export class ExportLosses {
   readonly found: { readonly name: string; readonly loss: Loss }[] = [];
   private readonly output: string;
-  private readonly tree: ExportTree;
+  /** Null if no file will be linked. */
+  private readonly tree: ExportTree | null;
+  private readonly epoch: string | null;
   private readonly losses: Losses;
   private readonly records: ResultRecords;
   private readonly dir: string | null;
@@ -36,12 +38,13 @@ export class ExportLosses {
 
   constructor(
     { output, dir, epoch }: ResultsPlace & { readonly epoch: string | null },
-    tree: ExportTree,
+    tree: ExportTree | null,
   ) {
     this.dir = epoch === null ? null : dir;
     this.records = new ResultRecords(output);
     this.output = output;
     this.tree = tree;
+    this.epoch = epoch;
     this.losses = new Losses(output);
   }
 
@@ -54,10 +57,22 @@ export class ExportLosses {
     return states[shardOf(item, shards)]?.items.get(item);
   }
 
+  /** Notes a record that is lost. One that is 'unread' may be there on the next try. */
+  async recordOf(result: ItemResult, records: ResultRecords): Promise<Result | 'lost' | 'unread'> {
+    const found = records.of(result);
+    const isOther =
+      found?.epoch === this.epoch && (result.startedAt ?? found.startedAt) !== found.startedAt;
+    const record = found === null || isOther ? await this.committedRecord(result) : found;
+    if (record !== null) return record;
+    if (!(await this.hasLostRecord(result))) return 'unread';
+    this.note(result, LOST_RECORD);
+    return 'lost';
+  }
+
   /**
    * The ledger holds a small record until a master has published it. Null unless its files are stored.
    */
-  async committedRecord({ item, status, startedAt }: ItemResult): Promise<Result | null> {
+  private async committedRecord({ item, status, startedAt }: ItemResult): Promise<Result | null> {
     const job = status === 'done' ? await this.job() : null;
     const sealed = job === null ? undefined : (await this.stateOf(job, item))?.sealed;
     const record = sealed === undefined ? null : parseInlineResult(sealed);
@@ -65,15 +80,15 @@ export class ExportLosses {
   }
 
   /** Continues "N results could not be read". Only a master completes a record. */
-  async adviceForUnread(): Promise<string> {
+  async adviceForUnread(action: 'export' | 'print' = 'export'): Promise<string> {
     const liveness = await (await this.job())?.members();
     return liveness?.members.some(({ alive }) => alive) === false
-      ? ', and no master is alive: repeat the line that ran the job, then export again'
+      ? `, and no master is alive: repeat the line that ran the job, then ${action} again`
       : ', try again';
   }
 
   /** For a row whose record was not found. False if a run may be writing or replacing that record. */
-  async hasLostRecord({ item }: ItemResult): Promise<boolean> {
+  private async hasLostRecord({ item }: ItemResult): Promise<boolean> {
     const job = await this.job();
     if (job === null) return true;
     const { phase, grants: token = 0 } = (await this.stateOf(job, item)) ?? {};
@@ -93,7 +108,7 @@ export class ExportLosses {
     for (const content of contentsOf(record, this.output)) {
       const path = join(this.output, content.path);
       const status = freshStatus(path);
-      if (status !== null && hasStamp(status, content) && this.tree.links(path, status, content))
+      if (status !== null && hasStamp(status, content) && this.tree?.links(path, status, content))
         continue;
       const fault = await faultOfFile(path);
       if (fault !== null) reason ??= `${content.label} ${fault}`;
@@ -102,7 +117,7 @@ export class ExportLosses {
   }
 
   /** The lines for the user. Also sees to it that the advised run finds a damaged record. */
-  async conclude(): Promise<string[]> {
+  async conclude(written: 'exported' | 'printed' = 'exported'): Promise<string[]> {
     const { found } = this;
     if (found.length === 0) return [];
     const job = await this.job();
@@ -110,7 +125,7 @@ export class ExportLosses {
       await new ContentIndex(job.directory, job.view.epoch).discard();
     const lines = found
       .map(({ name, loss }) =>
-        printable(`${name} is ${loss.state}, and not exported: ${loss.reason}`),
+        printable(`${name} is ${loss.state}, and not ${written}: ${loss.reason}`),
       )
       .toSorted();
     const more = lines.splice(NAMES_SHOWN).length;

@@ -316,7 +316,15 @@ const corpusPorts = (
       // Without its entry in the index, a record is read when it is next checked.
       const onPublished = (_: string, result: Result): void =>
         void index.note(result, options.output).catch(ignoreFailure);
-      return new RealCorpus({ ...options, onPublished, epoch, catalog, justWritten, skipsPipes });
+      return new RealCorpus({
+        ...options,
+        onPublished,
+        epoch,
+        catalog,
+        justWritten,
+        skipsPipes,
+        storesOrderIn: ports.directory,
+      });
     },
     nextIncarnation: () => {
       skipsPipes = wasOpened;

@@ -644,6 +644,8 @@ export const COMMANDS: readonly CommandSpec[] = [
       'done',
       'current',
       'findings',
+      'print',
+      'tag',
       'export',
       'all',
       'output',
@@ -652,11 +654,13 @@ export const COMMANDS: readonly CommandSpec[] = [
     meanings: {
       ...JOB_MEANINGS,
       all: 'also items that are running or waiting',
+      print: 'the stored output of the items, in the order of the inputs',
       export: 'write each input’s stdout, stderr and {out} files to DIR/NAME',
     },
     examples: [
       { line: 'flockstep results out', what: 'all items' },
       { line: 'flockstep results out --csv', what: 'for a spreadsheet' },
+      { line: 'flockstep results out --print', what: 'the output of all items' },
       { line: 'flockstep results out --failed --export failed', what: 'outputs of failed items' },
     ],
   },

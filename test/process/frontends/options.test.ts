@@ -27,6 +27,7 @@ const LINES: Readonly<Record<string, readonly string[]>> = {
   qualify: ['--create --dir check --output probed --lock flock --size 1'],
   doctor: ['in'],
   logs: ['--output out --failed'],
+  results: ['--output out', '--output out --print'],
   findings: ['--output explored'],
   inspect: ['out/.flockstep/views/1.json'],
   leases: ['list --output out'],

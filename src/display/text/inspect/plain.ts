@@ -125,6 +125,9 @@ export const describeNotes = (bytes: Uint8Array): Description => {
 
 const CLUSTER_LOCK = /^symcc-cross-host-lock-v1\n([0-9a-f]{64})\n$/;
 
+const checkName = (bytes: Uint8Array, digest: string | undefined): string[] =>
+  contentDigest(bytes) === digest ? [] : ['its name is not the digest of its content'];
+
 /** Describes a file that has no schema; null if it is not a file of flockstep. */
 export const describeSchemaless = (
   bytes: Uint8Array,
@@ -141,6 +144,14 @@ export const describeSchemaless = (
     const kind = context.name.startsWith('cluster') ? 'free lock of a proof' : 'lock of a shard';
     return { kind, description: { headline } };
   }
+  const [, selection, named] = /^([0-9]+)\.([0-9a-f]{64})$/.exec(context.name) ?? [];
+  if (named !== undefined && /^\[[0-9]/.test(textOf(bytes.subarray(0, 2)))) {
+    const headline = `positions of inputs in selection ${selection}`;
+    return {
+      kind: 'order of the inputs',
+      description: { headline, findings: checkName(bytes, named) },
+    };
+  }
   const digest = /^([0-9a-f]{64})\.json$/.exec(context.name)?.[1];
   const value = digest === undefined ? undefined : parseJson(textOf(bytes));
   if (!Array.isArray(value)) return null;
@@ -153,8 +164,7 @@ export const describeSchemaless = (
     kind: 'payloads of an exchange',
     description: {
       headline: `${plural(names.length, 'payload')} in rank order: ${tally(names)}`,
-      findings:
-        contentDigest(bytes) === digest ? [] : ['its name is not the digest of its content'],
+      findings: checkName(bytes, digest),
     },
   };
 };

@@ -1,4 +1,4 @@
-/** `results`: prints the outcome of each input as a table or as data, or exports the outputs. */
+/** `results`: lists the outcome of each input as a table or as data, or prints or exports the outputs. */
 import { doubtsTexts } from '../../../runner/changes/rules/doubts.ts';
 import type { Doubts } from '../../../runner/ledger/rules/verdict.ts';
 import { refuseUsage } from '../../../base/errors/errors.ts';
@@ -12,6 +12,7 @@ import { plural, printable } from '../../../base/strings/words.ts';
 import { NOT_BEGUN } from '../../../library/api/steering/queued.ts';
 import { openItemsOfExport } from '../../../jobs/export/rivals.ts';
 import { exportResults } from '../../run/export.ts';
+import { printOutputs, wantsPrint, warnOfUndone } from './results-print.ts';
 import { findingsTable } from './results-findings.ts';
 import type { FlagValues } from '../../../library/options/flags.ts';
 import { placeOfResults } from '../../../jobs/reader/locate.ts';
@@ -49,14 +50,16 @@ interface Chosen {
   readonly samples: readonly ItemResult[];
 }
 
-const choose = (listing: Listing, values: FlagValues): Chosen => {
+/** With `keepsNames`, a name that several files share is not replaced by the file's origin. */
+const choose = (listing: Listing, values: FlagValues, keepsNames = false): Chosen => {
   const { failed = false, done = false, all = false, current = false } = values;
   const excluded = failed === done ? null : failed ? 'done' : 'failed';
   const statuses = statusesOf({ unfinished: all }).filter((status) => status !== excluded);
   const isWanted = (row: ItemResult): boolean =>
     statuses.includes(row.status) && (row.current || !current);
   function* rows(): Generator<ItemResult> {
-    for (const row of listing.latest(statuses)) if (isWanted(row)) yield row;
+    for (const row of keepsNames ? listing.rows(statuses) : listing.latest(statuses))
+      if (isWanted(row) && !row.superseded) yield row;
   }
   return { rows: { [Symbol.iterator]: rows }, samples: listing.samples().filter(isWanted) };
 };
@@ -198,7 +201,24 @@ const warnOfUnreadFields = (
   );
 };
 
+const printStored = async (parsed: Parsed): Promise<number> => {
+  const { values } = parsed;
+  const { output, dir } = placeOfResults(parsed.operands[0], namedPlace(parsed));
+  const { job, queued, list } = await openResults({ output, dir });
+  const listing = await list({ output, dir, lastLines: false, unfinished: true });
+  const hasGap = warnOfUnrecorded(listing, parsed);
+  const chosen = choose(listing, { ...values, all: false }, true);
+  const marked = await withStates(chosen, job, { output, listing });
+  const isWhole = await printOutputs(chosen.rows, { output, dir, job }, values);
+  await noteOutside(marked);
+  await noteState(marked, 'outdated', job);
+  await warnOfUndone(listing, job, values);
+  if (queued !== null) printWarning(NOT_BEGUN);
+  return isWhole && !hasGap ? 0 : 1;
+};
+
 export const results = async (parsed: Parsed): Promise<number> => {
+  if (wantsPrint(parsed)) return printStored(parsed);
   const { values } = parsed;
   const { csv = false, jsonl = false, raw = false, fields = false, columns: wanted } = values;
   if (csv && jsonl) refuseUsage('--csv and --jsonl exclude each other');

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import type { ShardState } from './ledger.ts';
 import type { LedgerCounts, CommittingItem } from '../../../base/records/items/item.ts';
-import { placeOf } from '../../../base/records/items/values.ts';
+import { positionOf } from './order.ts';
 
 /** Omits the count that only masters need. */
 export const publicCounts = ({ failedBefore: _, ...counts }: LedgerCounts): LedgerCounts => counts;
@@ -41,13 +41,13 @@ export const countsOf = (states: readonly ShardState[]): LedgerCounts => {
   return delayed === 0 ? counts : { ...counts, delayed };
 };
 
-/** The lowest input position (parameter "#") among the open items, or Infinity. */
+/** The lowest input position among the open items, or Infinity. */
 export const firstOpenIn = (states: readonly ShardState[]): number => {
   let first = Math.min(...states.map(({ items }) => items.packed.firstPendingPlace()));
   for (const { leased, committing, items } of states)
     for (const open of [leased, committing])
       for (const item of open) {
-        const place = placeOf(items.get(item)?.parameters);
+        const place = positionOf(items.get(item) ?? {});
         if (place < first) first = place;
       }
   return first;

@@ -34,6 +34,9 @@ const turnOf = (item: Ordered): number => {
   return item.attempts > 0 ? LAST : Math.min(LAST, positionOf(item));
 };
 
+/** Whether a turn is the item's position, and not that of a retry. */
+export const isPosition = (turn: number): boolean => turn > 0 && turn < LAST;
+
 export const priorityOf = (item: Ordered): Priority => ({
   rank: item.rank ?? 0,
   position: turnOf(item),

@@ -23,7 +23,7 @@ import { merged } from '../../../base/errors/merged.ts';
 import { parseJson } from '../../../base/strings/json.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import { KEY_BYTES, viewOf } from './hash-index.ts';
-import { priorityOf } from './order.ts';
+import { isPosition, priorityOf } from './order.ts';
 
 export const PACK_ROWS = 128;
 /** A pack with values of this length takes no more items, because its text must fit one string. */
@@ -213,9 +213,11 @@ export class Pack {
     return this.view.getUint8(at + RANK_AT) * 2 ** 32 + this.view.getUint32(at + TURN_AT);
   }
 
-  place(row: number): number {
-    const place = this.view.getUint32(row * ROW_BYTES + PLACE_AT);
-    return place === NO_PLACE ? Infinity : place;
+  /** The position in the list of inputs. Null if only the item's state has it. */
+  position(row: number): number | null {
+    const turn = this.view.getUint32(row * ROW_BYTES + TURN_AT);
+    if (isPosition(turn)) return turn;
+    return this.view.getUint32(row * ROW_BYTES + PLACE_AT) === NO_PLACE ? Infinity : null;
   }
 
   nameHash(row: number): number {

@@ -8,7 +8,7 @@
 import type { ItemState } from '../../../base/records/items/item.ts';
 import type { DigestSet } from './digest-set.ts';
 import { HashIndex, hashOfKey, isSameKey, keyView } from './hash-index.ts';
-import { PendingQueue } from './order.ts';
+import { PendingQueue, positionOf } from './order.ts';
 import {
   ANY_PHASE,
   FLAG,
@@ -150,11 +150,12 @@ export class PackedTable {
     });
   }
 
-  /** The lowest parameter "#" of the selection's pending items, or Infinity. */
+  /** The lowest input position of the selection's pending items, or Infinity. */
   firstPendingPlace(): number {
     let first = Infinity;
-    this.each(FLAG.pending, (pack, row) => {
-      if (pack.selection(row) >= this.selection) first = Math.min(first, pack.place(row));
+    this.each(FLAG.pending, (pack, row, entry) => {
+      if (pack.selection(row) >= this.selection)
+        first = Math.min(first, pack.position(row) ?? positionOf(this.state(entry)));
     });
     return first;
   }

@@ -1,0 +1,186 @@
+/** `results --print`: prints the stored output of items as `run --print --keep-order` does. */
+import { join } from 'node:path';
+import { refuseUsage } from '../../../base/errors/errors.ts';
+import { tailOf } from '../../../base/records/output-cut.ts';
+import { outputLayout } from '../../../base/records/output-layout.ts';
+import { inlineBytesOf, type Result } from '../../../base/records/result.ts';
+import { plural, printable } from '../../../base/strings/words.ts';
+import { readOrder } from '../../../host/inputs/stored-order.ts';
+import { whyItemsLack } from '../../../jobs/export/leftovers.ts';
+import { readLoggedErrors } from '../../../jobs/export/logged-errors.ts';
+import { ExportLosses } from '../../../jobs/export/losses.ts';
+import type { ResultsPlace } from '../../../jobs/reader/locate.ts';
+import type { JobReader } from '../../../jobs/reader/open.ts';
+import type { ItemResult } from '../../../jobs/reader/results/item-result.ts';
+import type { Listing } from '../../../jobs/reader/results/listing.ts';
+import { inPresentOrder } from '../../../jobs/reader/results/present-order.ts';
+import { ResultRecords } from '../../../jobs/store/records.ts';
+import type { FlagValues } from '../../../library/options/flags.ts';
+import type { Parsed } from '../../../library/options/parse.ts';
+import { lastSelection } from '../../../runner/ledger/selection/selections.ts';
+import { printStream, type ItemOutput } from '../../terminal/item-output.ts';
+import { DATA, printMessage, printWarning } from '../../terminal/output.ts';
+
+const OTHER_FORMS = [
+  'csv',
+  'raw',
+  'jsonl',
+  'columns',
+  'fields',
+  'all',
+  'findings',
+  'export',
+] as const;
+
+/** The logs are searched once for each batch of rows, which takes about this much memory. */
+const BATCH_BYTES = 64 * 1024 * 1024;
+const ROW_BYTES = 1024;
+
+/** FLOCKSTEP_PRINT is meant for runs, and must not replace the list that a script reads. Throws E_USAGE. */
+export const wantsPrint = ({ values, typed }: Parsed): boolean => {
+  if (values.print !== true || !typed.has('print')) {
+    if (typed.has('tag')) refuseUsage('--tag says how --print prints; give --print too');
+    return false;
+  }
+  const other = OTHER_FORMS.find((name) => typed.has(name));
+  if (other !== undefined) refuseUsage(`--print and --${other} exclude each other`);
+  return true;
+};
+
+const hasLoggedErrors = ({ path, stderrBytes }: ItemResult): boolean =>
+  path === null && (stderrBytes ?? 0) > 0;
+
+function* batchesOf(rows: Iterable<ItemResult>): Generator<ItemResult[]> {
+  const batch: ItemResult[] = [];
+  let bytes = 0;
+  for (const row of rows) {
+    if (row.stdoutBytes === 0 && row.stderrBytes === 0) continue;
+    batch.push(row);
+    bytes += ROW_BYTES + (hasLoggedErrors(row) ? (row.stderrBytes ?? 0) : 0);
+    if (bytes < BATCH_BYTES) continue;
+    yield batch.splice(0);
+    bytes = 0;
+  }
+  yield batch;
+}
+
+const inMemory = (kept: Buffer, bytes = kept.length): ItemOutput['stdout'] => ({
+  bytes,
+  base64: kept.toString('base64'),
+  file: null,
+});
+
+const streamOf = (output: string, stream: Result['stdout' | 'stderr']): ItemOutput['stdout'] => {
+  const { bytes, file } = stream;
+  if (file === undefined) return inMemory(inlineBytesOf(stream), bytes);
+  return { bytes, base64: '', file: { path: join(output, outputLayout.file(file.sha256)) } };
+};
+
+interface Source extends ResultsPlace {
+  readonly job: JobReader | null;
+}
+
+class StoredOutputs {
+  private readonly source: Source;
+  private readonly losses: ExportLosses;
+  private readonly records: ResultRecords;
+  private unread = 0;
+  private unlogged = 0;
+
+  constructor(source: Source) {
+    this.source = source;
+    this.losses = new ExportLosses({ ...source, epoch: source.job?.view.epoch ?? null }, null);
+    this.records = new ResultRecords(source.output);
+  }
+
+  /** Skips an item whose stored output is missing or damaged. */
+  async *of(rows: Iterable<ItemResult>): AsyncIterable<ItemOutput> {
+    for (const batch of batchesOf(rows)) {
+      const items = new Set(batch.filter(hasLoggedErrors).map(({ item }) => item));
+      const logged = readLoggedErrors(this.source.job, items);
+      for (const row of batch) {
+        const output =
+          row.path === null ? this.fromLog(row, logged.get(row.item)) : await this.fromRecord(row);
+        if (output !== null) yield output;
+      }
+    }
+  }
+
+  private fromLog(row: ItemResult, errors: Buffer = Buffer.of()): ItemOutput {
+    const { item, name, stderrBytes } = row;
+    const wasCut = tailOf(errors) !== null;
+    const bytes = stderrBytes ?? 0;
+    if (!wasCut && errors.length < bytes) this.unlogged += 1;
+    const stderr = inMemory(errors, wasCut ? bytes : errors.length);
+    return { item, name, stdout: inMemory(Buffer.of()), stderr };
+  }
+
+  private async fromRecord(row: ItemResult): Promise<ItemOutput | null> {
+    const { losses } = this;
+    const record = await losses.recordOf(row, this.records);
+    if (record === 'unread') this.unread += 1;
+    if (record === 'unread' || record === 'lost') return null;
+    // The output can be printed although the files of {out} are gone.
+    const loss = await losses.check({ ...record, files: [] });
+    if (loss !== null) {
+      losses.note(row, loss);
+      return null;
+    }
+    const { output } = this.source;
+    const [stdout, stderr] = [streamOf(output, record.stdout), streamOf(output, record.stderr)];
+    return { item: row.item, name: row.name, stdout, stderr };
+  }
+
+  /** Says what was skipped. Resolves to false if that includes any standard output. */
+  async conclude(): Promise<boolean> {
+    const { losses, unread, unlogged } = this;
+    if (unlogged > 0)
+      printWarning(`the job's logs lack some standard error of ${plural(unlogged, 'item')}`);
+    const lines = await losses.conclude('printed');
+    if (unread > 0)
+      lines.push(
+        `${plural(unread, 'result')} could not be read${await losses.adviceForUnread('print')}`,
+      );
+    for (const line of lines) await printMessage(`flockstep: ${printable(line)}\n`);
+    return lines.length === 0;
+  }
+}
+
+/** Resolves to false if some stored output could not be printed. */
+export const printOutputs = async (
+  rows: Iterable<ItemResult>,
+  source: Source,
+  { tag = false }: FlagValues,
+): Promise<boolean> => {
+  const { job } = source;
+  const positions = job && (await readOrder({ directory: job.directory, epoch: job.view.epoch }));
+  const outputs = new StoredOutputs(source);
+  for await (const output of outputs.of(positions ? inPresentOrder(rows, positions) : rows)) {
+    for (const stream of ['stdout', 'stderr'] as const) await printStream(output, stream, tag);
+    if (DATA.stdout.isClosed) break;
+  }
+  return outputs.conclude();
+};
+
+/** Printed output has no column for the status, so it does not show which items are not done. */
+export const warnOfUndone = async (
+  listing: Listing,
+  job: JobReader | null,
+  { failed = false, done = false, current = false }: FlagValues,
+): Promise<void> => {
+  const counts = { failed: 0, open: 0 };
+  for (const row of listing.latest(['failed', 'running', 'waiting']))
+    if (row.status === 'failed' && (row.current || !current)) counts.failed += 1;
+    else if (row.current) counts.open += 1;
+  if (counts.failed > 0 && !failed) {
+    const items = plural(counts.failed, 'failed item');
+    printWarning(
+      done ? `--done has left out ${items}` : `the output of ${items} may be incomplete`,
+    );
+  }
+  if (counts.open > 0) printWarning(`the output lacks ${plural(counts.open, 'unfinished item')}`);
+  if (job === null) return;
+  const { isIncomplete } = await lastSelection(job.directory, job.view.epoch);
+  const why = isIncomplete ? 'has not listed all its inputs' : await whyItemsLack(job);
+  if (why !== null) printWarning(`the last run ${why}, so the output may lack items`);
+};

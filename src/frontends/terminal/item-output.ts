@@ -1,0 +1,78 @@
+/** Prints the output of one command, for `run --print` and `results --print`. */
+import { createReadStream } from 'node:fs';
+import { storeError } from '../../base/errors/errors.ts';
+import { plural, printable } from '../../base/strings/words.ts';
+import { DATA, printMessage } from './output.ts';
+import { streams } from './streams.ts';
+
+export const NEWLINE = 0x0a;
+
+type Stream = 'stdout' | 'stderr';
+
+interface KeptStream {
+  /** The size of the whole stream, of which less may have been kept. */
+  readonly bytes: number;
+  readonly base64: string;
+  readonly file: { readonly path: string } | null;
+}
+
+export interface ItemOutput extends Readonly<Record<Stream, KeptStream>> {
+  readonly item: string;
+  readonly name: string | null;
+}
+
+/** Inserts `tag` before each line. */
+const tagged = (bytes: Buffer, tag: Buffer, isLineStart: boolean): Buffer => {
+  const parts: Buffer[] = isLineStart ? [tag] : [];
+  for (let start = 0; start < bytes.length;) {
+    const end = bytes.indexOf(NEWLINE, start) + 1 || bytes.length;
+    parts.push(bytes.subarray(start, end));
+    if (end < bytes.length) parts.push(tag);
+    start = end;
+  }
+  return Buffer.concat(parts);
+};
+
+const writeStream = async (
+  ended: ItemOutput,
+  stream: Stream,
+  isTagged: boolean,
+): Promise<number | null> => {
+  const { base64, file, bytes } = ended[stream];
+  const name = ended.name ?? ended.item.slice(0, 12);
+  const tag = isTagged ? Buffer.from(`${streams[stream].isTTY ? printable(name) : name}\t`) : null;
+  let last: number | null = null;
+  let written = 0;
+  const pass = async (chunk: Buffer): Promise<void> => {
+    const isLineStart = last === null || last === NEWLINE;
+    await DATA[stream].writeInBackground(tag === null ? chunk : tagged(chunk, tag, isLineStart));
+    last = chunk.at(-1) ?? last;
+    written += chunk.length;
+  };
+  if (base64 !== '') await pass(Buffer.from(base64, 'base64'));
+  if (file !== null && !DATA[stream].isClosed)
+    for await (const chunk of createReadStream(file.path)) {
+      await pass(chunk as Buffer);
+      if (DATA[stream].isClosed) break;
+    }
+  if (tag !== null && last !== null && last !== NEWLINE) {
+    await DATA[stream].writeInBackground(Buffer.from('\n'));
+    last = NEWLINE;
+  }
+  if (written < bytes && !DATA[stream].isClosed) {
+    const words = `${stream} had ${plural(bytes, 'byte')} and was cut; --max-output keeps more`;
+    const isLineOpen = streams.stderr.isTTY && last !== NEWLINE;
+    await printMessage(`${isLineOpen ? '\n' : ''}flockstep: ${printable(name)}: ${words}\n`);
+  }
+  return last;
+};
+
+/** Resolves to the last byte written. Rejects if a file cannot be read, or the stream be written. */
+export const printStream = (
+  ended: ItemOutput,
+  stream: Stream,
+  isTagged: boolean,
+): Promise<number | null> =>
+  writeStream(ended, stream, isTagged).catch((error: unknown) => {
+    throw storeError('read', ended[stream].file?.path ?? stream, error);
+  });

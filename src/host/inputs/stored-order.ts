@@ -1,0 +1,102 @@
+/**
+ * The positions of the inputs in a job's last selection. The ledger does not update the position of a
+ * finished item, so it cannot tell where a later run has inserted or moved an input.
+ *
+ * Each master stores its share as `orders/<selection>.<SHA-256 of the content>`. The content has a line
+ * for each input, with its position and its name in JSON. A run with unchanged inputs only renames the
+ * file. The first run of a job stores nothing, because its positions equal `{#}`.
+ */
+import { FlockstepError } from '../../base/errors/errors.ts';
+import type { SharedDirectory } from '../../base/ports/directory.ts';
+import type { ScanEntry, ScanShare } from '../../base/ports/inputs.ts';
+import { contentDigest } from '../../base/records/content.ts';
+import { layout } from '../../base/records/layout.ts';
+import { LineSplitter } from '../../base/strings/lines.ts';
+import { positionOf } from '../../runner/ledger/rules/order.ts';
+import { lastSelection, listInJob } from '../../runner/ledger/selection/selections.ts';
+
+interface Job {
+  readonly directory: SharedDirectory;
+  readonly epoch: string;
+}
+
+interface OrderFile {
+  readonly path: string;
+  readonly selection: number;
+  readonly digest: string;
+}
+
+/** A long list is split into files of about this size, which bounds the memory of a scan. */
+const FILE_CHARACTERS = 2 * 1024 * 1024;
+const FILE_BYTES_MAX = 4 * FILE_CHARACTERS;
+const FILE_NAME = /^([1-9][0-9]{0,9})\.([0-9a-f]{64})$/;
+
+const filesOf = async ({ directory, epoch }: Job): Promise<OrderFile[]> => {
+  const folder = layout.orders(epoch);
+  return ((await listInJob(directory, epoch, folder)) ?? []).flatMap((name) => {
+    const [, selection, digest] = FILE_NAME.exec(name) ?? [];
+    if (digest === undefined) return [];
+    return [{ path: `${folder}/${name}`, selection: Number(selection), digest }];
+  });
+};
+
+const store = async (job: Job, selection: number, text: string): Promise<void> => {
+  const { directory, epoch } = job;
+  const bytes = Buffer.from(text);
+  const digest = contentDigest(bytes);
+  const path = `${layout.orders(epoch)}/${selection}.${digest}`;
+  const earlier = (await filesOf(job)).filter((file) => file.selection < selection);
+  const same = earlier.find((file) => file.digest === digest);
+  if (same !== undefined) await directory.move(same.path, path);
+  if ((await filesOf(job)).some((file) => file.path === path)) return directory.makeDurable(path);
+  await directory.makeDirectory(layout.orders(epoch));
+  await directory.createOnce(path, bytes, { maxBytes: FILE_BYTES_MAX });
+  // Other masters may still rename the files of the previous selection.
+  const previous = Math.max(...earlier.map((file) => file.selection));
+  for (const file of earlier) if (file.selection < previous) await directory.remove(file.path);
+};
+
+/** Passes the entries of a scan on, and stores the positions of its inputs. */
+export async function* storingOrder(
+  entries: AsyncIterable<ScanEntry>,
+  { persist = (step) => step() }: Pick<ScanShare, 'persist'>,
+  job: Job & { readonly selection: number },
+): AsyncIterable<ScanEntry> {
+  let text = '';
+  const flush = async (): Promise<void> => {
+    if (text !== '') await persist(() => store(job, job.selection, text));
+    text = '';
+  };
+  for await (const entry of entries) {
+    yield entry;
+    if (entry.kind !== 'input') continue;
+    const { origin, name } = entry.input;
+    const position = positionOf(entry.input);
+    if (position < Infinity) text += `[${position},${JSON.stringify(origin ?? name)}]\n`;
+    if (text.length >= FILE_CHARACTERS) await flush();
+  }
+  await flush();
+}
+
+/** The positions by origin, or else by name. Empty if the last selection has stored none. */
+export const readOrder = async (job: Job): Promise<ReadonlyMap<string | null, number>> => {
+  const { directory, epoch } = job;
+  const positions = new Map<string | null, number>();
+  const lines = new LineSplitter((line) => {
+    const [position, name] = JSON.parse(line as string) as [number, string | null];
+    if (!positions.has(name)) positions.set(name, position);
+  }, Infinity);
+  const last = await lastSelection(directory, epoch);
+  for (const { path, selection, digest } of await filesOf(job)) {
+    if (selection !== last.selection) continue;
+    const bytes = directory.readFresh(path, FILE_BYTES_MAX);
+    if (bytes === null || contentDigest(bytes) !== digest)
+      throw new FlockstepError(
+        'E_RECORD',
+        `${directory.hostPath(path)}, which has the order of the inputs, is missing or damaged: ` +
+          'remove it, and repeat the line that ran the job',
+      );
+    lines.push(Buffer.from(bytes));
+  }
+  return positions;
+};

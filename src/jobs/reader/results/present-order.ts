@@ -1,0 +1,29 @@
+/** Sorts rows by the positions that their inputs had in the last run (host/inputs/stored-order.ts). */
+import { PLACE } from '../../../base/records/items/values.ts';
+import type { ItemResult } from './item-result.ts';
+import { mergeRuns, RowSorter } from './sorted-rows.ts';
+
+/**
+ * A row without a position stays where it is. The others get their position as their only parameter.
+ * Reads `rows` twice.
+ */
+export function* inPresentOrder(
+  rows: Iterable<ItemResult>,
+  positions: ReadonlyMap<string | null, number>,
+): Generator<ItemResult> {
+  if (positions.size === 0) return yield* rows;
+  const positionOf = ({ current, origin, name }: ItemResult): number | undefined =>
+    current ? positions.get(origin ?? name) : undefined;
+  const sorter = new RowSorter();
+  for (const row of rows) {
+    const position = positionOf(row);
+    if (position === undefined) continue;
+    const parameters = [{ name: PLACE, value: `${position}` }];
+    sorter.add({ row: { ...row, parameters }, rank: 0, selection: null, watchedNs: null });
+  }
+  const sorted = mergeRuns(sorter.runs());
+  for (const row of rows) {
+    const next = positionOf(row) === undefined ? null : sorted.next();
+    yield next?.done === false ? next.value.row : row;
+  }
+}
