@@ -18,6 +18,8 @@ import { temporaryDirectory } from '../support/fs.ts';
 import { JobHistory } from '../support/job-history.ts';
 import { EPOCH, incarnationOf } from '../support/ledger-world.ts';
 import { amount } from '../support/long.ts';
+import { AWAITS_RERUN } from '../../src/jobs/reader/results/retained.ts';
+import { hasRetained } from '../../src/runner/ledger/rules/retained.ts';
 
 const SEEDS = amount('FLOCKSTEP_SEEDS', 2, 300);
 const STEPS = 150;
@@ -29,13 +31,15 @@ const STATUS = {
   failed: 'failed',
 } as const;
 
-const replayed = ({ states, endings }: JobHistory) =>
+const replayed = ({ states, endings }: JobHistory, listsRetained = false) =>
   states.flatMap(({ items, selection }) =>
-    [...items].flatMap(([item, state]) => {
+    [...items].flatMap(([item, present]) => {
+      const retained = listsRetained ? items.retainedResult(item) : undefined;
+      const state = retained ?? present;
       if (state.phase === 'withdrawn') return [];
       const status = STATUS[state.phase];
       const ending = status === 'waiting' ? undefined : endings.get(`${item} ${state.grants}`);
-      return [{ item, state, status, ending, selection }];
+      return [{ item, state, status, ending, selection, retained }];
     }),
   );
 
@@ -51,8 +55,8 @@ class Consumer {
   readonly known = new Map<string, object>();
   private readonly history: JobHistory;
   private follower: LedgerFollower;
-  /** Null once it has continued from a stored position, after which a change may repeat. */
-  private told: Set<string> | null = new Set();
+  /** The last ending of each ended item. Null after a stored position, from which a change may repeat. */
+  private told: Map<string, string> | null = new Map();
 
   constructor(history: JobHistory) {
     this.history = history;
@@ -74,8 +78,12 @@ class Consumer {
       const before = this.known.get(item);
       if (change.kind === 'ended') {
         const { token, status, isCurrent, ending } = change;
-        assert.notEqual(this.told?.has(`${item} ${token}`), true, 'an ending is reported once');
-        this.told?.add(`${item} ${token}`);
+        assert.notEqual(
+          before && this.told?.get(item),
+          `${status} ${token}`,
+          'an ending is reported once',
+        );
+        this.told?.set(item, `${status} ${token}`);
         this.known.set(item, { token, status, isCurrent, ending });
       } else if (change.kind !== 'selection') this.known.delete(item);
       else if (before !== undefined)
@@ -124,14 +132,18 @@ test('followers of any pace know the ended items, also from a stored position', 
 });
 
 /** Compares each row with every other. */
-const rowsOfReplay = (history: JobHistory): ItemResult[] => {
-  const all = replayed(history).map((facts) => {
+const rowsOfReplay = (history: JobHistory, listsRetained: boolean): ItemResult[] => {
+  const all = replayed(history, listsRetained).map((facts) => {
     const { item, state, status, ending } = facts;
     const isLost = status === 'failed' && ending === undefined && (lossesAlone(state) ?? 0) > 0;
     const published = status === 'done' && state.record !== '' ? outputLayout.result(item) : null;
     const row = resultOf(item, { ...facts, path: isLost ? outputLayout.failure(item) : published });
     const time = Number(state.watchedNs ?? ending?.result.watchedNs ?? 0);
-    return { row, time, selection: state.selection ?? 0 };
+    return {
+      row: { ...row, ...(facts.retained && AWAITS_RERUN) },
+      time,
+      selection: state.selection ?? 0,
+    };
   });
   return all.map(({ row, time, selection }) => {
     const others = all.filter((other) => row.origin !== null && other.row.origin === row.origin);
@@ -166,8 +178,8 @@ const csvOf = (rows: ItemResult[], samples: ItemResult[]): string => {
 const checkListing = async (history: JobHistory, output: string): Promise<boolean> => {
   const job = await history.reader(output);
   const place = { output, dir: output, storedRowsMin: 0 };
-  const expected = rowsOfReplay(history);
   const choice = history.below(4);
+  const expected = rowsOfReplay(history, choice === 0);
   if (choice === 3) {
     const query = ['v1', 'é "3"', 'p2=v2', 'f3', 'd1/f4'][history.below(5)] as string;
     const listing = await listingOfJob(job, {
@@ -222,8 +234,12 @@ test('a poll reads each new transaction once, and nothing older', async () => {
   await consumer.check();
   const seen = new Set(history.reads.splice(0));
   for (let step = 0; step < 40; step++) {
+    const { ledger } = history;
+    const mayRestore = history.states.some(hasRetained);
     await history.step();
     await consumer.check();
+    // Only the endings of the results that a new run restores are older.
+    if (mayRestore && history.ledger !== ledger) history.reads.length = 0;
     for (const path of history.reads.splice(0).filter((each) => each.includes('/ledger/'))) {
       assert.ok(/\/\d+\.json$/.test(path) && !seen.has(path), path);
       seen.add(path);

@@ -131,7 +131,7 @@ const cancelFromOutside = async (history: History): Promise<void> => {
 };
 
 test('every fast answer equals a full replay, after crashes and with deltas removed, stale or damaged', async (t) => {
-  const totals = { deaths: 0, skipped: 0, retired: 0, images: 0 };
+  const totals = { deaths: 0, skipped: 0, retired: 0, images: 0, restored: 0, regranted: 0 };
   const kept = { done: 0, failed: 0, shared: 0, except: 0 };
   const first = Number(FLOCKSTEP_FIRST_SEED);
   for (let seed = first; seed < first + SEEDS; seed++)
@@ -158,6 +158,10 @@ test('every fast answer equals a full replay, after crashes and with deltas remo
         for (let search = 0; search < 6; search++) await assertSearches(history, states);
       }
       totals.retired += world.retired;
+      for (const { restored } of history.replays) {
+        totals.restored += restored.results;
+        totals.regranted += restored.afterGrants;
+      }
       for (const replay of history.replays)
         for (const key of ['done', 'failed', 'shared', 'except'] as const)
           kept[key] += replay.kept[key];

@@ -155,6 +155,8 @@ export class JobHistory {
       maxAttempts: 2,
       keptItemsMin: 0,
       selection: this.selection,
+      round: view,
+      outdated: new Set(this.world.chance(0.4) ? Array(view).keys() : []),
     };
     this.ledger = this.world.ledger(
       {
@@ -213,6 +215,7 @@ export class JobHistory {
       startedAt: ++this.startedAt,
     };
     const result = JSON.parse(JSON.stringify(known)) as AttemptResult;
+    if (this.world.chance(0.1)) return ledger.releaseUnstarted(lease);
     const choice = this.below(12);
     if (choice === 0) return ledger.miss(lease, 'gone');
     if (choice === 1) return ledger.selector.submit({ kind: 'withdraw', item, token });

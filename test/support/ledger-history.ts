@@ -164,7 +164,7 @@ export class History {
     const result = { ...someResult, ...input, startedAt: this.failedAt.size + 1 };
     switch (this.below(7)) {
       case 0:
-        return ledger.release(lease);
+        return this.world.chance(0.3) ? ledger.release(lease) : ledger.releaseUnstarted(lease);
       case 1:
         return ledger.selector.submit({ kind: 'withdraw', item, token });
       case 2:

@@ -9,12 +9,16 @@ import { priorityOf } from '../../src/runner/ledger/rules/order.ts';
 import { inSelection } from '../../src/runner/ledger/rules/selection.ts';
 import { identityOf } from '../../src/base/records/items/item-input.ts';
 import { nameDigest } from '../../src/base/records/items/item-key.ts';
-import type { ItemState, OperationOf } from '../../src/base/records/items/item.ts';
+import type { ItemState, Operation, OperationOf } from '../../src/base/records/items/item.ts';
 import type { Transaction } from '../../src/base/records/record-kinds.ts';
 
 export class Replay {
   /** In the order of their last change. A done item keeps its input here. */
-  readonly items = new Map<string, ItemState>();
+  readonly items = Object.assign(new Map<string, ItemState>(), { retained: () => this.retained() });
+  /** The result of each item under whose later leases no command can have started. */
+  private readonly results = new Map<string, ItemState>();
+  /** The results that new selections have restored, and those of them whose items had a later token. */
+  readonly restored = { results: 0, afterGrants: 0 };
   members: ReadonlySet<string> = new Set();
   number = 0;
   selection = 0;
@@ -29,17 +33,37 @@ export class Replay {
   apply({ number, incarnation, operations }: Transaction): void {
     assert.equal(number, ++this.number);
     const draft = new Draft(this as unknown as ShardState, incarnation);
-    for (const operation of operations)
+    for (const operation of operations) {
+      for (const item of this.begunBy(operation, draft)) this.results.delete(item);
       if (operation.kind === 'view') draft.enterView(operation);
       else if (operation.kind !== 'roll') assert.equal(draft.apply(operation), null);
+    }
     for (const operation of operations) if (operation.kind === 'keep') this.keep(operation, draft);
     for (const [item, state] of draft.changes) {
+      if (state.phase === 'done') this.results.set(item, state);
       this.items.delete(item);
       this.items.set(item, state);
     }
     this.members = draft.actor.members;
     this.selection = draft.selection;
     this.applied = draft.applied;
+  }
+
+  private begunBy(operation: Operation, draft: Draft): string[] {
+    // Each view of a history has one new master.
+    if (operation.kind === 'view') return this.leased;
+    if (!('item' in operation) || draft.get(operation.item)?.phase !== 'leased') return [];
+    return operation.kind === 'select' || 'unstarted' in operation ? [] : [operation.item];
+  }
+
+  private *retained(): Generator<[string, ItemState]> {
+    for (const [item, result] of this.results) {
+      const { phase, grants, selection = 0 } = this.items.get(item) as ItemState;
+      if (phase !== 'pending' && phase !== 'failed') continue;
+      this.restored.results += 1;
+      if (grants > result.grants) this.restored.afterGrants += 1;
+      yield [item, { ...result, selection }];
+    }
   }
 
   private keep({ from, share, except }: OperationOf<'keep'>, { changes, selection }: Draft): void {

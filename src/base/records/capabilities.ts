@@ -17,6 +17,7 @@ const CAPABILITIES = [
   'output-patterns',
   'packed-items',
   'pipelines',
+  'retained-results',
   'sources',
 ] as const;
 

@@ -53,7 +53,13 @@ export const hasJobEnded = ({ quiescence, error }: Report): boolean =>
 /** Resolves to false if some results could not be exported, which the exporter has named. */
 const exportCurrent = async (typed: string, { output, dir, quiet }: Settings): Promise<boolean> => {
   const epoch = (await findJob(dir))?.view.epoch ?? null;
-  const listing = await readListing({ output, dir, lastLines: false, alsoOpen: openItemsOfExport });
+  const listing = await readListing({
+    output,
+    dir,
+    lastLines: false,
+    alsoOpen: openItemsOfExport,
+    retained: false,
+  });
   function* rows(): Generator<ItemResult> {
     for (const row of listing.latest(['done'])) if (row.status === 'done' && row.current) yield row;
   }

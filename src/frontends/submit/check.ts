@@ -32,6 +32,7 @@ export interface Checked {
   readonly failed: number;
   readonly refused: number;
   readonly isSameSelection: boolean;
+  readonly restoresResults: boolean;
   /** The earlier steps that go on, so that more items will come. */
   readonly awaited: readonly string[];
   /** What readers show while the job is queued. */
@@ -86,8 +87,15 @@ export const checkOrder = async ({
     warn(`input refused: ${name}: ${text}`);
   if (refused.length > REFUSALS_SHOWN)
     warn(`${refused.length - REFUSALS_SHOWN} more inputs are refused`);
-  const isSameSelection = job?.isSameSelection ?? false;
-  const common = { items, refused: refused.length, found, awaited, isSameSelection };
+  const { isSameSelection = false, restoresResults = false } = job ?? {};
+  const common = {
+    items,
+    refused: refused.length,
+    found,
+    awaited,
+    isSameSelection,
+    restoresResults,
+  };
   if (job === undefined) return { ...common, open: items, failed: 0 };
   for (const change of job.changes) warn(eventLine({ kind: 'command-changed', ...change }) ?? '');
   const skipsSetup = settings.equipment?.setup !== undefined && !settings.master.rerun;

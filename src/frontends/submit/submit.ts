@@ -165,8 +165,11 @@ const submitAnew = async (
     if (checked.open > 0 || expectsItems || watch || master.explore?.hybrid !== undefined)
       return { submission, ids: await askForFirstNodes(submission, order, { after }) };
     const needsSetup = master.rerun === 'changed' && equipment?.setup !== undefined;
-    if (needsSetup || exportTo !== null) {
-      const task = needsSetup ? 'compare the programs of --setup' : 'export the results';
+    const task =
+      (needsSetup && 'compare the programs of --setup') ||
+      (exportTo !== null && 'export the results') ||
+      (checked.restoresResults && 'end the interrupted rerun');
+    if (task !== false) {
       order.say(`one node is asked for to ${task}`);
       return { submission, ids: await askForFirstNodes(submission, order, { after, atLeast: 1 }) };
     }

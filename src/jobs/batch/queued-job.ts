@@ -8,7 +8,7 @@ import type { OpenItem } from '../../host/inputs/preview.ts';
 import type { ResultsPlace } from '../reader/locate.ts';
 import { findJob, portsOf, type JobReader } from '../reader/open.ts';
 import type { ItemResult } from '../reader/results/item-result.ts';
-import type { ListOptions } from '../reader/results/job-listing.ts';
+import { listsRetained, type ListOptions } from '../reader/results/job-listing.ts';
 import { listingOf, type Listing } from '../reader/results/listing.ts';
 import { jobOfResults, readListing } from '../reader/results/results.ts';
 import { resultOf } from '../reader/results/rows.ts';
@@ -21,6 +21,7 @@ import { readHeldCancels } from '../../runner/steering/held-cancels.ts';
 import { itemRequests, readLogEnd, type LogEnd } from '../../runner/steering/log.ts';
 import { readCheckedItems } from './checked-items.ts';
 import { StoredSubmission } from './submission.ts';
+import { AWAITS_RERUN } from '../reader/results/retained.ts';
 
 const UNCHECKED = {
   counts: { items: 0, pending: 0, leased: 0, committing: 0, done: 0, failed: 0 },
@@ -37,16 +38,22 @@ export interface QueuedItem extends OpenItem {
 function* withQueued(
   stored: Iterable<ItemResult> | null,
   queued: Iterable<QueuedItem>,
+  keepsResults: boolean,
 ): Generator<ItemResult> {
+  const retained = new Set<string>();
   const named = new Map<string, Pick<ItemResult, 'content' | 'parameters'> | undefined>();
   if (stored !== null) for (const { item = '' } of queued) named.set(item, undefined);
   for (const result of stored ?? []) {
     const { item, content, parameters } = result;
-    if (named.has(item)) named.set(item, { content, parameters });
+    if (named.has(item) && keepsResults && result.status === 'done' && !result.superseded) {
+      retained.add(item);
+      yield { ...result, ...AWAITS_RERUN, current: true };
+    } else if (named.has(item)) named.set(item, { content, parameters });
     // The submission sets aside the waiting items that it does not name.
     else yield result.status === 'waiting' ? { ...result, current: false } : result;
   }
   for (const { item = '', isCancelled, name, origin = null, parameters = [] } of queued) {
+    if (retained.has(item)) continue;
     const before = named.get(item);
     named.delete(item);
     yield {
@@ -174,9 +181,11 @@ export class QueuedJob {
 
   /** The rows of `listing`, unsorted. They can be read many times. */
   async results(options: ListOptions, job = this.job): Promise<Iterable<ItemResult>> {
-    const stored = job === null ? null : await readListing({ ...options, unfinished: true }, job);
+    const retained = listsRetained(options);
+    const stored =
+      job === null ? null : await readListing({ ...options, unfinished: true, retained }, job);
     const queued = await this.items();
-    return { [Symbol.iterator]: () => withQueued(stored?.rows() ?? null, queued) };
+    return { [Symbol.iterator]: () => withQueued(stored?.rows() ?? null, queued, retained) };
   }
 }
 

@@ -54,7 +54,8 @@ export class ExportLosses {
 
   private async stateOf(job: JobReader, item: string): Promise<ItemState | undefined> {
     const { states, shards } = await job.ledger();
-    return states[shardOf(item, shards)]?.items.get(item);
+    const items = states[shardOf(item, shards)]?.items;
+    return items?.retainedResult(item) ?? items?.get(item);
   }
 
   /** Notes a record that is lost. One that is 'unread' may be there on the next try. */

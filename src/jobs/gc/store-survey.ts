@@ -221,10 +221,9 @@ export class StoreSurvey {
     for (const { epoch, items, selection } of this.states)
       for (const [item, state] of items) {
         for (const name of this.pickles.newIn(state)) this.named.kept.add(name);
-        const isExpected =
-          state.phase === 'done' && state.record !== '' && isSelected(state, selection);
-        if (isExpected && !this.seen.has(attemptKey({ epoch, item, token: state.grants })))
-          this.unreadable += 1;
+        const { phase, record, grants: token } = items.retainedResult(item) ?? state;
+        const isExpected = phase === 'done' && record !== '' && isSelected(state, selection);
+        if (isExpected && !this.seen.has(attemptKey({ epoch, item, token }))) this.unreadable += 1;
       }
   }
 

@@ -205,14 +205,26 @@ const evidenceMemberFindings = (
 /** The items of all shards. */
 interface Items extends Iterable<readonly [string, ItemState]> {
   readonly size: number;
-  get(item: string): ItemState | undefined;
+  /** The state that a published result with this token must fit. */
+  get(item: string, token?: number): ItemState | undefined;
+  retainedResult(item: string): ItemState | undefined;
   isSelected(item: string): boolean;
 }
 
+/** The record of an earlier result stays in its place until the rerun of its item has ended. */
+const mayShowLastResult = ({ phase, retains }: ItemState): boolean =>
+  retains === true || phase === 'pending' || phase === 'leased' || phase === 'committing';
+
 const itemsOf = (states: readonly ShardState[]): Items => ({
   size: states.reduce((sum, { items }) => sum + items.size, 0),
-  get: (item) =>
-    states.length === 0 ? undefined : states[shardOf(item, states.length)]?.items.get(item),
+  get: (item, token) => {
+    const items = states[shardOf(item, states.length)]?.items;
+    const state = items?.get(item);
+    const last =
+      state !== undefined && mayShowLastResult(state) ? items?.lastResult(item) : undefined;
+    return last !== undefined && last.grants === token ? last : state;
+  },
+  retainedResult: (item) => states[shardOf(item, states.length)]?.items.retainedResult(item),
   isSelected: (item) => {
     const shard = states[shardOf(item, states.length)];
     return isSelected(shard?.items.get(item) ?? {}, shard?.selection ?? 0);
@@ -359,9 +371,9 @@ const resultsOf = (
   const stored = { exists, sizeOf, pickles, isFreed };
   for (const [item, { result, bytes, path }] of latestInTables(output, epoch)) {
     // This row is from an earlier attempt; the item has since ended without a result.
-    if (result.token < (items.get(item)?.grants ?? 0)) continue;
+    if (result.token < (items.get(item, result.token)?.grants ?? 0)) continue;
     visible.add(item);
-    const known = { item, epoch, state: items.get(item), ...stored };
+    const known = { item, epoch, items, ...stored };
     for (const text of faultsOf(result, bytes, known)) findings.push({ path, text, items: [item] });
   }
   const folders = (output.listFresh(outputLayout.results) ?? []).filter(isOwnName);
@@ -375,12 +387,7 @@ const resultsOf = (
         findings.push({ path, text: 'is no result' });
         continue;
       }
-      const found = resultFindings(
-        output,
-        path,
-        { item, epoch, state: items.get(item), ...stored },
-        retired,
-      );
+      const found = resultFindings(output, path, { item, epoch, items, ...stored }, retired);
       if (found !== null) visible.add(item);
       for (const finding of found ?? []) findings.push({ ...finding, items: [item] });
     }
@@ -388,11 +395,12 @@ const resultsOf = (
   let inLedger = 0;
   for (const [item, state] of items) {
     pickles.noteItem(item, state);
-    if (state.phase === 'done' && !mustBePublished(state) && !visible.has(item)) inLedger += 1;
+    const decided = items.retainedResult(item) ?? state;
+    if (decided.phase === 'done' && !mustBePublished(decided) && !visible.has(item)) inLedger += 1;
     if (
-      mustBePublished(state) &&
+      mustBePublished(decided) &&
       !visible.has(item) &&
-      !isReplaced({ epoch, item, token: state.grants })
+      !isReplaced({ epoch, item, token: decided.grants })
     )
       findings.push({ path: outputLayout.result(item), text: RECORD_IS_MISSING, items: [item] });
   }
@@ -408,7 +416,7 @@ const resultsOf = (
 interface Expected {
   readonly item: string;
   readonly epoch: string;
-  readonly state: ItemState | undefined;
+  readonly items: Items;
   readonly exists: (sha256: string) => boolean;
   readonly sizeOf: (sha256: string) => number | undefined;
   readonly pickles: PickleAudit;
@@ -426,7 +434,7 @@ const resultFindings = (
   const result = openAt(output, path, RESULT, RESULT_BYTES_MAX);
   if (result === null) return [];
   if (typeof result === 'string') {
-    if (known.state?.phase !== 'committing') return [{ path, text: result }];
+    if (known.items.get(known.item)?.phase !== 'committing') return [{ path, text: result }];
     const text = `${result}; no master has finished writing it, and the next run does that`;
     return [{ path, text, isUnfinished: true }];
   }
@@ -441,7 +449,8 @@ const resultFindings = (
 const faultsOf = (result: Result, bytes: Uint8Array | null, known: Expected): string[] => {
   known.pickles.noteResult(result);
   const sha256 = bytes === null ? '' : contentDigest(bytes);
-  const fault = resultFault(result, { item: known.item, state: known.state, sha256 });
+  const state = known.items.get(known.item, result.token);
+  const fault = resultFault(result, { item: known.item, state, sha256 });
   const streams = (['stdout', 'stderr'] as const).flatMap((name) => {
     const { file } = result[name];
     return file === undefined ? [] : [{ ...file, name }];

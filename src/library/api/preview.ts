@@ -70,6 +70,8 @@ import { DeclaredOwners } from '../../runner/changes/declared-owners.ts';
 import { judgeResults, type Judgement } from '../../runner/changes/judgement.ts';
 import type { JobPaths } from '../../runner/changes/rules/job-paths.ts';
 import { lineLimitsOf } from '../../runner/scheduler/attempt-limits.ts';
+import { abandonedRound, abandonedText } from '../../runner/ledger/selection/abandoned-rerun.ts';
+import { restoreRetained } from '../../runner/ledger/rules/retained.ts';
 
 export interface Names {
   count: number;
@@ -96,6 +98,8 @@ export interface RunPreview extends Preview {
     readonly lost: string | null;
     /** The run would select exactly the items that the last one has selected. */
     readonly isSameSelection: boolean;
+    /** The run would begin by restoring the results that an interrupted rerun has retained. */
+    readonly restoresResults: boolean;
     /** The latest view and request that were read. */
     readonly view: number;
     readonly request: number;
@@ -279,6 +283,17 @@ const noticesOf = (
   return { changes, doubts, paths, lost: lostText(ports, states, losses) };
 };
 
+const warnOfAbandonedRerun = async (
+  ports: LedgerPorts,
+  epoch: string,
+  states: readonly ShardState[],
+  { rounds }: Judgement,
+): Promise<void> => {
+  const round = await abandonedRound(ports, epoch, rounds);
+  const text = round === null ? null : abandonedText(states, round);
+  if (text !== null) ports.log.warn({}, text);
+};
+
 const previewInJob = async (
   { ports, job, view }: StoredJob,
   line: PreviewedRun,
@@ -297,6 +312,7 @@ const previewInJob = async (
   if (last !== null) checkContinued(last);
   const selection = last?.selection ?? next;
   const { rerun = null, retryFailed = false, feedback } = options;
+  const restoresResults = last === null && restoreRetained(states).size > 0;
   const judgement = await findChanges(ports, epoch, states, line);
   const rule = {
     outdated: judgement.outdated,
@@ -321,6 +337,7 @@ const previewInJob = async (
   const reasons = new RunReasons(selector, judgement);
   const { refused, oldest, ...named } = await selectInputs(corpus, selector, count, reasons);
   if (last !== null && retryFailed) await selector.retryFailed();
+  if (last === null) await warnOfAbandonedRerun(ports, epoch, states, judgement);
   if (onOpen !== undefined) reportOpen(states, onOpen);
   const items = selectedIn(states);
   const hasRefused = (await readRefusal(ports.directory, epoch)) !== null;
@@ -337,6 +354,7 @@ const previewInJob = async (
         oldest >= before.selection &&
         items === before.items &&
         refusesAlike,
+      restoresResults,
       ...named,
       ...noticesOf(ports, states, judgement),
       view,

@@ -243,14 +243,17 @@ export class CommitPath {
     const { corpus, ledger, options } = this.#context;
     const { item, token, attempts } = attempt.lease;
     const isLast = details.final || attempts >= (details.limit ?? options.maxAttempts);
-    if (isLast && !(await this.publishFailure(attempt, reason, files))) return { lost: true };
+    // An item that fails before its command has started keeps the record of a retained result.
+    const keepsResult = details.result === undefined && ledger.item(item)?.retains === true;
+    const publishes = isLast && !keepsResult;
+    if (publishes && !(await this.publishFailure(attempt, reason, files))) return { lost: true };
     const decision = await ledger.fail(attempt.lease, boundedText(reason), details);
     invariant(
       !decision.ok || (decision.phase === 'failed') === isLast,
       'an item fails in the ledger exactly when its failure was published',
     );
     // The lease was revoked, so the item has not failed, and its published record is withdrawn.
-    if (isLast && !decision.ok && decision.refusal === 'stale')
+    if (publishes && !decision.ok && decision.refusal === 'stale')
       await corpus.supersede?.(item, token + 1);
     if (attempt.hasStage) await corpus.discard(item, token);
     return decision;

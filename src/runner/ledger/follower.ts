@@ -6,7 +6,8 @@
  * views and runs. After a stored position, a change may repeat what the consumer already knows.
  *
  * The first poll loads each shard's newest snapshot. A later poll costs one listing for each shard,
- * a few requests for the job, and the new transactions.
+ * a few requests for the job, and the new transactions. The ending of a restored result
+ * (rules/retained.ts) is searched among the older ones.
  */
 import { latestView } from '../../coordinator/members/stored-view.ts';
 import { pacer } from '../../base/async/pacer.ts';

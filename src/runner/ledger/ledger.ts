@@ -50,6 +50,7 @@ import {
 } from './types.ts';
 import { identityRuleOf } from '../../base/records/legacy/identity-rule.ts';
 import { LOCK_TIMEOUT_MS } from './shard/lock.ts';
+import { hasRetained } from './rules/retained.ts';
 
 export type { AttemptResult, Lease, Moved };
 
@@ -170,6 +171,14 @@ export class Ledger {
       throw error;
     }
     await this.fence();
+    await this.#restoreRetained();
+  }
+
+  /** This master must judge the retained results of all shards, even if their owners are late. */
+  async #restoreRetained(): Promise<void> {
+    const { selection } = this.selector;
+    const due = this.#logs.filter(({ state }) => state.selection < selection && hasRetained(state));
+    await Promise.all(due.map((log) => this.#submit(log, { kind: 'fence' })));
   }
 
   /** Reads the logs that `recover` deferred. Call this before adding inputs. */
@@ -177,6 +186,7 @@ export class Ledger {
     if (this.addedInputs.isRead) return;
     await this.refresh();
     this.addedInputs.begin(this.selector.count);
+    await this.#restoreRetained();
   }
 
   get isFounder(): boolean {
@@ -372,10 +382,16 @@ export class Ledger {
     return this.#move({ kind: 'miss', item, token, reason: boundedText(reason), ...end });
   }
 
-  /** Returns an item that was not started, or was `interrupted`, to pending without using an attempt. */
+  /** Returns an item whose command may have started to pending without using an attempt. */
   release(lease: LeaseName, interrupted?: Interruption): Promise<Moved> {
     const { item, token } = lease;
     return this.#move({ kind: 'release', item, token, ...(interrupted && { interrupted }) });
+  }
+
+  /** Like `release`, for an item that was not started, and so keeps a retained result. */
+  releaseUnstarted({ item, token }: LeaseName): Promise<Moved> {
+    const retains = this.item(item)?.retains === true;
+    return this.#move({ kind: 'release', item, token, ...(retains && { unstarted: true }) });
   }
 
   async #move(request: Extract<Request, { token: number }>): Promise<Moved> {

@@ -486,6 +486,7 @@ export class JobWork {
       first: work.imports.firstValues(),
       hasNothingToDo: pending + leased === 0 && work.counters.attempts === 0,
     });
+    if (this.namesInputs) await this.notices.reportAbandonedRerun(ledger, run);
     await this.notices.reportWaits(ledger);
   }
 

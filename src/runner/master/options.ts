@@ -13,8 +13,6 @@ interface RunOptions {
   readonly snapshotEvery: number;
   /** For a new job: inputs with equal contents are one item, whatever their names. */
   readonly oncePerContent?: boolean;
-  /** Runs finished items again: all of them, or those that ran with a different command. */
-  readonly rerun?: 'all' | 'changed';
   /** Runs failed items again, with a fresh count of attempts. */
   readonly retryFailed?: boolean;
   /**

@@ -1,8 +1,14 @@
-/** Tells the user which options of a starting master have no effect, and which items wait for a retry. */
+/**
+ * Tells the user which options of a starting master have no effect, which items wait for a retry, and
+ * what is left of an interrupted rerun.
+ */
 import type { Ledger } from '../ledger/ledger.ts';
 import type { JobRound } from '../ledger/rules/rounds.ts';
 import { duration, plural } from '../../base/strings/words.ts';
 import type { Membership } from './membership.ts';
+import { abandonedRound, abandonedText } from '../ledger/selection/abandoned-rerun.ts';
+import { endRound } from '../ledger/selection/rounds.ts';
+import { DESPITE_QUIET } from '../../base/ports/log.ts';
 
 export class StartNotices {
   private readonly firstMembership: Membership;
@@ -32,6 +38,17 @@ export class StartNotices {
         {},
         `--rerun ${options.rerun} ${noEffect}; give it again when that run has ended`,
       );
+  }
+
+  /** Root only, once a new selection is listed. It ends the rerun's round, so that it is said once. */
+  async reportAbandonedRerun(ledger: Ledger, { rounds }: JobRound): Promise<void> {
+    const { ports, view } = this.firstMembership;
+    const round = await abandonedRound(ports, view.epoch, rounds);
+    if (round === null) return;
+    await ledger.catchUp(ledger.owners.knownPositions());
+    const text = abandonedText(ledger.states(), round);
+    if (text !== null) ports.log.warn(DESPITE_QUIET, text);
+    await endRound(ports, view.epoch, round);
   }
 
   /** Root only, once all inputs are listed. */

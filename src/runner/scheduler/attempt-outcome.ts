@@ -46,7 +46,6 @@ interface Parts {
   readonly needsOut: boolean;
   readonly interruptions: Interruptions;
   readonly isDraining: () => boolean;
-  readonly release: (leases: readonly Lease[]) => Promise<void>;
 }
 
 interface Failure {
@@ -225,7 +224,7 @@ export class AttemptOutcome {
   private async stopForSpace(lease: Lease, result: CommandResult, what: string): Promise<never> {
     if (this.hasStage(result))
       await this.context.corpus.discard(lease.item, lease.token, { needsRoom: true });
-    await this.parts.release([lease]);
+    await this.context.ledger.release(lease);
     throw new FlockstepError('E_NO_SPACE', `the command on ${lease.name ?? lease.item} ${what}`);
   }
 
@@ -235,8 +234,10 @@ export class AttemptOutcome {
     result?: CommandResult,
     interrupted?: Interruption,
   ): Promise<void> {
-    if (interrupted === undefined) await this.parts.release([lease]);
-    else await this.context.ledger.release(lease, interrupted);
+    const { ledger, pool } = this.context;
+    // A queuing pool returns what it has not started. An agent's program may release an item at any time.
+    const isUnstarted = result?.released === true && pool.queuesAssignments === true;
+    await (isUnstarted ? ledger.releaseUnstarted(lease) : ledger.release(lease, interrupted));
     await this.reportSettlement(lease, 'released');
     if (this.hasStage(result)) await this.context.corpus.discard(lease.item, lease.token);
   }
@@ -377,9 +378,10 @@ export class AttemptOutcome {
     else this.parts.counters.staleRefused += 1;
   }
 
-  /** Publishes and reports a failure that the ledger decided without an attempt. */
+  /** Publishes and reports a failure that the ledger decided without an attempt. A retained result stays. */
   async publishUnattempted(lease: Lease, reason: string): Promise<void> {
-    await this.parts.commit.publishFailure(this.emptyAttempt(lease, false), reason);
+    if (this.context.ledger.item(lease.item)?.retains !== true)
+      await this.parts.commit.publishFailure(this.emptyAttempt(lease, false), reason);
     await this.reportFailed(lease, reason);
   }
 

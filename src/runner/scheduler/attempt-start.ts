@@ -107,7 +107,8 @@ export class AttemptStart {
     } while (this.context.isSilent?.() === true || (isWanted() && turns?.take(lease) === false));
     if (!isWanted()) {
       await recordEnd?.();
-      return this.cancelStart(worker, lease, out !== null);
+      const hasCleaned = options.clean === true && 'findMade' in input;
+      return this.cancelStart(worker, lease, out !== null, hasCleaned);
     }
     const assignment = 'refusal' in input ? input : this.assignmentOf(lease, input, out);
     if ('refusal' in assignment) {
@@ -177,9 +178,17 @@ export class AttemptStart {
     else if (!ledger.wasRevoked(lease)) await this.parts.queue.release([lease]);
   }
 
-  private async cancelStart(worker: number, lease: Lease, staged: boolean): Promise<void> {
+  /** Once `--clean` has removed its output, an item has no earlier result to return to. */
+  private async cancelStart(
+    worker: number,
+    lease: Lease,
+    staged: boolean,
+    hasCleaned = false,
+  ): Promise<void> {
+    const { ledger } = this.context;
     this.parts.slots.giveBack(worker);
-    if (!this.context.ledger.wasRevoked(lease)) await this.parts.queue.release([lease]);
+    if (!ledger.wasRevoked(lease))
+      await (hasCleaned ? ledger.release(lease) : this.parts.queue.release([lease]));
     if (staged) await this.context.corpus.discard(lease.item, lease.token);
   }
 }

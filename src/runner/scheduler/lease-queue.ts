@@ -60,10 +60,10 @@ export class LeaseQueue {
     return this.releaseLast(this.queue.length);
   }
 
-  /** Releases leases that have left the queue, and removes the stages of those that were returned. */
+  /** Releases unstarted leases that have left the queue, and removes the stages of returned ones. */
   async release(leases: readonly Lease[]): Promise<void> {
     const { ledger, corpus } = this.context;
-    await Promise.all(leases.map((lease) => ledger.release(lease)));
+    await Promise.all(leases.map((lease) => ledger.releaseUnstarted(lease)));
     for (const lease of leases)
       if (this.staged.delete(lease)) await corpus.discard(lease.item, lease.token);
   }

@@ -16,6 +16,8 @@ export interface TaskOptions {
   readonly workdir?: string;
   /** With `workdir`: the working directory of the master, which need not be given. */
   readonly here?: string;
+  /** Runs finished items again: all of them, or those that ran with a different command. */
+  readonly rerun?: 'all' | 'changed';
   /** The paths that each command writes, with placeholders. */
   readonly makes?: readonly string[];
   /** Removes an item's own paths of `makes` before each attempt. Only the command line sets it. */

@@ -31,6 +31,8 @@ export interface PrefetchContext {
   readonly workers: number;
   readonly asksServer: () => boolean;
   readonly isDisabled: boolean;
+  /** A lease that is lost or cancelled costs its item's retained result. */
+  readonly isRerun?: boolean;
   /** The number of masters in the view. */
   readonly masters: () => number;
   /** The number of items that no master has claimed. */
@@ -79,10 +81,10 @@ export class Prefetch {
     this.results = 0;
   }
 
-  /** True if the queued leases wait behind slow commands, while other masters could run them. */
+  /** True if the queued leases wait behind slow commands, in a rerun or while other masters could run them. */
   get isStuck(): boolean {
-    const { clock, masters } = this.context;
-    return masters() > 1 && clock.now() - this.dequeuedAtMs >= this.stuckMs;
+    const { clock, masters, isRerun = false } = this.context;
+    return (isRerun || masters() > 1) && clock.now() - this.dequeuedAtMs >= this.stuckMs;
   }
 
   private get stuckMs(): number {

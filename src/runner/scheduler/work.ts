@@ -129,6 +129,7 @@ export class Work {
       workers: context.pool.size,
       asksServer: context.asksServer ?? (() => false),
       isDisabled: !mayTakeAhead,
+      isRerun: context.options.rerun !== undefined,
       masters,
       pending: () => context.ledger.counts().pending,
     });
@@ -151,7 +152,6 @@ export class Work {
       needsOut: context.workload.stagesOut,
       interruptions: this.interruptions,
       isDraining: () => this.draining,
-      release: (leases) => this.queue.release(leases),
     });
     const { admission, backlog, contents, outcome, queue, slots } = this;
     this.start = new AttemptStart(context, {

@@ -111,7 +111,10 @@ export const storedTarget = async (
     selector,
     results,
     selectsDone: false,
-    // An item that was to run again still has its earlier result.
-    onCancelled: async (item) => results.supersede?.(item, selector.stateOf(item)?.grants ?? 0),
+    // An item that has begun to run again still has the record of its earlier result.
+    onCancelled: async (item) => {
+      const { grants = 0, retains = false } = selector.stateOf(item) ?? {};
+      if (!retains) await results.supersede?.(item, grants);
+    },
   };
 };

@@ -325,6 +325,24 @@ test('a stop leaves a submission alone that is made while it waits', async (cont
   assert.deepEqual(lines('ran'), ['a']);
 });
 
+test('a queued rerun hides no result, and a node ends an interrupted one that was undone', (context) => {
+  const { run, lines } = setUp(context);
+  const line = '--workers 1 --delay 1 -- sh tool {} ::: a b';
+  const states = (): string => run('flockstep results --columns state').stdout;
+  run(`echo 'echo $1 >>ran' >tool; flockstep run ${line}; cp tool good; echo 'exit 1' >tool`);
+  run(`flockstep submit --rerun changed --max-failures 1 --max-attempts 1 ${line}`);
+  assert.equal(states(), 'outdated\noutdated\n');
+  run('begin-listed 1; flockstep wait; cp good tool');
+  assert.equal(states(), '-\nup-to-date\n');
+  assert.match(
+    run(`flockstep submit ${line}`).stderr,
+    /one node is asked for to end the interrupted rerun/,
+  );
+  run('begin-listed 2; ! flockstep wait');
+  assert.equal(run('flockstep results --all --columns status').stdout, 'failed\ndone\n');
+  assert.deepEqual(lines('ran'), ['a', 'b']);
+});
+
 test('--rerun changed asks for a node to compare the programs of the setup', (context) => {
   const { run, lines } = setUp(context);
   const line = `--setup 'PATH=$PWD/tools:$PATH' -- tool ::: a`;

@@ -67,7 +67,8 @@ export type Parameters = NonNullable<OperationOf<'add'>['parameters']>;
 export interface ItemState extends ItemInput {
   readonly phase: Phase;
   /**
-   * The number of grants, which is also the token of the last one. Invariant: it never decreases.
+   * The number of grants, which is also the token of the last one. It decreases only when the item
+   * returns to a retained result, by grants under which no command has started.
    */
   readonly grants: number;
   /** The grants that count against the attempt limit, which excludes released ones. */
@@ -91,6 +92,8 @@ export interface ItemState extends ItemInput {
   readonly losses?: number;
   /** The last selection that named the item (runner/ledger/rules/selection.ts). Absent means 0. */
   readonly selection?: number;
+  /** It keeps the result that it had before a rerun (runner/ledger/rules/retained.ts). */
+  readonly retains?: true;
   readonly cancelled?: true;
   /** The stored request that cancelled it has ended a lease. */
   readonly wasLeased?: true;

@@ -40,6 +40,7 @@ import { csvText, jsonLines, linesText, tableText, type TableRow } from './resul
 import { streams } from '../../terminal/streams.ts';
 import { noticesBefore } from '../../../jobs/pipelines/outdated.ts';
 import { stateMarker } from '../../../jobs/reader/states/item-states.ts';
+import { AWAITS_RERUN } from '../../../jobs/reader/results/retained.ts';
 
 const COLUMNS_UNKNOWN = 80;
 const CHARACTERS_AT_ONCE = 64 * 1024;
@@ -109,7 +110,9 @@ const noteState = async (
   if (first === undefined) return;
   const count = countOf(chosen, hasState);
   const example = printable(`${first.name ?? first.item} (${first.stateReason})`);
-  const run = job === null ? 'only a run of all items' : 'a run with --rerun changed';
+  const isWaiting = first.stateReason === AWAITS_RERUN.stateReason;
+  const rerun = isWaiting ? 'the line of that rerun' : 'a run with --rerun changed';
+  const run = job === null ? 'only a run of all items' : rerun;
   const which = count === 1 ? `1 result is ${state}:` : `${count} results are ${state}, such as`;
   await printMessage(
     `flockstep: ${which} ${example}; ${run} remakes ${count === 1 ? 'it' : 'them'}\n`,
@@ -131,6 +134,16 @@ const warnOfUnrecorded = (
       'some inputs have results for several contents; without the records of the job, the one that ran last counts',
     );
   return gap !== null;
+};
+
+/** The listing of an export has each open item that has ever run, but not every new one. */
+const noteUnfinished = async (listing: Listing): Promise<void> => {
+  const isOpen = ({ status, current }: ItemResult): boolean => status === 'waiting' && current;
+  const count = countOf({ rows: listing.latest(['waiting']), samples: listing.samples() }, isOpen);
+  if (count > 0)
+    await printMessage(
+      `flockstep: the job is unfinished: at least ${plural(count, 'item')} cannot be exported yet\n`,
+    );
 };
 
 const mayPrune = async (job: JobReader | null): Promise<boolean> => {
@@ -244,6 +257,7 @@ export const results = async (parsed: Parsed): Promise<number> => {
     });
     await noteState(ended, 'outdated', job);
     await noteOutside(ended);
+    await noteUnfinished(listing);
     const epoch = job?.view.epoch ?? null;
     const source = {
       ...place,

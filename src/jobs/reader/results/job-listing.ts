@@ -27,6 +27,8 @@ import { mayHaveNamesakes } from './namesakes.ts';
 import { endedResult, resultOf, ResultRows } from './rows.ts';
 import { outlineOf, readStoredListing, storeListing } from './stored-listing.ts';
 import { MENTIONS_MAX } from '../../../runner/ledger/ended-items.ts';
+import { hasRetained } from '../../../runner/ledger/rules/retained.ts';
+import { AWAITS_RERUN, retainedEndings } from './retained.ts';
 
 type Choice = (items: ItemTable) => Iterable<readonly [string, ItemState]>;
 
@@ -37,6 +39,8 @@ type Choice = (items: ItemTable) => Iterable<readonly [string, ItemState]>;
 export interface ListOptions extends ResultsPlace, Omit<ResultsOptions, keyof ResultsPlace> {
   /** The caller needs no done items. */
   readonly failedOnly?: boolean;
+  /** Lists a retained result in place of its waiting or failed item. Default: `listsRetained`. */
+  readonly retained?: boolean;
   /** Only items with one of these texts in a name, value or key are needed, without `path`. */
   readonly mentioning?: readonly string[];
   /** Without `unfinished`: given the ended rows, chooses open items that are needed all the same. */
@@ -51,6 +55,10 @@ export interface ListOptions extends ResultsPlace, Omit<ResultsOptions, keyof Re
   /** A listing with fewer rows is not stored. */
   readonly storedRowsMin?: number;
 }
+
+/** A caller that asks for the unfinished or the failed items wants to know what is left to do. */
+export const listsRetained = ({ retained, unfinished, failedOnly }: ListOptions): boolean =>
+  retained ?? (unfinished !== true && failedOnly !== true);
 
 /** The ledger of a smaller job is read in a second or two. */
 export const STORED_ROWS_MIN = 20_000;
@@ -89,6 +97,7 @@ class Reading {
   /** Empty unless every ended item was read. */
   readonly digests: ShardDigests[] = [];
   isCommitting = false;
+  hasRetained = false;
   #total: number | undefined;
   readonly #job: JobReader;
   readonly #options: ReadingOptions;
@@ -110,10 +119,12 @@ class Reading {
       this.rows.records.expireTables();
       for await (const change of follower.changes()) {
         shard ??= follower.states()[0] as ShardState;
-        if (change.kind === 'ended') this.#addEnding(shard, change, mentioning === undefined);
+        if (change.kind === 'ended' && !this.#isListedAsRetained(change.state))
+          this.#addEnding(shard, change, mentioning === undefined);
       }
       shard = follower.states()[0];
       if (shard === undefined) break;
+      this.#addRetained(shard);
       this.ends.push({ segment: shard.segment, number: shard.number, last: shard.last });
       if (mentioning === undefined) this.digests.push(shardDigests(shard));
       this.isCommitting ||= shard.committing.size > 0;
@@ -123,12 +134,28 @@ class Reading {
     return this;
   }
 
-  #addEnding(shard: ShardState, ended: EndedItem, isOneOfAll: boolean): void {
+  #isListedAsRetained({ retains, phase }: ItemState): boolean {
+    return retains === true && phase !== 'leased' && listsRetained(this.#options);
+  }
+
+  #addRetained(shard: ShardState): void {
+    this.hasRetained ||= hasRetained(shard);
+    if (!listsRetained(this.#options)) return;
+    for (const ended of retainedEndings(this.#job.directory, shard))
+      this.#addEnding(shard, ended, false, AWAITS_RERUN);
+  }
+
+  #addEnding(
+    shard: ShardState,
+    ended: EndedItem,
+    isOneOfAll: boolean,
+    state?: typeof AWAITS_RERUN,
+  ): void {
     const isBare = this.#options.mentioning !== undefined;
     const recorded = isBare ? endedResult(ended) : this.rows.ofIndexed(ended);
     const parameters = this.#options.corrected.get(ended.item);
     const row = parameters === undefined ? recorded : { ...recorded, parameters };
-    this.#add(shard, row, ended.state, ended.ending?.result.watchedNs);
+    this.#add(shard, Object.assign(row, state), ended.state, ended.ending?.result.watchedNs);
     // Keys are digests, so the shards are about equally full.
     if (isOneOfAll) this.#total ??= shard.shards * (shard.items.done.items + shard.failed.size);
     noteItem('reading the job', this.builder.count, this.#total);
@@ -146,6 +173,7 @@ class Reading {
       for (const shard of states)
         for (const [item, state] of choose(shard.items)) {
           if (hasEnded(state) || state.phase === 'withdrawn' || added.has(item)) continue;
+          if (this.#isListedAsRetained(state)) continue;
           if (!unfinished) added.add(item);
           // An item whose master is dead waits for another master.
           const host = state.phase === 'leased' ? hosts?.get(state.owner) : undefined;
@@ -226,7 +254,14 @@ export const listingOfJob = async (job: JobReader, options: ListOptions): Promis
     !reading.isCommitting &&
     !(unfinished && states.some(({ leased }) => leased.size > 0));
   const isLarge = builder.count >= (options.storedRowsMin ?? STORED_ROWS_MIN);
-  if (isWhole && isFinal && isLarge && outline === outlineOf(options.output))
+  // The row of an item that retains a result depends on the options.
+  if (
+    isWhole &&
+    isFinal &&
+    isLarge &&
+    !reading.hasRetained &&
+    outline === outlineOf(options.output)
+  )
     await storeListing(job, listing, {
       roots,
       outline,

@@ -10,6 +10,7 @@ import { mergeRuns, RowSorter, type Entry, type Run, type Status } from './sorte
 import type { LedgerDigests } from '../../../runner/ledger/rules/state-digest.ts';
 import type { Publications } from '../../../runner/ledger/selection/published-names.ts';
 import type { Loss } from '../../../base/ports/store.ts';
+import { AWAITS_RERUN } from './retained.ts';
 
 const ENDED: readonly Status[] = ['done', 'failed'];
 const EVERY_STATUS: readonly Status[] = [...ENDED, 'running', 'waiting'];
@@ -24,6 +25,8 @@ export interface ListingParts {
   readonly samples?: readonly ItemResult[];
   /** Of the ledger that the rows were read from. Absent unless they include every ended item. */
   readonly digests?: LedgerDigests;
+  /** The items whose rows are retained results. */
+  readonly retained?: ReadonlySet<string>;
   /** Present if the rows were read without a ledger. */
   readonly unrecorded?: {
     readonly lost: ReadonlyMap<string, Loss>;
@@ -43,10 +46,11 @@ export class Listing {
   }
 
   *rows(statuses = EVERY_STATUS): Generator<ItemResult> {
-    const { runs, marks, hasFields, unrecorded } = this.parts;
+    const { runs, marks, hasFields, unrecorded, retained } = this.parts;
     const [superseded, rewritten] = [new Set(marks.superseded), new Set(marks.rewritten)];
     const wanted = runs.filter(({ status }) => statuses.includes(status));
     for (const { row } of mergeRuns(wanted, hasFields)) {
+      if (retained?.has(row.item) === true) Object.assign(row, AWAITS_RERUN);
       const loss = unrecorded?.lost.get(row.item);
       if (loss !== undefined) Object.assign(row, { state: loss.state, stateReason: loss.reason });
       if (superseded.has(row.item)) yield { ...row, current: false, superseded: true };
@@ -72,6 +76,7 @@ export class ListingBuilder {
   count = 0;
   readonly #sorter = new RowSorter();
   readonly #namesakes = new Namesakes();
+  readonly #retained = new Set<string>();
 
   /** Whether an item that is not added yet can change what a row says. */
   get mayHaveNamesakes(): boolean {
@@ -82,6 +87,7 @@ export class ListingBuilder {
     this.count += 1;
     this.#sorter.add(entry);
     this.#namesakes.note(entry.row);
+    if (entry.row.stateReason === AWAITS_RERUN.stateReason) this.#retained.add(entry.row.item);
   }
 
   /** The rows so far, unmarked. */
@@ -98,6 +104,7 @@ export class ListingBuilder {
     return new Listing({
       runs,
       hasFields,
+      ...(this.#retained.size > 0 && { retained: this.#retained }),
       marks: this.#namesakes.marks(mergeRuns(runs), roots, republished),
     });
   }

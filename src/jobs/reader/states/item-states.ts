@@ -9,7 +9,7 @@ import { countsOf } from '../../../runner/ledger/rules/counts.ts';
 import { changesIn, doubtsIn, type Change } from '../../../runner/changes/rules/totals.ts';
 import { finishedState, type FinishedState } from '../../../runner/changes/rules/finished.ts';
 import { shardOf } from '../../../runner/ledger/rules/ledger.ts';
-import { isSelected } from '../../../runner/ledger/rules/selection.ts';
+import { hasResult, isSelected } from '../../../runner/ledger/rules/selection.ts';
 import { lostText } from '../../../runner/changes/lost-items.ts';
 import { readAllRounds } from '../../../runner/ledger/selection/rounds.ts';
 import { findLosses, judgeResults, type LossSearch } from '../../../runner/changes/judgement.ts';
@@ -23,9 +23,11 @@ import { mayBeOutdated, pathsOf, roundsNow, type PathOf } from './present-line.t
 import { hasCalls, readCallVerdicts } from './python-files.ts';
 import { listStore } from '../../store/store-names.ts';
 import { realStore } from '../../store/store-port.ts';
+import { restoreRetained } from '../../../runner/ledger/rules/retained.ts';
+import { hasSetup } from '../../../runner/ledger/rules/programs.ts';
 
 export interface ItemStates {
-  /** Null unless the item is done. */
+  /** Null unless the item has a result. */
   readonly of: (item: string) => FinishedState | null;
   /** False if every done item is up to date. */
   readonly mayDiffer: boolean;
@@ -93,7 +95,7 @@ export const readItemStates = async (
     of: (item) => {
       const { items, selection = 0 } = states[shardOf(item, shards)] ?? {};
       const state = items?.get(item);
-      if (state?.phase !== 'done') return null;
+      if (state === undefined || !hasResult(state)) return null;
       const found = finishedState(item, state, facts);
       return found === REPLACED && !isSelected(state, selection)
         ? { ...REPLACED, state: 'freed' }
@@ -128,7 +130,18 @@ const isKnownUpToDate = async (
   return store !== null && isMarkedWhole(files, { attempts, store });
 };
 
-/** Resolves to a function that gives a row its state, or to null if every row is up to date. */
+/**
+ * Whether a retained result in which a reader finds no change is up to date. `--rerun all` needs no
+ * change, only a run sees that of a setup, and a live master replaces the result anyway.
+ */
+const mayBeUndone = async (job: JobReader): Promise<boolean> => {
+  const rounds = await readAllRounds(job.ports, job.view.epoch);
+  const last = rounds.findLast(({ rerun }) => rerun !== null);
+  if (last?.rerun !== 'changed' || hasSetup(last.programs ?? [])) return false;
+  return !(await job.members()).members.some(({ alive }) => alive);
+};
+
+/** Resolves to a function that gives a row its state, or to null if every row has it already. */
 export const stateMarker = async (
   job: JobReader | null,
   { output, listing }: { readonly output: string; readonly listing: Listing },
@@ -137,17 +150,27 @@ export const stateMarker = async (
   onDoubts?: (doubts: Doubts) => void,
 ): Promise<((row: ItemResult) => ItemResult) | null> => {
   if (job === null) return null;
-  const attempts = earlier === undefined ? listing.parts.digests?.attempts : undefined;
+  const { digests, retained } = listing.parts;
+  const attempts = (earlier ?? retained) === undefined ? digests?.attempts : undefined;
   if (attempts !== undefined && (await isKnownUpToDate(job, output, attempts))) return null;
-  const isLarge = countsOf((await job.ledger()).states).done >= INDEXED_ITEMS_MIN;
+  // Retained results are judged as the next run will judge them, in a copy of the ledger.
+  const judged = retained === undefined ? job : job.afresh();
+  const { states: shards } = await judged.ledger();
+  const restored = restoreRetained(retained === undefined ? [] : shards);
+  const acceptsUndo = restored.size > 0 && (await mayBeUndone(job));
+  const isLarge = countsOf(shards).done >= INDEXED_ITEMS_MIN;
   const extendsIndex = isLarge && statSync(job.directory.root).uid === process.geteuid?.();
-  const states = await readItemStates(job, output, { extendsIndex });
+  const states = await readItemStates(judged, output, { extendsIndex });
   onDoubts?.(states.doubts());
-  if (!states.mayDiffer && earlier === undefined) return null;
+  if (!states.mayDiffer && earlier === undefined && !acceptsUndo) return null;
   return (row) => {
     const found = row.status === 'done' ? states.of(row.item) : null;
     if (found?.state === 'up-to-date' && row.current && earlier !== undefined)
       return { ...row, state: 'outdated', stateReason: earlier };
+    if (found?.state === 'up-to-date' && acceptsUndo && restored.has(row.item)) {
+      const { state: _state, stateReason: _reason, ...upToDate } = row;
+      return upToDate;
+    }
     return found === null || found.state === 'up-to-date'
       ? row
       : { ...row, state: found.state, stateReason: found.reason };

@@ -54,6 +54,8 @@ class Endings {
 
   *#offer(ended: EndedItem, acceptsStaged: boolean): Generator<EndedResult> {
     const { item, token, isCurrent } = ended;
+    // After the return to a retained result, the tokens that followed it are granted again.
+    if (token < (this.#yielded.get(item) ?? 0)) this.#yielded.delete(item);
     if (this.#yielded.get(item) === token) return;
     const result = isCurrent ? this.#read(ended, acceptsStaged) : null;
     if (result === null) {

@@ -18,6 +18,8 @@ const checkItem = (state: ShardState, id: string, item: ItemState): string | nul
   if (item.phase === 'committing' && item.record === '') return `${id} commits to no record`;
   if (item.record !== '' && item.phase !== 'committing' && item.phase !== 'done')
     return `${id} is ${item.phase} with a record`;
+  if (item.retains === true && state.items.lastResult(id) === undefined)
+    return `${id} retains a result that it never had`;
   if (item.phase === 'leased' && !state.members.has(item.owner))
     return `${id} is leased by ${item.owner}, who is not a member of view ${state.view}`;
   return null;

@@ -18,7 +18,7 @@ import { IdentityIndex } from './identity-index.ts';
 import { ANY_PHASE, FLAG, type Pack, type PackedState } from './pack.ts';
 import { PackedTable, type Group, type RowTest } from './packed-table.ts';
 import { writeMark } from './row-mark.ts';
-import { isSelected } from './selection.ts';
+import { inSelection, isSelected } from './selection.ts';
 
 /**
  * The identity digest of an item that a program added. It cannot collide, because no input name
@@ -85,6 +85,11 @@ export class ItemTable {
 
   get notDone(): number {
     return this.held.size + this.packed.size;
+  }
+
+  /** Whether some item that was done is no longer. */
+  get hasReopened(): boolean {
+    return this.again > 0;
   }
 
   index(group: Group): ItemIndex {
@@ -189,6 +194,30 @@ export class ItemTable {
   /** The failed items, also those that are set aside. */
   failures(): Entries {
     return this.packedWhere(FLAG.failed);
+  }
+
+  /** The state that the item had when it was last done, in its present selection. */
+  lastResult(item: string): ItemState | undefined {
+    const entry = this.done.find(item);
+    if (entry < 0) return undefined;
+    const { token, record, round } = this.done.ending(entry);
+    return inSelection(doneState(token, record, round), this.selectionOf(item));
+  }
+
+  /** The `lastResult` of an item that retains it (retained.ts). A leased one may have started. */
+  retainedResult(item: string): ItemState | undefined {
+    const entry = this.hasReopened ? this.packed.find(item) : -1;
+    const result = entry < 0 ? undefined : this.lastResult(item);
+    return result !== undefined && this.packed.state(entry).retains === true ? result : undefined;
+  }
+
+  /** Each item that has a `retainedResult`, with that. */
+  *retained(): Entries {
+    for (const entry of this.hasReopened ? this.packed.where(FLAG.started) : []) {
+      const item = this.packed.key(entry);
+      const result = this.retainedResult(item);
+      if (result !== undefined) yield [item, result];
+    }
   }
 
   /** The items that were granted or cancelled at least once. */

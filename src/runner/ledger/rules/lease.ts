@@ -9,8 +9,9 @@
  *                     -> withdrawn            (the content of its input has changed)
  *   done, failed, withdrawn -> pending        (again: the item runs once more)
  *   pending, leased -> failed                 (cancel)
+ *   pending, failed -> done                   (a new selection restores a result: retained.ts)
  *
- * A token is the number of grants of its item. It only grows, and a request with an older token is
+ * A token is the number of grants of its item. A request with another token than the last is
  * refused. These functions do not ensure that two writers saw the same state: the create-once
  * transaction log (ledger.ts) gives each transition exactly one predecessor.
  */

@@ -42,6 +42,7 @@ import {
 import { PACK_ROWS } from './pack.ts';
 import { segmentName, segmentStart } from '../../../base/records/segment.ts';
 import { inSelection, isEarlierResult, isSelected, isSetAside, selectItem } from './selection.ts';
+import { withoutRetained, withRetention } from './retained.ts';
 
 export interface ShardState {
   readonly epoch: string;
@@ -188,15 +189,19 @@ export class Draft {
   /**
    * Returns the leases of masters that the view drops. `lone` selects the rule that an item which
    * was lost twice runs alone; in transactions without it, each loss counts as an attempt. The
-   * items of `stopped` masters are not lost, but interrupted.
+   * items of `stopped` masters are not lost, but interrupted. A new selection restores the retained
+   * results.
    */
   enterView({ members, lone, stopped, selection = 0 }: Omit<OperationOf<'view'>, 'kind'>): void {
+    if (selection > this.selection)
+      for (const [item, result] of this.base.items.retained()) this.changes.set(item, result);
     this.selection = Math.max(this.selection, selection);
     this.actor = { incarnation: this.actor.incarnation, members: new Set(members) };
     for (const item of this.base.leased) {
-      const state = this.base.items.get(item);
-      check(state !== undefined, 'a leased item is known');
-      if (this.actor.members.has(state.owner)) continue;
+      const held = this.base.items.get(item);
+      check(held !== undefined, 'a leased item is known');
+      if (this.actor.members.has(held.owner)) continue;
+      const state = withoutRetained(held);
       if (stopped?.includes(state.owner) === true)
         this.changes.set(item, unleaseItem(state, 'stop'));
       else this.changes.set(item, lone === true ? loseItem(state) : expireItem(state));
@@ -227,7 +232,7 @@ export class Draft {
     if (isRefusal(step)) return step;
     if (operation.kind === 'select' && item.phase === 'failed' && !isSelected(item, this.selection))
       this.failedBefore += 1;
-    this.changes.set(operation.item, step);
+    this.changes.set(operation.item, withRetention(item, operation, step));
     return null;
   }
 

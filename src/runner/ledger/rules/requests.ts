@@ -383,6 +383,7 @@ const namingOf = (found: NewItem, draft: Draft, rule: RerunRule): Operation | nu
       item,
       ...inputOf(isRetry ? withPlaceOf(known, named) : named),
       token: known.grants,
+      ...(known.phase === 'done' && rule.discardsResults !== true && { retains: true }),
     };
   }
   const input = isUnread ? null : selectedInput(known, found, draft.base.items);

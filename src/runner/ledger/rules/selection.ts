@@ -46,6 +46,8 @@ export interface RerunRule {
   readonly verdicts?: Verdicts | undefined;
   /** Items that failed in an earlier selection run again. */
   readonly retriesFailed?: boolean | undefined;
+  /** A done item that runs again does not retain its result. */
+  readonly discardsResults?: true;
 }
 
 /** Whether the item runs again if it is finished. */

@@ -254,4 +254,5 @@ const ITEM_KEYS = [
   'from',
   'delay',
   'exhausted',
+  'retains',
 ] as const;

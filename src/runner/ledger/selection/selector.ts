@@ -160,11 +160,11 @@ export class Selector {
     return tally;
   }
 
-  /** Selects an item, and runs it again if it is finished. */
+  /** Selects an item, and runs it again if it is finished, because its result cannot be used. */
   async repeat(item: NewItem): Promise<Added> {
     const tally = noTally();
     const outdated = new Set([this.stateOf(this.keyOf(item))?.round ?? 0]);
-    await this.name([this.withIdentityRule(item)], { outdated }, tally);
+    await this.name([this.withIdentityRule(item)], { outdated, discardsResults: true }, tally);
     return tally;
   }
 
@@ -456,7 +456,8 @@ export class Selector {
     const request = { kind: 'add', items: [item], cancel, ...rule } as const;
     const outcome = await this.ledger.submit(this.shardOf(item.item).shard, request);
     const state = this.stateOf(item.item);
-    if (outcome.kind === 'add' && outcome.again > 0 && state?.cancelled === true)
+    const isReopened = outcome.kind === 'add' && outcome.again > 0;
+    if (isReopened && state?.cancelled === true && state.retains !== true)
       await this.options.onHeldCancel?.(item.item, state.grants);
     return outcome;
   }

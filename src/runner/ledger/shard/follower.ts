@@ -55,6 +55,8 @@ export interface ShardPosition {
   readonly selection: number;
   /** Whether every ended item was in that selection. */
   readonly isAllCurrent: boolean;
+  /** Some item was to run again, and so may return to a retained result. */
+  readonly hasReopened?: true;
 }
 
 interface Options extends Pick<EndingsQuery, 'mentioning'> {
@@ -202,8 +204,9 @@ export class ShardFollower {
     const others =
       this.#skipped?.before === null ? this.#restated(reported) : this.#compared(reported);
     let isChecked = false;
-    for (const change of others) {
-      const lacksEnding = change.kind === 'ended' && change.state.cancelled !== true;
+    for (const change of this.#mayHaveRestored ? this.#withEarlierEndings(others) : others) {
+      const lacksEnding =
+        change.kind === 'ended' && change.ending === undefined && change.state.cancelled !== true;
       // Damage can hide an ending from the search of a transaction's bytes. This reading throws then.
       if (lacksEnding && !isChecked) for (const _ of this.#skippedEndings(true));
       isChecked ||= lacksEnding;
@@ -212,25 +215,54 @@ export class ShardFollower {
     this.skip();
   }
 
+  get #mayHaveRestored(): boolean {
+    return this.#position.hasReopened === true && this.state.selection > this.#position.selection;
+  }
+
+  /** The ending of a restored result precedes the position. */
+  *#withEarlierEndings(changes: Iterable<ItemChange>): Generator<ItemChange> {
+    const restored = new Map<string, EndedItem>();
+    for (const change of changes)
+      if (change.kind === 'ended' && change.status === 'done') restored.set(change.item, change);
+      else yield change;
+    if (restored.size === 0) return;
+    for (const ending of this.#stored({ after: 0, until: this.#position.number })) {
+      const change = restored.get(ending.item);
+      if (change?.token !== ending.token) continue;
+      restored.delete(ending.item);
+      yield { ...change, ending };
+    }
+    yield* restored.values();
+  }
+
   /** Moves the position to what was read, without reporting the changes. */
   skip(): void {
     this.#mentioning = undefined;
-    const { number, last, selection, earlier, setAside } = this.state;
+    const { number, last, selection, earlier, setAside, items } = this.state;
     if (number <= this.#position.number) return;
-    this.#position = { number, last, selection, isAllCurrent: earlier + setAside.size === 0 };
+    this.#position = {
+      number,
+      last,
+      selection,
+      isAllCurrent: earlier + setAside.size === 0,
+      ...(items.hasReopened && { hasReopened: true }),
+    };
     this.#priors.clear();
     this.#endings.clear();
     this.#applied.clear();
     this.#skipped = null;
   }
 
-  #noteTransaction(transaction: Transaction, { items }: ShardState): void {
+  #noteTransaction(transaction: Transaction, { items, selection }: ShardState): void {
     const isWanted = this.#mentioning && mentionsAny(this.#mentioning);
     for (const ending of endingsOf(transaction))
       if (isWanted?.(JSON.stringify(ending)) !== false) this.#endings.set(ending.item, ending);
     this.#applied.add(transaction.number);
     if (this.#skipped !== null) return;
     for (const operation of transaction.operations) {
+      if (operation.kind === 'view' && (operation.selection ?? 0) > selection)
+        for (const [item] of items.retained())
+          if (!this.#priors.has(item)) this.#priors.set(item, items.get(item));
       // A `keep` of the position's own selection needs no prior states, because its items were current
       // at the position too.
       if (operation.kind === 'keep' && operation.from < this.#position.selection)
@@ -304,7 +336,9 @@ export class ShardFollower {
     const wasWithdrawn = prior?.phase === 'withdrawn';
     if (state.phase === 'withdrawn') return wasWithdrawn ? null : { kind: 'withdrawn', item };
     if (!hasEnded(state)) return hasEnded(prior) || wasWithdrawn ? { kind: 'open', item } : null;
-    if (prior?.grants !== state.grants || !hasEnded(prior)) return this.#ended(item, state);
+    // The token of a failed item is granted again after its result was restored.
+    if (prior?.grants !== state.grants || !hasEnded(prior) || hasResult(prior) !== hasResult(state))
+      return this.#ended(item, state);
     const isCurrent = isSelected(state, this.state.selection);
     const wasCurrent = isSelected(prior, this.#position.selection);
     return isCurrent === wasCurrent ? null : { kind: 'selection', item, isCurrent };
@@ -319,6 +353,7 @@ export class ShardFollower {
       if (state.phase === 'withdrawn') yield { kind: 'withdrawn', item };
       else if (!hasEnded(state)) yield { kind: 'open', item };
       else if (state.cancelled === true) yield this.#ended(item, state);
+      else if (state.phase === 'done' && this.#mayHaveRestored) yield this.#ended(item, state);
       else {
         if (state.phase === 'failed') failed.set(item, state);
         if (!isCurrent || !this.#position.isAllCurrent)

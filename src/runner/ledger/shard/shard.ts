@@ -336,6 +336,9 @@ export class ShardLog {
     const requires = [
       ...(first.kind === 'view' && first.stopped ? (['announced-stops'] as const) : []),
       ...(operations.some(({ kind }) => kind === 'keep') ? (['kept-items'] as const) : []),
+      ...(operations.some((each) => 'retains' in each || 'unstarted' in each)
+        ? (['retained-results'] as const)
+        : []),
     ];
     const body = {
       schema: TRANSACTION.schema as Transaction['schema'],

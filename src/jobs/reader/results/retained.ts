@@ -1,0 +1,35 @@
+/** The results that are listed although their items wait for a rerun (runner/ledger/rules/retained.ts). */
+import type { SharedDirectory } from '../../../base/ports/directory.ts';
+import { endingsBetween, type Ending } from '../../../runner/ledger/endings.ts';
+import type { ShardState } from '../../../runner/ledger/rules/ledger.ts';
+import { isSelected } from '../../../runner/ledger/rules/selection.ts';
+import type { EndedItem } from '../../../runner/ledger/shard/follower.ts';
+import type { ItemState } from '../../../base/records/items/item.ts';
+
+/** The state of such a result, unless a reader finds a more exact one. */
+export const AWAITS_RERUN = { state: 'outdated', stateReason: 'its rerun has not begun' } as const;
+
+export function* retainedEndings(
+  directory: SharedDirectory,
+  shard: ShardState,
+): Generator<EndedItem> {
+  const left = new Map(shard.items.retained());
+  if (left.size === 0) return;
+  const ended = (item: string, state: ItemState, ending?: Ending): EndedItem => ({
+    kind: 'ended',
+    epoch: shard.epoch,
+    item,
+    token: state.grants,
+    status: 'done',
+    isCurrent: isSelected(state, shard.selection),
+    state,
+    ending,
+  });
+  for (const ending of endingsBetween(directory, shard, { after: 0, until: shard.number })) {
+    const state = left.get(ending.item);
+    if (state?.grants !== ending.token) continue;
+    left.delete(ending.item);
+    yield ended(ending.item, state, ending);
+  }
+  for (const [item, state] of left) yield ended(item, state);
+}

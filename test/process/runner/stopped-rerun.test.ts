@@ -1,0 +1,56 @@
+/** What a rerun leaves of the earlier results if it is stopped. */
+import assert from 'node:assert/strict';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { command } from '../../support/command.ts';
+import { temporaryDirectory } from '../../support/fs.ts';
+import { flockstep, waitUntil } from '../cli-helpers.ts';
+
+/** The first item is quick, so that the master claims the others ahead. */
+const TOOL =
+  'echo $1 >>ran; if [ $1 = b ] && [ -e hold ]; then touch held; sleep 60; fi; echo of $1';
+const LINE = '--workers 1 -- sh tool {} ::: a b c d e'.split(' ');
+
+test('the items that a stopped rerun has not begun keep their results', async (t) => {
+  const cwd = temporaryDirectory(t);
+  const succeed = async (words: string[]): ReturnType<typeof command> => {
+    const ended = await command(words, { cwd });
+    assert.equal(ended.status, 0, ended.stderr);
+    return ended;
+  };
+  writeFileSync(join(cwd, 'tool'), TOOL);
+  await succeed(['run', ...LINE]);
+  writeFileSync(join(cwd, 'hold'), '');
+  const rerun = flockstep(t, ['run', '--rerun', 'all', ...LINE], { cwd });
+  await waitUntil(() => existsSync(join(cwd, 'held')), 'the second item');
+  await succeed(['stop', '--now']);
+  assert.equal((await rerun.ended).status, 75);
+  for (const name of ['hold', 'ran']) rmSync(join(cwd, name));
+
+  await succeed(['cancel', 'e']);
+  await succeed(['gc', '--replaced', '--yes']);
+  await succeed(['verify']);
+  const exported = await succeed(['results', '--export', 'exported']);
+  assert.match(exported.stderr, /3 results are outdated, such as c \(its rerun has not begun\)/);
+  assert.match(exported.stderr, /1 item cannot be exported yet/);
+  assert.equal(readFileSync(join(cwd, 'exported/e/stdout'), 'utf8'), 'of e\n');
+
+  const notice = /keeps 3 results that the interrupted --rerun all has not replaced/;
+  const preview = await succeed(['run', '--dry-run', ...LINE]);
+  assert.equal(preview.stdout, 'sh tool b\n');
+  assert.match(preview.stderr, notice);
+  assert.match((await succeed(['run', ...LINE])).stderr, notice);
+  assert.equal(readFileSync(join(cwd, 'ran'), 'utf8'), 'b\n');
+});
+
+test('a rerun that cannot start its commands keeps the results', async (t) => {
+  const cwd = temporaryDirectory(t);
+  const run = (line: string): ReturnType<typeof command> => command(line.split(' '), { cwd });
+  await run('run -- echo {} ::: 1T');
+  const refused = await run('run --rerun all --memory-per-item {1} -- echo {} ::: 1T');
+  assert.equal(refused.status, 1, refused.stderr);
+  assert.equal((await run('results --columns last,state')).stdout, '1T\toutdated\n');
+  assert.equal((await run('results --failed --columns status')).stdout, 'failed\n');
+  assert.equal((await run('verify')).status, 0);
+});

@@ -1,0 +1,22 @@
+/** Release d545acc has finished the items a, b and c, and was stopped after a in a `--rerun all`. */
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { command } from '../support/command.ts';
+import { temporaryDirectory } from '../support/fs.ts';
+import { folder } from './support.ts';
+
+const SCRIPT = 'echo "$1" >>ran; sleep "${PAUSE:-0}"; echo "$1"';
+
+test('items that a release has reopened have no result, and run without --rerun', async (t) => {
+  const cwd = temporaryDirectory(t);
+  execFileSync('tar', ['xzf', join(folder, 'state-d545acc-reopened.tgz'), '-C', cwd]);
+  assert.equal((await command(['results', 'out', '--columns', 'input'], { cwd })).stdout, 'a\n');
+  const run = 'run --output out --workers 1 -- sh -c'.split(' ');
+  const ended = await command([...run, SCRIPT, 'sh', '{}', ':::', 'a', 'b', 'c'], { cwd });
+  assert.equal(ended.status, 0, ended.stderr);
+  assert.equal(readFileSync(join(cwd, 'ran'), 'utf8'), 'b\nc\n');
+  assert.ok(!existsSync(join(cwd, 'out/.flockstep/requires.retained-results')));
+});

@@ -1,0 +1,125 @@
+/** A reopened item keeps its result until a command may have started. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Lease } from '../../../src/base/records/items/item.ts';
+import type { Ledger } from '../../../src/runner/ledger/ledger.ts';
+import { readLedger } from '../../../src/runner/ledger/reader.ts';
+import { checkState } from '../../../src/runner/ledger/rules/invariants.ts';
+import { restoreRetained } from '../../../src/runner/ledger/rules/retained.ts';
+import type { LedgerOptions } from '../../../src/runner/ledger/types.ts';
+import {
+  EPOCH,
+  incarnationOf,
+  newItem,
+  ORIGIN,
+  someResult,
+  World,
+} from '../../support/ledger-world.ts';
+import { Prefetch } from '../../../src/runner/scheduler/prefetch.ts';
+
+const INPUT = newItem(0);
+const { item } = INPUT;
+const CAPABILITY = 'requires.retained-results';
+
+const open = async (
+  world: World,
+  view: number,
+  options: Partial<LedgerOptions> = {},
+): Promise<Ledger> => {
+  const ledger = world.ledger({
+    incarnation: incarnationOf(view),
+    view,
+    selection: view,
+    round: view,
+    ...options,
+  });
+  await ledger.recover();
+  return ledger;
+};
+
+const claim = async (ledger: Ledger): Promise<Lease> => (await ledger.claim(1))[0] as Lease;
+
+const reopened = async (): Promise<{ world: World; rerun: Ledger }> => {
+  const world = new World(1);
+  const first = await open(world, 1);
+  await first.add([INPUT]);
+  await first.releaseUnstarted(await claim(first));
+  await first.complete(await claim(first), someResult);
+  assert.equal(world.directories.has(CAPABILITY), false);
+  const rerun = await open(world, 2, { outdated: new Set([1]) });
+  await rerun.add([INPUT]);
+  assert.deepEqual([world.directories.has(CAPABILITY), rerun.counts().pending], [true, 1]);
+  return { world, rerun };
+};
+
+const cancel = (ledger: Ledger): Promise<unknown> =>
+  ledger.selector.submit({ kind: 'cancel', item, reason: 'cancelled' });
+
+const EVENTS: [what: string, keeps: boolean, happen: (ledger: Ledger) => Promise<unknown>][] = [
+  ['has only waited', true, async () => undefined],
+  ['was claimed ahead and released', true, async (it) => it.releaseUnstarted(await claim(it))],
+  [
+    'was set aside by a master without its input',
+    true,
+    async (it) => it.miss(await claim(it), 'absent', true),
+  ],
+  ['was cancelled while it waited', true, cancel],
+  ['was cancelled and retried', true, (it) => cancel(it).then(() => it.selector.retryFailed())],
+  ['was cancelled under a lease', false, (it) => claim(it).then(() => cancel(it))],
+  ['was interrupted', false, async (it) => it.release(await claim(it), 'stop')],
+  ['was released after its command', false, async (it) => it.release(await claim(it))],
+  [
+    'waits for its second attempt',
+    false,
+    async (it) => it.fail(await claim(it), 'exit status 1', { result: someResult }),
+  ],
+  [
+    'was refused before its command',
+    true,
+    async (it) => it.fail(await claim(it), 'refused', { final: true }),
+  ],
+  ['has lost its input', true, async (it) => it.miss(await claim(it), 'absent')],
+  ['was lost with its master', false, claim],
+];
+
+for (const [what, keeps, happen] of EVENTS)
+  test(`an item that ${what} ${keeps ? 'returns' : 'does not return'} to its result`, async () => {
+    const { world, rerun } = await reopened();
+    await happen(rerun);
+    const continued = await open(world, 3, { selection: 2 });
+    assert.equal(continued.counts().done, 0, 'the same selection continues the rerun');
+    const copy = await readLedger({ epoch: EPOCH, shards: 4, origin: ORIGIN }, world.ports());
+    assert.equal(restoreRetained(copy).has(item), keeps);
+    const next = await open(world, 4);
+    await next.add([INPUT]);
+    const { phase, grants, round } = next.item(item) ?? {};
+    assert.equal(phase === 'done', keeps);
+    if (keeps) assert.deepEqual({ grants, round }, { grants: 2, round: 1 });
+    for (const state of [...copy, ...next.states()]) assert.equal(checkState(state), null);
+  });
+
+test('each master finds the results restored before the owner of their shard has arrived', async () => {
+  const members = [incarnationOf(3), incarnationOf(4)];
+  for (const incarnation of members) {
+    const { world } = await reopened();
+    assert.equal((await open(world, 3, { members, incarnation })).item(item)?.phase, 'done');
+  }
+});
+
+test('a result that is repeated because it cannot be used is not retained', async () => {
+  const { world } = await reopened();
+  await (await open(world, 3)).selector.repeat(INPUT);
+  assert.equal((await open(world, 4)).item(item)?.phase, 'pending');
+});
+
+test('a lone master gives up the leases behind a slow command only in a rerun', () => {
+  const lone = {
+    workers: 1,
+    asksServer: () => false,
+    isDisabled: false,
+    masters: () => 1,
+    pending: () => 9,
+  };
+  for (const isRerun of [false, true])
+    assert.equal(new Prefetch({ ...lone, clock: { now: () => 60_000 }, isRerun }).isStuck, isRerun);
+});
