@@ -310,7 +310,12 @@ export interface Target {
 }
 
 /** Paths of this host whose times say when the job began, when its commands ended, and when this run began. */
-export type TimeMarks = Readonly<Record<'job' | 'logs' | 'run', string>>;
+export interface TimeMarks {
+  readonly job: string;
+  readonly logs: string;
+  /** Null for a dry run. */
+  readonly run: string | null;
+}
 
 export interface OutputChanges {
   /**

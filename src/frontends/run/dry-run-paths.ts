@@ -9,6 +9,8 @@ import {
 import { JobPaths } from '../../runner/changes/rules/job-paths.ts';
 import { fileWordsOf } from '../../base/template/file-words.ts';
 import { sharedTargetText, targetsOfAll } from '../../base/template/redirections.ts';
+import { outputChanges } from '../../host/inputs/paths/output-changes.ts';
+import { changedOutputText, examinePaths } from '../../runner/changes/path-notices.ts';
 import { namesFile } from '../../host/inputs/named-files.ts';
 import { findPaths } from '../../host/inputs/paths/found-paths.ts';
 import { exactEnvironment } from '../../host/process/raw-bytes.ts';
@@ -96,8 +98,26 @@ export const actionLines = ({ planned: { actions } }: RunPreview, shown: number)
   ];
 };
 
-/** The warning of a run whose items would replace one file, or null. */
-export const sharedTargetIn = ({ first }: RunPreview, { master }: Settings): string | null => {
-  const place = { environment: exactEnvironment(), here: process.cwd() };
-  return sharedTargetText(targetsOfAll(first, fileWordsOf(master, place, namesFile)));
+/** Warns of undeclared output that several items would replace, or that has changed and would be overwritten. */
+export const outputWarnings = async (
+  { first, job }: RunPreview,
+  { master }: Settings,
+): Promise<string[]> => {
+  const wordsOf = fileWordsOf(
+    master,
+    { environment: exactEnvironment(), here: process.cwd() },
+    namesFile,
+  );
+  const targets = targetsOfAll(first, wordsOf);
+  const texts = [sharedTargetText(targets)];
+  if (job?.timeMarks) {
+    const paths = await findPaths(first, wordsOf, new Map());
+    const sample = { paths, targets, expectsAll: false };
+    texts.push(
+      changedOutputText(
+        (await examinePaths(sample, job.paths, outputChanges(job.timeMarks))).changed,
+      ),
+    );
+  }
+  return texts.filter((text) => text !== null);
 };

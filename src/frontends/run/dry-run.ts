@@ -22,7 +22,7 @@ import {
   reasonText,
   type ClassifiedPath,
 } from '../../runner/changes/rules/path-classes.ts';
-import { actionLines, sharedTargetIn, pathLines, classifiedPathsIn } from './dry-run-paths.ts';
+import { actionLines, outputWarnings, pathLines, classifiedPathsIn } from './dry-run-paths.ts';
 import { NOT_RUN } from '../../base/ports/store.ts';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
 
@@ -134,8 +134,7 @@ export const dryRun = async (settings: Settings, host: HostOptions): Promise<num
   const hasSetup = host.equipment?.setup !== undefined;
   for (const line of quiet ? [] : pathLines(paths, found, shown, hasSetup)) await say(line);
   for (const line of actionLines(found, shown)) await say(line);
-  const shared = sharedTargetIn(found, settings);
-  if (shared !== null) printWarning(shared);
+  for (const text of await outputWarnings(found, settings)) printWarning(text);
   const notices = noticesOf(found);
   for (const line of quiet ? notices : summaryLines(found, notices)) await say(line);
   const record = recordOf(found, { commands, refused }, paths);

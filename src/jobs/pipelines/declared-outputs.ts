@@ -39,12 +39,10 @@ export class DeclaredOutputs {
   private readonly follower: LedgerFollower;
   private readonly polls = new Batcher(() => this.poll());
   private readonly byItem = new Map<string, Declared>();
-  /** Filled by `overlapping`: each declared path by its absolute name, and one for each directory above. */
-  private readonly index = {
-    items: 0,
-    at: new Map<string, string>(),
-    above: new Map<string, string>(),
-  };
+  /** The places that `overlapping` has not yet put into its index. */
+  private readonly unindexed: string[] = [];
+  /** Each place by its absolute name, and one place for each directory above. */
+  private readonly index = { at: new Map<string, string>(), above: new Map<string, string>() };
 
   private constructor(job: EarlierJob, workingDirectory: string, placesOf: PlacesOf) {
     this.job = job;
@@ -90,10 +88,8 @@ export class DeclaredOutputs {
   /** A declared path of a done item that is at, below or above this absolute path. */
   async overlapping(path: string): Promise<string | null> {
     await this.polls.add('');
-    const { items, at, above } = this.index;
-    const added = items === this.byItem.size ? [] : [...this.byItem.values()].slice(items);
-    this.index.items = this.byItem.size;
-    for (const place of added.flatMap(({ places }) => places.flat()))
+    const { at, above } = this.index;
+    for (const place of this.unindexed.splice(0))
       for (const [level, name] of pathsUpFrom(resolve(this.workingDirectory, place)).entries())
         (level === 0 ? at : above).set(name, place);
     return above.get(path) ?? pathsUpFrom(path).flatMap((name) => at.get(name) ?? [])[0] ?? null;
@@ -112,11 +108,13 @@ export class DeclaredOutputs {
         continue;
       const { result } = change.ending;
       const { name, startedAt, durationMs } = result;
+      const places = this.placesOf(result, change.item);
+      this.unindexed.push(...places.flat());
       this.byItem.set(change.item, {
         ...(name !== undefined && { name }),
         ...(startedAt !== undefined && { startedAt }),
         durationMs,
-        places: this.placesOf(result, change.item),
+        places,
       });
     }
   }

@@ -18,7 +18,7 @@ import {
 import { searchPathOf } from './host.ts';
 import { corpusOptions } from './master.ts';
 import type { HostOptions } from '../options/host-options.ts';
-import type { FoundInput, InputPort, ListedValues } from '../../base/ports/inputs.ts';
+import type { FoundInput, InputPort, ListedValues, TimeMarks } from '../../base/ports/inputs.ts';
 import { silentLog, type Log } from '../../base/ports/log.ts';
 import { catalogInMemory } from '../../base/ports/sources.ts';
 import type { ShardState } from '../../runner/ledger/rules/ledger.ts';
@@ -69,6 +69,7 @@ import { faultOfMade } from '../../host/inputs/paths/made-paths.ts';
 import { DeclaredOwners } from '../../runner/changes/declared-owners.ts';
 import { judgeResults, type Judgement } from '../../runner/changes/judgement.ts';
 import type { JobPaths } from '../../runner/changes/rules/job-paths.ts';
+import { timeMarksOf } from '../../runner/changes/path-notices.ts';
 import { lineLimitsOf } from '../../runner/scheduler/attempt-limits.ts';
 import { abandonedRound, abandonedText } from '../../runner/ledger/selection/abandoned-rerun.ts';
 import { restoreRetained } from '../../runner/ledger/rules/retained.ts';
@@ -94,6 +95,8 @@ export interface RunPreview extends Preview {
     /** The first inputs of the line, and what the attempts say about their paths. */
     readonly listed: readonly ListedValues[];
     readonly paths: JobPaths;
+    /** Null while a command may have written after the last line of its log. */
+    readonly timeMarks: TimeMarks | null;
     /** Names the lost results that the run would not remake. */
     readonly lost: string | null;
     /** The run would select exactly the items that the last one has selected. */
@@ -304,6 +307,7 @@ const previewInJob = async (
   const { inputs, options } = line;
   warnOfOtherJob(job, options, ports.log);
   const states = await readLedger({ epoch, shards }, ports);
+  const timeMarks = countsOf(states).leased > 0 ? null : timeMarksOf(ports.directory, epoch, null);
   const catalog = catalogInMemory(await readSources(ports, epoch));
   const corpus = previewCorpus({ ...inputs, epoch, catalog });
   const next = Math.max(view, ...states.map((state) => state.view)) + 1;
@@ -356,6 +360,7 @@ const previewInJob = async (
         refusesAlike,
       restoresResults,
       ...named,
+      timeMarks,
       ...noticesOf(ports, states, judgement),
       view,
       request: end.position,

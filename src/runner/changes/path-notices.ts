@@ -7,7 +7,11 @@ import type {
   FoundPath,
   ListedValues,
   OutputChanges,
+  Target,
+  TimeMarks,
 } from '../../base/ports/inputs.ts';
+import type { SharedDirectory } from '../../base/ports/directory.ts';
+import { layout } from '../../base/records/layout.ts';
 import { escapeRawBytes } from '../../base/strings/bytes.ts';
 import { compareNames } from '../../base/strings/name-order.ts';
 import { parentOf } from '../../base/strings/paths.ts';
@@ -17,12 +21,34 @@ import type { JobPaths } from './rules/job-paths.ts';
 /** The number of items all of whose paths are looked at. Of the others, only redirections are. */
 const ITEMS_EXAMINED = 10;
 
+/** `view` is the first view of the run, or null for a dry run. */
+export const timeMarksOf = (
+  directory: SharedDirectory,
+  epoch: string,
+  view: number | null,
+): TimeMarks => ({
+  job: directory.hostPath(layout.job(epoch)),
+  logs: directory.hostPath(layout.logs(epoch)),
+  run: view === null ? null : directory.hostPath(layout.view(view)),
+});
+
+/** What the line names for its first items. */
 export interface Sample {
-  /** The first items of the run. */
-  readonly first: readonly ListedValues[];
-  /** All of them are done, so their output should exist. */
+  readonly paths: readonly FoundPath[];
+  readonly targets: readonly Target[];
+  /** All of those items are done, so their output should exist. */
   readonly expectsAll: boolean;
 }
+
+export const sampleOf = async (
+  items: readonly ListedValues[],
+  port: DependenciesPort,
+  expectsAll: boolean,
+): Promise<Sample> => ({
+  paths: (await port.findPaths?.(items.slice(0, ITEMS_EXAMINED))) ?? [],
+  targets: port.findTargets?.(items) ?? [],
+  expectsAll,
+});
 
 export interface ExaminedPaths {
   /** The paths that may be input. */
@@ -42,14 +68,13 @@ const isPrefixOfOutput = async (
 };
 
 export const examinePaths = async (
-  { first: items, expectsAll }: Sample,
+  { paths, targets, expectsAll }: Sample,
   job: JobPaths,
-  port: Pick<DependenciesPort, 'findPaths' | 'findTargets'>,
   outputs: OutputChanges,
 ): Promise<ExaminedPaths> => {
   const inputs: FoundPath[] = [];
   const written: string[] = [];
-  for (const path of (await port.findPaths?.(items.slice(0, ITEMS_EXAMINED))) ?? []) {
+  for (const path of paths) {
     const { name, similar = [] } = path;
     const reason = job.classify([path])[0]?.reason;
     if (reason === 'written' || reason === 'created' || reason === 'common') written.push(name);
@@ -59,9 +84,9 @@ export const examinePaths = async (
   const changed: string[] = [];
   for (const name of written)
     if ((await outputs.changeOf(name, true)) === 'changed') changed.push(name);
-  const targets = (port.findTargets?.(items) ?? []).filter(({ isDeclared }) => !isDeclared);
+  const undeclared = targets.filter(({ isDeclared }) => !isDeclared);
   await Promise.all(
-    [...new Map(targets.map((target) => [target.name, target])).values()].map(
+    [...new Map(undeclared.map((target) => [target.name, target])).values()].map(
       async ({ name, isNamedAgain }) => {
         const change = await outputs.changeOf(name);
         // A script that names its target again may have renamed or removed it.

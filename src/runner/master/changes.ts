@@ -21,8 +21,7 @@ import { isResident } from '../../base/template/resident.ts';
 import type { ConflictOf, ListedValues, OutputChanges } from '../../base/ports/inputs.ts';
 import type { Lease } from '../../base/records/items/item.ts';
 import { notComparedTexts } from '../changes/rules/path-classes.ts';
-import { changedOutputText, examinePaths } from '../changes/path-notices.ts';
-import { layout } from '../../base/records/layout.ts';
+import { changedOutputText, examinePaths, sampleOf, timeMarksOf } from '../changes/path-notices.ts';
 import { sharedTargetText } from '../../base/template/redirections.ts';
 import { lineLimitsOf } from '../scheduler/attempt-limits.ts';
 import { DeclaredOwners } from '../changes/declared-owners.ts';
@@ -70,11 +69,7 @@ export class Changes {
       ports: { versions, directory },
       view,
     } = firstMembership;
-    this.outputs = versions?.outputChanges?.({
-      job: directory.hostPath(layout.job(view.epoch)),
-      logs: directory.hostPath(layout.logs(view.epoch)),
-      run: directory.hostPath(layout.view(view.view)),
-    });
+    this.outputs = versions?.outputChanges?.(timeMarksOf(directory, view.epoch, view.view));
   }
 
   get recording(): DependenciesContext | undefined {
@@ -232,8 +227,8 @@ export class Changes {
     const { paths } = this.earlier;
     // Only the results of today's command have been compared.
     const areCurrent = this.reported.size === 0;
-    const sample = { first, expectsAll: hasNothingToDo && areCurrent && failed === 0 };
-    const { inputs, changed } = await examinePaths(sample, paths, versions, this.outputs);
+    const sample = await sampleOf(first, versions, hasNothingToDo && areCurrent && failed === 0);
+    const { inputs, changed } = await examinePaths(sample, paths, this.outputs);
     if (options.rerun === 'changed' || hasNothingToDo) {
       const all = paths
         .classify(inputs, areCurrent)

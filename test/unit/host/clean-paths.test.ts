@@ -24,7 +24,7 @@ const prepare = (context: TestContext) => {
   return async (makes: string, value: string, script = ':'): Promise<string> => {
     const line = { command: ['sh', '-c', script], makes: makes.split(' ') };
     const item = { id: '', out: null, path: value, parameters: [{ name: '1', value }] };
-    const prepared = await new DeclaredOutputs(line, { paths: KEPT }).prepare(
+    const prepared = await new DeclaredOutputs(line, { paths: structuredClone(KEPT) }).prepare(
       item,
       recordsOf('job'),
     );

@@ -19,12 +19,13 @@ const begin = (
   value: string,
   { cleans = true, makes = ['out/{}'], isWanted = async () => true, earlier }: Options = {},
 ) =>
-  new DeclaredOutputs({ command: ['true'], makes }, cleans ? { paths: [] } : null).prepare(
-    itemOf(value),
-    recordsOf('job'),
-    async () => ({ earlier }),
-    { isWanted, warn: () => {} },
-  );
+  new DeclaredOutputs(
+    { command: ['tool', 'raw/{}', 'out/{}/log'], makes },
+    cleans ? { paths: [] } : null,
+  ).prepare(itemOf(value), recordsOf('job'), async () => ({ earlier }), {
+    isWanted,
+    warn: () => {},
+  });
 
 const attempt = async (value: string, command: () => unknown, options?: Options): Promise<void> => {
   const prepared = await begin(value, options);
@@ -83,6 +84,24 @@ test('a value may name the output of its item, also with a declared path below i
   assert.deepEqual(names(), ['a', 'a/log']);
 });
 
+test('a file that a command has moved into its output is kept, and one with an old time is not', async (t) => {
+  put(enterNewDirectory(t), { 'raw/a': 'the only copy', 'raw/b': 'an archive' });
+  awaitTick();
+  await attempt('a', writing({ 'a/r': '' }));
+  await attempt('a', () => fs.renameSync('raw/a', 'out/a/raw'), { cleans: false });
+  await attempt('b', () => fs.cpSync('raw/b', 'out/b/raw', { preserveTimestamps: true }));
+  for (const item of ['a', 'b']) await attempt(item, () => {});
+  assert.deepEqual(names(), ['a.yours', 'a.yours/r', 'a.yours/raw']);
+});
+
+test('a directory with an added note moves, although the command names a file in it', async (t) => {
+  enterNewDirectory(t);
+  await attempt('a', writing({ 'a/log': '' }));
+  put('out', { 'a/notes': '' });
+  await attempt('a', () => {});
+  assert.deepEqual(names(), ['a.yours', 'a.yours/log', 'a.yours/notes']);
+});
+
 test('a damaged record shows nothing to be the job’s own', async (t) => {
   enterNewDirectory(t);
   await attempt('a', writing({ a: 'result' }));
@@ -111,7 +130,8 @@ test('without a record, only what dates from the period of an earlier command is
   fs.utimesSync('out/older/INPUT', new Date(), new Date(startMs - 1000));
   fs.utimesSync('out/later/r', new Date(), new Date(earlier.endMs + 1000));
   for (const item of ['own', 'older', 'later']) await attempt(item, () => {}, { earlier });
-  assert.deepEqual(fs.readdirSync('out'), ['later.yours', 'older.yours']);
+  const unproven = fs.statSync('out').birthtimeMs > 0 ? [] : ['own.yours'];
+  assert.deepEqual(fs.readdirSync('out'), ['later.yours', 'older.yours', ...unproven]);
 });
 
 test('a kept copy is no input', async (t) => {

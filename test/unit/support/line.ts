@@ -19,7 +19,11 @@ import { JobPaths } from '../../../src/runner/changes/rules/job-paths.ts';
 import { layout } from '../../../src/base/records/layout.ts';
 import { outputChanges } from '../../../src/host/inputs/paths/output-changes.ts';
 import { OutputRecords } from '../../../src/host/inputs/paths/output-records.ts';
-import { changedOutputText, examinePaths } from '../../../src/runner/changes/path-notices.ts';
+import {
+  changedOutputText,
+  examinePaths,
+  sampleOf,
+} from '../../../src/runner/changes/path-notices.ts';
 import { put } from './inputs.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 
@@ -141,13 +145,8 @@ export class Line {
     const items = [...this.last.keys()].map((name) => ({ ...itemOf(name), name }));
     awaitTick();
     put('.', { [MARKS.run]: 'begun' });
-    const sample = { first: items, expectsAll: true };
-    const { inputs, changed } = await examinePaths(
-      sample,
-      job,
-      this.openPort(),
-      outputChanges(MARKS),
-    );
+    const sample = await sampleOf(items, this.openPort(), true);
+    const { inputs, changed } = await examinePaths(sample, job, outputChanges(MARKS));
     return [...notComparedTexts(job.classify(inputs)), changedOutputText(changed) ?? []].flat();
   }
 

@@ -49,14 +49,29 @@ const placeOf = async (path: string): Promise<string | null> => {
   return folder && join(folder, basename(path));
 };
 
-/** Whether removing `place` would remove the path, its target, or a link on the way to it. */
-const removes = async (place: string, path: string): Promise<boolean> => {
-  const target = await realOf(path);
-  if (target !== null && isAtOrBelow(target, place)) return true;
-  if ((await placeOf(path)) === null) return false;
-  for (const at of pathsUpFrom(resolve(path))) if ((await placeOf(at)) === place) return true;
-  return false;
+interface Location {
+  /** Where the path leads. */
+  readonly target: string | null;
+  /** Where the path itself is, and each directory or link on the way to it. */
+  readonly way: readonly (string | null)[];
+}
+
+/** All items ask for the paths of the line. */
+const locations = new WeakMap<Kept, Location>();
+
+/** Null if the path is absent. */
+const locationOf = async (kept: Kept): Promise<Location | null> => {
+  const known = locations.get(kept);
+  if (known !== undefined || (await placeOf(kept.path)) === null) return known ?? null;
+  const way = await Promise.all(pathsUpFrom(resolve(kept.path)).map(placeOf));
+  const location = { target: await realOf(kept.path), way };
+  locations.set(kept, location);
+  return location;
 };
+
+/** Whether the path has begun as output of this job, as far as anything shows. */
+const isOutput = ({ isCreated, isUnrecorded = false }: OldOutput): boolean =>
+  isCreated || isUnrecorded;
 
 /** For a name with a wildcard or a computed part: the directory in which its files lie. */
 const fixedPartOf = (name: string): string => {
@@ -67,7 +82,7 @@ const fixedPartOf = (name: string): string => {
 /**
  * A word that equals a declared path is the command's output, and so is such a value once the job has
  * created the path. A word below it may be an input, unless the script writes it, it is declared too, or
- * the job has made all that is there.
+ * the job has created the path.
  */
 const keptOf = ({ named, paths }: ItemPaths, old: OldOutput): Kept[] =>
   named
@@ -75,8 +90,8 @@ const keptOf = ({ named, paths }: ItemPaths, old: OldOutput): Kept[] =>
       if (isRead || isOwn(old)) return isRead;
       const isDeclared = paths.some(({ path }) => resolve(path) === resolve(name));
       return isValue
-        ? !(isDeclared && old.isCreated)
-        : !(isDeclared || isWritten || place === 'workdir');
+        ? !(isDeclared && isOutput(old))
+        : !(isDeclared || isWritten || place === 'workdir' || old.isCreated);
     })
     .flatMap(({ name, isRead = false, isValue = false }) => {
       const unlessRead = isValue
@@ -96,10 +111,12 @@ const wouldBeInput = (name: string, selection: InputSelection): boolean =>
  * may be one, so in a path that the job has created, only what `--include` selects inside it counts.
  */
 const leftOutInput = async (
-  { path, tree, isCreated }: OldOutput,
+  old: OldOutput,
   place: string,
   { inputs }: Protected,
 ): Promise<string | null> => {
+  const { path, tree } = old;
+  const isCreated = isOutput(old);
   if (inputs === undefined || (isCreated && inputs.include.length === 0)) return null;
   for (const root of inputs.roots) {
     const top = await realOf(root);
@@ -122,15 +139,17 @@ export const whyNotCleaned = async (
   const { template, path, tree } = old;
   const place = await placeOf(path);
   if (place === null) return null;
-  for (const { path: kept, what, isWhole } of [...line.paths, ...keptOf(item, old)]) {
-    const isInside = isWhole === true && isAtOrBelow(place, (await realOf(kept)) ?? kept);
-    if (isInside) return `--clean would remove ${path} from ${kept}, ${what}`;
-    if (await removes(place, kept)) return `--clean would remove ${kept}, ${what}`;
+  for (const kept of [...line.paths, ...keptOf(item, old)]) {
+    const { target = null, way = [] } = (await locationOf(kept)) ?? {};
+    if (kept.isWhole === true && isAtOrBelow(place, target ?? kept.path))
+      return `--clean would remove ${path} from ${kept.path}, ${kept.what}`;
+    if (way.includes(place) || (target !== null && isAtOrBelow(target, place)))
+      return `--clean would remove ${kept.path}, ${kept.what}`;
   }
   if ([...(tree?.keys() ?? [])].some((name) => marksJob(basename(name))))
     return `--clean would remove the job in ${path}`;
   if (isOwn(old)) return null;
-  if (old.lacksValues === true && !old.isCreated)
+  if (old.lacksValues === true && !isOutput(old))
     return `--clean: an empty value turns ${template} into ${path}, which this job has not made`;
   for (const absolute of new Set([resolve(path), place])) {
     const result = (await line.earlierResultAt?.(absolute)) ?? null;

@@ -30,8 +30,8 @@ import {
   type OldOutput,
 } from './old-output.ts';
 import type { OutputRecords } from './output-records.ts';
-import { isOwn, ownershipOf, recordAttempt } from './ownership.ts';
-import { holdsNothing, readTree } from './trees.ts';
+import { isOwn, ownershipOf, recordAttempt, type Evidence } from './ownership.ts';
+import { cachedLstat, holdsNothing, readTree } from './trees.ts';
 
 /** The item's input and its values, any of which may be a path. */
 export const inputsOf = ({ path, parameters }: ItemValues): string[] =>
@@ -58,15 +58,17 @@ interface Examined {
   readonly notice?: string | undefined;
 }
 
-const noticeOf = (old: OldOutput, { action, keptAs }: Cleared): string | null => {
+const noticeOf = (old: OldOutput, { action, keptAs, reason }: Cleared): string | null => {
   const { path } = old;
-  // The job's own output is moved only if it has changed at the last moment.
-  const why = whyKept({ ...old, isChanged: old.isChanged || isOwn(old) }, action);
+  const why = reason ?? whyKept(old, action);
   if (action === 'move') return `--clean has moved ${path} to ${keptAs}, because ${why}`;
   if (action === 'copy')
     return `${path} (--makes) is made again, and your version is kept as ${keptAs}`;
   if (action !== 'overwrite') return null;
-  return `the directory ${path} (--makes) has changed since this job wrote it, and its command may now overwrite those changes`;
+  return (
+    `the directory ${path} (--makes) has changed since this job wrote it, ` +
+    'and its command may now overwrite those changes'
+  );
 };
 
 const foundBy = (old: OldOutput, action: Action): DeclaredOutput['found'] => {
@@ -144,7 +146,9 @@ export class DeclaredOutputs {
     // A master that has lost the lease must not replace the records of the next holder.
     if (!(await control.isWanted())) return null;
     const ends = await Promise.all(
-      outputs.map(({ path }) => recordAttempt(path, found.get(path) ?? 'nothing', records)),
+      outputs.map((old) =>
+        recordAttempt(old, found.get(old.path) ?? 'nothing', this.evidenceFor(item, records)),
+      ),
     );
     const recordEnd = async (): Promise<void> => {
       await Promise.all(ends.map((end) => end()));
@@ -171,6 +175,20 @@ export class DeclaredOutputs {
         return refused(`${old.path} (--makes) was edited, and no copy of it can be kept: ${errno}`);
       return refused(`--clean cannot ${isOwn(old) ? 'remove' : 'move'} ${old.path}: ${errno}`);
     }
+  }
+
+  private evidenceFor(item: CommandValues, records: OutputRecords): Evidence {
+    const lacksSource = async (): Promise<boolean> => {
+      for (const { name, exemption, isLikePath } of (await this.values.lookUp(() =>
+        this.wordsOf(item),
+      )) ?? []) {
+        const isSource =
+          exemption === 'input' || (exemption === undefined && (isLikePath || name.includes('*')));
+        if (isSource && (await cachedLstat(name)) === null) return true;
+      }
+      return false;
+    };
+    return { records, lacksSource };
   }
 
   /** With `--clean`, a path below another declared path goes with that one. */
@@ -202,7 +220,8 @@ export class DeclaredOutputs {
       const conflict = exists ? await conflictOf?.(declared) : null;
       if (conflict && 'refusal' in conflict) return conflict;
       notice ??= conflict?.notice;
-      const old = { path, tree, ...(await ownershipOf(path, tree, records, conflict?.earlier)) };
+      const evidence = { ...this.evidenceFor(item, records), earlier: conflict?.earlier };
+      const old = { path, tree, ...(await ownershipOf(path, tree, evidence)) };
       outputs.set(resolve(path), old);
       if (this.kept === null || !exists) continue;
       const named = (await this.values.lookUp(() => this.wordsOf(item))) ?? [];

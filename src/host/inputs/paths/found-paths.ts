@@ -48,7 +48,11 @@ class PathFinder {
 
   /** Programs find an index, or a module, by the beginning of its name. */
   private async lookBeside({ name, isLikePath }: NamedPath): Promise<Finding> {
-    if (WILDCARD.test(name) && SEEMS_PATH.test(name)) return { kind: 'wildcard' };
+    if (WILDCARD.test(name) && SEEMS_PATH.test(name)) {
+      // The script `s/[0-9]/x/` of sed matches no file, because there is no directory `s`.
+      const fixed = dirname(`${name.slice(0, name.search(WILDCARD))}x`);
+      return { kind: (await cachedStatusAsync(bytesOfText(fixed))) === null ? null : 'wildcard' };
+    }
     const folder = dirname(name);
     const beginning = `${basename(name)}.`;
     const similar = (await this.namesIn(folder))

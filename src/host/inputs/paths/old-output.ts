@@ -9,7 +9,7 @@
 import { mkdir, utimes, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { errnoOf } from '../../../base/errors/errors.ts';
-import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
+import { ignoreFailure, onFailure } from '../../../base/errors/expected-failures.ts';
 import { bytesOfText } from '../../../base/strings/bytes.ts';
 import { yoursName } from '../../../base/strings/yours.ts';
 import { fsyncDirectory, renameWithRetry, unlinkQuietly } from '../../fs/durable.ts';
@@ -109,6 +109,8 @@ export interface Cleared {
   readonly action: Action;
   /** The name to which the path was moved or copied. */
   readonly keptAs?: string;
+  /** Why the job's own output was moved instead of deleted. */
+  readonly reason?: string;
 }
 
 /**
@@ -118,11 +120,11 @@ export interface Cleared {
 const deleteOwn = async ({ path, tree }: OldOutput, hidden: string): Promise<Cleared> => {
   await renameWithRetry(bytesOfText(path), bytesOfText(hidden));
   const renamed = await readTree(hidden);
-  if (renamed !== null && fitsDigests([...renamed], digestsOfAll([...(tree ?? [])]))) {
-    await removeGradually(bytesOfText(hidden));
+  const isSame = renamed !== null && fitsDigests([...renamed], digestsOfAll([...(tree ?? [])]));
+  if (isSame && (await removeGradually(bytesOfText(hidden)).then(() => true, onFailure(false))))
     return { action: 'delete' };
-  }
-  return { action: 'move', keptAs: await renameToYours(hidden, path) };
+  const reason = isSame ? 'a part of it cannot be deleted' : 'it has changed just now';
+  return { action: 'move', keptAs: await renameToYours(hidden, path), reason };
 };
 
 /** Applies the rule to one path. Null if the command is not going to start. Throws the errors of the file system. */

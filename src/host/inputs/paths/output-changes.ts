@@ -28,7 +28,7 @@ const timesAt = async (path: string): Promise<FileTimes | null> => {
 };
 
 const periodOf = async ({ logs, run }: TimeMarks): Promise<IsBetweenRuns> => {
-  const untilMs = (await timesAt(run))?.modifiedMs ?? 0;
+  const untilMs = run === null ? Infinity : ((await timesAt(run))?.modifiedMs ?? 0);
   const names = (await listEntries(logs).catch(onFailure([]))).map(({ bytes }) =>
     textOfBytes(bytes),
   );

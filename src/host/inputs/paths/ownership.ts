@@ -3,7 +3,7 @@ import type { BigIntStats } from 'node:fs';
 import type { EarlierAttempt } from '../../../base/ports/inputs.ts';
 import type { DeclaredOutput } from '../../../base/records/generated/declared-output.ts';
 import { bytesOfText } from '../../../base/strings/bytes.ts';
-import { cachedStatusAsync, timesOf } from '../../fs/file-stamp.ts';
+import { cachedStatusAsync, changeBetween, identityKey, timesOf } from '../../fs/file-stamp.ts';
 import { faultOfMade, fileRecordOf } from './made-paths.ts';
 import { HEARTBEAT_MS, type OutputRecords } from './output-records.ts';
 import { digestsOfAll, fitsDigests } from './path-states.ts';
@@ -14,6 +14,17 @@ export interface Ownership {
   readonly isCreated: boolean;
   /** The path differs from what the last attempt has left. */
   readonly isChanged: boolean;
+  /** An attempt has written the path, but has left no record of what it found there. */
+  readonly isUnrecorded?: boolean;
+}
+
+/** What is known of a path beyond its files. */
+export interface Evidence {
+  readonly records: OutputRecords;
+  /** The last attempt with this path in the ledger. */
+  readonly earlier?: EarlierAttempt | undefined;
+  /** Whether a path that the command names is absent, so that the command may have moved it. */
+  readonly lacksSource: () => Promise<boolean>;
 }
 
 export const isOwn = ({ isCreated, isChanged }: Ownership): boolean => isCreated && !isChanged;
@@ -31,16 +42,22 @@ const MARGIN_MS = 50;
 const earliestAfter = (record: BigIntStats, status: BigIntStats): number =>
   timesOf(record).modifiedMs - (record.dev === status.dev ? 0 : SKEW_MS);
 
-/** Whether an older file was moved into the tree, which may then have the only copy of it. */
-const hasOlderFile = (tree: Tree, record: BigIntStats): boolean =>
-  [...tree.values()].some((status) => {
-    const { bornMs, changedMs } = timesOf(status);
-    return (
-      status.isFile() &&
-      status.nlink === 1n &&
-      (bornMs ?? changedMs) < earliestAfter(record, status)
-    );
-  });
+/** Whether one of these files was moved here from elsewhere, and so may have no other copy. */
+const hasOlderFile = async (
+  statuses: readonly BigIntStats[],
+  record: BigIntStats,
+  { lacksSource }: Evidence,
+): Promise<boolean> => {
+  let mayBeMoved = false;
+  for (const status of statuses.filter((each) => each.isFile() && each.nlink === 1n)) {
+    const { bornMs, changedMs, modifiedMs } = timesOf(status);
+    const earliestMs = earliestAfter(record, status);
+    if ((bornMs ?? changedMs) < earliestMs) return true;
+    // Without a birth time, as on NFS, `mv` leaves the same times as `tar x` and `cp -p`.
+    mayBeMoved ||= bornMs === null && modifiedMs < earliestMs;
+  }
+  return mayBeMoved && lacksSource();
+};
 
 /** Whether a name was added or written after the time of all these files, when no command ran any more. */
 const hasLaterChange = (tree: Tree, signsOfLife: readonly BigIntStats[]): boolean =>
@@ -52,7 +69,7 @@ const hasLaterChange = (tree: Tree, signsOfLife: readonly BigIntStats[]): boolea
 
 /**
  * For an attempt that ran without the declaration, or under release 0.2.0 or older. The ledger does not
- * say what such an attempt has found, so each file must date from the period of its command.
+ * say what such an attempt has found, so each file must have been created while its command ran.
  */
 const ownershipByLedger = async (
   path: string,
@@ -65,21 +82,21 @@ const ownershipByLedger = async (
   const fromMs = Math.max(startMs - MARGIN_MS, job === null ? Infinity : timesOf(job).modifiedMs);
   const times = [...tree.values()].filter((status) => !status.isDirectory()).map(timesOf);
   const hasOlder = times.some(
-    ({ modifiedMs, bornMs }) => Math.min(modifiedMs, bornMs ?? Infinity) < fromMs,
+    ({ modifiedMs, bornMs }) => Math.min(modifiedMs, bornMs ?? 0) < fromMs,
   );
   const hasLater = times.some(({ modifiedMs }) => modifiedMs > endMs + MARGIN_MS);
   const isChanged =
     made === undefined ? hasLater : (await faultOfMade({ ...made, name: path })) !== null;
-  return { isCreated: !hasOlder && !hasLater, isChanged };
+  return { isCreated: !hasOlder && !hasLater, isChanged, isUnrecorded: true };
 };
 
-/** `tree` is what is at the path now. `earlier` is the last attempt with that path in the ledger. */
+/** `tree` is what is at the path now. */
 export const ownershipOf = async (
   path: string,
   tree: Tree | null,
-  records: OutputRecords,
-  earlier?: EarlierAttempt,
+  evidence: Evidence,
 ): Promise<Ownership> => {
+  const { records, earlier } = evidence;
   if (tree === null) return UNKNOWN;
   if (holdsNothing(tree)) return { isCreated: true, isChanged: false };
   const stored = await records.read(path);
@@ -88,12 +105,17 @@ export const ownershipOf = async (
   const { record, status } = stored;
   if (record === null) return { isCreated: false, isChanged: true };
   const { found, left } = record;
-  const isCreated = found !== 'foreign';
   if (left === undefined) {
     const heartbeat = (await records.lastHeartbeatOf(record)) ?? status;
-    const hasOlder = found === 'nothing' && hasOlderFile(tree, status);
-    return { isCreated, isChanged: hasOlder || hasLaterChange(tree, [status, heartbeat]) };
+    // Older output that was there before the command cannot be told from a backup that was put back.
+    const wasEmpty = found === 'nothing';
+    const hasOlder = wasEmpty && (await hasOlderFile([...tree.values()], status, evidence));
+    return {
+      isCreated: wasEmpty,
+      isChanged: hasOlder || hasLaterChange(tree, [status, heartbeat]),
+    };
   }
+  const isCreated = found !== 'foreign';
   const { file } = left;
   if (file !== undefined && (await faultOfMade({ name: path, file })) !== null)
     return { isCreated, isChanged: true };
@@ -104,20 +126,25 @@ export const ownershipOf = async (
 
 /** Await this before the command starts, and call the function that it resolves to after the command. */
 export const recordAttempt = async (
-  path: string,
+  { path, tree: old }: { readonly path: string; readonly tree: Tree | null },
   found: DeclaredOutput['found'],
-  records: OutputRecords,
+  evidence: Evidence,
 ): Promise<() => Promise<void>> => {
-  const end = await records.begin(path, found);
+  const end = await evidence.records.begin(path, found);
+  const oldRoot = old?.get('.');
+  const known = new Set(found === 'own' ? Array.from(old?.values() ?? [], identityKey) : []);
   return () =>
     end(async (begun) => {
       const tree = await readTree(path, cachedLstat);
       if (tree === null) return { found: 'foreign', left: { tree: {} } };
-      // A command writes through the user's link, whereas its own link may lead to any file.
-      const status =
-        found === 'foreign' ? await cachedStatusAsync(bytesOfText(path)) : tree.get('.');
+      const root = tree.get('.');
+      // A command writes through a link that it leaves alone, whereas its own link may lead to any file.
+      const isLeftAlone =
+        root !== undefined && oldRoot !== undefined && changeBetween(oldRoot, root) === 'none';
+      const status = isLeftAlone ? await cachedStatusAsync(bytesOfText(path)) : root;
+      const added = [...tree.values()].filter((each) => !known.has(identityKey(each)));
       return {
-        found: found === 'nothing' && hasOlderFile(tree, begun) ? 'foreign' : found,
+        found: (await hasOlderFile(added, begun, evidence)) ? 'foreign' : found,
         left: {
           tree: digestsOfAll([...tree]),
           ...(status?.isFile() === true && { file: await fileRecordOf(path, status) }),
