@@ -35,6 +35,7 @@ test('the items that a stopped rerun has not begun keep their results', async (t
   assert.match(exported.stderr, /3 results are outdated, such as c \(its rerun has not begun\)/);
   assert.match(exported.stderr, /1 item cannot be exported yet/);
   assert.equal(readFileSync(join(cwd, 'exported/e/stdout'), 'utf8'), 'of e\n');
+  assert.equal((await succeed(['results', '--print'])).stdout, 'of a\nof c\nof d\nof e\n');
 
   const notice = /keeps 3 results that the interrupted --rerun all has not replaced/;
   const preview = await succeed(['run', '--dry-run', ...LINE]);

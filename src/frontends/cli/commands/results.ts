@@ -218,7 +218,8 @@ const printStored = async (parsed: Parsed): Promise<number> => {
   const { values } = parsed;
   const { output, dir } = placeOfResults(parsed.operands[0], namedPlace(parsed));
   const { job, queued, list } = await openResults({ output, dir });
-  const listing = await list({ output, dir, lastLines: false, unfinished: true });
+  const retained = values.failed !== true || values.done === true;
+  const listing = await list({ output, dir, lastLines: false, unfinished: true, retained });
   const hasGap = warnOfUnrecorded(listing, parsed);
   const chosen = choose(listing, { ...values, all: false }, true);
   const marked = await withStates(chosen, job, { output, listing });
