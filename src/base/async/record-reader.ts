@@ -22,7 +22,7 @@ const ABSENT = 'it cannot be found any more';
 /** For a record that is gone and has no second copy. */
 export const PURGE_REMEDY =
   'remove the coordination directory (.flockstep): `flockstep results` reads the surviving results ' +
-  'without it, and a run then repeats every item';
+  'without it, and a run then repeats every item, so first copy any output that you have edited';
 
 export const anotherReleaseText = (reason: string): string =>
   `written by another release of flockstep (${reason}); use that release here, or another directory`;

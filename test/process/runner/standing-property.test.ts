@@ -29,3 +29,13 @@ test('a run names the paths that it does not compare, and notices an edit of the
   shell.write('mixed/table', 'edited');
   assert.equal(await toRun(), 2);
 });
+
+test('readers do not take a file for the program in PATH that has its name', async (context) => {
+  const shell = new Shell(context);
+  shell.write('sort', 'data');
+  await shell.expect(0, 'run', 'cat sort; : {}', ':::', 'a');
+  const listed = async (): Promise<string> => (await shell.expect(0, 'results --jsonl')).stdout;
+  assert.doesNotMatch(await listed(), /outdated/);
+  shell.write('sort', 'edited');
+  assert.match(await listed(), /outdated/);
+});

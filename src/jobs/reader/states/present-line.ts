@@ -8,6 +8,8 @@ import { isWorkerCommand } from '../../../base/records/items/python-call.ts';
 import type { Program } from '../../../base/records/record-kinds.ts';
 import { hashFile } from '../../../host/fs/content.ts';
 import { forgetRenewedNames } from '../../../host/fs/name-cache.ts';
+import { exactEnvironment } from '../../../host/process/raw-bytes.ts';
+import { locateProgram } from '../../../host/process/locate-program.ts';
 import { jobRoundOf, type RoundRequest } from '../../../runner/ledger/rules/rounds.ts';
 import { changedLimits } from '../../../runner/changes/limit-marks.ts';
 import { readAllRounds } from '../../../runner/ledger/selection/rounds.ts';
@@ -17,10 +19,20 @@ import { workingDirectoryOfJob } from '../stored-line.ts';
 
 export type PathOf = (name: string) => string;
 
-const programNow = async (program: Program, path: string): Promise<Program> => {
-  if (program.sha256 === ABSENT_PROGRAM) return program;
+const digestOf = async (path: string): Promise<string | null> => {
   const found = await hashFile(path, { maxBytes: Number.MAX_SAFE_INTEGER, follow: true });
-  return found.kind === 'content' ? { ...program, sha256: found.sha256 } : program;
+  return found.kind === 'content' ? found.sha256 : null;
+};
+
+const programNow = async (program: Program, path: string): Promise<Program> => {
+  const { name } = program;
+  const sha256 = program.sha256 === ABSENT_PROGRAM ? null : await digestOf(path);
+  if (sha256 === null || sha256 === program.sha256) return program;
+  // A word such as `test` may name both a program in PATH and a file, which is then compared as a path.
+  const inPath = name.includes('/') ? null : locateProgram(name, exactEnvironment()['PATH']).file;
+  return inPath !== null && (await digestOf(inPath)) === program.sha256
+    ? program
+    : { ...program, sha256 };
 };
 
 export const pathsOf = (job: JobReader, workingDirectory = '.'): PathOf => {
