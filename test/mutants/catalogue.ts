@@ -2596,10 +2596,25 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'kept-copy-is-replaced',
-    file: 'host/inputs/paths/old-output.ts',
+    file: 'host/inputs/paths/kept-copies.ts',
     text: "{ flag: 'wx' }",
     replacement: "{ flag: 'w' }",
     tests: ['process/host/clean-histories'],
+  },
+  {
+    name: 'retry-overwrites-an-edit-in-a-directory',
+    file: 'host/inputs/paths/old-output.ts',
+    text: 'if (isLast) await',
+    replacement: 'await',
+    tests: ['unit/host/old-output'],
+  },
+  {
+    name: 'narrowed-declaration-hides-an-edit',
+    file: 'runner/changes/declared-losses.ts',
+    text: 'isNarrowed ? await this.job.faultOf(made) : null',
+    replacement: 'null',
+    tests: ['process/runner/declared-paths'],
+    pattern: /narrowed or dropped/,
   },
   {
     name: 'edited-output-is-overwritten',

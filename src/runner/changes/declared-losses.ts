@@ -75,12 +75,26 @@ class Judge {
       return later && `${escapeRawBytes(name)} ${later}`;
     }
     const name = made?.name ?? paths[0];
-    // Each reader that shows this reason advises a rerun, which keeps a copy only of a file.
-    const caution =
-      fault === 'has changed' && made?.directory
-        ? ', and a rerun may overwrite your edits in it'
-        : '';
-    return name === undefined ? null : `${escapeRawBytes(name)} ${fault ?? 'is missing'}${caution}`;
+    return name === undefined ? null : `${escapeRawBytes(name)} ${fault ?? 'is missing'}`;
+  }
+
+  /**
+   * An attempt that has declared a whole directory has no other record of the inputs in it. So the directory
+   * is still compared after the line has come to declare only some of its files.
+   */
+  async changeOfNarrowed(
+    { item, result }: Ending,
+    templates: readonly string[],
+  ): Promise<string | null> {
+    for (const made of result.made ?? []) {
+      if (templates.includes(made.template)) continue;
+      const isNarrowed = this.job
+        .declaredBy(result, item)
+        .some(({ path }) => path.startsWith(`${made.name}/`));
+      const fault = isNarrowed ? await this.job.faultOf(made) : null;
+      if (fault !== null) return `${escapeRawBytes(made.name)} ${fault}`;
+    }
+    return null;
   }
 
   private async isOverwritten(path: string, { startedAt = 0 }: AttemptResult): Promise<boolean> {
@@ -131,12 +145,12 @@ export const withDeclaredLosses = async (
   const losses = new Map(stored);
   const check = async ({ ending, state }: FoundEnding): Promise<void> => {
     const { item, token, result } = ending;
-    for (const template of declared.makes) {
-      const reason = await judge.reasonOf(ending, state?.round ?? 0, template);
-      if (reason === null) continue;
+    let reason: string | null = null;
+    for (const template of declared.makes)
+      reason ??= await judge.reasonOf(ending, state?.round ?? 0, template);
+    reason ??= await judge.changeOfNarrowed(ending, declared.makes);
+    if (reason !== null)
       losses.set(item, { token, name: result.name, loss: { state: 'lost', reason } });
-      return;
-    }
   };
   const batch: FoundEnding[] = [];
   await visit(async (found) => {

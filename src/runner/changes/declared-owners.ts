@@ -6,7 +6,7 @@ import type { ConflictOf, EarlierAttempt, FaultOfMade } from '../../base/ports/i
 import { withRetry } from '../../base/async/retry-policy.ts';
 import type { AttemptResult, ItemState, MadePath } from '../../base/records/items/item.ts';
 import { inputFileOf, valuesOf } from '../../base/records/items/values.ts';
-import { pathsUpFrom } from '../../base/strings/paths.ts';
+import { pathsUpFrom, tidy } from '../../base/strings/paths.ts';
 import { printable } from '../../base/strings/words.ts';
 import { declaredByAttempts } from '../../base/template/declared-paths.ts';
 import { pacer } from '../../base/async/pacer.ts';
@@ -119,7 +119,9 @@ export class DeclaredOwners {
         return {
           refusal: printable(
             `--makes ${template}: ${made} is the output of ${name}; ` +
-              `give each item a path of its own, or move that one away`,
+              (tidy(name) === tidy(item.name ?? '')
+                ? 'spell the value as before, because another spelling is another item'
+                : 'give each item a path of its own, or move that one away'),
           ),
         };
       }
@@ -134,12 +136,13 @@ export class DeclaredOwners {
   }
 
   private noteAttempt({ ending: { item, result } }: FoundEnding): void {
-    const { startedAt: startMs = 0, durationMs, made: recorded } = result;
-    const paths =
-      recorded?.map((made) => ({ path: made.name, made })) ??
-      (this.declaredBy?.(result, item) ?? [])
-        .filter(({ kind }) => kind === 'own')
-        .map(({ path }) => ({ path, made: undefined }));
+    const { startedAt: startMs = 0, durationMs, made: recorded = [] } = result;
+    // The attempt may have run before today's declarations.
+    const declared = (this.declaredBy?.(result, item) ?? []).filter(({ kind }) => kind === 'own');
+    const paths = [
+      ...recorded.map((made) => ({ path: made.name, made })),
+      ...declared.map(({ path }) => ({ path, made: undefined })),
+    ];
     for (const { path, made } of paths) {
       const absolute = this.context.absolute(path);
       if (startMs > (this.lastAttempts.get(absolute)?.startMs ?? 0))

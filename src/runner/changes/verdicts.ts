@@ -127,6 +127,21 @@ const exemptIn = (
     kind === 'own' ? exemptBy(absolute(path), recorded, absolute) : [absolute(path)],
   );
 
+const dropsDeclaration = (rounds: readonly RoundRequest[]): boolean =>
+  rounds
+    .flatMap(({ declared }) => declared?.makes ?? [])
+    .some((template) => rounds.at(-1)?.declared?.makes.includes(template) !== true);
+
+/** The paths that an attempt has made under a declaration of which today's line has no part. */
+const noLongerDeclared = (
+  { made = [] }: AttemptResult,
+  declared: readonly string[],
+  { absolute }: PathsNow,
+): string[] =>
+  made
+    .map(({ name }) => name)
+    .filter((name) => !declared.some((path) => isAtOrBelow(path, absolute(name))));
+
 /**
  * Whether an item has started and has not ended. One that is set aside counts too, because a run
  * compares the paths before it selects its items.
@@ -189,7 +204,8 @@ export const readVerdicts = async (
   const isRebuilt = editedPrograms(last.programs, programs).length > 0;
   // A stored round may have the programs of a quick setup, which its attempts then lack.
   const isCovered = programs.every(({ name }) => last.programs.some((each) => each.name === name));
-  if (!isRebuilt && isCovered && !(await isMarked(ports, first.epoch))) return compared;
+  if (!isRebuilt && isCovered && !dropsDeclaration(rounds) && !(await isMarked(ports, first.epoch)))
+    return compared;
   if (now.programs === undefined) programs = await withLastSetup(programs, ports, states, until);
   const open = new Map<string, ComparedAttempt>();
   const roundOf = ({ state }: FoundEnding): typeof last | null => {
@@ -202,6 +218,7 @@ export const readVerdicts = async (
     await now.onAttempt?.(found, recorded);
     if (round === null) return rule.noteWrites(recorded, null);
     const declared = exemptIn(found, recorded, now);
+    compared.paths.noteUndeclared(noLongerDeclared(result, declared, now));
     const paths = withDeclared(recorded, declared, now.absolute);
     const differing = (await now.differing(paths)).filter(
       ({ name }) => !declared.some((path) => isAtOrBelow(now.absolute(name), path)),

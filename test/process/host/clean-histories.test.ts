@@ -31,6 +31,9 @@ const ENDINGS = [
 ];
 const STEPS = 30;
 
+/** flockstep's second copy of an edited file, which must not count as the one that still exists. */
+const isSavedEdit = (path: string): boolean => path.includes('.flockstep-edits-');
+
 const statusOf = (path: string) => (fs.existsSync(path) ? fs.lstatSync(path) : undefined);
 
 /** The content of each regular file. Links lead to files only, and so are not followed. */
@@ -39,7 +42,7 @@ const filesNow = (): Map<string, string> =>
     fs
       .readdirSync('in', { recursive: true, encoding: 'utf8' })
       .map((name) => `in/${name}`)
-      .filter((path) => fs.lstatSync(path).isFile())
+      .filter((path) => fs.lstatSync(path).isFile() && !isSavedEdit(path))
       .map((path) => [path, fs.readFileSync(path, 'utf8')]),
   );
 
@@ -144,7 +147,7 @@ class History {
     assert.ok('actions' in plan);
     const copies = fs
       .readdirSync('in')
-      .filter((name) => !namesBefore.includes(name))
+      .filter((name) => !namesBefore.includes(name) && !isSavedEdit(name))
       .map((name) => `in/${name}`);
     assert.deepEqual(
       copies,

@@ -304,3 +304,24 @@ test('--clean keeps what the job has not made, says so in advance, and spares an
   assert.match((await shell.expect(1, later, 'true')).stderr, /a result of first/);
   assert.deepEqual(treeOf(shell, 'runs'), tree);
 });
+
+test('an edited input in a declared directory is noticed after the declaration is narrowed or dropped', async (context) => {
+  const shell = new Shell(context);
+  shell.write('cases/a/INPUT', 'by hand');
+  const run = async (options: string): Promise<string> =>
+    (
+      await shell.expect(
+        0,
+        `run --rerun changed ${options}`,
+        'cd cases/{}; date >OUTPUT',
+        ':::',
+        'a',
+      )
+    ).stderr;
+  await run('--makes cases/{}');
+  assert.match(await run('--dry-run'), /not compared: cases\/a\/: the results have no record/);
+  const narrowed = '--makes cases/{}/OUTPUT --dry-run';
+  assert.doesNotMatch(await run(narrowed), /not compared|1 would run/);
+  shell.write('cases/a/INPUT', 'edited');
+  assert.match(await run(narrowed), /would run: a: cases\/a has changed/);
+});

@@ -102,6 +102,27 @@ test('a directory with an added note moves, although the command names a file in
   assert.deepEqual(names(), ['a.yours', 'a.yours/log', 'a.yours/notes']);
 });
 
+test('of the edited files in a directory, those that a command replaces are kept, also in a retry', async (t) => {
+  put(enterNewDirectory(t), { 'out/a/INPUT': 'by hand' });
+  const plain = { cleans: false };
+  const succeed = async (command: () => unknown): Promise<void> => {
+    const prepared = await begin('a', plain);
+    assert.ok(prepared && 'findMade' in prepared);
+    command();
+    await prepared.recordEnd?.();
+    assert.ok('made' in (await prepared.findMade(false)));
+  };
+  await succeed(writing({ 'a/log': 'first', 'a/wave': 'first' }));
+  awaitTick();
+  put('out', { 'a/INPUT': 'edited', 'a/log': 'corrected' });
+  await attempt('a', writing({ 'a/wave': 'half' }), plain);
+  await succeed(writing({ 'a/log': 'second', 'a/wave': 'second' }));
+  // A command that empties its directory must not take the copy with it.
+  await succeed(() => fs.rmSync('out/a/log.yours'));
+  assert.deepEqual(names(), ['a', 'a/INPUT', 'a/log', 'a/log.yours', 'a/wave']);
+  assert.equal(fs.readFileSync('out/a/log.yours', 'utf8'), 'corrected');
+});
+
 test('a damaged record shows nothing to be the job’s own', async (t) => {
   enterNewDirectory(t);
   await attempt('a', writing({ a: 'result' }));

@@ -36,7 +36,7 @@ interface ItemPaths {
   readonly named: readonly NamedPath[];
 }
 
-const MOVE_ADVICE = 'if that is old output, move it away';
+const MOVE_ADVICE = 'declare only what the command writes, or move that away if it is old output';
 
 const realOf = (path: string): Promise<string | null> =>
   realpath(bytesOfText(path), 'buffer').then(textOfBytes, onFailure(null));
@@ -96,7 +96,7 @@ const keptOf = ({ named, paths }: ItemPaths, old: OldOutput): Kept[] =>
     .flatMap(({ name, isRead = false, isValue = false }) => {
       const unlessRead = isValue
         ? `which a value of the item names; ${MOVE_ADVICE}`
-        : 'which the command names; if that is output, declare it too';
+        : 'which the command names; if that is input, declare only what the command writes, and otherwise that too';
       const what = isRead ? 'which the item reads' : unlessRead;
       return [...new Set([name, fixedPartOf(name)])].map((path) => ({ path, what }));
     });

@@ -1,7 +1,12 @@
 /** Applies `--makes` and `--clean` of one command line to its items. */
 import { resolve } from 'node:path';
 import { errnoOf, isFlockstepError } from '../../../base/errors/errors.ts';
-import type { AttemptControl, ConflictOf, PreparedPaths } from '../../../base/ports/inputs.ts';
+import type {
+  AttemptControl,
+  ConflictOf,
+  FindMade,
+  PreparedPaths,
+} from '../../../base/ports/inputs.ts';
 import { NOT_RUN } from '../../../base/ports/store.ts';
 import type { DeclaredOutput } from '../../../base/records/generated/declared-output.ts';
 import { valuesOf } from '../../../base/records/items/values.ts';
@@ -19,11 +24,11 @@ import type { CommandSource } from '../../../base/template/template.ts';
 import { exactEnvironment } from '../../process/raw-bytes.ts';
 import { PathValues } from '../named-files.ts';
 import { whyNotCleaned, type Protected } from './clean-paths.ts';
+import { nextYoursName } from './kept-copies.ts';
 import { watchDeclared } from './made-paths.ts';
 import {
   actionOn,
   clearOldOutput,
-  nextYoursName,
   whyKept,
   type Action,
   type Cleared,
@@ -57,19 +62,6 @@ interface Examined {
   readonly outputs: readonly OldOutput[];
   readonly notice?: string | undefined;
 }
-
-const noticeOf = (old: OldOutput, { action, keptAs, reason }: Cleared): string | null => {
-  const { path } = old;
-  const why = reason ?? whyKept(old, action);
-  if (action === 'move') return `--clean has moved ${path} to ${keptAs}, because ${why}`;
-  if (action === 'copy')
-    return `${path} (--makes) is made again, and your version is kept as ${keptAs}`;
-  if (action !== 'overwrite') return null;
-  return (
-    `the directory ${path} (--makes) has changed since this job wrote it, ` +
-    'and its command may now overwrite those changes'
-  );
-};
 
 const foundBy = (old: OldOutput, action: Action): DeclaredOutput['found'] => {
   if (holdsNothing(old.tree) || action === 'delete' || action === 'move') return 'nothing';
@@ -132,10 +124,12 @@ export class DeclaredOutputs {
     if ('refusal' in expansion) return expansion;
     const { paths, outputs, notice } = examined;
     const found = new Map<string, DeclaredOutput['found']>();
+    const allCleared: Cleared[] = [];
     for (const old of this.toClear(examined)) {
       const cleared = await this.clear(old, records, control);
       if (cleared === null || 'refusal' in cleared) return cleared;
       found.set(old.path, foundBy(old, cleared.action));
+      allCleared.push(cleared);
     }
     const watched = await watchDeclared(paths, {
       workdir: expansion.directory,
@@ -151,9 +145,16 @@ export class DeclaredOutputs {
       ),
     );
     const recordEnd = async (): Promise<void> => {
+      for (const { afterCommand } of allCleared) await afterCommand?.(false);
       await Promise.all(ends.map((end) => end()));
     };
-    return { ...watched, recordEnd, ...(notice !== undefined && { notice }) };
+    const findMade: FindMade = async (isAtLimit) => {
+      const made = await watched.findMade(isAtLimit);
+      if ('made' in made && !isAtLimit)
+        for (const { afterCommand } of allCleared) await afterCommand?.(true);
+      return made;
+    };
+    return { findMade, recordEnd, ...(notice !== undefined && { notice }) };
   }
 
   /** Null if the command is not going to start. */
@@ -164,10 +165,12 @@ export class DeclaredOutputs {
   ): Promise<Cleared | Refusal | null> {
     const { cleans } = this;
     try {
-      const cleared = await clearOldOutput(old, { cleans, key: records.keyOf(old.path), isWanted });
-      const notice = cleared && noticeOf(old, cleared);
-      if (notice !== null) warn(printable(escapeRawBytes(notice)));
-      return cleared;
+      return await clearOldOutput(old, {
+        cleans,
+        key: records.keyOf(old.path),
+        isWanted,
+        warn: (text) => warn(printable(escapeRawBytes(text))),
+      });
     } catch (error) {
       const errno = errnoOf(isFlockstepError(error) ? error.cause : error);
       if (errno === undefined) throw error;
@@ -179,9 +182,8 @@ export class DeclaredOutputs {
 
   private evidenceFor(item: CommandValues, records: OutputRecords): Evidence {
     const lacksSource = async (): Promise<boolean> => {
-      for (const { name, exemption, isLikePath } of (await this.values.lookUp(() =>
-        this.wordsOf(item),
-      )) ?? []) {
+      const named = await this.values.lookUp(() => this.wordsOf(item));
+      for (const { name, exemption, isLikePath } of named ?? []) {
         const isSource =
           exemption === 'input' || (exemption === undefined && (isLikePath || name.includes('*')));
         if (isSource && (await cachedLstat(name)) === null) return true;

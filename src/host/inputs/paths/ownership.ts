@@ -3,6 +3,7 @@ import type { BigIntStats } from 'node:fs';
 import type { EarlierAttempt } from '../../../base/ports/inputs.ts';
 import type { DeclaredOutput } from '../../../base/records/generated/declared-output.ts';
 import { bytesOfText } from '../../../base/strings/bytes.ts';
+import { isYours } from '../../../base/strings/yours.ts';
 import { cachedStatusAsync, changeBetween, identityKey, timesOf } from '../../fs/file-stamp.ts';
 import { faultOfMade, fileRecordOf } from './made-paths.ts';
 import { HEARTBEAT_MS, type OutputRecords } from './output-records.ts';
@@ -16,6 +17,8 @@ export interface Ownership {
   readonly isChanged: boolean;
   /** An attempt has written the path, but has left no record of what it found there. */
   readonly isUnrecorded?: boolean;
+  /** When the last attempt ended. */
+  readonly leftMs?: number;
 }
 
 /** What is known of a path beyond its files. */
@@ -87,7 +90,7 @@ const ownershipByLedger = async (
   const hasLater = times.some(({ modifiedMs }) => modifiedMs > endMs + MARGIN_MS);
   const isChanged =
     made === undefined ? hasLater : (await faultOfMade({ ...made, name: path })) !== null;
-  return { isCreated: !hasOlder && !hasLater, isChanged, isUnrecorded: true };
+  return { isCreated: !hasOlder && !hasLater, isChanged, isUnrecorded: true, leftMs: endMs };
 };
 
 /** `tree` is what is at the path now. */
@@ -105,6 +108,7 @@ export const ownershipOf = async (
   const { record, status } = stored;
   if (record === null) return { isCreated: false, isChanged: true };
   const { found, left } = record;
+  const leftMs = timesOf(status).modifiedMs;
   if (left === undefined) {
     const heartbeat = (await records.lastHeartbeatOf(record)) ?? status;
     // Older output that was there before the command cannot be told from a backup that was put back.
@@ -113,6 +117,7 @@ export const ownershipOf = async (
     return {
       isCreated: wasEmpty,
       isChanged: hasOlder || hasLaterChange(tree, [status, heartbeat]),
+      leftMs: Math.max(leftMs, timesOf(heartbeat).modifiedMs) + AFTER_HEARTBEAT_MS,
     };
   }
   const isCreated = found !== 'foreign';
@@ -121,7 +126,7 @@ export const ownershipOf = async (
     return { isCreated, isChanged: true };
   // A small file is compared by its content, so its time does not count.
   const isSameFile = file !== undefined && tree.get('.')?.isFile() === true;
-  return { isCreated, isChanged: !isSameFile && !fitsDigests([...tree], left.tree) };
+  return { isCreated, isChanged: !isSameFile && !fitsDigests([...tree], left.tree), leftMs };
 };
 
 /** Await this before the command starts, and call the function that it resolves to after the command. */
@@ -144,7 +149,10 @@ export const recordAttempt = async (
       const status = isLeftAlone ? await cachedStatusAsync(bytesOfText(path)) : root;
       const added = [...tree.values()].filter((each) => !known.has(identityKey(each)));
       return {
-        found: (await hasOlderFile(added, begun, evidence)) ? 'foreign' : found,
+        found:
+          [...tree.keys()].some(isYours) || (await hasOlderFile(added, begun, evidence))
+            ? 'foreign'
+            : found,
         left: {
           tree: digestsOfAll([...tree]),
           ...(status?.isFile() === true && { file: await fileRecordOf(path, status) }),

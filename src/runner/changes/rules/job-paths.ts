@@ -8,7 +8,7 @@ import { escapeRawBytes } from '../../../base/strings/bytes.ts';
 import { EXPANDED } from '../../../base/template/shell/syntax.ts';
 import type { Verdict } from '../../ledger/rules/verdict.ts';
 import { classOf, type ClassifiedPath, type Reason } from './path-classes.ts';
-import { PathRule } from './path-rule.ts';
+import { isWithin, PathRule } from './path-rule.ts';
 
 /** The last attempt of an item, compared with the files that are there now. */
 export interface ComparedAttempt extends Verdict {
@@ -44,10 +44,16 @@ export class JobPaths {
   private readonly rule: PathRule;
   /** The paths that the rule has taken for output or has doubted, although an attempt has recorded them. */
   private readonly exceptions = new Map<string, Reason>();
+  private readonly undeclared = new Set<string>();
 
   /** By default, the job has had no attempt. */
   constructor(rule = new PathRule()) {
     this.rule = rule;
+  }
+
+  /** Takes paths that an attempt has not recorded as inputs, because `--makes` declared them at that time. */
+  noteUndeclared(names: readonly string[]): void {
+    for (const name of names) this.undeclared.add(name);
   }
 
   /** Call this once the rule has noted all attempts. */
@@ -94,7 +100,9 @@ export class JobPaths {
       if (kind !== 'file' && kind !== 'directory') return classified(shown, kind);
       const exception = this.exceptions.get(name);
       if (exception !== undefined) return classified(shown, exception);
-      const lacksRecord = keepsResults && place === undefined && !this.rule.isRecorded(name);
+      const lacksRecord =
+        keepsResults &&
+        (place === undefined ? !this.rule.isRecorded(name) : isWithin(this.undeclared, name));
       return [
         classified(shown, lacksRecord ? 'unrecorded' : kind),
         ...unknown.map((each) => classified(each, 'like-output')),

@@ -55,7 +55,7 @@ export const exemptBy = (
   return within.filter((path) => !isRead(path)).map(({ name }) => absolute(name));
 };
 
-const isWithin = (paths: ReadonlySet<string>, name: string): boolean => {
+export const isWithin = (paths: ReadonlySet<string>, name: string): boolean => {
   const slash = name.lastIndexOf('/');
   return paths.has(name) || (slash > 0 && isWithin(paths, name.slice(0, slash)));
 };
