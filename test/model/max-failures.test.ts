@@ -11,6 +11,8 @@ interface Attempt {
   readonly nth: number;
   readonly attempt: number;
   readonly rank: number;
+  /** The time since the first command started. */
+  readonly atMs: number;
 }
 
 interface Job extends Partial<MasterOptions> {
@@ -23,6 +25,7 @@ const run = ({ inputs = 100, durationMs = 200, fails = () => true, size = 1, ...
   simulate({ seed: 'max-failures', clients: size }, async (world) => {
     for (let at = 0; at < inputs; at++) world.files.put(`input/${at}`, Buffer.from(`${at}`));
     const started = new Map<string, Attempt>();
+    let firstMs: number | undefined;
     const usual = { feedback: false, timeoutMs: 0, renewIntervalMs: 0, maxAttempts: 3 };
     const masters = Array.from({ length: size }, (_, rank) =>
       startMaster(world, {
@@ -38,7 +41,8 @@ const run = ({ inputs = 100, durationMs = 200, fails = () => true, size = 1, ...
         },
         command: (_input, { item }) => {
           const { nth = started.size + 1, attempt = 0 } = started.get(item) ?? {};
-          const next = { nth, attempt: attempt + 1, rank };
+          firstMs ??= world.now;
+          const next = { nth, attempt: attempt + 1, rank, atMs: world.now - firstMs };
           started.set(item, next);
           return { durationMs, exitStatus: fails(next) ? 1 : 0 };
         },
@@ -53,14 +57,23 @@ const run = ({ inputs = 100, durationMs = 200, fails = () => true, size = 1, ...
     };
   });
 
+/** Simulated inputs have no positions, so a retry usually comes last only within its shard. */
+const RETRIES_LAST = { shards: 1 };
+
 /** Each with the most items that may start. */
 const BROKEN: Readonly<Record<string, readonly [Job, number]>> = {
-  'a broken command': [{}, 6],
+  'a broken command': [{}, 14],
+  'a broken command that is slow': [{ durationMs: 5_000 }, 6],
+  'a percentage of a command that breaks later': [
+    { ...RETRIES_LAST, maxFailures: { percent: 10 }, fails: ({ nth }) => nth > 20 },
+    40,
+  ],
   'a percentage': [{ maxFailures: { percent: 50 } }, 26],
+  'every second item': [{ ...RETRIES_LAST, fails: ({ nth }) => nth % 2 === 0 }, 20],
   'retry delays': [{ retryDelaysMs: [5_000] }, 14],
   'several masters': [{ size: 3 }, 42],
   'several masters with slow commands': [{ size: 3, durationMs: 3_000 }, 42],
-  'one bad item': [{ fails: ({ nth }) => nth === 10 }, 20],
+  'one bad item': [{ fails: ({ nth }) => nth === 10 }, 24],
   'one bad item among leases that were claimed ahead': [
     { durationMs: 10, fails: ({ nth }) => nth === 30 },
     70,
@@ -104,4 +117,33 @@ test('a command that always needs a second attempt waits only for a few delays',
   });
   assert.equal(done, 100);
   assert.ok(ms < 7 * 3_000, `${ms} ms`);
+});
+
+test('a few bad items at the start do not reach a percentage', async () => {
+  const { code, done } = await run({
+    ...RETRIES_LAST,
+    maxFailures: { percent: 10 },
+    fails: ({ nth }) => nth <= 4,
+  });
+  assert.deepEqual([code, done], [undefined, 96]);
+});
+
+test('a short outage does not use up the attempts', async () => {
+  const { code, done } = await run({
+    ...RETRIES_LAST,
+    durationMs: 50,
+    fails: ({ atMs }) => atMs > 60 && atMs < 2_000,
+  });
+  assert.deepEqual([code, done], [undefined, 100]);
+});
+
+test('a percentage stays the cause although the last successes lower it again', async () => {
+  const { code, done = 0 } = await run({
+    maxFailures: { percent: 10 },
+    maxAttempts: 1,
+    durationMs: 1_000,
+    fails: ({ nth }) => nth <= 2,
+  });
+  assert.equal(code, 'E_FAILURES');
+  assert.ok(2 / (2 + done) < 0.1, `${done} done`);
 });

@@ -18,6 +18,10 @@ export class FailureLimit {
     this.limit = limit;
   }
 
+  get isPercentage(): boolean {
+    return 'percent' in this.limit;
+  }
+
   /** Whether the job would stop if `more` further items failed. Call `check` first. */
   wouldStop(counts: Ended, more: number): boolean {
     return this.check({ ...counts, failed: counts.failed + more }) !== '';

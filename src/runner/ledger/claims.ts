@@ -86,7 +86,7 @@ export class Claims {
   private waitingSinceMs: number | null = null;
   /** The shards to which this master has moved since its last lease. */
   private misses = 0;
-  private readonly retries = new OpenRetries();
+  readonly retries = new OpenRetries();
   private retriesPolledAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(context: ClaimContext) {

@@ -218,7 +218,7 @@ export class Session {
         ? // The other masters may have the same time limit, so do not promise that they go on.
           `left ${cause}${timeUp === '' ? '; the others go on' : ''}${rest}`
         : `stopped ${cause} ${left}`;
-      const error = failures ?? explorer?.end;
+      const error = lifecycle.job.opened?.work.failures.reached ?? explorer?.end;
       const stopped = { code: 'E_INTERRUPTED', message: why } as const;
       const ended = error
         ? this.outcome(error, summary)

@@ -105,7 +105,7 @@ export class Work {
     const isFrozen = (): boolean => this.isHeldBy('ballot');
     this.imports = new InputImport({ ...context, counters, watchIdleMs, isFrozen });
     this.contents = new PendingContents(context, contentTimeoutMs(context.options.memberTtlMs));
-    this.failures = new TooManyFailures(context.ledger, context.options.maxFailures);
+    this.failures = new TooManyFailures(context.ledger, context.clock, context.options.maxFailures);
     this.queue = new LeaseQueue(context);
     this.commit = new CommitPath({
       ...context,
@@ -436,7 +436,7 @@ export class Work {
     if (this.context.workload.holdsClaims) return;
     const ahead = this.slots.takesLeasesAhead ? this.prefetch.leaseCount() : 0;
     const free = this.slots.claimableCount(this.starting);
-    if (limit === Infinity && this.failures.isLimited) {
+    if (limit === Infinity && this.failures.retriesFirst) {
       // A retry does not wait for the leases that were claimed ahead.
       const room = free + Math.min(ahead, this.context.pool.size) - this.queue.retryCount;
       if (room > 0 && this.context.ledger.claims.has('retry'))
@@ -613,7 +613,7 @@ export class Work {
       } else {
         const isLast = this.outcome.isLastAttempt(lease, result);
         this.backlog.noteFailure(result.durationMs, isLast);
-        this.failures.noteFailure(lease, isLast);
+        this.failures.noteFailure(lease, result.durationMs, isLast);
       }
     }
     const mayWait = this.hasSteadyQueue && result.exitStatus === 0;

@@ -5,6 +5,12 @@ import type { Choice, ShardState } from './ledger.ts';
 export class OpenRetries {
   private readonly byShard = new Map<number, Set<string>>();
 
+  get size(): number {
+    let size = 0;
+    for (const items of this.byShard.values()) size += items.size;
+    return size;
+  }
+
   note(shard: number, operations: readonly Operation[]): void {
     const items = this.byShard.get(shard) ?? new Set<string>();
     this.byShard.set(shard, items);
