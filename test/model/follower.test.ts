@@ -18,7 +18,11 @@ import { temporaryDirectory } from '../support/fs.ts';
 import { JobHistory } from '../support/job-history.ts';
 import { EPOCH, incarnationOf } from '../support/ledger-world.ts';
 import { amount } from '../support/long.ts';
-import { AWAITS_RERUN } from '../../src/jobs/reader/results/retained.ts';
+import {
+  AWAITS_NEW_CONTENT,
+  AWAITS_RERUN,
+  RERUN_FAILED,
+} from '../../src/jobs/reader/results/retained.ts';
 import { hasRetained } from '../../src/runner/ledger/rules/retained.ts';
 
 const SEEDS = amount('FLOCKSTEP_SEEDS', 2, 300);
@@ -39,7 +43,10 @@ const replayed = ({ states, endings }: JobHistory, listsRetained = false) =>
       if (state.phase === 'withdrawn') return [];
       const status = STATUS[state.phase];
       const ending = status === 'waiting' ? undefined : endings.get(`${item} ${state.grants}`);
-      return [{ item, state, status, ending, selection, retained }];
+      const mark = retained && (present.phase === 'failed' ? RERUN_FAILED : AWAITS_RERUN);
+      const traces = [state.attempts, state.interruptions, state.losses, items.lastResult(item)];
+      const hasBegun = status !== 'waiting' || traces.some(Boolean);
+      return [{ item, state, status, ending, selection, mark, hasBegun }];
     }),
   );
 
@@ -140,7 +147,8 @@ const rowsOfReplay = (history: JobHistory, listsRetained: boolean): ItemResult[]
     const row = resultOf(item, { ...facts, path: isLost ? outputLayout.failure(item) : published });
     const time = Number(state.watchedNs ?? ending?.result.watchedNs ?? 0);
     return {
-      row: { ...row, ...(facts.retained && AWAITS_RERUN) },
+      row: { ...row, ...facts.mark },
+      hasBegun: facts.hasBegun,
       time,
       selection: state.selection ?? 0,
     };
@@ -148,6 +156,11 @@ const rowsOfReplay = (history: JobHistory, listsRetained: boolean): ItemResult[]
   return all.map(({ row, time, selection }) => {
     const others = all.filter((other) => row.origin !== null && other.row.origin === row.origin);
     const superseded = time === 0 && others.some((other) => other.selection > selection);
+    const later = others.filter((other) => other.selection > selection);
+    const awaits =
+      later.some((other) => other.row.current) && !later.some((other) => other.hasBegun);
+    if (listsRetained && superseded && row.status === 'done' && awaits)
+      return { ...row, ...AWAITS_NEW_CONTENT };
     const isRewritten = others.some((other) => other.row.current && other.time > time);
     return { ...row, superseded, current: row.current && !superseded && !isRewritten };
   });

@@ -501,6 +501,21 @@ export const MUTANTS: readonly Mutant[] = [
     tests: ['unit/runner/retained-results'],
   },
   {
+    name: 'renumbered-item-retains-its-result',
+    file: 'runner/ledger/rules/selection.ts',
+    text: 'rule.numbers === undefined ||',
+    replacement: 'rule.numbers?.size !== 0 ||',
+    tests: ['process/runner/stopped-rerun'],
+    pattern: /whose numbers stay/,
+  },
+  {
+    name: 'earlier-content-outlasts-the-start-of-its-successor',
+    file: 'jobs/reader/results/listing.ts',
+    text: 'begun.add(item)',
+    replacement: 'begun.delete(item)',
+    tests: ['unit/jobs/earlier-contents'],
+  },
+  {
     name: 'restored-result-lacks-its-ending',
     file: 'runner/ledger/shard/follower.ts',
     text: 'yield { ...change, ending }',
@@ -1425,7 +1440,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'if (room > 0 &&',
     replacement: 'if (room > 1e9 &&',
     tests: ['model/max-failures'],
-    pattern: /one bad item$/,
+    pattern: /every second item/,
   },
   {
     name: 'new-items-start-during-retry-delays',

@@ -54,6 +54,8 @@ export const layout = {
   rounds: (epoch: string): SharedPath => `epochs/${epoch}/rounds`,
   round: (epoch: string, round: number): SharedPath => `epochs/${epoch}/rounds/${round}.json`,
   roundEnd: (epoch: string, round: number): SharedPath => `epochs/${epoch}/rounds/${round}.ended`,
+  roundKept: (epoch: string, round: number, count: number): SharedPath =>
+    `epochs/${epoch}/rounds/${round}.kept.${count}`,
   /** See runner/changes/verdicts.ts. */
   dependenciesMark: (epoch: string): SharedPath => `epochs/${epoch}/rounds/versions`,
   doubtsMark: (epoch: string): SharedPath => `epochs/${epoch}/rounds/doubts`,

@@ -196,6 +196,9 @@ export const usesOut = (source: CommandSource): boolean =>
 export const usesId = (source: CommandSource): boolean =>
   uses(source, 'id') || mentions(source, /\bFLOCKSTEP_ITEM\b/);
 
+/** No variable holds the input's position, so only the placeholder counts. */
+export const usesNumber = (source: CommandSource): boolean => uses(source, '#');
+
 /** True if the command takes the directory from its input's path, which a copy does not have. */
 export const usesDirectory = (source: CommandSource): boolean =>
   uses(source, '//') || uses(source, '.');

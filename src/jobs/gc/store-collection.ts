@@ -189,6 +189,8 @@ export class StoreCollection {
       dir: directory.root,
       lastLines: false,
       storedRowsMin: Infinity,
+      // Without the ledger, no reader could show the result for an earlier content as outdated.
+      retained: false,
     };
     const bytes = retiredBytes(job.view.epoch, (await readListing(options, job)).rows());
     if (bytes === null) return;

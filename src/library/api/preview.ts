@@ -71,7 +71,7 @@ import { judgeResults, type Judgement } from '../../runner/changes/judgement.ts'
 import type { JobPaths } from '../../runner/changes/rules/job-paths.ts';
 import { timeMarksOf } from '../../runner/changes/path-notices.ts';
 import { lineLimitsOf } from '../../runner/scheduler/attempt-limits.ts';
-import { abandonedRound, abandonedText } from '../../runner/ledger/selection/abandoned-rerun.ts';
+import { abandonedRound, keptResults } from '../../runner/ledger/selection/abandoned-rerun.ts';
 import { restoreRetained } from '../../runner/ledger/rules/retained.ts';
 
 export interface Names {
@@ -293,7 +293,7 @@ const warnOfAbandonedRerun = async (
   { rounds }: Judgement,
 ): Promise<void> => {
   const round = await abandonedRound(ports, epoch, rounds);
-  const text = round === null ? null : abandonedText(states, round);
+  const text = round === null ? null : keptResults(states, round).text;
   if (text !== null) ports.log.warn({}, text);
 };
 

@@ -55,6 +55,7 @@ export interface LedgerOptions extends LedgerView {
   /** See `RerunRule`. */
   readonly retriesFailed?: boolean;
   readonly verdicts?: Verdicts | undefined;
+  readonly numbers?: ReadonlyMap<string, number> | undefined;
   /** The cancels that wait for their items, by name. Null if the job never had any. */
   readonly heldCancels?: () => Promise<ReadonlyMap<string, HeldCancel>> | null;
   /** Called for an item that a held cancel has failed, because it may have an earlier result. */

@@ -28,6 +28,9 @@ import { DeclaredOwners } from '../changes/declared-owners.ts';
 import { judgeResults, type Judgement } from '../changes/judgement.ts';
 import { WrittenPaths, restoredText } from '../changes/undeclared-outputs.ts';
 import { FOR_PEOPLE, DESPITE_QUIET } from '../../base/ports/log.ts';
+import { usesNumber } from '../../base/template/expansion.ts';
+import type { RerunRule } from '../ledger/rules/selection.ts';
+import { readNumbersInto } from '../ledger/selection/earlier-numbers.ts';
 
 const LISTING_POLL_MS = 250;
 /** A watched directory is never listed to its end. */
@@ -42,7 +45,9 @@ export interface Listed {
 
 export class Changes {
   /** With `--rerun changed`, filled before any input is selected. */
-  readonly verdicts = new Map<string, Verdict>();
+  private readonly verdicts = new Map<string, Verdict>();
+  /** Likewise, in a rerun whose commands use `{#}`. */
+  private numbers: Map<string, number> | undefined;
   private readonly firstMembership: Membership;
   private readonly fatal: (error: unknown) => void;
   private readonly round: () => JobRound;
@@ -90,15 +95,27 @@ export class Changes {
     return this.until.every((number) => number === 0);
   }
 
+  /** The parts of the rule that `load` fills. Call this once, before `load`. */
+  rerunRule({ rounds }: JobRound): Pick<RerunRule, 'verdicts' | 'numbers'> {
+    const { options } = this.firstMembership;
+    // An earlier command counts too, because the user may return to it.
+    const wasNumbered = rounds.some(({ command }) => command.includes('{#}'));
+    if (options.rerun !== undefined && (wasNumbered || usesNumber(options)))
+      this.numbers = new Map();
+    return { verdicts: this.verdicts, numbers: this.numbers };
+  }
+
   /** Call this once the ledger is recovered. */
   async load(ledger: Ledger): Promise<void> {
     const reruns = this.firstMembership.options.rerun === 'changed';
-    if (reruns) await ledger.recoverDeferred();
+    if (reruns || this.numbers !== undefined) await ledger.recoverDeferred();
     this.until = ledger.states().map(({ number }) => number);
     this.ledger = ledger;
     const { pending, leased, setAside = 0 } = ledger.counts();
     this.wasInterrupted = pending + leased + setAside > 0 && ledger.states().some(hasUnfinished);
     if (reruns) await this.fill(ledger);
+    if (this.numbers !== undefined)
+      await readNumbersInto(this.numbers, this.firstMembership.ports, ledger.states());
   }
 
   private async awaitSetup(): Promise<void> {

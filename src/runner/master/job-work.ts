@@ -30,7 +30,7 @@ import type { SelectorOptions } from '../ledger/selection/selector.ts';
 import { selectKept } from '../steering/add.ts';
 import { additionsOf } from '../steering/additions.ts';
 import { readHeldCancels } from '../steering/held-cancels.ts';
-import { endRound } from '../ledger/selection/rounds.ts';
+import { endRerun } from '../ledger/selection/abandoned-rerun.ts';
 import { markListed, markRefused } from '../ledger/selection/selections.ts';
 import { inputBringer } from '../scheduler/brought-inputs.ts';
 import { MapCalls } from '../scheduler/map-calls.ts';
@@ -203,7 +203,7 @@ export class JobWork {
         host: membership.observation.identity?.host ?? '',
         round,
         outdated,
-        verdicts: this.changes.verdicts,
+        ...this.changes.rerunRule(run),
         selection,
         retriesFailed: options.retryFailed === true,
         ...(options.feedback ? { filesOf: (...result) => corpus.resultFiles(...result) } : {}),
@@ -494,7 +494,7 @@ export class JobWork {
    * Root only, when no item is left: completes the round, so that the same `--rerun` starts a new
    * one [P-160].
    */
-  async endRun({ ports, view, options }: Membership): Promise<void> {
+  async endRun({ ports, view, options, incarnation }: Membership): Promise<void> {
     if (!this.isListed) await this.endListing();
     this.isListed = true;
     const { ledger, run, work } = this.parts;
@@ -502,7 +502,8 @@ export class JobWork {
     // Root does not know how many commands the other masters have run.
     if (view.members.length > 1 || work.counters.attempts > 0)
       await warnOfAppeared(work.imports, options, ports.log);
-    if (run.outdated.size > 0) await endRound(ports, view.epoch, run.round);
+    if (run.outdated.size > 0)
+      await endRerun(ports, { epoch: view.epoch, incarnation }, run, ledger);
   }
 
   /** This is no `SerialQueue`, because no task may run after one has failed. */

@@ -6,8 +6,7 @@ import type { Ledger } from '../ledger/ledger.ts';
 import type { JobRound } from '../ledger/rules/rounds.ts';
 import { duration, plural } from '../../base/strings/words.ts';
 import type { Membership } from './membership.ts';
-import { abandonedRound, abandonedText } from '../ledger/selection/abandoned-rerun.ts';
-import { endRound } from '../ledger/selection/rounds.ts';
+import { abandonedRound, keptResults, markReported } from '../ledger/selection/abandoned-rerun.ts';
 import { DESPITE_QUIET } from '../../base/ports/log.ts';
 
 export class StartNotices {
@@ -40,15 +39,15 @@ export class StartNotices {
       );
   }
 
-  /** Root only, once a new selection is listed. It ends the rerun's round, so that it is said once. */
+  /** Root only, once a new selection is listed. */
   async reportAbandonedRerun(ledger: Ledger, { rounds }: JobRound): Promise<void> {
     const { ports, view } = this.firstMembership;
     const round = await abandonedRound(ports, view.epoch, rounds);
     if (round === null) return;
     await ledger.catchUp(ledger.owners.knownPositions());
-    const text = abandonedText(ledger.states(), round);
-    if (text !== null) ports.log.warn(DESPITE_QUIET, text);
-    await endRound(ports, view.epoch, round);
+    const kept = keptResults(ledger.states(), round);
+    if (kept.text !== null) ports.log.warn(DESPITE_QUIET, kept.text);
+    await markReported(ports, view.epoch, round, kept);
   }
 
   /** Root only, once all inputs are listed. */

@@ -37,10 +37,13 @@ test('the items that a stopped rerun has not begun keep their results', async (t
   assert.equal(readFileSync(join(cwd, 'exported/e/stdout'), 'utf8'), 'of e\n');
   assert.equal((await succeed(['results', '--print'])).stdout, 'of a\nof c\nof d\nof e\n');
 
-  const notice = /keeps 3 results that the interrupted --rerun all has not replaced/;
+  const notice = /keeps 3 results that the last --rerun all has not replaced/;
   const preview = await succeed(['run', '--dry-run', ...LINE]);
   assert.equal(preview.stdout, 'sh tool b\n');
   assert.match(preview.stderr, notice);
+  const trial = ['run', ...LINE.slice(0, -2)];
+  assert.match((await succeed(trial)).stderr, /keeps 1 result /);
+  assert.doesNotMatch((await succeed(trial)).stderr, /keeps/);
   assert.match((await succeed(['run', ...LINE])).stderr, notice);
   assert.equal(readFileSync(join(cwd, 'ran'), 'utf8'), 'b\n');
 });
@@ -51,7 +54,19 @@ test('a rerun that cannot start its commands keeps the results', async (t) => {
   await run('run -- echo {} ::: 1T');
   const refused = await run('run --rerun all --memory-per-item {1} -- echo {} ::: 1T');
   assert.equal(refused.status, 1, refused.stderr);
-  assert.equal((await run('results --columns last,state')).stdout, '1T\toutdated\n');
+  const listed = await run('results --columns last,state');
+  assert.equal(listed.stdout, '1T\toutdated\n');
+  assert.match(listed.stderr, /its rerun has failed/);
+  assert.match((await run('results --failed --export bad')).stderr, /1 result written/);
   assert.equal((await run('results --failed --columns status')).stdout, 'failed\n');
   assert.equal((await run('verify')).status, 0);
+  assert.match((await run('run --retry-failed -- echo {} ::: 1T')).stderr, /keeps 1 result /);
+});
+
+test('a command with {#} keeps only the results whose numbers stay', async (t) => {
+  const cwd = temporaryDirectory(t);
+  const run = (line: string): ReturnType<typeof command> => command(line.split(' '), { cwd });
+  await run('run -- echo {#} ::: 997G 998G 999G');
+  await run('run --rerun all --memory-per-item {1} -- echo {#} ::: 999G 998G 997G');
+  assert.equal((await run('results --done --columns input')).stdout, '998G\n');
 });

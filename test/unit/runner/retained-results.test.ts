@@ -39,14 +39,16 @@ const open = async (
 
 const claim = async (ledger: Ledger): Promise<Lease> => (await ledger.claim(1))[0] as Lease;
 
-const reopened = async (): Promise<{ world: World; rerun: Ledger }> => {
+const reopened = async (
+  options: Partial<LedgerOptions> = {},
+): Promise<{ world: World; rerun: Ledger }> => {
   const world = new World(1);
   const first = await open(world, 1);
   await first.add([INPUT]);
   await first.releaseUnstarted(await claim(first));
   await first.complete(await claim(first), someResult);
   assert.equal(world.directories.has(CAPABILITY), false);
-  const rerun = await open(world, 2, { outdated: new Set([1]) });
+  const rerun = await open(world, 2, { outdated: new Set([1]), ...options });
   await rerun.add([INPUT]);
   assert.deepEqual([world.directories.has(CAPABILITY), rerun.counts().pending], [true, 1]);
   return { world, rerun };
@@ -104,6 +106,56 @@ test('each master finds the results restored before the owner of their shard has
     const { world } = await reopened();
     assert.equal((await open(world, 3, { members, incarnation })).item(item)?.phase, 'done');
   }
+});
+
+const STORED_FORMS: [form: string, path: RegExp, options: Partial<LedgerOptions>][] = [
+  ['a packed snapshot', /requires\.packed-items/, { snapshotEvery: 1, packedItemsMin: 0 }],
+  ['an image', /\.checkpoint$/, { packedItemsMin: 0 }],
+  ['a delta', /\/derived\//, { stretchBytes: 1 }],
+];
+
+for (const [form, path, options] of STORED_FORMS)
+  test(`a retained result is restored from ${form}`, async () => {
+    const { world, rerun } = await reopened(options);
+    rerun.compact(true);
+    await rerun.releaseUnstarted(await claim(rerun));
+    await rerun.add(Array.from({ length: 40 }, (_, index) => newItem(index + 1)));
+    rerun.compact();
+    for (let turn = 0; turn < 400; turn++) await world.clock.sleep(0);
+    await rerun.stop();
+    assert.ok([...world.files.keys(), ...world.directories].some((each) => path.test(each)));
+    const job = { epoch: EPOCH, shards: 4, origin: ORIGIN, deltasUntil: Infinity };
+    const copy = await readLedger(
+      { ...job, applied: () => assert.fail('a transaction is replayed') },
+      world.ports(),
+    );
+    assert.deepEqual([...restoreRetained(copy)], [item]);
+    const { phase, grants } = (await open(world, 3)).item(item) ?? {};
+    assert.deepEqual({ phase, grants }, { phase: 'done', grants: 2 });
+  });
+
+test('a master that wakes cannot commit under a token that was granted again', async () => {
+  const { world, rerun: frozen } = await reopened();
+  const old = await claim(frozen);
+  await frozen.releaseUnstarted(old);
+  const next = await open(world, 3, { outdated: new Set([1]) });
+  await next.add([INPUT]);
+  const lease = await claim(next);
+  assert.equal(lease.token, old.token);
+  const commit = (ledger: Ledger, digit: string) =>
+    ledger.beginCommit(lease, digit.repeat(64), { result: someResult });
+  assert.deepEqual(await commit(frozen, 'a'), { ok: false, refusal: 'stale' });
+  assert.equal((await commit(next, 'b')).ok, true);
+  assert.equal((await open(world, 4)).item(item)?.record, 'b'.repeat(64));
+});
+
+test('the token that a frozen master holds is not granted again', async () => {
+  const { world, rerun: frozen } = await reopened();
+  const held = await claim(frozen);
+  const next = await open(world, 3, { outdated: new Set([1]) });
+  await next.add([INPUT]);
+  assert.equal((await claim(next)).token, held.token + 1);
+  await assert.rejects(frozen.complete(held, someResult), { code: 'E_EVICTED' });
 });
 
 test('a result that is repeated because it cannot be used is not retained', async () => {

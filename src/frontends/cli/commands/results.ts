@@ -40,7 +40,7 @@ import { csvText, jsonLines, linesText, tableText, type TableRow } from './resul
 import { streams } from '../../terminal/streams.ts';
 import { noticesBefore } from '../../../jobs/pipelines/outdated.ts';
 import { stateMarker } from '../../../jobs/reader/states/item-states.ts';
-import { AWAITS_RERUN } from '../../../jobs/reader/results/retained.ts';
+import { retainedStateOf } from '../../../jobs/reader/results/retained.ts';
 
 const COLUMNS_UNKNOWN = 80;
 const CHARACTERS_AT_ONCE = 64 * 1024;
@@ -64,6 +64,8 @@ const choose = (listing: Listing, values: FlagValues, keepsNames = false): Chose
   }
   return { rows: { [Symbol.iterator]: rows }, samples: listing.samples().filter(isWanted) };
 };
+
+const wantsOnlyFailed = ({ failed, done }: FlagValues): boolean => failed === true && done !== true;
 
 /** Reads the rows only if a sample counts. */
 const countOf = ({ rows, samples }: Chosen, counts: (row: ItemResult) => boolean): number => {
@@ -110,8 +112,8 @@ const noteState = async (
   if (first === undefined) return;
   const count = countOf(chosen, hasState);
   const example = printable(`${first.name ?? first.item} (${first.stateReason})`);
-  const isWaiting = first.stateReason === AWAITS_RERUN.stateReason;
-  const rerun = isWaiting ? 'the line of that rerun' : 'a run with --rerun changed';
+  const isWaiting = retainedStateOf(first) !== undefined;
+  const rerun = isWaiting ? 'the line of the last run' : 'a run with --rerun changed';
   const run = job === null ? 'only a run of all items' : rerun;
   const which = count === 1 ? `1 result is ${state}:` : `${count} results are ${state}, such as`;
   await printMessage(
@@ -218,7 +220,7 @@ const printStored = async (parsed: Parsed): Promise<number> => {
   const { values } = parsed;
   const { output, dir } = placeOfResults(parsed.operands[0], namedPlace(parsed));
   const { job, queued, list } = await openResults({ output, dir });
-  const retained = values.failed !== true || values.done === true;
+  const retained = !wantsOnlyFailed(values);
   const listing = await list({ output, dir, lastLines: false, unfinished: true, retained });
   const hasGap = warnOfUnrecorded(listing, parsed);
   const chosen = choose(listing, { ...values, all: false }, true);
@@ -250,7 +252,8 @@ export const results = async (parsed: Parsed): Promise<number> => {
     printWarning('the last run has not listed all its inputs: --current leaves out the rest');
   const records = new ResultRecords(output);
   if (values.export !== undefined) {
-    const listing = await list({ ...place, lastLines: false, alsoOpen: openItemsOfExport });
+    const rows = { alsoOpen: openItemsOfExport, retained: !wantsOnlyFailed(values) };
+    const listing = await list({ ...place, ...rows, lastLines: false });
     const hasGap = warnOfUnrecorded(listing, parsed);
     const ended = await withStates(choose(listing, { ...values, all: false }), job, {
       output,
@@ -274,7 +277,7 @@ export const results = async (parsed: Parsed): Promise<number> => {
   const listing = await list({
     ...place,
     unfinished: values.all === true,
-    failedOnly: values.failed === true && values.done !== true,
+    failedOnly: wantsOnlyFailed(values),
     lastLines: fields || reading.lastLines,
     fields: fields || reading.fields,
   });

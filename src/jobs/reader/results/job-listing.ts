@@ -28,7 +28,7 @@ import { endedResult, resultOf, ResultRows } from './rows.ts';
 import { outlineOf, readStoredListing, storeListing } from './stored-listing.ts';
 import { MENTIONS_MAX } from '../../../runner/ledger/ended-items.ts';
 import { hasRetained } from '../../../runner/ledger/rules/retained.ts';
-import { AWAITS_RERUN, retainedEndings } from './retained.ts';
+import { AWAITS_RERUN, RERUN_FAILED, retainedEndings, type RetainedState } from './retained.ts';
 
 type Choice = (items: ItemTable) => Iterable<readonly [string, ItemState]>;
 
@@ -72,6 +72,10 @@ const liveHosts = async (job: JobReader): Promise<ReadonlyMap<string, string>> =
 
 const mayHaveOpen = ({ pending, leased, setAside }: ShardState): boolean =>
   pending.size + leased.size + setAside.size > 0;
+
+/** A lease that was released unstarted leaves none of these counts. */
+const hasBegun = ({ attempts, interruptions, losses }: ItemState): boolean =>
+  attempts > 0 || (interruptions ?? losses) !== undefined;
 
 /** The last parts of the names and origins of files. Every namesake has one of them too. */
 const fileNamesOf = (rows: Iterable<ItemResult>): Set<string> => {
@@ -142,14 +146,19 @@ class Reading {
     this.hasRetained ||= hasRetained(shard);
     if (!listsRetained(this.#options)) return;
     for (const ended of retainedEndings(this.#job.directory, shard))
-      this.#addEnding(shard, ended, false, AWAITS_RERUN);
+      this.#addEnding(
+        shard,
+        ended,
+        false,
+        shard.failed.has(ended.item) ? RERUN_FAILED : AWAITS_RERUN,
+      );
   }
 
   #addEnding(
     shard: ShardState,
     ended: EndedItem,
     isOneOfAll: boolean,
-    state?: typeof AWAITS_RERUN,
+    state?: RetainedState,
   ): void {
     const isBare = this.#options.mentioning !== undefined;
     const recorded = isBare ? endedResult(ended) : this.rows.ofIndexed(ended);
@@ -175,6 +184,8 @@ class Reading {
           if (hasEnded(state) || state.phase === 'withdrawn' || added.has(item)) continue;
           if (this.#isListedAsRetained(state)) continue;
           if (!unfinished) added.add(item);
+          if (hasBegun(state) || shard.items.lastResult(item) !== undefined)
+            builder.noteBegun(item);
           // An item whose master is dead waits for another master.
           const host = state.phase === 'leased' ? hosts?.get(state.owner) : undefined;
           const status = host === undefined ? 'waiting' : 'running';
@@ -244,7 +255,7 @@ export const listingOfJob = async (job: JobReader, options: ListOptions): Promis
   await reading.addOpen();
   const { builder, rows, states } = reading;
   const digests = reading.digests.length === 0 ? null : ledgerDigests(reading.digests);
-  const { parts } = builder.finish(fields, roots, republished);
+  const { parts } = builder.finish(fields, roots, republished, listsRetained(options));
   const listing = new Listing({ ...parts, ...(digests && { digests }) });
   const isWhole = !skipsDone && digests !== null && !rows.omitted.has('lastLines');
   // Without a new transaction, a record can still be published, and a running item can lose its master.
@@ -260,6 +271,7 @@ export const listingOfJob = async (job: JobReader, options: ListOptions): Promis
     isFinal &&
     isLarge &&
     !reading.hasRetained &&
+    !builder.hasAwaiting &&
     outline === outlineOf(options.output)
   )
     await storeListing(job, listing, {

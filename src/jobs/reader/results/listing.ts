@@ -10,7 +10,7 @@ import { mergeRuns, RowSorter, type Entry, type Run, type Status } from './sorte
 import type { LedgerDigests } from '../../../runner/ledger/rules/state-digest.ts';
 import type { Publications } from '../../../runner/ledger/selection/published-names.ts';
 import type { Loss } from '../../../base/ports/store.ts';
-import { AWAITS_RERUN } from './retained.ts';
+import { AWAITS_NEW_CONTENT, retainedStateOf, type RetainedState } from './retained.ts';
 
 const ENDED: readonly Status[] = ['done', 'failed'];
 const EVERY_STATUS: readonly Status[] = [...ENDED, 'running', 'waiting'];
@@ -26,7 +26,7 @@ export interface ListingParts {
   /** Of the ledger that the rows were read from. Absent unless they include every ended item. */
   readonly digests?: LedgerDigests;
   /** The items whose rows are retained results. */
-  readonly retained?: ReadonlySet<string>;
+  readonly retained?: ReadonlyMap<string, RetainedState>;
   /** Present if the rows were read without a ledger. */
   readonly unrecorded?: {
     readonly lost: ReadonlyMap<string, Loss>;
@@ -50,7 +50,7 @@ export class Listing {
     const [superseded, rewritten] = [new Set(marks.superseded), new Set(marks.rewritten)];
     const wanted = runs.filter(({ status }) => statuses.includes(status));
     for (const { row } of mergeRuns(wanted, hasFields)) {
-      if (retained?.has(row.item) === true) Object.assign(row, AWAITS_RERUN);
+      if (retained !== undefined) Object.assign(row, retained.get(row.item));
       const loss = unrecorded?.lost.get(row.item);
       if (loss !== undefined) Object.assign(row, { state: loss.state, stateReason: loss.reason });
       if (superseded.has(row.item)) yield { ...row, current: false, superseded: true };
@@ -74,9 +74,11 @@ export class Listing {
 
 export class ListingBuilder {
   count = 0;
+  /** Whether `finish` has found a superseded result whose successor has not begun. */
+  hasAwaiting = false;
   readonly #sorter = new RowSorter();
   readonly #namesakes = new Namesakes();
-  readonly #retained = new Set<string>();
+  readonly #retained = new Map<string, RetainedState>();
 
   /** Whether an item that is not added yet can change what a row says. */
   get mayHaveNamesakes(): boolean {
@@ -87,7 +89,13 @@ export class ListingBuilder {
     this.count += 1;
     this.#sorter.add(entry);
     this.#namesakes.note(entry.row);
-    if (entry.row.stateReason === AWAITS_RERUN.stateReason) this.#retained.add(entry.row.item);
+    const state = retainedStateOf(entry.row);
+    if (state !== undefined) this.#retained.set(entry.row.item, state);
+  }
+
+  /** Notes that a command may have started on a waiting item. */
+  noteBegun(item: string): void {
+    this.#namesakes.begun.add(item);
   }
 
   /** The rows so far, unmarked. */
@@ -99,13 +107,23 @@ export class ListingBuilder {
     hasFields: boolean,
     roots: Sources['roots'] = [],
     republished: Publications = new Map(),
+    listsRetained = false,
   ): Listing {
     const runs = this.#sorter.runs();
+    const { awaiting, ...marks } = this.#namesakes.marks(mergeRuns(runs), roots, republished);
+    this.hasAwaiting = awaiting.length > 0;
+    const superseded = new Set(marks.superseded);
+    // Such a result is listed in place of its successor.
+    for (const { item, successor } of listsRetained ? awaiting : []) {
+      superseded.delete(item);
+      superseded.add(successor);
+      this.#retained.set(item, AWAITS_NEW_CONTENT);
+    }
     return new Listing({
       runs,
       hasFields,
       ...(this.#retained.size > 0 && { retained: this.#retained }),
-      marks: this.#namesakes.marks(mergeRuns(runs), roots, republished),
+      marks: { ...marks, superseded: [...superseded] },
     });
   }
 }

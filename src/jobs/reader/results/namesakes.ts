@@ -18,6 +18,12 @@ export interface Marks {
   readonly sharedNames: readonly string[];
 }
 
+/** A superseded result whose successor has not begun. */
+export interface Awaiting {
+  readonly item: string;
+  readonly successor: string;
+}
+
 /** An item of values has a name of its own, unless it comes from another job. */
 export const mayHaveNamesakes = ({ name, origin, parameters }: ItemResult): boolean =>
   name !== null && (origin !== null || valuesOf(parameters).length === 0);
@@ -38,7 +44,7 @@ const digestsOf = (row: ItemResult): number[] => {
   return (origin === null || origin === name ? [name] : [name, origin]).map(digestOf);
 };
 
-interface Namesake extends FileVersion, Pick<ItemResult, 'item' | 'origin' | 'current'> {
+interface Namesake extends FileVersion, Pick<ItemResult, 'item' | 'origin' | 'current' | 'status'> {
   readonly name: string;
   /** False for watched files and for files that commands left, which are never superseded. */
   readonly isVersion: boolean;
@@ -51,6 +57,7 @@ const namesakeOf = ({ row, selection, watchedNs }: Entry): Namesake => ({
   origin: row.origin,
   file: row.origin ?? row.name ?? '',
   current: row.current,
+  status: row.status,
   selection: selection ?? 0,
   startedAt: row.startedAt,
   isVersion: selection !== null && placeOf(row.parameters) !== Infinity,
@@ -69,6 +76,28 @@ const rewrittenAmong = (files: readonly Namesake[], republished: Publications): 
   return files.filter(isRewritten).map(({ item }) => item);
 };
 
+/** Of the contents of a file that have begun, only the last counts, because it may have overwritten files. */
+const awaitingAmong = (
+  versions: readonly Namesake[],
+  superseded: ReadonlySet<Namesake>,
+  begun: ReadonlySet<string>,
+): Awaiting[] => {
+  const hasBegun = ({ item, status }: Namesake): boolean => status !== 'waiting' || begun.has(item);
+  const waiting = versions.filter(
+    (each) => each.current && !superseded.has(each) && !hasBegun(each),
+  );
+  if (waiting.length === 0) return [];
+  const successors = new Map(waiting.map(({ file, item }) => [file, item]));
+  const replaced = new Set(supersededAmong(versions.filter(hasBegun), []));
+  return [...superseded].flatMap((version) => {
+    const { item, file, status } = version;
+    const successor = successors.get(file);
+    return successor === undefined || status !== 'done' || replaced.has(version)
+      ? []
+      : [{ item, successor }];
+  });
+};
+
 const sharedNamesAmong = (files: readonly Namesake[]): string[] => {
   const origins = new Map<string, string>();
   const shared = new Set<string>();
@@ -81,6 +110,8 @@ const sharedNamesAmong = (files: readonly Namesake[]): string[] => {
 };
 
 export class Namesakes {
+  /** The waiting items on which a command may have started. */
+  readonly begun = new Set<string>();
   readonly #digests: number[] = [];
 
   get isEmpty(): boolean {
@@ -92,7 +123,11 @@ export class Namesakes {
   }
 
   /** `entries` are those of the noted rows. They are read only if two of them share a name. */
-  marks(entries: Iterable<Entry>, roots: Sources['roots'], republished: Publications): Marks {
+  marks(
+    entries: Iterable<Entry>,
+    roots: Sources['roots'],
+    republished: Publications,
+  ): Marks & { readonly awaiting: readonly Awaiting[] } {
     const sorted = Float64Array.from(this.#digests).sort();
     const repeated = new Set(sorted.filter((digest, at) => digest === sorted[at - 1]));
     const files: Namesake[] = [];
@@ -108,6 +143,7 @@ export class Namesakes {
       superseded: [...superseded].map(({ item }) => item),
       rewritten: rewrittenAmong(latest, republished),
       sharedNames: sharedNamesAmong(latest),
+      awaiting: awaitingAmong(versions, superseded, this.begun),
     };
   }
 }

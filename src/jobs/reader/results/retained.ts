@@ -5,9 +5,26 @@ import type { ShardState } from '../../../runner/ledger/rules/ledger.ts';
 import { isSelected } from '../../../runner/ledger/rules/selection.ts';
 import type { EndedItem } from '../../../runner/ledger/shard/follower.ts';
 import type { ItemState } from '../../../base/records/items/item.ts';
+import type { ItemResult } from './item-result.ts';
 
 /** The state of such a result, unless a reader finds a more exact one. */
 export const AWAITS_RERUN = { state: 'outdated', stateReason: 'its rerun has not begun' } as const;
+export const RERUN_FAILED = {
+  state: 'outdated',
+  stateReason: 'its rerun has failed before the command started',
+} as const;
+/** The result for an earlier content of an input stands for the item of the present one (namesakes.ts). */
+export const AWAITS_NEW_CONTENT = {
+  state: 'outdated',
+  stateReason: 'its input has changed',
+  current: true,
+} as const;
+
+const RETAINED_STATES = [AWAITS_RERUN, RERUN_FAILED, AWAITS_NEW_CONTENT];
+export type RetainedState = (typeof RETAINED_STATES)[number];
+
+export const retainedStateOf = (row: ItemResult): RetainedState | undefined =>
+  RETAINED_STATES.find(({ stateReason }) => stateReason === row.stateReason);
 
 export function* retainedEndings(
   directory: SharedDirectory,

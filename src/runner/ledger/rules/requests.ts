@@ -29,6 +29,7 @@ import {
   isSelected,
   isSetAside,
   operationFor,
+  retainsResult,
   type RerunRule,
 } from './selection.ts';
 
@@ -383,7 +384,7 @@ const namingOf = (found: NewItem, draft: Draft, rule: RerunRule): Operation | nu
       item,
       ...inputOf(isRetry ? withPlaceOf(known, named) : named),
       token: known.grants,
-      ...(known.phase === 'done' && rule.discardsResults !== true && { retains: true }),
+      ...(known.phase === 'done' && retainsResult(item, named, rule) && { retains: true }),
     };
   }
   const input = isUnread ? null : selectedInput(known, found, draft.base.items);

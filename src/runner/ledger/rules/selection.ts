@@ -11,7 +11,7 @@
  */
 import { inputOf, withInput, type ItemInput } from '../../../base/records/items/item-input.ts';
 import type { ItemState, OperationOf, Parameters } from '../../../base/records/items/item.ts';
-import { PLACE, valuesOf } from '../../../base/records/items/values.ts';
+import { PLACE, placeOf, valuesOf } from '../../../base/records/items/values.ts';
 import { positionOf } from './order.ts';
 import { editedFor, type Verdicts } from './verdict.ts';
 import { merged } from '../../../base/errors/merged.ts';
@@ -48,7 +48,17 @@ export interface RerunRule {
   readonly retriesFailed?: boolean | undefined;
   /** A done item that runs again does not retain its result. */
   readonly discardsResults?: true;
+  /** The `{#}` of each done item. Present if the commands use it. */
+  readonly numbers?: ReadonlyMap<string, number> | undefined;
 }
+
+/**
+ * Whether a done item that runs again retains its result. If it gets another `{#}`, another item may
+ * get the old one, and overwrite the files of that result.
+ */
+export const retainsResult = (key: string, found: ItemInput, rule: RerunRule): boolean =>
+  rule.discardsResults !== true &&
+  (rule.numbers === undefined || rule.numbers.get(key) === placeOf(found.parameters));
 
 /** Whether the item runs again if it is finished. */
 export const isOutdated = (key: string, item: ItemState, rule: RerunRule): boolean => {

@@ -79,15 +79,6 @@ export const previewRound = async (
 export const endRound = (ports: Ports, epoch: string, round: number): Promise<void> =>
   ports.directory.makeDirectory(layout.roundEnd(epoch, round));
 
-export const hasRoundEnded = async (
-  { directory }: Ports,
-  epoch: string,
-  round: number,
-): Promise<boolean> => {
-  const names = await withRetry(directory, () => directory.listFresh(layout.rounds(epoch)));
-  return names?.includes(`${round}.ended`) === true;
-};
-
 const lastNumber = ({ directory }: Ports, epoch: string): number =>
   highestNumber(directory.listFresh(layout.rounds(epoch)) ?? [], /^[1-9][0-9]{0,9}\.json$/);
 

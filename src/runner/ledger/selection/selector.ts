@@ -55,6 +55,7 @@ export type SelectorOptions = Pick<
   | 'selection'
   | 'outdated'
   | 'verdicts'
+  | 'numbers'
   | 'retriesFailed'
   | 'filesOf'
   | 'isNamed'
@@ -122,9 +123,9 @@ export class Selector {
       const state = parent === null ? undefined : this.stateOf(parent);
       return state === undefined || isSelected(state, this.selection);
     });
-    const { outdated, verdicts, retriesFailed } = this.options;
+    const { outdated, verdicts, retriesFailed, numbers } = this.options;
     const inputs = wanted.map((item) => this.withIdentityRule(item));
-    return this.addWithDescendants(inputs, { outdated, verdicts, retriesFailed }, signal);
+    return this.addWithDescendants(inputs, { outdated, verdicts, retriesFailed, numbers }, signal);
   }
 
   /**

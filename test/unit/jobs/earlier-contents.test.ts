@@ -1,0 +1,38 @@
+/** The result for an earlier content of a file is listed until a command starts on a later one. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { ListingBuilder } from '../../../src/jobs/reader/results/listing.ts';
+import { resultOf } from '../../../src/jobs/reader/results/rows.ts';
+
+type Content = 'done' | 'failed' | 'waiting' | 'begun';
+
+/** Lists a file whose contents are given from the oldest, and numbered from 0. */
+const listed = (contents: readonly Content[]): string[] => {
+  const builder = new ListingBuilder();
+  for (const [at, content] of contents.entries()) {
+    const status = content === 'begun' ? 'waiting' : content;
+    const row = {
+      ...resultOf(`${at}`, { status, path: null }),
+      name: 'a',
+      origin: 'in/a',
+      parameters: [{ name: '#', value: '1' }],
+      current: at === contents.length - 1,
+    };
+    builder.add({ row, rank: at, selection: at, watchedNs: null });
+    if (content === 'begun') builder.noteBegun(row.item);
+  }
+  const rows = [...builder.finish(false, [], new Map(), true).latest()];
+  assert.ok(rows.every(({ current }) => current));
+  return rows.map(({ item, state, status }) => `${item} ${state ?? status}`);
+};
+
+test('the last result is listed as outdated while no later content has begun', () => {
+  assert.deepEqual(listed(['done', 'waiting']), ['0 outdated']);
+  assert.deepEqual(listed(['done', 'done', 'waiting', 'waiting']), ['1 outdated']);
+});
+
+test('a result is superseded once any later content has begun', () => {
+  assert.deepEqual(listed(['done', 'begun']), ['1 waiting']);
+  assert.deepEqual(listed(['done', 'begun', 'waiting']), ['2 waiting']);
+  assert.deepEqual(listed(['done', 'failed', 'waiting']), ['2 waiting']);
+});
