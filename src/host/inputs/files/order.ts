@@ -28,6 +28,11 @@ export class InputOrder {
     this.known = known;
   }
 
+  /** Whether one of the inputs so far is new to the job. */
+  get hasNew(): boolean {
+    return this.known.count === 0 || this.later > 0;
+  }
+
   /**
    * Call this for every input in the order of names or lines, including those of other shares,
    * unless its position in the list is known.

@@ -177,8 +177,7 @@ export class Values {
         (isUnique ? text : names.next(isLong ? cutWithDigest(text, digestOfValues(values)) : text));
       const place = order.next(name);
       if (share.only?.(name) === false) continue;
-      if (!this.hasDescribed && share.known?.has(name, given ?? undefined) === false)
-        this.describe(loaded);
+      if (!this.hasDescribed && order.hasNew) this.describe(loaded);
       const cells = entry.values.map((value, at) => ({ name: columns[at] as string, value }));
       if (entry.beside) cells.splice(tableWidth, 0, ...entry.beside);
       const bytes = Buffer.byteLength(text);
