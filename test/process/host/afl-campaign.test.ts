@@ -325,7 +325,9 @@ test('a fuzzer that cannot start is one line', { skip }, async (t) => {
   const said = async (status: number, options: string, more = {}): Promise<string> => {
     const { stderr } = await job.call(status, `explore --quiet ${options} ${COMMAND}`, more);
     assert.match(stderr, /^[^\n]+\n/);
-    return stderr.replaceAll(job.path(''), '');
+    // On a busy machine, a step of the shutdown may exceed its bound, which the master reports too.
+    const late = /^flockstep: while stopping: .* before the deadline\n/gm;
+    return stderr.replaceAll(late, '').replaceAll(job.path(''), '');
   };
   const REFUSAL = "Pipe at the beginning of 'core_pattern'";
   golden(t, await said(69, `${HYBRID} --fuzzers 2`, { REFUSAL }));
