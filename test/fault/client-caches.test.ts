@@ -6,6 +6,7 @@ import { describe, it } from 'node:test';
 import { cachedStatus, freshStatus, inodeOf } from '../../src/host/fs/file-stamp.ts';
 import { openForReading } from '../../src/host/fs/open.ts';
 import { listEvenIfNew } from '../../src/base/async/record-reader.ts';
+import { readTree } from '../../src/host/inputs/paths/trees.ts';
 import { NFS_LIKE } from '../rig/systems/stacked.ts';
 import { lyingMissing, pairsForSuite } from '../support/lying-mounts.ts';
 import { projectRoot } from '../tidy/files.ts';
@@ -39,6 +40,14 @@ describe('a client with caches', { skip: lyingMissing }, () => {
     assert.ok(found !== null && inodeOf(found) > 2n ** 63n);
     writeFileSync(`${backing}/folder/file`, 'abc');
     assert.deepEqual([cachedStatus(path)?.size, freshStatus(path)?.size], [1n, 3n]);
+  });
+
+  it('sees an edit in old output, also if an open does not renew its status', async (t) => {
+    const { b, backing } = await mount(t, { ...NFS_LIKE, 'close-to-open': 0 });
+    writeFileSync(`${backing}/file`, 'a');
+    assert.equal(cachedStatus(`${b.point}/file`)?.size, 1n);
+    writeFileSync(`${backing}/file`, 'abc');
+    assert.equal((await readTree(b.point))?.get('file')?.size, 3n);
   });
 
   it('finds the new target of a link, and gives up on a circle of links', async (t) => {

@@ -2632,6 +2632,14 @@ export const MUTANTS: readonly Mutant[] = [
     pattern: /narrowed or dropped/,
   },
   {
+    name: 'cached-status-hides-an-edit-from-clean',
+    file: 'host/inputs/paths/trees.ts',
+    text: 'await readHead(bytes, 1)',
+    replacement: 'await readHead(bytes, 0)',
+    tests: ['fault/client-caches'],
+    pattern: /an edit in old output/,
+  },
+  {
     name: 'edited-output-is-overwritten',
     file: 'host/inputs/paths/old-output.ts',
     text: "=== true) return 'copy'",

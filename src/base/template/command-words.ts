@@ -69,8 +69,9 @@ const replacedBy = ({ words, replaces = [], isGuess }: ScriptCommand): readonly 
   ];
 };
 
-/** `9>lock` opens the file for flock(1), and a script that holds a lock may rightly replace a common file. */
-const takesLock = ({ words }: ScriptCommand): boolean => words[0] === 'flock';
+/** A script that takes a lock or tests a condition may see to it that only one item writes a common file. */
+const GUARDS: ReadonlySet<string | undefined> = new Set(['flock', 'test', '[', '[[']);
+const isGuard = ({ words }: ScriptCommand): boolean => GUARDS.has(words[0]);
 
 /** Each word with its place, and the targets that the command writes. */
 export const wordsFinder = (
@@ -115,7 +116,7 @@ export const wordsFinder = (
     return {
       words: [...words, ...commands.flatMap(readBy)].filter(({ text }) => isNamed(text)),
       written: commands.flatMap(writtenBy).filter(isNamed),
-      replaced: commands.some(takesLock) ? [] : commands.flatMap(replacedBy),
+      replaced: commands.some(isGuard) ? [] : commands.flatMap(replacedBy),
       declared: paths.map((each) => each.path),
       common: paths.filter(({ kind }) => kind === 'common').map((each) => each.path),
     };

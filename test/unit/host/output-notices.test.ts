@@ -51,6 +51,7 @@ test('a file that several items replace gets a warning', () => {
     'cd {1}/{2} && f >log',
     'cd "$(mktemp -d)" && f {} >log',
     'f {} >tmp.$$',
+    'if [ {1} = a ]; then f >header; fi',
     'f {} >{out}/r 2>{scratch}/e',
     '(flock 9; f {}) 9>lock',
   ])
