@@ -9,6 +9,7 @@ import { listEvenIfNew } from '../../src/base/async/record-reader.ts';
 import { readTree } from '../../src/host/inputs/paths/trees.ts';
 import { NFS_LIKE } from '../rig/systems/stacked.ts';
 import { lyingMissing, pairsForSuite } from '../support/lying-mounts.ts';
+import { bindfsMissing, MountGround } from '../support/mounts.ts';
 import { projectRoot } from '../tidy/files.ts';
 
 const IN_PYTHON = `
@@ -42,14 +43,6 @@ describe('a client with caches', { skip: lyingMissing }, () => {
     assert.deepEqual([cachedStatus(path)?.size, freshStatus(path)?.size], [1n, 3n]);
   });
 
-  it('sees an edit in old output, also if an open does not renew its status', async (t) => {
-    const { b, backing } = await mount(t, { ...NFS_LIKE, 'close-to-open': 0 });
-    writeFileSync(`${backing}/file`, 'a');
-    assert.equal(cachedStatus(`${b.point}/file`)?.size, 1n);
-    writeFileSync(`${backing}/file`, 'abc');
-    assert.equal((await readTree(b.point))?.get('file')?.size, 3n);
-  });
-
   it('finds the new target of a link, and gives up on a circle of links', async (t) => {
     const { b, backing } = await mount(t, NFS_LIKE);
     mkdirSync(`${backing}/scratch`);
@@ -74,5 +67,20 @@ describe('a client with caches', { skip: lyingMissing }, () => {
     const module = `${projectRoot}/src/python/flockstep/_file_stamp.py`;
     const words = ['-c', IN_PYTHON, module, `${b.point}/file`, `${backing}/file`];
     assert.equal(execFileSync('python3', words, { encoding: 'utf8' }), 'absent\n1\n3\nTrue\n');
+  });
+});
+
+describe('a client of FUSE', { skip: bindfsMissing }, () => {
+  it('sees an edit in old output, although an open does not renew its status', async (t) => {
+    const ground = new MountGround(t);
+    mkdirSync(`${ground.root}/server`);
+    const client = ground.bindfs('server', 'client', [
+      '-o',
+      'attr_timeout=3600,entry_timeout=3600',
+    ]);
+    writeFileSync(`${ground.root}/server/file`, 'a');
+    assert.equal(cachedStatus(`${client}/file`)?.size, 1n);
+    writeFileSync(`${ground.root}/server/file`, 'abc');
+    assert.equal((await readTree(`${client}/file`))?.get('.')?.size, 3n);
   });
 });

@@ -230,11 +230,16 @@ test('a command fails when its standard output is cut by a short write', async (
 test('a closed pipe is no failure, and neither is a remark that cannot be written', async (t) => {
   const { path } = groundWithJobs(t);
   const printing = ['run', '--output', 'piped', '--print', ...ECHO];
-  for (const words of [...inLongForm(['--version']), ['results', 'out'], printing, printing]) {
+  for (const words of [...inLongForm(['--version']), ['results', 'out'], printing]) {
     const { child, ended } = flockstep(t, words, { cwd: path });
     child.stdout?.destroy();
     assert.deepEqual(await ended, { status: 0, stdout: '', stderr: '' });
   }
+  // The next run reports no gap in the output, but only what it has not executed itself.
+  assert.match(
+    (await inProcess(printing, { cwd: path })).stderr,
+    /^[^\n]*has left out 2 of 2 items[^\n]*\n$/,
+  );
   const options = { cwd: path, before: 'exec 2>/dev/full' };
   assert.equal((await flockstep(t, ['report', 'out'], options).ended).status, 0);
 });

@@ -111,7 +111,7 @@ test('--dry-run refuses what the run refuses', async (t) => {
   const before = readdirSync(path);
   const wrong = [
     ['--input', 'absent', '--', 'cat'],
-    ['--table', 't.csv', '--', 'cat'],
+    ['--table', 't.csv', '--', 'cat', '{a}'],
     ['--each-line', 'absent', '--', 'cat'],
     ['--', 'no-such-program', ':::', 'a'],
   ];
