@@ -76,7 +76,7 @@ test('a file that a column names counts as it was when its command ended', async
   assert.equal((await call(...words('--rerun', 'changed'))).ran, 'a.dat d.dat');
   const last = await call(...words());
   assert.equal(last.ran, '');
-  assert.doesNotMatch(last.stderr, /changed/);
+  assert.doesNotMatch(last.stderr, /ha(s|ve) changed|in doubt/);
 });
 
 test('an input that is edited while its command runs is reported, also if it is restored', async (t) => {

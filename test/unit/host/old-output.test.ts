@@ -123,6 +123,22 @@ test('of the edited files in a directory, those that a command replaces are kept
   assert.equal(fs.readFileSync('out/a/log.yours', 'utf8'), 'corrected');
 });
 
+test('a new item keeps a copy of what was written at its path since the job began', async (t) => {
+  put(enterNewDirectory(t), {
+    'out/old': 'of another job',
+    [`.flockstep/${layout.job('job')}`]: '',
+  });
+  awaitTick();
+  put('out', { file: 'corrected', 'case/log': 'corrected', input: 'to be edited in place' });
+  for (const name of ['old', 'file', 'case/log'])
+    await attempt(name.replace('/log', ''), writing({ [name]: 'result' }), { cleans: false });
+  await attempt('out/input', writing({ input: 'result' }), { cleans: false, makes: ['{}'] });
+  assert.deepEqual(
+    names().filter((name) => name.endsWith('.yours')),
+    ['case/log.yours', 'file.yours'],
+  );
+});
+
 test('a damaged record shows nothing to be the job’s own', async (t) => {
   enterNewDirectory(t);
   await attempt('a', writing({ a: 'result' }));

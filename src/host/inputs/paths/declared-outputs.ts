@@ -222,7 +222,8 @@ export class DeclaredOutputs {
       const conflict = exists ? await conflictOf?.(declared) : null;
       if (conflict && 'refusal' in conflict) return conflict;
       notice ??= conflict?.notice;
-      const evidence = { ...this.evidenceFor(item, records), earlier: conflict?.earlier };
+      const isInput = exists && inputsOf(item).some((text) => resolve(text) === resolve(path));
+      const evidence = { ...this.evidenceFor(item, records), isInput, earlier: conflict?.earlier };
       const old = { path, tree, ...(await ownershipOf(path, tree, evidence)) };
       outputs.set(resolve(path), old);
       if (this.kept === null || !exists) continue;

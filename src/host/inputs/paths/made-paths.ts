@@ -127,7 +127,7 @@ const leftoverIn = async (
   const [first] = kept.map(([below]) => below).toSorted();
   // `--clean` would take a hand-written input away from the command.
   const advice = isForeign
-    ? 'if that is your own, declare only the files that the command writes'
+    ? 'if that is your own, declare only the files that the command writes, so that no edit is taken for output'
     : `if that is old output, ${CLEAN_ADVICE}`;
   if (first !== undefined)
     return `still has ${plural(kept.length, 'file')} from before its command, such as ${first}; ${advice}`;
@@ -144,7 +144,7 @@ const leftoverIn = async (
 /** What a command's declared paths need beyond their names. */
 export interface Preparation {
   readonly workdir?: string | undefined;
-  /** The absolute paths that the item reads. A declared directory with one of them has more than output. */
+  /** The absolute paths that the item reads. */
   readonly read: readonly string[];
   /** Whether the path has files that this job has not made. */
   readonly isForeign: (path: string) => boolean;
@@ -173,9 +173,9 @@ const findMade = async (
       return {
         failure: `${failure}; if the command skips what exists, give --clean`,
       };
-    const holdsInput = read.some((each) => isAtOrBelow(each, resolve(path)));
+    const isEditedInPlace = now.status.isFile() && read.includes(resolve(path));
     const left =
-      old === null || holdsInput ? null : await leftoverIn(path, old, now, isForeign(path));
+      old === null || isEditedInPlace ? null : await leftoverIn(path, old, now, isForeign(path));
     if (left !== null) notice ??= printable(escapeRawBytes(`${path} (--makes) ${left}`));
     if (kind === 'own') made.push(await recordOf(declared, now));
   }

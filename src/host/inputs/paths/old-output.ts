@@ -37,8 +37,11 @@ export const actionOn = async (old: OldOutput, cleans: boolean): Promise<Action>
 };
 
 /** Why a path that is not the job's own is kept. */
-export const whyKept = ({ isCreated, isChanged }: Ownership, action: Action): string =>
-  isChanged && (isCreated || action !== 'move')
+export const whyKept = (
+  { isCreated, isChanged, isNewToJob = false }: Ownership,
+  action: Action,
+): string =>
+  isChanged && !isNewToJob && (isCreated || action !== 'move')
     ? 'it has changed since this job wrote it'
     : 'nothing shows that this job has made all of it';
 
@@ -61,9 +64,6 @@ interface Moved {
 
 const editsFolderOf = (path: string, key: string): string =>
   join(dirname(path), `.flockstep-edits-${key}`);
-
-const keptText = (path: string, keptAs: string): string =>
-  `${path} (--makes) is made again, and your version is kept as ${keptAs}`;
 
 /**
  * A master may be suspended between any two calls, and wake when another has finished the item. So the
@@ -98,7 +98,7 @@ const guardEdits = async (
   const isWrittenInto = !cleans && tree?.get('.')?.isDirectory() === true;
   const areSaved =
     isWrittenInto && (await saveEdits(path, tree, isChanged ? leftMs : Infinity, folder));
-  if (action === 'overwrite')
+  if (action === 'overwrite' && old.isNewToJob !== true)
     warn(
       `the directory ${path} (--makes) has changed since this job wrote it; ` +
         (areSaved
@@ -106,7 +106,11 @@ const guardEdits = async (
           : 'its command may now overwrite those changes'),
     );
   const settle = async (isLast: boolean): Promise<void> => {
-    await keepReplaced(path, folder, (...names) => warn(keptText(...names)));
+    await keepReplaced(path, folder, (file, keptAs) =>
+      warn(
+        `${file} has changed while its command ran, and the version from before is kept as ${keptAs}`,
+      ),
+    );
     if (isLast) await removeGradually(bytesOfText(folder));
   };
   if (cleans) await settle(true);
@@ -132,7 +136,8 @@ export const clearOldOutput = async (
   const hasSaved =
     !cleans && holdsNothing(tree) && (await cachedLstat(editsFolderOf(path, key))) !== null;
   const guarded = mayHaveEdits || hasSaved ? await guardEdits(old, action, clearing) : { action };
-  if (action === 'copy') warn(keptText(path, await copyToYours(path)));
+  if (action === 'copy')
+    warn(`${path} (--makes) is made again, and your version is kept as ${await copyToYours(path)}`);
   if (action !== 'delete' && action !== 'move') return guarded;
   const moved = await (action === 'move' ? moveForeign(old) : deleteOwn(old, hidden));
   if (moved === null) return { action };

@@ -17,7 +17,9 @@ export interface Ownership {
   readonly isChanged: boolean;
   /** An attempt has written the path, but has left no record of what it found there. */
   readonly isUnrecorded?: boolean;
-  /** When the last attempt ended. */
+  /** No attempt has had the path. Whatever is younger than the job then counts as a change. */
+  readonly isNewToJob?: boolean;
+  /** When the last attempt ended, or else when the job began. */
   readonly leftMs?: number;
 }
 
@@ -26,6 +28,8 @@ export interface Evidence {
   readonly records: OutputRecords;
   /** The last attempt with this path in the ledger. */
   readonly earlier?: EarlierAttempt | undefined;
+  /** The path is the item's input or one of its values. */
+  readonly isInput?: boolean;
   /** Whether a path that the command names is absent, so that the command may have moved it. */
   readonly lacksSource: () => Promise<boolean>;
 }
@@ -93,6 +97,18 @@ const ownershipByLedger = async (
   return { isCreated: !hasOlder && !hasLater, isChanged, isUnrecorded: true, leftMs: endMs };
 };
 
+/** A case that was renamed or copied is a new item, and may bring corrected output with it. */
+const ownershipOfNew = async (tree: Tree, { records, isInput }: Evidence): Promise<Ownership> => {
+  const job = await records.startOfJob();
+  // A command that declares its input file is meant to edit it.
+  if (job === null || (isInput === true && tree.size === 1)) return UNKNOWN;
+  const leftMs = timesOf(job).modifiedMs;
+  const isChanged = [...tree.values()].some(
+    (status) => status.isFile() && timesOf(status).modifiedMs > leftMs,
+  );
+  return { isCreated: false, isChanged, isNewToJob: true, leftMs };
+};
+
 /** `tree` is what is at the path now. */
 export const ownershipOf = async (
   path: string,
@@ -104,7 +120,9 @@ export const ownershipOf = async (
   if (holdsNothing(tree)) return { isCreated: true, isChanged: false };
   const stored = await records.read(path);
   if (stored === null)
-    return earlier === undefined ? UNKNOWN : ownershipByLedger(path, tree, earlier, records);
+    return earlier === undefined
+      ? ownershipOfNew(tree, evidence)
+      : ownershipByLedger(path, tree, earlier, records);
   const { record, status } = stored;
   if (record === null) return { isCreated: false, isChanged: true };
   const { found, left } = record;
