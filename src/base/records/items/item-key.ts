@@ -36,13 +36,20 @@ export const unhashedContent = (
 export const isUnhashedContent = (identity: string, content: string): boolean =>
   content.endsWith(unhashedSuffix(identity));
 
-/**
- * Returns zeros for an item without a name. A digest as a buffer would allocate memory outside the pool.
- */
+/** A run looks each name up when it lists the input, and again when it selects the input's batch. */
+const recentDigests = new Map<string, string>();
+const RECENT_DIGESTS_MAX = 4096;
+
+/** A digest as a buffer would allocate memory outside the pool. */
+const digestText = (name: string): string => {
+  const recent = recentDigests.get(name);
+  if (recent !== undefined) return recent;
+  const text = hash('sha256', `flockstep-name-v1\0${name}`, 'binary').slice(0, NAME_DIGEST_BYTES);
+  if (recentDigests.size === RECENT_DIGESTS_MAX) recentDigests.clear();
+  recentDigests.set(name, text);
+  return text;
+};
+
+/** Returns zeros for an item without a name. */
 export const nameDigest = (name: string | null): Buffer =>
-  name === null
-    ? Buffer.alloc(NAME_DIGEST_BYTES)
-    : Buffer.from(
-        hash('sha256', `flockstep-name-v1\0${name}`, 'binary').slice(0, NAME_DIGEST_BYTES),
-        'binary',
-      );
+  name === null ? Buffer.alloc(NAME_DIGEST_BYTES) : Buffer.from(digestText(name), 'binary');
