@@ -23,5 +23,7 @@ test(`${SEEDS} sequences of runs do what the manual says`, (context) => {
 test('the model is short and imports nothing of the product', () => {
   const text = readFileSync(MODEL, 'utf8');
   assert.ok(text.split('\n').length - 1 <= 150);
-  assert.deepEqual(text.match(/(?<= from ')[^']+/g), ['node:path', './terms.ts']);
+  assert.deepEqual(text.match(/(?<= from ')[^']+/g), ['./directories.ts', './terms.ts']);
+  const directories = readFileSync(resolve(MODEL, '../directories.ts'), 'utf8');
+  assert.deepEqual(directories.match(/(?<= from ')[^']+/g), ['node:path', './terms.ts']);
 });

@@ -1,15 +1,6 @@
 /** What docs/reference/identity.md promises, as a program. It uses nothing of the product. */
-import { basename, relative, resolve } from 'node:path';
+import { Directories } from './directories.ts';
 import type { Forecast, Input, Request, Row } from './terms.ts';
-
-interface Directory {
-  readonly id: number;
-  path: string;
-  fromOutput: string;
-  /** The last run that named it as an input directory; 0 while only lists have named its files. */
-  run: number;
-  moves: number;
-}
 
 interface Item {
   readonly input: Input;
@@ -18,14 +9,17 @@ interface Item {
   /** Of the items with one slot, `results` lists the one that was named last. */
   readonly slot: string;
   ending: { status: Row['status']; output: string; command: string; round: number } | null;
+  /** The result that the item keeps while it waits for its rerun. */
+  kept: Item['ending'];
+  /** A command has started on it in some run, or may have. */
+  hasBegun: boolean;
 }
 
 export class Model {
-  private readonly directories: Directory[] = [];
+  private readonly directories = new Directories();
   /** In the order in which they were last named. */
   private readonly items = new Map<string, Item>();
   private readonly selection = new Set<Item>();
-  private runsOnFiles = 0;
   private round = 0;
   /** The command and `--rerun` of the last run, if that was interrupted. */
   private interrupted: string | null = null;
@@ -39,8 +33,9 @@ export class Model {
       for (const item of this.having('failed')) if (retryFailed) item.ending = null;
       return { due: this.open(), done: 0, failed: 0 };
     }
+    for (const item of this.selection) item.ending ??= item.kept;
     this.selection.clear();
-    if (request.namesFiles) this.nameDirectories(request, exists);
+    if (request.namesFiles) this.directories.name(request, exists);
     const named = new Set(inputs.map((input) => this.select(input, request)));
     const count = (status: Row['status']): number =>
       this.having(status).filter((item) => named.has(item)).length;
@@ -58,7 +53,18 @@ export class Model {
     if (item === undefined) throw new Error(`"${label}" was not allowed to run`);
     const { command, feedback, outcomeOf } = request;
     item.ending = { ...outcomeOf(item.input), command, round: this.round };
+    Object.assign(item, { kept: null, hasBegun: true });
     if (feedback) this.follow(item, request);
+  }
+
+  /** A killed master has held the items that it started, and may have held any other open one. */
+  kill(started: readonly string[], rows: readonly Row[]): void {
+    for (const item of this.having(undefined)) {
+      const shown = this.shownFor(item);
+      const isGone = shown !== null && !rows.some(({ output }) => output === shown.output);
+      if (isGone || started.includes(item.input.label))
+        Object.assign(item, { kept: null, hasBegun: true });
+    }
   }
 
   /** Ends a run that was not interrupted, and gives its exit status. */
@@ -70,10 +76,20 @@ export class Model {
   results(): Row[] {
     const latest = new Map([...this.items.values()].map((item) => [item.slot, item]));
     return [...latest.values()].flatMap((item) => {
-      if (item.ending === null) return [];
-      const { status, output } = item.ending;
+      const shown = this.shownFor(item);
+      if (shown === null) return [];
+      const { status, output } = shown;
       return [{ status, output, current: this.selection.has(item) }];
     });
+  }
+
+  /** Until an item begins, its earlier result is listed, or else that of its file's earlier content. */
+  private shownFor(item: Item): Item['ending'] {
+    if (item.hasBegun || !this.selection.has(item)) return item.ending ?? item.kept;
+    const earlier = [...this.items.values()].findLast(
+      ({ slot, hasBegun }) => slot === item.slot && hasBegun,
+    );
+    return earlier?.ending?.status === 'done' ? earlier.ending : null;
   }
 
   private having(status: Row['status'] | undefined): Item[] {
@@ -81,7 +97,8 @@ export class Model {
   }
 
   private select(input: Input, request: Request): Item {
-    const directory = input.directory === null ? null : this.directoryAt(input.directory, request);
+    const directory =
+      input.directory === null ? null : this.directories.at(input.directory, request);
     const source = `${directory?.id} ${input.name}`;
     const key = `${source} ${input.content}`;
     const known = this.items.get(key);
@@ -90,7 +107,9 @@ export class Model {
       if (item.source === source && other !== key && item.ending?.status === 'failed')
         this.items.delete(other);
     const ending = known === undefined || this.runsAgain(known, request) ? null : known.ending;
-    const item = { input, source, slot: `${source} ${directory?.moves}`, ending };
+    const kept = ending === null && known?.ending?.status === 'done' ? known.ending : null;
+    const slot = `${source} ${directory?.moves}`;
+    const item = { input, source, slot, ending, kept, hasBegun: known?.hasBegun === true };
     this.items.delete(key);
     this.items.set(key, item);
     this.selection.add(item);
@@ -106,43 +125,5 @@ export class Model {
 
   private follow({ input, ending }: Item, request: Request): void {
     if (ending?.status === 'done' && input.child !== null) this.select(input.child, request);
-  }
-
-  private nameDirectories(request: Request, exists: (path: string) => boolean): void {
-    const { directories, output } = request;
-    const before = this.runsOnFiles++;
-    const isNew = (path: string): boolean => (this.known(path, output)?.run ?? 0) === 0;
-    const take = (path: string, moved?: Directory): void => {
-      const directory = moved ?? this.directoryAt(path, request);
-      if (moved !== undefined) moved.moves += 1;
-      Object.assign(directory, { path, fromOutput: relative(output, path), run: before + 1 });
-    };
-    const gone = (): Directory[] =>
-      this.directories
-        .filter(({ run, path }) => run > 0 && !exists(path))
-        .filter(({ fromOutput }) => !exists(resolve(output, fromOutput)))
-        .toSorted((a, b) => b.run - a.run);
-    for (const path of directories) {
-      const namesake = gone().find((each) => basename(each.path) === basename(path));
-      if (!isNew(path)) take(path);
-      else if (namesake !== undefined) take(path, namesake);
-    }
-    const ofRunBefore = (): Directory | undefined => gone().find(({ run }) => run === before);
-    for (const path of directories.filter(isNew)) take(path, ofRunBefore());
-  }
-
-  private known(path: string, output: string): Directory | undefined {
-    const fromOutput = relative(output, path);
-    const latestFirst = this.directories.toSorted((a, b) => b.run - a.run);
-    return latestFirst.find((each) => each.fromOutput === fromOutput || each.path === path);
-  }
-
-  private directoryAt(path: string, { output }: Request): Directory {
-    const id = this.directories.length;
-    const fresh = { id, path, fromOutput: relative(output, path), run: 0, moves: 0 };
-    const directory = this.known(path, output) ?? fresh;
-    if (directory === fresh) this.directories.push(fresh);
-    if (directory.run === 0) Object.assign(directory, { path, fromOutput: fresh.fromOutput });
-    return directory;
   }
 }

@@ -50,6 +50,7 @@ const followRun = (
     assert.ok(open.includes(label), `"${label}" ran, but open are only: ${open.join(', ')}`);
     if (isStored(label)) model.finish(label, request);
   }
+  if (status === null) model.kill(started, rows);
   if (wasInterrupted && (status === null || status === INTERRUPTED)) return;
   same([], model.open(), `the run ended with ${status} and left items`);
   same(status, model.end(), 'the exit status differs');
