@@ -6,12 +6,12 @@ import { bytesOfText, textOfBytes } from '../../../base/strings/bytes.ts';
 import { isAtOrBelow, pathsUpFrom } from '../../../base/strings/paths.ts';
 import type { DeclaredPath } from '../../../base/template/declared-paths.ts';
 import type { NamedPath } from '../../../base/template/file-words.ts';
-import { EXPANDED } from '../../../base/template/shell/syntax.ts';
-import { lstatAsync } from '../../fs/input-calls.ts';
 import { InputSelection, type Patterns } from '../files/filters.ts';
+import { fixedPartOf } from './found-paths.ts';
 import type { OldOutput } from './old-output.ts';
 import { isOwn } from './ownership.ts';
 import { marksJob } from './path-states.ts';
+import { cachedLstat } from './trees.ts';
 
 export interface Kept {
   readonly path: string;
@@ -43,7 +43,7 @@ const realOf = (path: string): Promise<string | null> =>
 
 /** Where the name itself is, whether or not it is a link. Null if there is no such name. */
 const placeOf = async (path: string): Promise<string | null> => {
-  if ((await lstatAsync(bytesOfText(path)).catch(onFailure(null))) === null) return null;
+  if ((await cachedLstat(path)) === null) return null;
   if (/^\.{0,2}$/.test(basename(path))) return realOf(path);
   const folder = await realOf(dirname(path));
   return folder && join(folder, basename(path));
@@ -72,12 +72,6 @@ const locationOf = async (kept: Kept): Promise<Location | null> => {
 /** Whether the path has begun as output of this job, as far as anything shows. */
 const isOutput = ({ isCreated, isUnrecorded = false }: OldOutput): boolean =>
   isCreated || isUnrecorded;
-
-/** For a name with a wildcard or a computed part: the directory in which its files lie. */
-const fixedPartOf = (name: string): string => {
-  const open = Array.from(name).findIndex((character) => `*?[${EXPANDED}`.includes(character));
-  return open < 0 ? name : dirname(`${Array.from(name).slice(0, open).join('')}x`);
-};
 
 /**
  * A word that equals a declared path is the command's output, and so is such a value once the job has

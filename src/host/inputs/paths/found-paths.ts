@@ -15,6 +15,12 @@ import { stateAt, type PathState } from './path-states.ts';
 const SEEMS_PATH = /^(?!.*[\s^])(?:.*\/|.*\.[a-z])/is;
 const WILDCARD = /[*?]|\[.+\]/;
 
+/** For a name with a wildcard or a computed part: the directory in which its files lie. */
+export const fixedPartOf = (name: string): string => {
+  const open = Array.from(name).findIndex((character) => `*?[${EXPANDED}`.includes(character));
+  return open < 0 ? name : dirname(`${Array.from(name).slice(0, open).join('')}x`);
+};
+
 const kindOfState = ({ status, listing, isOfJob }: PathState): PathKind => {
   if (status.isFile()) return 'file';
   if (!status.isDirectory()) return 'special-file';
@@ -50,7 +56,7 @@ class PathFinder {
   private async lookBeside({ name, isLikePath }: NamedPath): Promise<Finding> {
     if (WILDCARD.test(name) && SEEMS_PATH.test(name)) {
       // The script `s/[0-9]/x/` of sed matches no file, because there is no directory `s`.
-      const fixed = dirname(`${name.slice(0, name.search(WILDCARD))}x`);
+      const fixed = fixedPartOf(name);
       return { kind: (await cachedStatusAsync(bytesOfText(fixed))) === null ? null : 'wildcard' };
     }
     const folder = dirname(name);
