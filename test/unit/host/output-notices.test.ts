@@ -57,3 +57,10 @@ test('a file that several items replace gets a warning', () => {
   ])
     assert.equal(sharedIn(script), undefined, script);
 });
+
+test('a wildcard is named also below braces, but not in a script of sed', async (t) => {
+  put(enterNewDirectory(t), { 'a/1.fq': '', 'b/1.fq': '' });
+  const line = new Line({ command: ['bash', '-c', 'sed s/[0-9]/x/ {a,b}/*.fq; : {}'] });
+  await line.run(['item']);
+  assert.match(await noticesOf(line), /^not compared: \{a,b\}\/\*\.fq: it has a wildcard[^\n]*$/);
+});

@@ -57,7 +57,10 @@ class PathFinder {
     if (WILDCARD.test(name) && SEEMS_PATH.test(name)) {
       // The script `s/[0-9]/x/` of sed matches no file, because there is no directory `s`.
       const fixed = fixedPartOf(name);
-      return { kind: (await cachedStatusAsync(bytesOfText(fixed))) === null ? null : 'wildcard' };
+      // The shell makes the names of several directories of `{a,b}`.
+      const mayMatch =
+        fixed.includes('{') || (await cachedStatusAsync(bytesOfText(fixed))) !== null;
+      return { kind: mayMatch ? 'wildcard' : null };
     }
     const folder = dirname(name);
     const beginning = `${basename(name)}.`;
