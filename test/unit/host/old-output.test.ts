@@ -139,6 +139,22 @@ test('a new item keeps a copy of what was written at its path since the job bega
   );
 });
 
+for (const declared of ['out/{}', 'out/{}/log'])
+  test(`an edit that a killed command has overwritten comes back with --makes ${declared}`, async (t) => {
+    put(enterNewDirectory(t), { [`.flockstep/${layout.job('job')}`]: '' });
+    await attempt('a', writing({ 'a/log': 'first' }), { cleans: false });
+    awaitTick();
+    put('out', { 'a/log': 'corrected' });
+    await begin('a', { cleans: false });
+    put('out', { 'a/log': 'written after the kill' });
+    fs.utimesSync('out/a/log', new Date(), new Date(Date.now() + 60_000));
+    await attempt('a', writing({ 'a/log': 'second' }), { cleans: false, makes: [declared] });
+    const kept = ['yours', 'yours2'].map((ending) =>
+      fs.readFileSync(`out/a/log.${ending}`, 'utf8'),
+    );
+    assert.deepEqual(kept, ['corrected', 'written after the kill']);
+  });
+
 test('a damaged record shows nothing to be the job’s own', async (t) => {
   enterNewDirectory(t);
   await attempt('a', writing({ a: 'result' }));

@@ -167,7 +167,7 @@ export class DeclaredOutputs {
     try {
       return await clearOldOutput(old, {
         cleans,
-        key: records.keyOf(old.path),
+        keyOf: (path) => records.keyOf(path),
         isWanted,
         warn: (text) => warn(printable(escapeRawBytes(text))),
       });

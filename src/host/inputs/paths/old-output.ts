@@ -47,8 +47,8 @@ export const whyKept = (
 
 export interface Clearing extends AttemptControl {
   readonly cleans: boolean;
-  /** Is unique to the job and the path. */
-  readonly key: string;
+  /** Returns a text that is unique to the job and the path. */
+  readonly keyOf: (path: string) => string;
 }
 
 export interface Cleared {
@@ -62,8 +62,16 @@ interface Moved {
   readonly reason: string;
 }
 
-const editsFolderOf = (path: string, key: string): string =>
-  join(dirname(path), `.flockstep-edits-${key}`);
+const editsFolderOf = (path: string, { keyOf }: Clearing): string =>
+  join(dirname(path), `.flockstep-edits-${keyOf(path)}`);
+
+/** Gives the user the saved files of a directory that have been replaced since. */
+const returnSaved = (directory: string, clearing: Clearing): Promise<void> =>
+  keepReplaced(directory, editsFolderOf(directory, clearing), (file, keptAs) =>
+    clearing.warn(
+      `${file} has changed since its command began, and the version from before is kept as ${keptAs}`,
+    ),
+  );
 
 /**
  * A master may be suspended between any two calls, and wake when another has finished the item. So the
@@ -88,13 +96,13 @@ const moveForeign = async (old: OldOutput): Promise<Moved> => {
 };
 
 /** For a directory that has files of the user's. With `--clean`, it only returns what an earlier attempt has saved. */
-const guardEdits = async (
-  old: OldOutput,
-  action: Action,
-  { cleans, key, warn }: Clearing,
-): Promise<Cleared> => {
-  const { path, tree, isChanged, leftMs = -Infinity } = old;
-  const folder = editsFolderOf(path, key);
+const guardEdits = async (old: OldOutput, action: Action, clearing: Clearing): Promise<Cleared> => {
+  const { cleans, warn } = clearing;
+  const { path, isChanged, leftMs = -Infinity } = old;
+  const folder = editsFolderOf(path, clearing);
+  // After a kill, the folder may have the only copy of an edit, which a newer one must not replace.
+  await returnSaved(path, clearing);
+  const tree = cleans ? null : await readTree(path);
   const isWrittenInto = !cleans && tree?.get('.')?.isDirectory() === true;
   const areSaved =
     isWrittenInto && (await saveEdits(path, tree, isChanged ? leftMs : Infinity, folder));
@@ -102,15 +110,11 @@ const guardEdits = async (
     warn(
       `the directory ${path} (--makes) has changed since this job wrote it; ` +
         (areSaved
-          ? 'an edited file that its command replaces is kept as NAME.yours'
+          ? `its edited files are saved in ${folder}, and one that its command replaces becomes NAME.yours`
           : 'its command may now overwrite those changes'),
     );
   const settle = async (isLast: boolean): Promise<void> => {
-    await keepReplaced(path, folder, (file, keptAs) =>
-      warn(
-        `${file} has changed while its command ran, and the version from before is kept as ${keptAs}`,
-      ),
-    );
+    await returnSaved(path, clearing);
     if (isLast) await removeGradually(bytesOfText(folder));
   };
   if (cleans) await settle(true);
@@ -124,17 +128,21 @@ export const clearOldOutput = async (
   clearing: Clearing,
 ): Promise<Cleared | null> => {
   const { path, tree } = old;
-  const { cleans, key, isWanted, warn } = clearing;
-  const hidden = join(dirname(path), `.flockstep-old-${key}`);
+  const { cleans, keyOf, isWanted, warn } = clearing;
+  const hidden = join(dirname(path), `.flockstep-old-${keyOf(path)}`);
   // A master that was killed while it deleted this output has left the rest.
   if (cleans && (await cachedLstat(hidden)) !== null) await removeGradually(bytesOfText(hidden));
   const action = await actionOn(old, cleans);
   if (!(await isWanted())) return null;
+  // An attempt that was killed may have declared a directory above this path.
+  if (old.isNewToJob === true || old.isUnrecorded === true)
+    for (let above = dirname(path); above !== dirname(above); above = dirname(above))
+      await returnSaved(above, clearing);
   const mayHaveEdits =
     action === 'overwrite' || (!isOwn(old) && tree?.get('.')?.isDirectory() === true);
   // A command that was killed may have removed the directory whose files were saved.
   const hasSaved =
-    !cleans && holdsNothing(tree) && (await cachedLstat(editsFolderOf(path, key))) !== null;
+    !cleans && holdsNothing(tree) && (await cachedLstat(editsFolderOf(path, clearing))) !== null;
   const guarded = mayHaveEdits || hasSaved ? await guardEdits(old, action, clearing) : { action };
   if (action === 'copy')
     warn(`${path} (--makes) is made again, and your version is kept as ${await copyToYours(path)}`);
