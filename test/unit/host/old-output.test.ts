@@ -13,18 +13,25 @@ interface Options {
   readonly makes?: string[];
   readonly isWanted?: () => Promise<boolean>;
   readonly earlier?: EarlierAttempt;
+  readonly warn?: (text: string) => void;
 }
 
 const begin = (
   value: string,
-  { cleans = true, makes = ['out/{}'], isWanted = async () => true, earlier }: Options = {},
+  {
+    cleans = true,
+    makes = ['out/{}'],
+    isWanted = async () => true,
+    earlier,
+    warn = () => {},
+  }: Options = {},
 ) =>
   new DeclaredOutputs(
     { command: ['tool', 'raw/{}', 'out/{}/log'], makes },
     cleans ? { paths: [] } : null,
   ).prepare(itemOf(value), recordsOf('job'), async () => ({ earlier }), {
     isWanted,
-    warn: () => {},
+    warn,
   });
 
 const attempt = async (value: string, command: () => unknown, options?: Options): Promise<void> => {
@@ -154,6 +161,22 @@ for (const declared of ['out/{}', 'out/{}/log'])
     );
     assert.deepEqual(kept, ['corrected', 'written after the kill']);
   });
+
+test('the saved edits of a directory that is renamed after a kill are named', async (t) => {
+  put(enterNewDirectory(t), { [`.flockstep/${layout.job('job')}`]: '' });
+  for (const item of ['a', 'stays']) {
+    await attempt(item, writing({ [`${item}/log`]: 'first' }), { cleans: false });
+    awaitTick();
+    put('out', { [`${item}/log`]: `corrected in ${item}` });
+    await begin(item, { cleans: false });
+    put('out', { [`${item}/log`]: 'half' });
+  }
+  fs.renameSync('out/a', 'out/b');
+  const warnings: string[] = [];
+  await attempt('b', () => {}, { cleans: false, warn: (text) => warnings.push(text) });
+  const saved = warnings.map((text) => fs.readFileSync(`${text.split(' ')[0]}/log`, 'utf8'));
+  assert.deepEqual(saved, ['corrected in a']);
+});
 
 test('a damaged record shows nothing to be the job’s own', async (t) => {
   enterNewDirectory(t);

@@ -74,6 +74,7 @@ const refused = (why: string): Refusal => ({ refusal: NOT_RUN + escapeRawBytes(w
 export class DeclaredOutputs {
   private readonly pathsOf: DeclaredPaths;
   private readonly values = new PathValues();
+  private readonly searched = new Set<string>();
   private readonly wordsOf: FileWords;
   private readonly expand: ReturnType<typeof commandExpander>;
   /** What `--clean` must leave for every item. Null without that option. */
@@ -163,10 +164,11 @@ export class DeclaredOutputs {
     records: OutputRecords,
     { isWanted, warn }: AttemptControl,
   ): Promise<Cleared | Refusal | null> {
-    const { cleans } = this;
+    const { cleans, searched } = this;
     try {
       return await clearOldOutput(old, {
         cleans,
+        searched,
         keyOf: (path) => records.keyOf(path),
         isWanted,
         warn: (text) => warn(printable(escapeRawBytes(text))),

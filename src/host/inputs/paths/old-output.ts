@@ -16,7 +16,13 @@ import { removeGradually } from '../../fs/remove-gradually.ts';
 import { copyToYours, renameIfFree, renameToYours } from './kept-copies.ts';
 import { isOwn, type Ownership } from './ownership.ts';
 import { digestsOfAll, fitsDigests } from './path-states.ts';
-import { keepReplaced, saveEdits } from './saved-edits.ts';
+import {
+  editsFolderOf,
+  keepReplaced,
+  orphanedEditsIn,
+  saveEdits,
+  type KeyOf,
+} from './saved-edits.ts';
 import { cachedLstat, holdsNothing, readTree, type Tree } from './trees.ts';
 
 /** With `overwrite`, the command writes into a directory that has changed. */
@@ -47,8 +53,9 @@ export const whyKept = (
 
 export interface Clearing extends AttemptControl {
   readonly cleans: boolean;
-  /** Returns a text that is unique to the job and the path. */
-  readonly keyOf: (path: string) => string;
+  readonly keyOf: KeyOf;
+  /** The directories that this run has searched for orphaned edits. */
+  readonly searched: Set<string>;
 }
 
 export interface Cleared {
@@ -62,12 +69,24 @@ interface Moved {
   readonly reason: string;
 }
 
-const editsFolderOf = (path: string, { keyOf }: Clearing): string =>
-  join(dirname(path), `.flockstep-edits-${keyOf(path)}`);
+/** Names the edits that an unfinished attempt has saved before its directory was renamed. */
+const reportOrphanedEdits = async (path: string, clearing: Clearing): Promise<void> => {
+  const { searched, keyOf, warn } = clearing;
+  // The line may declare the renamed directory, or by now a file in it.
+  for (const parent of [dirname(path), dirname(dirname(path))]) {
+    if (searched.has(parent)) continue;
+    searched.add(parent);
+    for (const folder of await orphanedEditsIn(parent, keyOf))
+      warn(
+        `${folder} has files of yours that an unfinished attempt has saved, from a directory ` +
+          'that was renamed or belongs to another job; take from it what you need',
+      );
+  }
+};
 
 /** Gives the user the saved files of a directory that have been replaced since. */
 const returnSaved = (directory: string, clearing: Clearing): Promise<void> =>
-  keepReplaced(directory, editsFolderOf(directory, clearing), (file, keptAs) =>
+  keepReplaced(directory, editsFolderOf(directory, clearing.keyOf), (file, keptAs) =>
     clearing.warn(
       `${file} has changed since its command began, and the version from before is kept as ${keptAs}`,
     ),
@@ -99,7 +118,7 @@ const moveForeign = async (old: OldOutput): Promise<Moved> => {
 const guardEdits = async (old: OldOutput, action: Action, clearing: Clearing): Promise<Cleared> => {
   const { cleans, warn } = clearing;
   const { path, isChanged, leftMs = -Infinity } = old;
-  const folder = editsFolderOf(path, clearing);
+  const folder = editsFolderOf(path, clearing.keyOf);
   // After a kill, the folder may have the only copy of an edit, which a newer one must not replace.
   await returnSaved(path, clearing);
   const tree = cleans ? null : await readTree(path);
@@ -138,11 +157,12 @@ export const clearOldOutput = async (
   if (old.isNewToJob === true || old.isUnrecorded === true)
     for (let above = dirname(path); above !== dirname(above); above = dirname(above))
       await returnSaved(above, clearing);
+  if (old.isNewToJob === true) await reportOrphanedEdits(path, clearing);
   const mayHaveEdits =
     action === 'overwrite' || (!isOwn(old) && tree?.get('.')?.isDirectory() === true);
   // A command that was killed may have removed the directory whose files were saved.
   const hasSaved =
-    !cleans && holdsNothing(tree) && (await cachedLstat(editsFolderOf(path, clearing))) !== null;
+    !cleans && holdsNothing(tree) && (await cachedLstat(editsFolderOf(path, keyOf))) !== null;
   const guarded = mayHaveEdits || hasSaved ? await guardEdits(old, action, clearing) : { action };
   if (action === 'copy')
     warn(`${path} (--makes) is made again, and your version is kept as ${await copyToYours(path)}`);

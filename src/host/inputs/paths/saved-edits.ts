@@ -6,12 +6,14 @@
  * folder stays until an attempt has succeeded, because a retry may overwrite what a failed one has not.
  */
 import type { BigIntStats } from 'node:fs';
-import { dirname } from 'node:path';
-import { bytesOfText } from '../../../base/strings/bytes.ts';
+import { dirname, join } from 'node:path';
+import { onFailure } from '../../../base/errors/expected-failures.ts';
+import { bytesOfText, textOfBytes } from '../../../base/strings/bytes.ts';
 import { isYours } from '../../../base/strings/yours.ts';
 import { fsyncDirectory } from '../../fs/durable.ts';
 import { modifiedUsOf, timesOf } from '../../fs/file-stamp.ts';
 import { makeInputDirectory } from '../../fs/input-calls.ts';
+import { listEntries } from '../../fs/listing.ts';
 import { isTemporaryName, replaceBy } from '../../fs/user-files.ts';
 import { baseName } from '../../../base/strings/paths.ts';
 import { copyWithTime, renameIfFree, renameToYours } from './kept-copies.ts';
@@ -20,6 +22,23 @@ import { freshLstat, readTree, type Tree } from './trees.ts';
 /** More than this is the output of a program, whose copy could exceed a quota. */
 const FILE_BYTES_MAX = 64n * 1024n * 1024n;
 const FILES_MAX = 1000;
+const FOLDER_PREFIX = '.flockstep-edits-';
+
+/** Returns a text that is unique to the job and the path. */
+export type KeyOf = (path: string) => string;
+
+export const editsFolderOf = (directory: string, keyOf: KeyOf): string =>
+  join(dirname(directory), FOLDER_PREFIX + keyOf(directory));
+
+/** The folders of saved files in `parent` that belong to none of its directories, so that no attempt returns them. */
+export const orphanedEditsIn = async (parent: string, keyOf: KeyOf): Promise<string[]> => {
+  const entries = await listEntries(bytesOfText(parent)).catch(onFailure([]));
+  const paths = entries.map(({ bytes }) => join(parent, textOfBytes(bytes)));
+  const folders = paths.filter((path) => baseName(path).startsWith(FOLDER_PREFIX));
+  if (folders.length === 0) return [];
+  const owned = new Set(paths.map((path) => editsFolderOf(path, keyOf)));
+  return folders.filter((folder) => !owned.has(folder));
+};
 
 /**
  * Saves the files of the directory that were written after `sinceMs`, and the copies that were kept earlier.
