@@ -56,6 +56,9 @@ class Master(Messages):
     the signature does not name work too.
     """
 
+    # What the greeting tells the agent about this client.
+    _TRAITS = {"readsPacked": True, "outlivesSignals": True}
+
     def __init__(
         self,
         dir: _Path,
@@ -115,8 +118,7 @@ class Master(Messages):
         lines.listen()
         _open_masters.add(self)
         try:
-            traits = {"readsPacked": True, "outlivesSignals": True, "pid": lines.pid}
-            lines.say(lines.opened, type="hello", v=1, **traits)
+            lines.say(lines.opened, type="hello", v=1, pid=lines.pid, **self._TRAITS)
             for name, procedure in self._serve.items():
                 kind = effect_class_of(procedure, effect)
                 lines.say(lines.opened, type="serve", procedure=name, effect=kind)
@@ -369,6 +371,10 @@ class Master(Messages):
     def _respond(self, request: Json) -> None:
         response = response_to(request, self._serve[request["procedure"]], self._transfer)
         self._lines.say(None, type="respond", id=request["id"], **response)
+
+
+class RelayMaster(Master):
+    """A member that carries the messages of other processes, which may compute while it waits."""
 
 
 _open_masters: set[Master] = set()

@@ -16,6 +16,8 @@ NOTICE = 1
 
 # The most that a pipe holds.
 READ_BYTES = 64 * 1024
+# A message with more data than this is large.
+PIECE_BYTES = 256 * 1024
 
 # The kind, the number of ranks, and the length of the body.
 _HEADER = struct.Struct("<BIQ")

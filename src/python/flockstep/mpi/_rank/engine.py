@@ -82,6 +82,10 @@ class Engine:
         self.send([rank], context, source, tag, data, token)
         return operation
 
+    def mark_server_thread(self) -> None:
+        """The calling thread only answers other ranks, so its wait is not the program's."""
+        self._waits.servers.add(threading.current_thread())
+
     def post(self, receive: Receive) -> Receive:
         with self._changed:
             message = self._matcher.find(receive, takes=True)
@@ -127,7 +131,7 @@ class Engine:
             self.test(is_found)
         return wanted.message
 
-    def test(self, is_done: Callable[[], bool]) -> bool:
+    def test(self, is_done: Callable[[], bool], operations: Sequence[Operation] = ()) -> bool:
         """Takes what has arrived, and waits for nothing."""
         with self._changed:
             self._read_all()

@@ -3,6 +3,7 @@ from __future__ import annotations
 
 import collections
 import itertools
+from collections.abc import Callable, Sequence
 from typing import NamedTuple
 
 from .constants import ANY_SOURCE, ANY_TAG, ERR_TRUNCATE
@@ -19,6 +20,10 @@ class Message(NamedTuple):
     token: int
     data: memoryview
 
+    @property
+    def size(self) -> int:
+        return len(self.data)
+
 
 class Operation:
     """What a request or a blocking call waits for."""
@@ -30,6 +35,8 @@ class Operation:
         self._awaited = awaited
         # Of a collective: its root, operation and datatype, in which the ranks must agree.
         self.terms = ""
+        # The ranks of the world without any one of which it cannot complete.
+        self.peers: Sequence[int] = ()
 
     def describe(self) -> str:
         return self._awaited
@@ -43,18 +50,22 @@ class Receive(Operation):
         super().__init__()
         self.context, self.source, self.tag = context, source, tag
         self._origin, self._target = origin, target
+        # Without a target, it gets the data before the receive is done. It may raise MpiError.
+        self.unpack: Callable[[memoryview], None] | None = None
 
     def fits(self, message: Message) -> bool:
         return self.source in (ANY_SOURCE, message.source) and self.tag in (ANY_TAG, message.tag)
 
     def complete(self, message: Message) -> None:
         self.message = message
-        if self._target is not None:
-            try:
+        try:
+            if self._target is not None:
                 fill(self._target, message.data)
-            except MpiError as error:
-                self.error = error
-            self._target = None
+            elif self.unpack is not None:
+                self.unpack(message.data)
+        except MpiError as error:
+            self.error = error
+        self._target = self.unpack = None
         # This comes last, because another thread may see it without the engine's lock.
         self.is_done = True
 

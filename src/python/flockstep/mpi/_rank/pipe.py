@@ -9,6 +9,7 @@ import threading
 from collections.abc import Sequence
 
 from .._frames import MESSAGE, READ_BYTES, Bytes, Frame, Json, Parser, head_of, notice_frame
+from .._notices import FromRank, Start, frame_of
 
 # The signals that programs handle.
 _SIGNALS = [
@@ -23,6 +24,11 @@ class Pipe:
         self._parser = Parser()
         self._writing = threading.RLock()
         self._early: list[Frame] = []
+
+    def attach(self) -> Start | None:
+        """Waits for the first frame. None if the master has ended."""
+        start = self.read_start()
+        return None if start is None else Start(start["rank"], *start["blocks"])
 
     def read_start(self) -> Json | None:
         """Waits for the first frame. None if the master has ended."""
@@ -57,8 +63,8 @@ class Pipe:
         """The master always reads, so this waits for no other rank."""
         self._write(head_of(MESSAGE, ranks, len(envelope) + len(data)) + envelope, data)
 
-    def tell(self, notice: Json) -> None:
-        self._write(notice_frame(notice))
+    def tell(self, notice: FromRank | Json) -> None:
+        self._write(notice_frame(notice) if isinstance(notice, dict) else frame_of(notice))
 
     def _write(self, head: bytes, data: Bytes = b"") -> None:
         """A signal handler that sends or raises must not do so within a frame."""

@@ -32,6 +32,7 @@ class Waits:
 
     def __init__(self, pipe: Pipe) -> None:
         self._pipe = pipe
+        self.servers: set[threading.Thread] = set()
         self._operations: dict[int, Sequence[Operation]] = {}
         self._last: Json | None = None
         self._samples = 0
@@ -78,9 +79,11 @@ class Waits:
             for thread, frame in frames.items()
             if thread not in self._operations and not _waits_for_thread(frame)
         }
-        if threading.main_thread().ident in active:
+        servers = {each.ident for each in list(self.servers) if each.is_alive()}
+        waiting = [thread for thread in self._operations if thread not in servers]
+        if threading.main_thread().ident in active or not waiting:
             return None
-        texts = [_describe(frames[thread], each) for thread, each in self._operations.items()]
+        texts = [_describe(frames[thread], self._operations[thread]) for thread in waiting]
         has_timer = signal.getitimer(signal.ITIMER_REAL)[0] > 0
         return {
             "type": "waits",

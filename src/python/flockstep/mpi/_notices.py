@@ -1,0 +1,188 @@
+"""Every control message between a rank and its master, and between masters.
+
+A notice travels as JSON, so a tuple in a field arrives as a list. Tell notices apart with
+`isinstance`: as tuples, two of different classes may be equal.
+"""
+from __future__ import annotations
+
+import json
+from typing import Any, NamedTuple, Union, get_args
+
+from ._frames import NOTICE, head_of
+
+# It changes with the frames and the notices, so that different releases refuse each other.
+PROTOCOL = 2
+
+# The stages of a master, by the least advanced of its ranks.
+RUNNING, FINALIZED, ENDED = range(3)
+
+
+# --- From a master to a rank ---
+
+class Start(NamedTuple):
+    """The first frame that a rank reads."""
+
+    rank: int
+    ranks: int
+    masters: int
+
+
+class Finalized(NamedTuple):
+    """All ranks have finalized or ended."""
+
+
+class PeerExited(NamedTuple):
+    """A rank has exited with a status other than 0. Master 0 also sends this to the masters."""
+
+    rank: int
+
+
+# --- From a rank to its master ---
+
+class Attached(NamedTuple):
+    """This process has read `Start`. Under a wrapper script, it is not the master's child."""
+
+    pid: int
+
+
+class Fetch(NamedTuple):
+    """A receive has matched a large message, so the master may send its pieces."""
+
+    origin: int
+    serial: int
+
+
+class Waiting(NamedTuple):
+    """The rank has been blocked for some seconds."""
+
+    text: str
+    # False if another thread or a timer may still act.
+    is_certain: bool
+    # If the master has sent more than this, the wait may be over.
+    bytes_read: int
+
+
+class Polling(NamedTuple):
+    """After `PeerExited`, the rank only polls without success. It repeats this while it does."""
+
+    valid_seconds: float
+
+
+class Running(NamedTuple):
+    """Withdraws `Waiting`. A master sends it to master 0 to withdraw `Stuck`."""
+
+
+class GivesUp(NamedTuple):
+    """The rank has waited too long for one that has exited. Its master tells master 0."""
+
+
+class Finalizes(NamedTuple):
+    """The rank waits for `Finalized`."""
+
+
+class Fails(NamedTuple):
+    """An exception or `Abort` ends all ranks at once."""
+
+    status: int
+    # It continues the name of the rank, as in "has called Abort(3)".
+    what: str
+    details: str = ""
+
+
+class Exits(NamedTuple):
+    """The program has called `sys.exit` with a status other than 0. Other ranks may go on."""
+
+    status: int
+    what: str
+    details: str = ""
+
+
+class Collectives(NamedTuple):
+    """The last notice of an interpreter that ends in order."""
+
+    # It covers the kinds and roots of the rank's collectives on COMM_WORLD.
+    checksum: int
+
+
+# --- Between masters ---
+
+class Failure(NamedTuple):
+    """A master proposes this end of the run to master 0, which sends its choice to all."""
+
+    status: int
+    # One line.
+    summary: str
+    # What is printed only once, before the summary.
+    details: str = ""
+    # The ranks get this signal, and time to handle it. With 0, they are killed.
+    signal: int = 0
+
+
+class Exited(NamedTuple):
+    """To master 0: the run must end with this status, but ranks that compute may finish."""
+
+    rank: int
+    status: int
+    summary: str
+    details: str
+
+
+class Signalled(NamedTuple):
+    """To master 0, and from it to all: a master has got TERM or HUP."""
+
+    signal: int
+    # How often that master has got it.
+    times: int
+    summary: str
+
+
+class Stuck(NamedTuple):
+    """To master 0: no rank of this master computes."""
+
+    stage: int
+    activities: list[tuple[int, str]]
+    is_certain: bool
+    # The frames of ranks that have passed to and from each master.
+    sent: list[int]
+    received: list[int]
+
+
+class Reached(NamedTuple):
+    """To master 0: all ranks of this master have reached the stage."""
+
+    stage: int
+    checksums: list[tuple[int, int | None]]
+
+
+class AllReached(NamedTuple):
+    """From master 0: the ranks of all masters have reached the stage."""
+
+    stage: int
+
+
+class RoundWanted(NamedTuple):
+    """To all: the sender has frames for all masters, which this round of the group will carry."""
+
+    number: int
+
+
+ToRank = Union[Start, Finalized, PeerExited]
+FromRank = Union[
+    Attached, Fetch, Waiting, Polling, Running, GivesUp, Finalizes, Fails, Exits, Collectives
+]
+Report = Union[Failure, Exited, Signalled, GivesUp, Stuck, Running, Reached]
+Decision = Union[Failure, PeerExited, Signalled, AllReached]
+Notice = Union[ToRank, FromRank, Report, Decision, RoundWanted]
+
+_CLASSES = {each.__name__.lower(): each for each in get_args(Notice)}
+
+
+def frame_of(notice: Notice) -> bytes:
+    body = json.dumps({"type": type(notice).__name__.lower(), **notice._asdict()}).encode()
+    return head_of(NOTICE, (), len(body)) + body
+
+
+def notice_in(body: bytes) -> Notice:
+    fields: dict[str, Any] = json.loads(body)
+    notice: Notice = _CLASSES[fields.pop("type")](**fields)
+    return notice
