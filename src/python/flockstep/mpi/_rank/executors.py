@@ -1,30 +1,29 @@
 """`MPIPoolExecutor` and `MPICommExecutor`."""
 from __future__ import annotations
 
-import concurrent.futures
-import itertools
+import os
 import sys
 import threading
-import time
-from collections.abc import Callable, Iterable, Iterator, Sequence
+import weakref
+from collections.abc import Callable, Iterable, Iterator
 from concurrent.futures import Executor, Future
 from typing import Any
 
 from .communicators import COMM_WORLD, Comm
 from .errors import Unsupported
 from .pickling import dumped
-from .pool import WORKER_MAIN, Call, Pool, Worker
+from .pool import Client, Pool
+from .pool_channels import channel_to, serve
+from .pool_map import Rows, results_of, submit_chunks
+from .pool_worker import WORKER_MAIN, Setup, refuse_during_import, set_up
 
 # The pool of `-m mpi4py.futures`, on the rank that runs the program.
 shared_pool: list[Pool] = []
 
-_numbers = itertools.count()
-# These concern only the spawning of workers, or how mpi4py transfers and polls.
-_WITHOUT_EFFECT = ("backoff", "mpi_info", "python_args", "python_exe", "use_pkl5")
-
-
-def _run_chunk(function: Callable[..., Any], chunk: Sequence[Sequence[Any]]) -> list[Any]:
-    return [function(*arguments) for arguments in chunk]
+# These concern only how mpi4py transfers and polls.
+_WITHOUT_EFFECT = ("backoff", "use_pkl5")
+# The keys of `mpi_info` with which Open MPI and MPICH start workers on other hosts.
+_HOST_KEYS = ("add-host", "add-hostfile", "host", "hostfile", "hosts", "machinefile")
 
 
 class MPIPoolExecutor(Executor):
@@ -37,110 +36,121 @@ class MPIPoolExecutor(Executor):
         initargs: Iterable[Any] = (),
         **options: Any,
     ) -> None:
-        """As under `mpiexec -m mpi4py.futures`, all other ranks work, despite `max_workers`."""
+        """Under `-m mpi4py.futures` all other ranks work, despite `max_workers`, as in mpi4py."""
         if max_workers is not None and max_workers <= 0:
             raise ValueError("max_workers must be greater than 0")
         if initializer is not None and not callable(initializer):
             raise TypeError("initializer must be a callable")
         options = {name: value for name, value in options.items() if value is not None}
-        self._pool: Pool | None = options.pop("_pool", None)
-        named = dict(options.pop("initkwargs", {}))
-        rest = (dict(options.pop("globals", ())), initializer, tuple(initargs), named)
-        setup = {
-            "path": list(options.pop("path", ())),
-            "env": dict(options.pop("env", ())),
-            "wdir": options.pop("wdir", None),
-            "main": options.pop("main", True),
-            "rest": dumped(rest),
-        }
+        self._given_pool: Pool | None = options.pop("_pool", next(iter(shared_pool), None))
+        self._wanted_workers = max_workers
+        self._python = os.fspath(options.pop("python_exe", sys.executable))
+        self._python_args = list(options.pop("python_args", ()))
+        self._mpi_info = dict(options.pop("mpi_info", ()))
+        variables = dict(options.pop("globals", ()))
+        setup = Setup(
+            path=[os.fspath(entry) for entry in options.pop("path", ())],
+            env=dict(options.pop("env", ())),
+            wdir=options.pop("wdir", None if self._given_pool else self._mpi_info.get("wdir")),
+            imports_main=options.pop("main", True),
+            variables={name: dumped(value) for name, value in variables.items()},
+            initializer=dumped((initializer, tuple(initargs), dict(options.pop("initkwargs", {})))),
+        )
         for name in options.keys() - _WITHOUT_EFFECT:
             raise Unsupported(f"the option {name} of MPIPoolExecutor")
-        self._setup = (next(_numbers), dumped(setup))
-        self._open: set[Future[Any]] = set()
-        self._lock = threading.Lock()
+        self._setup = dumped((set_up, (setup,), {}))
+        self._client = Client()
+        self._pool: Pool | None = None
+        self._lock = threading.RLock()
         self._is_shut_down = False
 
     @property
     def num_workers(self) -> int:
-        return 0 if self._is_shut_down else self._workers().size
+        if self._is_shut_down:
+            return 0
+        pool = self._started_pool()
+        return 0 if pool.failure_of(self._client) else pool.size
 
     _max_workers = num_workers
 
     def bootup(self, wait: bool = True) -> MPIPoolExecutor:
-        self._workers()
+        pool = self._started_pool()
+        if wait:
+            pool.wait_for_setup(self._client)
         return self
 
     def submit(self, fn: Callable[..., Any], /, *args: Any, **kwargs: Any) -> Any:
-        pool = self._workers()
-        future: Any = Future()
-        try:
-            task = dumped((fn, args, kwargs))
-        except Exception as error:
-            future.set_exception(error)
-            return future
         with self._lock:
-            self._open.add(future)
-        future.add_done_callback(self._forget)
-        pool.submit(Call(future, self._setup, task))
-        return future
+            return self._started_pool().submit(self._client, (fn, args, kwargs))
 
     def map(
         self, fn: Callable[..., Any], *iterables: Iterable[Any], timeout: float | None = None,
-        chunksize: int = 1, unordered: bool = False,
+        chunksize: int = 1, unordered: bool = False, buffersize: int | None = None,
     ) -> Iterator[Any]:
-        return self.starmap(fn, zip(*iterables), timeout, chunksize, unordered)
+        chunks = submit_chunks(self, fn, zip(*iterables), chunksize)
+        return results_of(chunks, timeout, unordered, buffersize)
 
     def starmap(
-        self, fn: Callable[..., Any], iterable: Iterable[Sequence[Any]],
-        timeout: float | None = None, chunksize: int = 1, unordered: bool = False,
+        self, fn: Callable[..., Any], iterable: Rows, timeout: float | None = None,
+        chunksize: int = 1, unordered: bool = False, buffersize: int | None = None,
     ) -> Iterator[Any]:
-        if chunksize < 1:
-            raise ValueError("chunksize must be >= 1.")
-        until = None if timeout is None else time.monotonic() + timeout
-        rest = iter(iterable)
-        chunks = iter(lambda: list(itertools.islice(rest, chunksize)), [])
-        return _results([self.submit(_run_chunk, fn, chunk) for chunk in chunks], until, unordered)
+        chunks = submit_chunks(self, fn, iterable, chunksize)
+        return results_of(chunks, timeout, unordered, buffersize)
 
     def shutdown(self, wait: bool = True, *, cancel_futures: bool = False) -> None:
         with self._lock:
             self._is_shut_down = True
-            futures = list(self._open)
+        if self._pool is None:
+            return
         if cancel_futures:
-            futures = [future for future in futures if not future.cancel()]
-        if wait:
-            concurrent.futures.wait(futures)
-            # A future is done before its callbacks have run.
-            for pool in [self._pool] if self._pool else shared_pool:
-                with pool.settling:
-                    pass
+            self._pool.cancel(self._client)
+        if self._given_pool is None:
+            self._pool.close(wait)
+        elif wait:
+            self._pool.wait_for_calls(self._client)
 
-    def _forget(self, future: Any) -> None:
+    def _started_pool(self) -> Pool:
         with self._lock:
-            self._open.discard(future)
+            if self._is_shut_down:
+                raise RuntimeError("cannot submit after shutdown")
+            if self._pool is None:
+                # The classes of the program have this module's name in what the workers return.
+                sys.modules.setdefault(WORKER_MAIN, sys.modules["__main__"])
+                self._pool = self._given_pool or self._spawn()
+                self._pool.prepare(self._client, self._setup)
+            return self._pool
 
-    def _workers(self) -> Pool:
-        if self._is_shut_down:
-            raise RuntimeError("cannot submit after shutdown")
-        if self._pool is None and not shared_pool:
-            raise Unsupported(
-                "Spawn, with which MPIPoolExecutor would start its workers",
-                "run: python -m flockstep.mpi -n RANKS -m mpi4py.futures PROGRAM",
-            )
-        # The classes of the program have this module's name in what the workers return.
-        sys.modules.setdefault(WORKER_MAIN, sys.modules["__main__"])
-        return self._pool or shared_pool[0]
+    def _spawn(self) -> Pool:
+        # Its imports would slow the start of programs that do not need it.
+        from .pool_spawn import SpawnedChannel
+
+        refuse_during_import()
+        for key in _HOST_KEYS:
+            if self._mpi_info.get(key) not in (None, "localhost", os.uname().nodename):
+                advice = "for workers on several hosts, run the program with -m mpi4py.futures"
+                raise Unsupported(f"the key {key} of mpi_info", advice)
+        count = self._wanted_workers or _default_workers()
+        pool = Pool(SpawnedChannel(count, self._python, self._python_args))
+        weakref.finalize(self, pool.close, wait=False).atexit = False
+        return pool
 
 
-def _results(futures: list[Future[Any]], until: float | None, unordered: bool) -> Iterator[Any]:
-    def left() -> float | None:
-        return None if until is None else until - time.monotonic()
+def _default_workers() -> int:
+    """As in mpi4py, the workers fill the universe. Open MPI takes the processors for that."""
+    if workers := _count_in("MPI4PY_FUTURES_MAX_WORKERS") or _count_in("MPI4PY_MAX_WORKERS"):
+        return workers
+    if universe := _count_in("MPIEXEC_UNIVERSE_SIZE"):
+        return max(1, universe - COMM_WORLD.Get_size())
+    return max(1, len(os.sched_getaffinity(0)) - 1)
 
-    try:
-        for future in concurrent.futures.as_completed(futures, left()) if unordered else futures:
-            yield from future.result(left())
-    finally:
-        for future in futures:
-            future.cancel()
+
+def _count_in(variable: str) -> int | None:
+    text = os.environ.get(variable, "").strip()
+    if not text:
+        return None
+    if not text.isdecimal() or int(text) < 1:
+        raise ValueError(f"{variable} must be a whole number from 1, not {text!r}")
+    return int(text)
 
 
 class MPICommExecutor:
@@ -157,12 +167,14 @@ class MPICommExecutor:
     def __enter__(self) -> MPIPoolExecutor | None:
         if self._executor is not None:
             raise RuntimeError("the executor is in use already")
+        if self._comm.size > 1:
+            refuse_during_import()
         if not shared_pool:
             own = self._comm.Dup()
             if own.rank != self._root:
-                Worker().serve(own, self._root)
+                serve(own, self._root)
                 return None
-            self._pool = Pool(own)
+            self._pool = Pool(channel_to(own))
         self._executor = MPIPoolExecutor(**self._options, _pool=self._pool)
         return self._executor
 

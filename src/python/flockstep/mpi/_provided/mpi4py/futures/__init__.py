@@ -17,6 +17,7 @@ from typing import Any
 
 from flockstep.mpi._rank.errors import refuse_name
 from flockstep.mpi._rank.executors import MPICommExecutor, MPIPoolExecutor
+from flockstep.mpi._rank.pool_worker import get_comm_workers
 
 __all__ = [
     "ALL_COMPLETED",
@@ -31,6 +32,7 @@ __all__ = [
     "MPIPoolExecutor",
     "TimeoutError",
     "as_completed",
+    "get_comm_workers",
     "wait",
 ]
 

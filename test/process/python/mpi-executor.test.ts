@@ -1,0 +1,43 @@
+/** MPIPoolExecutor with real processes. python/mpi/executor.py has the checks. */
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { describe, test, type TestContext } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { missingCloudpickle } from '../../support/python.ts';
+import { launch, programNamed } from '../mpi-helpers.ts';
+
+const PROGRAM = programNamed('executor.py');
+const options = { timeout: 120_000 };
+
+const outputOf = async (context: TestContext, ...words: string[]): Promise<string> => {
+  const { statuses, stdout, stderr } = await launch(context, 1, words).ended;
+  assert.deepEqual(statuses, [0], stderr);
+  return stdout;
+};
+
+const awaitEnd = async ({ signal }: TestContext, pids: string): Promise<void> => {
+  assert.match(pids, /^(\d+\s)+$/);
+  const words = ['-o', 'stat=', '-p', pids.trim().replaceAll(/\s/g, ',')];
+  while (/^[^Z]/m.test(spawnSync('ps', words, { encoding: 'utf8' }).stdout))
+    await sleep(200, undefined, { signal });
+};
+
+describe('MPIPoolExecutor', { skip: missingCloudpickle, concurrency: 2 }, () => {
+  test('shares the other ranks, with its options and bounded memory', options, async (context) => {
+    const checks = ['options', 'memory', 'sharing'];
+    await outputOf(context, '-n', '3', '-m', 'mpi4py.futures', PROGRAM, ...checks);
+  });
+
+  test('starts its own workers, and finishes its calls at exit', options, async (context) => {
+    const output = await outputOf(context, PROGRAM, 'options', 'several');
+    assert.equal(output, "after the program's end\n");
+  });
+
+  test('fails all calls when a worker dies or cannot start', options, async (context) => {
+    await awaitEnd(context, await outputOf(context, PROGRAM, 'failures'));
+  });
+
+  test('leaves no worker when its process is killed', options, async (context) => {
+    await awaitEnd(context, await outputOf(context, PROGRAM, 'killed'));
+  });
+});
