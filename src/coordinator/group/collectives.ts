@@ -4,7 +4,7 @@
  *
  * A round that fails because the members have changed fails for every survivor, so the next one may
  * follow at once. After any other failure the members no longer agree on where they are, and this
- * member contributes to no round until all have recovered.
+ * member contributes to no round until all have recovered. collective-state.ts has the table of states.
  */
 import { deferred, SerialQueue, type Deferred } from '../../base/async/queues.ts';
 import { boundedText, messageOf, refuseUsage } from '../../base/errors/errors.ts';
@@ -14,6 +14,7 @@ import type { AgentMessageOf, AgentRequestOf } from '../wire/messages.ts';
 import type { LineValue } from '../wire/values/transfer.ts';
 import { groupFailure, ignoreRefusal, noSuchRank, type Wait } from '../wire/wait.ts';
 import { Condition } from '../../base/async/waiting.ts';
+import { nextState, READY, type CollectiveEvent } from './collective-state.ts';
 import { callMember, type GroupContext } from './context.ts';
 import type { Delivery } from './delivery.ts';
 import { reducerValue } from './reductions.ts';
@@ -26,6 +27,26 @@ type Exchange = AgentRequestOf<'exchange'>;
 type Exchanged = AgentMessageOf<'exchanged'>;
 type Recovered = AgentMessageOf<'recovered'>;
 type Meeting = Regrouping & Pick<Outcome, 'view' | 'number'>;
+
+/** How far this member has come in the sequence of rounds. Root pairs the contributions by it. */
+interface Progress {
+  /** The newest outcome that this member knows. */
+  last: Outcome | null;
+  /** How many rounds have failed with `view` since `last`. Null until a round has ended. */
+  attempt: number | null;
+  /** Whether the program has missed a value that the others got. Null before the first outcome. */
+  hasMissed: boolean | null;
+}
+
+/** What the program knows of the members. A round fails with `view` unless they are the current ones. */
+interface Expectation {
+  /** The view that the program expected in its first operation. It is set once, by that operation. */
+  firstView: number | null;
+  /** The last view of which a failure or a recovery has notified the program, or 0. */
+  notifiedView: number;
+  /** The members with which the program has last completed an operation. */
+  agreed: Roster | null;
+}
 
 /**
  * How long a member waits before it tells the others that its own operation has failed, unless it
@@ -58,29 +79,20 @@ export class Collectives {
   private readonly isLeaving: () => boolean;
   private readonly queue = new SerialQueue();
   private readonly asked = new Condition();
+  private readonly progress: Progress = { last: null, attempt: null, hasMissed: null };
+  private readonly expectation: Expectation = { firstView: null, notifiedView: 0, agreed: null };
+  private state = READY;
+  /** How many operations wait behind the running one. */
   private queued = 0;
   /** The wait of a round that is delivered even if its deadline passes. */
-  private certain: Wait | null = null;
+  private committed: Wait | null = null;
+  /** Grows with each request to root, which ignores all but a member's newest request. */
   private serial = 0;
-  private last: Outcome | null = null;
-  /** The rounds that have failed with `view` since the last outcome. Null before the first round. */
-  private attempt: number | null = null;
-  private fault: Fault | null = null;
-  /** Whether root has learnt of the fault. */
-  private isFaultKnown = false;
-  /** Whether the program has missed a value that the others got. Null before the first outcome. */
-  private hasMissed: boolean | null = null;
-  /** The view whose members the program expected in its first operation. */
-  private firstExpected: number | null = null;
-  /** The last view that a failure or a recovery has told the program of. */
-  private toldView = 0;
-  /** The members with which the program has last completed an operation. */
-  private agreed: Roster | null = null;
   /**
    * A recovery that the others completed just as this program gave it up. The program's next `recover`
    * gets it as its answer.
    */
-  private untold: Meeting | null = null;
+  private undeliveredRecovery: Meeting | null = null;
 
   constructor(context: GroupContext, delivery: Delivery, isLeaving: () => boolean) {
     this.context = context;
@@ -88,41 +100,44 @@ export class Collectives {
     this.isLeaving = isLeaving;
   }
 
-  /** What a new root needs. */
+  /** The last outcome and the reported fault, for which a new root asks every member. */
   get knowledge(): Known {
-    return { state: 'known', last: this.last, fault: this.isFaultKnown ? this.fault : null };
+    const { stage, fault } = this.state;
+    return { state: 'known', last: this.progress.last, fault: stage === 'broken' ? fault : null };
   }
 
   get former(): Roster {
-    return this.agreed ?? this.context.rosters.at(this.firstExpected ?? 0);
+    return this.expectation.agreed ?? this.context.rosters.at(this.expectation.firstView ?? 0);
   }
 
   exchange(request: Exchange, wait: Wait): Promise<Exchanged> {
-    const expectedView = this.expectedView(request);
+    const firstView = this.pinFirstView(request.view);
+    const notifiedView = Math.min(request.toldView ?? Infinity, this.expectation.notifiedView);
+    const expectedView = notifiedView === 0 ? firstView : notifiedView;
     return this.enqueue(wait, (answer) => this.runRound(request, expectedView, wait, answer));
   }
 
   recover(id: number, wait: Wait): Promise<Recovered> {
-    this.expectedView({});
+    this.pinFirstView();
     return this.enqueue(wait, (answer) => this.runRecovery(id, wait, answer));
   }
 
   /**
-   * The view whose members the program expects in this operation. Before its first operation, a program
-   * expects the members that had joined in the `view` that it has seen, and that none of them is gone.
+   * Sets `firstView` if this is the first operation, and returns it. The program then expects the members
+   * that had joined in the `view` that it has seen, and that none of them is gone.
    */
-  private expectedView({ view, toldView = Infinity }: Partial<Exchange>): number {
+  private pinFirstView(view?: number): number {
     const { rosters } = this.context;
     const grown = rosters.first.growth.latest ?? rosters.first;
-    this.firstExpected ??= Math.min(view ?? Infinity, grown.view);
-    return Math.min(toldView, this.toldView) || this.firstExpected;
+    this.expectation.firstView ??= Math.min(view ?? Infinity, grown.view);
+    return this.expectation.firstView;
   }
 
   /** The task may go on after its answer, and the next one waits for it. */
   private enqueue<T>(wait: Wait, task: (answer: Deferred<T>) => Promise<void>): Promise<T> {
     const answer = deferred<T>();
     const giveUp = (): void => {
-      if (wait !== this.certain) answer.reject(wait.signal.reason);
+      if (wait !== this.committed) answer.reject(wait.signal.reason);
     };
     if (wait.signal.aborted) giveUp();
     wait.signal.addEventListener('abort', giveUp, { once: true });
@@ -143,7 +158,7 @@ export class Collectives {
 
   // --- Rounds ---
 
-  /** What this throws breaks the group. */
+  /** An error that this throws becomes this member's fault. One that it passes to `answer` does not. */
   private async runRound(
     request: Exchange,
     expectedView: number,
@@ -155,12 +170,11 @@ export class Collectives {
     const expected = rosters.at(expectedView);
     const isStale = expected !== rosters.current;
     const isGivenUp = request.refused !== undefined || wait.signal.aborted;
-    if (this.fault !== null || (isStale && !isGivenUp)) {
+    const { stage, fault } = this.state;
+    if (stage !== 'ready' || (isStale && !isGivenUp)) {
       store.discard(lineValuesOf(request));
-      if (this.fault === null) return this.failWithView(kind, expected, answer);
-      return answer.reject(
-        groupFailure('broken', `${kind}: ${RECOVER}, because ${this.fault.text}`),
-      );
+      if (stage === 'ready') return this.failWithView(kind, expected, answer);
+      return answer.reject(groupFailure('broken', `${kind}: ${RECOVER}, because ${fault.text}`));
     }
     let part: Part;
     try {
@@ -171,15 +185,14 @@ export class Collectives {
       answer.reject(error);
       return this.refuseRound(kind, expected, error);
     }
-    const removeOwn = (): void => part.values.forEach((value) => void store.release(value));
     const reply =
       (await this.give(part, expected, wait.signal)) ?? (await this.withdraw({ fault: null }));
     if (reply.state === 'done')
       return this.deliver(request.id, reply.outcome, expected, wait, answer);
-    removeOwn();
+    for (const value of part.values) void store.release(value);
     if (reply.state === 'view') await rosters.reach(reply.view);
     if (reply.state === 'fault') {
-      this.noteFault(reply.fault);
+      this.apply({ type: 'reported', fault: reply.fault });
       const { reason, text } = reply.fault;
       return answer.reject(groupFailure(reason, `${kind}: ${text}; ${RECOVER}`));
     }
@@ -203,8 +216,8 @@ export class Collectives {
 
   private failWithView(kind: string, expected: Roster, answer: Deferred<Exchanged>): void {
     const { rosters } = this.context;
-    this.attempt = (this.attempt ?? 0) + 1;
-    this.toldView = rosters.view;
+    this.progress.attempt = (this.progress.attempt ?? 0) + 1;
+    this.expectation.notifiedView = rosters.view;
     answer.reject(rosters.viewFailure(kind, expected, 'call recover() to go on with the others'));
   }
 
@@ -213,16 +226,16 @@ export class Collectives {
    * the members still agree on which round is next, and need no recovery.
    */
   private async refuseRound(kind: string, expected: Roster, error: unknown): Promise<void> {
-    if (!(await this.lingers())) return void (this.fault ??= this.ownFault(error));
+    if (!(await this.lingers())) return this.apply({ type: 'failed', fault: this.ownFault(error) });
     const refused = boundedText(messageOf(error));
     const reply = await this.give({ kind, root: null, values: [], refused }, expected);
     if (reply?.state === 'done') this.learn(reply.outcome);
-    else if (reply?.state === 'fault') this.noteFault(reply.fault);
+    else if (reply?.state === 'fault') this.apply({ type: 'reported', fault: reply.fault });
     else throw error;
   }
 
   private give(part: Part, expected: Roster, signal?: AbortSignal): Promise<GroupReply | null> {
-    const { attempt } = this;
+    const { attempt } = this.progress;
     const give = (): GroupRequest => ({
       type: 'give',
       position: this.position(expected),
@@ -241,18 +254,18 @@ export class Collectives {
     answer: Deferred<Exchanged>,
   ): Promise<void> {
     this.learn(outcome);
-    this.hasMissed = true;
+    this.progress.hasMissed = true;
     const parts = (await this.readOutcome(outcome, roster.ids.length)) as Part[];
     await this.delivery.deliver({
       round: outcome.number,
       parts: parts.length > 0 ? parts : roster.ids.map(() => PLAIN_BARRIER),
       roster,
       signal: wait.signal,
-      commit: () => (this.certain = wait),
+      commit: () => (this.committed = wait),
       answer: (fields) => answer.resolve({ type: 'exchanged', id, ...fields }),
     });
-    this.hasMissed = false;
-    this.agreed = roster;
+    this.progress.hasMissed = false;
+    this.expectation.agreed = roster;
   }
 
   /** Root has written the JSON, and the digest of the envelope or the file was checked. */
@@ -266,16 +279,16 @@ export class Collectives {
   // --- Recovery ---
 
   private async runRecovery(id: number, wait: Wait, answer: Deferred<Recovered>): Promise<void> {
-    this.untold ??= await this.meet(wait);
+    this.undeliveredRecovery ??= await this.meet(wait);
     wait.signal.throwIfAborted();
-    const { survivors, former, view, number } = this.untold;
-    this.untold = null;
+    const { survivors, former, view, number } = this.undeliveredRecovery;
+    this.undeliveredRecovery = null;
     const flags = survivors.map((survivor) => survivor.hasMissed);
     if (flags.includes(true) && flags.includes(false)) {
       const text =
         `member ${flags.indexOf(true)} has missed the result of a collective that member ` +
         `${flags.indexOf(false)} has completed`;
-      this.fault = { reason: 'broken', text };
+      this.apply({ type: 'diverged', fault: { reason: 'broken', text } });
       const remedy = 'call recover() again, and then let all members go on from the state of one';
       return answer.reject(groupFailure('mismatch', `recover: ${text}; ${remedy}`));
     }
@@ -294,7 +307,7 @@ export class Collectives {
     const request = (): GroupRequest => ({
       type: 'recover',
       position: this.position(),
-      hasMissed: this.hasMissed,
+      hasMissed: this.progress.hasMissed,
     });
     for (;;) {
       const reply = (await this.askRoot(request, signal)) ?? (await this.withdraw({ fault: null }));
@@ -304,8 +317,8 @@ export class Collectives {
       const { outcome } = reply;
       this.learn(outcome);
       // Any other outcome is a round that has completed after this member's call for it had failed.
-      this.hasMissed = outcome.kind !== 'recovery';
-      if (this.hasMissed) continue;
+      this.progress.hasMissed = outcome.kind !== 'recovery';
+      if (this.progress.hasMissed) continue;
       const size = rosters.at(outcome.view).ids.length;
       const { view, number } = outcome;
       return { ...((await this.readOutcome(outcome, size)) as Regrouping), view, number };
@@ -318,9 +331,9 @@ export class Collectives {
     former: Regrouping['former'],
   ): Recovered['group'] {
     const { rosters } = this.context;
-    const { ids, hosts } = this.agreed ?? former;
-    this.agreed = rosters.at(view);
-    this.toldView = view;
+    const { ids, hosts } = this.expectation.agreed ?? former;
+    this.expectation.agreed = rosters.at(view);
+    this.expectation.notifiedView = view;
     rosters.tell(view);
     return {
       rank: members.indexOf(rosters.ownId),
@@ -341,15 +354,15 @@ export class Collectives {
     return { reason: 'broken', text: boundedText(text) };
   }
 
-  private noteFault(fault: Fault): void {
-    this.fault = fault;
-    this.isFaultKnown = true;
+  private apply(event: CollectiveEvent): void {
+    this.state = nextState(this.state, event);
   }
 
   private async giveUp(error: unknown): Promise<void> {
-    const fault = (this.fault ??= this.ownFault(error));
+    const fault = this.state.fault ?? this.ownFault(error);
+    this.apply({ type: 'failed', fault });
     if (!(await this.lingers())) return;
-    this.isFaultKnown = true;
+    this.apply({ type: 'reported', fault });
     await this.withdraw({ fault });
   }
 
@@ -362,12 +375,11 @@ export class Collectives {
   // --- Calls to root ---
 
   private learn(outcome: Outcome): void {
-    this.last = outcome;
-    this.attempt = 0;
+    this.progress.last = outcome;
+    this.progress.attempt = 0;
     if (outcome.kind !== 'recovery') return;
     this.context.recoveries.noteOutcome(outcome.number);
-    this.fault = null;
-    this.isFaultKnown = false;
+    this.apply({ type: 'recovered' });
   }
 
   private position(roster = this.context.rosters.current): Position {
@@ -377,8 +389,8 @@ export class Collectives {
       serial: this.serial,
       view: roster === current ? view : roster.view,
       members: roster.digest,
-      firstView: this.context.rosters.at(this.firstExpected ?? 0).view,
-      after: this.last?.number ?? 0,
+      firstView: this.context.rosters.at(this.expectation.firstView ?? 0).view,
+      after: this.progress.last?.number ?? 0,
     };
   }
 
