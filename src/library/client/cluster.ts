@@ -509,7 +509,7 @@ export class Cluster<P = any> {
   }
 
   private depart({ finished }: { readonly finished: boolean }): Promise<ClusterEnd> {
-    void this.group.inOrder(() => this.lines.send({ type: 'leave', finished }));
+    this.group.leave(finished);
     return this.ended;
   }
 

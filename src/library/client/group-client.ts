@@ -6,7 +6,7 @@
  * block its event loop before it awaits the answer.
  */
 import type { CallOptions, CallResult } from '../../coordinator/rpc/index.ts';
-import { SerialQueue } from '../../base/async/queues.ts';
+import { deferred } from '../../base/async/queues.ts';
 import { boundedText, isFlockstepError, messageOf, refuseUsage } from '../../base/errors/errors.ts';
 import { CallSite } from './call-site.ts';
 import { orAbort, type Lines, type Question } from './lines.ts';
@@ -55,22 +55,16 @@ const shareOf = (value: LineValue): Share =>
 const valuesOf = ({ payloads, packed }: AgentMessageOf<'exchanged'>): LineValue[] =>
   payloads.map((json, rank) => ({ json, packed: packed?.[rank] ?? undefined }));
 
-type Eventually<T> = T | Promise<T>;
+type Exchange = Omit<AgentRequestOf<'exchange'>, 'id'>;
 
-/** Like `then`, but calls `next` at once if the value is there. */
-const whenThere = <T, R>(value: Eventually<T>, next: (value: T) => R): Eventually<R> =>
-  value instanceof Promise ? value.then(next) : next(value);
-
-/** The shares of a scatter, from `done.length` on. It writes one file at a time. */
-const sharesOf = (outgoing: readonly Outgoing[], done: object[] = []): Eventually<object[]> => {
-  for (const each of outgoing.slice(done.length)) {
-    const value = each();
-    if (value instanceof Promise)
-      return value.then((written) => sharesOf(outgoing, [...done, shareOf(written)]));
-    done.push(shareOf(value));
-  }
-  return done;
-};
+/** A request whose values have been copied, but whose files may not be written yet. */
+interface PreparedRequest<T> {
+  readonly outgoing?: readonly Outgoing[];
+  /** Gets one value for each of `outgoing`. It throws only if it has sent nothing. */
+  readonly send: (...values: LineValue[]) => T;
+  /** Runs if a file could not be written or `send` has thrown, before any later request is sent. */
+  readonly onFailure?: (cause: unknown) => void;
+}
 
 export class GroupClient {
   /** Identifies the program's last recovery. */
@@ -78,8 +72,8 @@ export class GroupClient {
   private readonly lines: Lines;
   private readonly transfer: Transfer;
   private readonly place: Place;
-  private readonly order = new SerialQueue();
-  private queued = 0;
+  /** Resolves when the newest request has been sent or has failed. Null while no request waits. */
+  private lastTurn: Promise<void> | null = null;
   /** The views in which the program was last told of a change: by a collective, and by anything. */
   private readonly toldViews = { collectives: 0, ranks: 0 };
 
@@ -89,16 +83,8 @@ export class GroupClient {
     this.place = place;
   }
 
-  /** Runs `step` after the requests that the program has made before. */
-  async inOrder<T>(step: () => Eventually<T>): Promise<T> {
-    let task = step;
-    if (this.queued === 0) {
-      const begun = step();
-      if (!(begun instanceof Promise)) return begun;
-      task = () => begun;
-    }
-    this.queued += 1;
-    return this.order.run(async () => task()).finally(() => (this.queued -= 1));
+  leave(finished: boolean): void {
+    void this.sendInOrder({ send: () => this.lines.send({ type: 'leave', finished }) });
   }
 
   /** Resolves to the values by rank. The agent leaves out those that this member does not need. */
@@ -138,40 +124,39 @@ export class GroupClient {
     options: WaitOptions,
   ): Promise<AgentMessageOf<'exchanged'>> {
     const { collectives: toldView } = this.toldViews;
-    const head = { type: 'exchange', kind, payload: null, view: this.place.seenView, toldView };
-    const site = new CallSite();
-    let fields: () => Eventually<object>;
+    const view = this.place.seenView;
+    const head: Exchange = { type: 'exchange', kind, ...shareOf({ json: null }), view, toldView };
+    // The agent must count the round, or it would pair the next one with it.
+    const refuse = (cause: unknown): void => {
+      const refused = withoutMiddle(boundedText(messageOf(cause)), REASON_CHARACTERS_MAX);
+      this.lines.ask({ ...head, refused }).catch(ignoreRefusal);
+    };
+    let given: ReturnType<typeof contribution>;
+    let outgoing: Outgoing[];
     try {
       options.signal?.throwIfAborted();
       if (root !== undefined && !(Number.isInteger(root) && root >= 0))
         refuseUsage(`${kind}: the root is a rank, such as 0`);
-      fields = this.prepare(contribution());
+      given = contribution();
+      const values = 'value' in given ? [given.value ?? null] : given.shares;
+      const bytesMax = INLINE_BYTES_MAX / values.length;
+      outgoing = Array.from(values, (value) => this.transfer.prepare(value, bytesMax));
     } catch (error) {
-      fields = () => Promise.reject(error as Error);
+      await this.sendInOrder({ send: () => refuse(error) });
+      throw error;
     }
-    const begin = (given: object): { answer: Promise<AgentMessage> } => {
-      const question = {
+    const site = new CallSite();
+    const send = (...values: LineValue[]): Promise<AgentMessage> => {
+      const shares = values.map(shareOf);
+      const question: Exchange = {
         ...head,
         ...(root === undefined ? {} : { root }),
         ...(reducer === undefined ? {} : { reducer }),
-        ...given,
+        ...('value' in given ? shares[0] : { shares }),
       };
-      return { answer: this.lines.begin(question as Question, options, site) };
+      return this.lines.begin(question, options, site);
     };
-    // The agent must count the round, or it would pair the next one with it.
-    const refuse = (cause: unknown): never => {
-      const refused = withoutMiddle(boundedText(messageOf(cause)), REASON_CHARACTERS_MAX);
-      this.lines.ask({ ...head, refused } as unknown as Question).catch(ignoreRefusal);
-      throw cause;
-    };
-    const { answer } = await this.inOrder(() => {
-      try {
-        const begun = whenThere(fields(), begin);
-        return begun instanceof Promise ? begun.catch(refuse) : begun;
-      } catch (error) {
-        return refuse(error);
-      }
-    });
+    const answer = this.sendInOrder({ outgoing, send, onFailure: refuse });
     return (await this.told(orAbort(answer, options), true)) as AgentMessageOf<'exchanged'>;
   }
 
@@ -207,7 +192,7 @@ export class GroupClient {
     const outgoing = this.transfer.prepare(data, INLINE_BYTES_MAX, 1);
     const questionOf = (value: LineValue): Question =>
       ({ type: 'send', ...head, data: value.json, ...packedField(value) }) as Question;
-    await this.ask(() => whenThere(outgoing(), questionOf), options);
+    await this.ask(questionOf, options, [outgoing]);
   }
 
   async receive(
@@ -251,25 +236,42 @@ export class GroupClient {
     }
   }
 
-  private prepare(given: ReturnType<Collective['contribution']>): () => Eventually<object> {
-    if ('value' in given) {
-      const outgoing = this.transfer.prepare(given.value ?? null);
-      return () => whenThere(outgoing(), shareOf);
-    }
-    const bytesMax = INLINE_BYTES_MAX / given.shares.length;
-    const outgoing = Array.from(given.shares, (share) => this.transfer.prepare(share, bytesMax));
-    return () => whenThere(sharesOf(outgoing), (shares) => ({ shares }));
-  }
-
-  private async ask(
-    question: () => Eventually<Question>,
+  private ask(
+    questionOf: (...values: LineValue[]) => Question,
     options: WaitOptions,
+    outgoing: readonly Outgoing[] = [],
   ): Promise<AgentMessage> {
     const site = new CallSite();
-    const { answer } = await this.inOrder(() =>
-      whenThere(question(), (given) => ({ answer: this.lines.begin(given, options, site) })),
-    );
-    return this.told(orAbort(answer, options));
+    const send = (...values: LineValue[]): Promise<AgentMessage> =>
+      this.lines.begin(questionOf(...values), options, site);
+    return this.told(orAbort(this.sendInOrder({ outgoing, send }), options));
+  }
+
+  /**
+   * Waits for the earlier requests to be sent, writes this one's files one at a time, and sends it.
+   * Each `await` is conditional, so a request with nothing to wait for is sent before this returns.
+   */
+  private async sendInOrder<T>(request: PreparedRequest<T | Promise<T>>): Promise<T> {
+    const earlier = this.lastTurn;
+    const turn = deferred();
+    this.lastTurn = turn.promise;
+    let answer: T | Promise<T>;
+    try {
+      if (earlier !== null) await earlier;
+      const values: LineValue[] = [];
+      for (const write of request.outgoing ?? []) {
+        const value = write();
+        values.push(value instanceof Promise ? await value : value);
+      }
+      answer = request.send(...values);
+    } catch (error) {
+      request.onFailure?.(error);
+      throw error;
+    } finally {
+      if (this.lastTurn === turn.promise) this.lastTurn = null;
+      turn.resolve();
+    }
+    return answer;
   }
 
   /** Notes that a failure with the reason `view` reaches the program. */
