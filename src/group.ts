@@ -9,7 +9,8 @@ export {
   type ErrorCode,
   type ErrorEntry,
 } from './base/errors/errors.ts';
-export { join, type JoinOptions } from './library/api/join.ts';
+export { join } from './library/api/join.ts';
+export type { JoinOptions } from './library/api/join-options.ts';
 export {
   Cluster,
   type ClusterEnd,

@@ -8,9 +8,8 @@
  */
 import { resolve } from 'node:path';
 import { isatty } from 'node:tty';
-import { Cluster, type ClusterEvent, type MemberOptions } from '../client/cluster.ts';
+import { Cluster, type ClusterEvent } from '../client/cluster.ts';
 import type { AgentChannel } from '../../coordinator/wire/channel.ts';
-import { warnOfIgnored } from '../client/operands.ts';
 import type { Procedures } from '../client/procedures.ts';
 import { memberFiles } from '../../host/fs/member-files.ts';
 import { isInSlurmShell, isOneOfSeveral, memberPlacementOf } from '../../jobs/site/launcher.ts';
@@ -22,7 +21,7 @@ import {
 } from '../../base/errors/errors.ts';
 import { Child } from '../../host/process/child.ts';
 import { forEachLine } from '../../base/strings/lines.ts';
-import type { LockOption } from '../../base/records/lock-kinds.ts';
+import { flagsOf, warnOfUnknownOptions, type JoinOptions } from './join-options.ts';
 import { onProgramExit, relayStopSignals } from './program-exit.ts';
 import { packageFile } from '../../host/process/package-files.ts';
 import { exactEnvironment } from '../../host/process/raw-bytes.ts';
@@ -30,115 +29,11 @@ import { tightestTaskLimit, withTaskLimit } from '../../host/process/task-limits
 import { agentPoolVariables, requireRoomForAgent } from '../../jobs/site/agent-threads.ts';
 import { toArguments, type JobFlags, type JobSpec } from '../options/job-spec.ts';
 
-/** The options of `join`. They are those of `flockstep agent`, with times in milliseconds. */
-export interface JoinOptions<P = Procedures> extends MemberOptions<P> {
-  /** Coordination directory, on a file system that every member sees. */
-  readonly dir: string;
-  /** The directory for the results of items. */
-  readonly output: string;
-  /** Directories, or files that list paths. Left out: the members publish the items. */
-  readonly input?: string | readonly string[];
-  /** Make both directories if absent. */
-  readonly create?: boolean;
-  /**
-   * The number of members, who all meet before `join` resolves. Default: the number of tasks that a
-   * launcher such as mpirun, srun or torchrun has started. Without one, this member joins whoever is there.
-   */
-  readonly size?: number;
-  /** Default: the launcher's rank, or else a race on the directory decides. */
-  readonly rank?: number;
-  /** Joins the members in the directory or begins alone, also under a launcher. Excludes `size`. */
-  readonly join?: boolean;
-  /** Ends all members when one is lost or leaves. Their programs get an error from the next operation. */
-  readonly failFast?: boolean;
-  /** The name under which the members meet. Default: the id of the launcher's job. */
-  readonly run?: string;
-  /** Refuses any job but the one with this id. */
-  readonly epoch?: string;
-  /** The most items that this member holds or waits for at once. */
-  readonly workers?: number;
-  /** An item that is not completed within this time is taken back. */
-  readonly timeoutMs?: number;
-  /** The time limits that an item gets in turn, each after an attempt that ran out of time. */
-  readonly laterTimeoutsMs?: readonly number[];
-  /** Attempts before an item counts as failed. */
-  readonly maxAttempts?: number;
-  /** The failures that get another attempt. 'exit' stands for `item.fail`. Default: both. */
-  readonly retryOn?: readonly ('exit' | 'timeout')[];
-  /** The waits before the second attempt, the third and so on. The last value repeats. */
-  readonly retryDelaysMs?: readonly number[];
-  /** Stops the job when this many items have failed for good, or this share: 100 or '10%'. */
-  readonly maxFailures?: number | `${number}%`;
-  /** Files that are left in `out` become items. */
-  readonly feedback?: boolean;
-  /** A member that is silent for this long counts as dead. */
-  readonly memberTtlMs?: number;
-  /** How long the members wait for each other at the start. */
-  readonly joinTimeoutMs?: number;
-  /** How long one proof of the lock may take. */
-  readonly clusterTimeoutMs?: number;
-  /** 0: the lock is proved once, at the start. */
-  readonly renewIntervalMs?: number;
-  /** The kind of lock. Default: 'auto'. */
-  readonly lock?: LockOption;
-  /** How long held items may still be completed when the member ends. */
-  readonly shutdownGraceMs?: number;
-  /** A file with a secret that authenticates the members' calls and messages. */
-  readonly clusterKey?: string;
-  /** A file that is kept up to date with this member's metrics, in the format of Prometheus. */
-  readonly metrics?: string;
-}
-
 /** This much of the agent's standard error is kept, as the cause if it exits without a message. */
 const STDERR_CHARACTERS_MAX = 2000;
 
 /** V8's threads compile and collect garbage, of which an agent has too little for Node's four. */
 const V8_THREADS = '--v8-pool-size=2';
-
-/** The compiler checks that this has every option. */
-const OPTION_NAMES = {
-  dir: true,
-  output: true,
-  input: true,
-  create: true,
-  size: true,
-  rank: true,
-  join: true,
-  failFast: true,
-  run: true,
-  epoch: true,
-  workers: true,
-  timeoutMs: true,
-  laterTimeoutsMs: true,
-  maxAttempts: true,
-  retryOn: true,
-  retryDelaysMs: true,
-  maxFailures: true,
-  feedback: true,
-  memberTtlMs: true,
-  joinTimeoutMs: true,
-  clusterTimeoutMs: true,
-  renewIntervalMs: true,
-  lock: true,
-  shutdownGraceMs: true,
-  clusterKey: true,
-  metrics: true,
-  procedures: true,
-  onEvent: true,
-  signal: true,
-} satisfies Record<keyof JoinOptions, true>;
-
-/** A program may pass an object that has settings of its own too, so an unknown option is no error. */
-const warnOfUnknownOptions = (options: object): void => {
-  for (const name of Object.keys(options).filter((each) => !Object.hasOwn(OPTION_NAMES, each))) {
-    const meant = Object.keys(OPTION_NAMES).find((known) =>
-      known.toLowerCase().startsWith(name.toLowerCase().replaceAll('_', '')),
-    );
-    warnOfIgnored(
-      `join ignores the option ${name}${meant === undefined ? '' : `; it has ${meant}`}`,
-    );
-  }
-};
 
 const IDLE_LOOK_MS = 100;
 
@@ -182,40 +77,9 @@ const warnOfSecondMember = (options: JoinOptions<unknown>, { ended }: Cluster): 
 };
 
 const specOf = (options: JoinOptions<unknown>): JobSpec => {
-  const seconds = (ms: number | undefined): number | undefined =>
-    ms === undefined ? undefined : ms / 1000;
-  const list = (values: readonly unknown[] = []): string | undefined =>
-    values.length === 0 ? undefined : values.join(',');
-  const { timeoutMs, laterTimeoutsMs = [] } = options;
-  const flags: JobFlags = {
-    dir: options.dir,
-    output: options.output,
-    size: options.size,
-    rank: options.rank,
-    'run-id': options.run,
-    epoch: options.epoch,
-    workers: options.workers,
-    timeout:
-      timeoutMs === undefined ? undefined : list([timeoutMs, ...laterTimeoutsMs].map(seconds)),
-    'max-attempts': options.maxAttempts,
-    'retry-on': list(options.retryOn),
-    'retry-delay': list(options.retryDelaysMs?.map(seconds)),
-    'max-failures': options.maxFailures,
-    'member-ttl': seconds(options.memberTtlMs),
-    'join-timeout': seconds(options.joinTimeoutMs),
-    'cluster-timeout': seconds(options.clusterTimeoutMs),
-    'renew-interval': seconds(options.renewIntervalMs),
-    lock: options.lock,
-    'shutdown-grace': seconds(options.shutdownGraceMs),
-    'cluster-key': options.clusterKey,
-    metrics: options.metrics,
-    input: options.input,
-    join: options.join ?? (options.size === undefined && !isPlacedByLauncher(options)),
-    'fail-fast': options.failFast === true,
-    create: options.create === true,
-    feedback: options.feedback === true,
-  };
-  return { flags, operands: [] };
+  const flags = flagsOf(options) as JobFlags;
+  const join = flags.join ?? (options.size === undefined && !isPlacedByLauncher(options));
+  return { flags: { ...flags, join }, operands: [] };
 };
 
 class ProcessChannel implements AgentChannel {

@@ -1,0 +1,117 @@
+/** The options of `join`. One entry gives an option's type, its documentation and its flag of the agent. */
+import type { LockOption } from '../../base/records/lock-kinds.ts';
+import type { MemberOptions } from '../client/cluster.ts';
+import { warnOfIgnored } from '../client/operands.ts';
+import type { Procedures } from '../client/procedures.ts';
+import type { JobFlags } from '../options/job-spec.ts';
+
+/** Not `JobFlags`, which would bring the types of all commands into the published ones. */
+type Flags = Record<string, unknown>;
+/** Turns the value of an option into flags. `earlier` has the flags of the entries above it. */
+type Option<T> = (value: T | undefined, earlier: Flags) => Flags;
+
+const flag =
+  <T>(name: keyof JobFlags, convert = (value?: T): unknown => value): Option<T> =>
+  (value) => ({ [name]: convert(value) });
+
+const isTrue = (value?: boolean): boolean => value === true;
+const seconds = (ms?: number): number | undefined => (ms === undefined ? undefined : ms / 1000);
+const list = (values: readonly unknown[] = []): string | undefined =>
+  values.length === 0 ? undefined : values.join(',');
+
+const laterTimeouts: Option<readonly number[]> = (later, { timeout }) =>
+  timeout === undefined ? {} : { timeout: list([timeout, ...(later ?? []).map(seconds)]) };
+
+const OPTIONS = {
+  /** Coordination directory, on a file system that every member sees. */
+  dir: flag<string>('dir'),
+  /** The directory for the results of items. */
+  output: flag<string>('output'),
+  /** Directories, or files that list paths. Left out: the members publish the items. */
+  input: flag<string | readonly string[]>('input'),
+  /** Make both directories if absent. */
+  create: flag<boolean>('create', isTrue),
+  /**
+   * The number of members, who all meet before `join` resolves. Default: the number of tasks that a
+   * launcher such as mpirun, srun or torchrun has started. Without one, this member joins whoever is there.
+   */
+  size: flag<number>('size'),
+  /** Default: the launcher's rank, or else a race on the directory decides. */
+  rank: flag<number>('rank'),
+  /** Joins the members in the directory or begins alone, also under a launcher. Excludes `size`. */
+  join: flag<boolean>('join'),
+  /** Ends all members when one is lost or leaves. Their programs get an error from the next operation. */
+  failFast: flag<boolean>('fail-fast', isTrue),
+  /** The name under which the members meet. Default: the id of the launcher's job. */
+  run: flag<string>('run-id'),
+  /** Refuses any job but the one with this id. */
+  epoch: flag<string>('epoch'),
+  /** The most items that this member holds or waits for at once. */
+  workers: flag<number>('workers'),
+  /** An item that is not completed within this time is taken back. */
+  timeoutMs: flag<number>('timeout', seconds),
+  /** The time limits that an item gets in turn, each after an attempt that ran out of time. */
+  laterTimeoutsMs: laterTimeouts,
+  /** Attempts before an item counts as failed. */
+  maxAttempts: flag<number>('max-attempts'),
+  /** The failures that get another attempt. 'exit' stands for `item.fail`. Default: both. */
+  retryOn: flag<readonly ('exit' | 'timeout')[]>('retry-on', list),
+  /** The waits before the second attempt, the third and so on. The last value repeats. */
+  retryDelaysMs: flag<readonly number[]>('retry-delay', (delays) => list(delays?.map(seconds))),
+  /** Stops the job when this many items have failed for good, or this share: 100 or '10%'. */
+  maxFailures: flag<number | `${number}%`>('max-failures'),
+  /** Files that are left in `out` become items. */
+  feedback: flag<boolean>('feedback', isTrue),
+  /** A member that is silent for this long counts as dead. */
+  memberTtlMs: flag<number>('member-ttl', seconds),
+  /** How long the members wait for each other at the start. */
+  joinTimeoutMs: flag<number>('join-timeout', seconds),
+  /** How long one proof of the lock may take. */
+  clusterTimeoutMs: flag<number>('cluster-timeout', seconds),
+  /** 0: the lock is proved once, at the start. */
+  renewIntervalMs: flag<number>('renew-interval', seconds),
+  /** The kind of lock. Default: 'auto'. */
+  lock: flag<LockOption>('lock'),
+  /** How long held items may still be completed when the member ends. */
+  shutdownGraceMs: flag<number>('shutdown-grace', seconds),
+  /** A file with a secret that authenticates the members' calls and messages. */
+  clusterKey: flag<string>('cluster-key'),
+  /** A file that is kept up to date with this member's metrics, in the format of Prometheus. */
+  metrics: flag<string>('metrics'),
+};
+
+type Values = {
+  readonly [Name in keyof typeof OPTIONS]: NonNullable<Parameters<(typeof OPTIONS)[Name]>[0]>;
+};
+type RequiredName = 'dir' | 'output';
+
+/** The options of `join`. They are those of `flockstep agent`, with times in milliseconds. */
+export interface JoinOptions<P = Procedures>
+  extends MemberOptions<P>, Pick<Values, RequiredName>, Partial<Omit<Values, RequiredName>> {}
+
+export const flagsOf = (options: JoinOptions<unknown>): Flags => {
+  const flags: Flags = {};
+  for (const [name, toFlags] of Object.entries(OPTIONS) as [keyof Values, Option<unknown>][])
+    Object.assign(flags, toFlags(options[name], flags));
+  return flags;
+};
+
+/** The client handles these itself, so they have no flag. */
+const CLIENT_OPTIONS: Record<keyof MemberOptions, null> = {
+  procedures: null,
+  onEvent: null,
+  signal: null,
+};
+const NAMES = Object.keys({ ...OPTIONS, ...CLIENT_OPTIONS });
+
+/** A program may pass an object that has settings of its own too, so an unknown option is no error. */
+export const warnOfUnknownOptions = (options: object): void => {
+  for (const name of Object.keys(options).filter((each) => !NAMES.includes(each))) {
+    const meant = NAMES.find((known) =>
+      known.toLowerCase().startsWith(name.toLowerCase().replaceAll('_', '')),
+    );
+    warnOfIgnored(
+      `join ignores the option ${name}${meant === undefined ? '' : `; it has ${meant}`}`,
+    );
+  }
+};
