@@ -299,8 +299,9 @@ export class Cluster<P = any> {
    * and `communicator()`. If members join or are gone, the new ones repeat the round.
    *
    * Each state is stored, and the same program again goes on from it. It compares the first state, the text
-   * of `step`, `version`, and what earlier calls of `map` and `iterate` have returned. **It compares no
-   * variable, function or file that `step` uses.** Put those into `version`.
+   * of `step`, `version`, and what earlier calls of `map` and `iterate` have returned. With `compareCode: false`,
+   * the text of `step` does not count. **Other arguments or an edited main file only give a warning,** so put
+   * the data and the parameters into `version`.
    *
    * If `step` or `until` throws, every member gets an `IterationError`, and the stored state stays.
    *
