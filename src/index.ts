@@ -49,7 +49,7 @@ export type {
   RunSummary,
 } from './coordinator/members/events.ts';
 export type { Settlement } from './base/ports/workers.ts';
-export type { MasterCounters, RenewalCounters } from './runner/master/counters.ts';
+export type { MasterCounters, RenewalCounters } from './coordinator/lifecycle/counters.ts';
 export type { MasterPorts } from './base/ports/master.ts';
 export {
   qualificationOf,

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Calls } from '../../src/coordinator/rpc/index.ts';
-import type { MasterCounters } from '../../src/runner/master/counters.ts';
+import type { MasterCounters } from '../../src/coordinator/lifecycle/counters.ts';
 import { runMaster } from '../../src/runner/master/master.ts';
 import type { MasterOptions } from '../../src/runner/master/options.ts';
 import type { MasterEvent } from '../../src/coordinator/members/events.ts';

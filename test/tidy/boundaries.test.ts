@@ -8,7 +8,7 @@ import { projectFiles, projectRoot } from './files.ts';
 /** A file imports only from its own folder and from folders that stand before it here. */
 const GROUPS: Readonly<Record<string, string>> = {
   base: 'strings errors records ports async mounts template',
-  coordinator: 'members proof rpc wire group',
+  coordinator: 'members proof rpc wire group lifecycle',
   runner: 'commit ledger changes explore scheduler steering master',
   host: 'process fs inputs workers doctor fuzzing',
   jobs: 'store reader export batch site pipelines gc',

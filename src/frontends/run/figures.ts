@@ -5,7 +5,7 @@
  */
 import { NO_FIGURES, type Figures } from '../../display/text/metrics.ts';
 import type { Told } from '../../base/records/generated/told.ts';
-import type { MasterCounters } from '../../runner/master/counters.ts';
+import type { MasterCounters } from '../../coordinator/lifecycle/counters.ts';
 import type { MasterEvent } from '../../coordinator/members/events.ts';
 
 const PUBLISH_INTERVAL_MS = 5_000;

@@ -6,7 +6,7 @@
  *   shard 1   owner: rank 1   rank 0 knows its position, and reads it only to claim items there
  *
  * `knownPositions` covers every transaction that this master wrote, read or saw reported. Reports
- * may be stale, except when no master writes any more (runner/master/quiescence.ts).
+ * may be stale, except when no master writes any more (coordinator/lifecycle/quiescence.ts).
  */
 import {
   combineReports,

@@ -19,7 +19,7 @@ import {
   type LifecycleEvent,
   type MasterState,
   type StopRequest,
-} from './rules/lifecycle.ts';
+} from '../../coordinator/lifecycle/rules/lifecycle.ts';
 import { isAskedToStop } from './enter.ts';
 import { JobWork } from './job-work.ts';
 import { noFiles, type ProvedFiles } from '../../coordinator/proof/descriptors.ts';

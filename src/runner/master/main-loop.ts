@@ -11,13 +11,17 @@ import { hasReadOwnShards, type WorkReport } from '../ledger/rules/shard-owners.
 import { HEARTBEAT_MS } from '../../base/records/limits.ts';
 import { BUSY_POLL_MS, nextPollMs, type Pace } from '../../coordinator/members/rules/pace.ts';
 import type { View } from '../../base/records/record-kinds.ts';
-import { isLeaving, stopOf, type StopRequest } from './rules/lifecycle.ts';
+import {
+  isLeaving,
+  stopOf,
+  type StopRequest,
+} from '../../coordinator/lifecycle/rules/lifecycle.ts';
 import { allLeave } from '../../coordinator/members/rules/view-change.ts';
 import { PollBackoff } from '../../coordinator/members/poll-backoff.ts';
 import type { RootBell } from '../../coordinator/members/bell.ts';
 import { largeViewPollMsOf, paceOf } from '../../coordinator/members/pace.ts';
 import { ROOT_SILENT_MS } from '../../coordinator/rpc/index.ts';
-import { Quiescence } from './quiescence.ts';
+import { Quiescence } from '../../coordinator/lifecycle/quiescence.ts';
 import type { Renewal } from '../../coordinator/proof/renewal.ts';
 import { busyOfAll } from '../scheduler/work-status.ts';
 import { prefetchRegisters } from '../../coordinator/members/parallel-reads.ts';

@@ -3,7 +3,7 @@ import type { MasterOptions } from './options.ts';
 import type { ShardState } from '../ledger/rules/ledger.ts';
 import type { MasterPorts } from '../../base/ports/master.ts';
 import type { MemberControl, ViewMembership } from '../../coordinator/members/membership.ts';
-import type { MasterCounters } from './counters.ts';
+import type { MasterCounters } from '../../coordinator/lifecycle/counters.ts';
 import type { Exploring } from './exploring.ts';
 import type { CallsControl } from '../../coordinator/rpc/index.ts';
 import type { MemberHooks } from '../../coordinator/group/member-link.ts';

@@ -20,7 +20,7 @@ import type { Frame, View } from '../../base/records/record-kinds.ts';
 import { plural } from '../../base/strings/words.ts';
 import { endsJob } from '../../coordinator/members/rules/view-change.ts';
 import { describeMember, rankIn } from '../../coordinator/members/rules/view.ts';
-import { renewalCountersOf, type MasterCounters } from './counters.ts';
+import { renewalCountersOf, type MasterCounters } from '../../coordinator/lifecycle/counters.ts';
 import { timeLimitReason, outcomeErrorOf } from './deadline.ts';
 import { isAskedToStop } from './enter.ts';
 import { MasterLifecycle } from './lifecycle.ts';

@@ -22,7 +22,7 @@ import { stateOfView, type OpenedView, type RequestState } from '../steering/rul
 import type { SteeredLedger } from '../steering/target.ts';
 import type { JobWork } from './job-work.ts';
 import type { Membership } from './membership.ts';
-import type { LifecycleEvent, MasterState } from './rules/lifecycle.ts';
+import type { LifecycleEvent, MasterState } from '../../coordinator/lifecycle/rules/lifecycle.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
 import { FOR_PEOPLE } from '../../base/ports/log.ts';
 

@@ -16,7 +16,7 @@ import {
 import { isFollower, shareOf } from '../../base/records/items/input-share.ts';
 import { largeViewBeatMs } from '../../coordinator/members/rules/pace.ts';
 import type { View } from '../../base/records/record-kinds.ts';
-import { isLeaving, stopOf } from './rules/lifecycle.ts';
+import { isLeaving, stopOf } from '../../coordinator/lifecycle/rules/lifecycle.ts';
 import { endsJob } from '../../coordinator/members/rules/view-change.ts';
 import {
   isPayloadStatistics,

@@ -3,7 +3,7 @@
  * otherwise at a low rate.
  */
 import { isSameReport, type WorkReport } from '../ledger/rules/shard-owners.ts';
-import { stopOf } from './rules/lifecycle.ts';
+import { stopOf } from '../../coordinator/lifecycle/rules/lifecycle.ts';
 import { BUSY_POLL_MS } from '../../coordinator/members/rules/pace.ts';
 import type { Ledger } from '../ledger/ledger.ts';
 import type { MasterLifecycle } from './lifecycle.ts';

@@ -11,7 +11,7 @@ import {
   STOP_REQUESTS,
   type LifecycleEvent,
   type MasterState,
-} from '../../../src/runner/master/rules/lifecycle.ts';
+} from '../../../src/coordinator/lifecycle/rules/lifecycle.ts';
 
 type Step = typeof stepMaster;
 

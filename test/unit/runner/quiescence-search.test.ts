@@ -16,7 +16,7 @@ import {
   type Ballot,
   type RootGate,
   type Vote,
-} from '../../../src/runner/master/rules/quiescence.ts';
+} from '../../../src/coordinator/lifecycle/rules/quiescence.ts';
 
 const SHARD = 1;
 const MASTERS = [0, 1, 2] as const;

@@ -10,7 +10,7 @@ import {
   type RootGate,
   type OwnState,
   type Vote,
-} from '../../../src/runner/master/rules/quiescence.ts';
+} from '../../../src/coordinator/lifecycle/rules/quiescence.ts';
 
 const A = 'a'.repeat(64);
 const B = 'b'.repeat(64);

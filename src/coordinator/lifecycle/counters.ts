@@ -1,6 +1,6 @@
 /** The counters of a master's renewals and calls. */
-import type { CallCounters } from '../../coordinator/rpc/index.ts';
-import type { RenewalTotals } from '../../coordinator/proof/prover.ts';
+import type { CallCounters } from '../rpc/index.ts';
+import type { RenewalTotals } from '../proof/prover.ts';
 
 /** The renewals of the lock's proof, summed over all views of a master. */
 export interface RenewalCounters {

@@ -14,9 +14,9 @@ import {
 } from './rules/quiescence.ts';
 import type { Frame } from '../../base/records/record-kinds.ts';
 import type { Random } from '../../base/ports/random.ts';
-import type { QuiescenceProof } from '../../coordinator/members/events.ts';
-import type { Peers } from '../../coordinator/members/peers.ts';
-import type { OwnRegister } from '../../coordinator/members/register.ts';
+import type { QuiescenceProof } from '../members/events.ts';
+import type { Peers } from '../members/peers.ts';
+import type { OwnRegister } from '../members/register.ts';
 
 export interface QuiescenceContext {
   readonly rank: number;
