@@ -2419,7 +2419,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'time-limit-stops-a-job-that-is-over',
-    file: 'runner/master/main-loop.ts',
+    file: 'runner/master/view-work.ts',
     text: 'return pending + leased + committing === 0;',
     replacement: 'return false;',
     tests: ['model/time-limits'],

@@ -60,23 +60,27 @@ export interface CallPorts {
   readonly outbox: (epoch: string, endpoint: string, peer: string) => JournalFiles;
 }
 
+/** The ports of a member that answers calls. */
+export interface MemberPorts extends ControlPorts {
+  readonly calls: CallPorts;
+  /**
+   * Draws the incarnation as which a dropped master joins again. `workers` and `corpus` are then
+   * called once more, and must make new objects. Without this port, a dropped master ends.
+   */
+  readonly nextIncarnation?: () => string;
+}
+
 /**
  * The files, locks, clock and workers of one master. `openHost` makes them, and a program passes
  * them to `runMaster` unchanged.
  */
-export interface MasterPorts extends ControlPorts {
-  readonly calls: CallPorts;
+export interface MasterPorts extends MemberPorts {
   readonly workers: (epoch: string, incarnation: string) => WorkerPool;
   readonly corpus: (epoch: string) => CorpusPort;
   /** Needed only by a job that explores. */
   readonly children?: () => ChildrenPort;
   /** Present if the exploration exchanges inputs with AFL++. */
   readonly hybrid?: (context: HybridContext) => HybridPort;
-  /**
-   * Draws the incarnation as which a dropped master joins again. `workers` and `corpus` are then
-   * called once more, and must make new objects. Without this port, a dropped master ends.
-   */
-  readonly nextIncarnation?: () => string;
   /** The scripts and binaries that the command names, with their digests. Default: none. */
   readonly programs?: () => Promise<readonly Program[]>;
   /**

@@ -9,7 +9,7 @@ import {
 } from '../rpc/index.ts';
 import type { ViewMembership } from '../members/membership.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
-import type { MasterPorts } from '../../base/ports/master.ts';
+import type { MemberPorts } from '../../base/ports/master.ts';
 import type { View } from '../../base/records/record-kinds.ts';
 
 export interface MemberLink {
@@ -34,7 +34,7 @@ export interface MemberHooks {
 }
 
 type Start = ViewMembership & {
-  readonly ports: MasterPorts;
+  readonly ports: MemberPorts;
   readonly control: { readonly member?: MemberHooks };
 };
 

@@ -13,16 +13,11 @@ import {
   type OwnState,
 } from './rules/quiescence.ts';
 import type { Frame } from '../../base/records/record-kinds.ts';
-import type { Random } from '../../base/ports/random.ts';
 import type { QuiescenceProof } from '../members/events.ts';
-import type { Peers } from '../members/peers.ts';
-import type { OwnRegister } from '../members/register.ts';
+import type { ViewMembership } from '../members/membership.ts';
 
-export interface QuiescenceContext {
-  readonly rank: number;
-  readonly own: OwnRegister;
-  readonly peers: Peers;
-  readonly random: Random;
+/** What a ballot needs of the work. */
+export interface BallotWork {
   readonly positions: () => readonly number[];
   /** True if a member reports having read its shards up to `positions`. */
   readonly hasRead: (rank: number) => boolean;
@@ -31,6 +26,8 @@ export interface QuiescenceContext {
   readonly idle: () => boolean;
   readonly setFrozen: (frozen: boolean) => void;
 }
+
+type QuiescenceContext = BallotWork & Pick<ViewMembership, 'rank' | 'own' | 'peers' | 'ports'>;
 
 export class Quiescence {
   private readonly context: QuiescenceContext;
@@ -75,14 +72,14 @@ export class Quiescence {
 
   /** Steps until the state stops changing, so that a root without peers finishes in one call. */
   private stepAsRoot(self: OwnState): QuiescenceProof | null {
-    const { own, peers, random } = this.context;
+    const { own, peers, ports } = this.context;
     const views = peers.ranks.map((rank) =>
       peerStateOf(rank, peers.frame(rank), this.context.hasRead(rank) ? self.ledger : ''),
     );
     let before: RootGate['state'];
     do {
       before = this.root.state;
-      const step = stepRoot(this.root, self, views, random.hex(32));
+      const step = stepRoot(this.root, self, views, ports.random.hex(32));
       this.root = step.gate;
       if (step.freeze !== undefined) this.context.setFrozen(step.freeze);
       if (step.ballot !== undefined) {

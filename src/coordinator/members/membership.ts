@@ -8,7 +8,6 @@ import {
   messageOf,
   wrapFileError,
   isProgrammingError,
-  type ErrorCode,
 } from '../../base/errors/errors.ts';
 import { boundedBy } from '../../base/async/containment.ts';
 import { sealRecord } from '../../base/records/envelope.ts';
@@ -76,8 +75,9 @@ export class FirstError {
     return this.first;
   }
 
-  set(thrown: unknown): void {
-    if (this.first !== null) return;
+  /** Returns the first error, which may be an earlier one. */
+  set(thrown: unknown): FlockstepError {
+    if (this.first !== null) return this.first;
     const error = wrapFileError(thrown);
     if (isFlockstepError(error)) this.first = error;
     else if (isProgrammingError(error))
@@ -87,6 +87,7 @@ export class FirstError {
       this.first = new FlockstepError(code, messageOf(error), { cause: error });
     }
     this.listener(this.first);
+    return this.first;
   }
 
   /** Sets the listener for the first error. Calls it at once if that error has already occurred. */
@@ -126,13 +127,24 @@ export const shutdownStep = async (
   }
 };
 
+export const publishFailure = (
+  own: OwnRegister,
+  { code, message }: FlockstepError,
+  failedGeneration: string,
+  lifecycle: 'stopping' | 'failed',
+): void => {
+  own.update({ failure: { failedGeneration, code, text: boundedText(message) }, lifecycle });
+  own.flush();
+};
+
 /**
  * Writes the view's abort record. It is create-once, so the first cause wins [P-80]. The write has
  * a time limit, so an unresponsive directory cannot delay the exit.
  */
 export const recordAbort = (
   membership: ViewMembership,
-  cause: { failedGeneration: string; code: ErrorCode; message: string },
+  cause: FlockstepError,
+  failedGeneration: string,
 ): Promise<void> => {
   const { ports, view, incarnation, rank } = membership;
   const record = sealRecord({
@@ -141,7 +153,7 @@ export const recordAbort = (
     view: view.view,
     incarnation,
     rank,
-    failedGeneration: cause.failedGeneration,
+    failedGeneration,
     code: cause.code,
     text: boundedText(cause.message),
   });

@@ -1,5 +1,5 @@
 /** The interface of this folder, and the only file of it that other folders import. */
-export { checker, controlProcedures } from './control.ts';
+export { checker, type ControlHooks, controlProcedures } from './control.ts';
 export { rankOfEndpoint } from './folders.ts';
 export { describeJournal, describeLife, describeOutbox } from './inspect/journal.ts';
 export { bellFacts, describeCall, describeReply } from './inspect/mail.ts';

@@ -44,7 +44,7 @@ const explorationWords = ({ explore }: SharedConfiguration): string[] =>
  * Hosts may give their items different amounts of memory, so a single amount does not count. A list does,
  * because the ledger stores an item's position in it.
  */
-const retriesOf = (configuration: Partial<SharedConfiguration>): unknown[] => {
+const retriesOf = (configuration: SharedConfiguration): unknown[] => {
   const { retryOn, retryDelaysMs = [], enforceMemory = false } = configuration;
   const { memoryPerItemBytes: memory = [] } = configuration;
   return [retryOn?.toSorted(), retryDelaysMs, enforceMemory, memory.length > 1 ? memory : []];
@@ -71,16 +71,3 @@ export const configurationDigest = (configuration: SharedConfiguration): string 
     'the options for retries and memory': retriesOf(configuration),
   });
 };
-
-/** The digest for masters that only prove the lock. It never matches that of a job's masters. */
-export const qualificationDigest = (configuration: {
-  readonly renewals: number;
-  readonly memberTtlMs: number;
-  readonly clusterTimeoutMs: number;
-}): string =>
-  optionsDigest({
-    '--member-ttl': configuration.memberTtlMs,
-    '--cluster-timeout': configuration.clusterTimeoutMs,
-    '--renew': configuration.renewals,
-    'the options for retries and memory': retriesOf({}),
-  });

@@ -7,28 +7,12 @@
  * if the file system hangs.
  */
 import type { Clock } from '../../base/ports/clock.ts';
-import type { FlockstepError } from '../../base/errors/errors.ts';
 import { graceWithin, measuringMs, reserveMs, DurationEstimate } from './rules/deadline.ts';
 import type { MasterControl, Membership } from './membership.ts';
 import type { MasterOptions } from './options.ts';
-import type { MasterOutcome } from '../../coordinator/members/events.ts';
+import { TimeUp } from './outcome.ts';
 
 const CHECK_MS = 1_000;
-
-/** Abort reason that distinguishes the time limit from other requests to leave. */
-export class TimeUp {
-  readonly why: string;
-
-  constructor(why: string) {
-    this.why = why;
-  }
-}
-
-type Requests = Partial<Pick<MasterControl, 'leave' | 'drain'>>;
-
-/** Describes the time limit that made this master leave, or returns '' if none did. */
-export const timeLimitReason = ({ leave, drain }: Requests): string =>
-  [leave?.reason, drain?.reason].find((reason) => reason instanceof TimeUp)?.why ?? '';
 
 /** Whether the time limit, and not a user, made this master kill its commands. */
 export const isTimeUp = ({ now }: Pick<MasterControl, 'now'>): boolean =>
@@ -39,17 +23,6 @@ export const measuringMsOf = ({ options, control, ports }: Membership): number =
   const { maxTime, killGraceMs = 0 } = options;
   const leftMs = (control.endsAtMs ?? Infinity) - ports.clock.now();
   return measuringMs(killGraceMs, maxTime === undefined ? null : { totalMs: maxTime.ms, leftMs });
-};
-
-/** The error of a master's outcome. An interruption names the time limit, if that has caused it. */
-export const outcomeErrorOf = (
-  { code, message, details: { stoppedBefore } }: FlockstepError,
-  control: Requests,
-): MasterOutcome['error'] => {
-  const why = timeLimitReason(control);
-  if (code !== 'E_INTERRUPTED' || why === '') return { code, message };
-  const stopped = stoppedBefore === undefined ? message : `stopped in time before ${stoppedBefore}`;
-  return { code, message: `${stopped} (${why})` };
 };
 
 export interface TimeLimitedControl {

@@ -30,27 +30,29 @@ import { Lifetime } from '../../base/async/lifetime.ts';
 import { lockOfView, probeAtStart, type LocalLock } from '../../coordinator/proof/lock-kind.ts';
 import { Probationer } from '../../coordinator/proof/probationer.ts';
 import { VIEW, type View } from '../../base/records/record-kinds.ts';
-import { FirstError, type ViewMembership } from '../../coordinator/members/membership.ts';
-import type { MasterControl } from './membership.ts';
+import {
+  FirstError,
+  type ViewMembership,
+  publishFailure,
+} from '../../coordinator/members/membership.ts';
+import type { LifecycleControl } from './context.ts';
 import type { MembershipOptions } from '../../coordinator/members/options.ts';
 import { type MasterOutcome, stoppedEarly } from '../../coordinator/members/events.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';
 import { paceOf } from '../../coordinator/members/pace.ts';
 import { RetryPolicy, retryingPorts, withRetry } from '../../base/async/retry-policy.ts';
-import { PeerRegister, peersOf } from '../../coordinator/members/peers.ts';
+import { PeerRegister, peersOf, type Peers } from '../../coordinator/members/peers.ts';
 import { OwnRegister } from '../../coordinator/members/register.ts';
 import { rendezvous, type Joined } from '../../coordinator/members/rendezvous.ts';
-import type { RequestFollower } from '../steering/follower.ts';
 import { readRecord } from '../../base/async/record-reader.ts';
 import { LOCK_TEXTS } from '../../base/records/lock-texts.ts';
-import { isSeenEviction } from '../ledger/shard/errors.ts';
-import { outcomeErrorOf } from './deadline.ts';
 import { latestViewNumber } from '../../coordinator/members/rules/view.ts';
+import { failedOutcome } from './outcome.ts';
 
 export interface Entry<O extends MembershipOptions, P extends ControlPorts> {
   readonly options: O;
   readonly ports: P;
-  readonly control: MasterControl;
+  readonly control: LifecycleControl;
   /** Digest of the options that all masters of the run must share [P-24]. */
   readonly configuration: string;
   /** Fingerprint of the cluster key, or '' without one. */
@@ -59,10 +61,14 @@ export interface Entry<O extends MembershipOptions, P extends ControlPorts> {
   readonly isolatedCode?: ErrorCode;
   /** The ports may serve another incarnation, so the caller closes them (`closePorts`). */
   readonly keepsPorts?: boolean;
-  /** See `Membership`. */
+  /** See `MemberContext`. */
   readonly isReturning?: boolean;
-  /** Absent for a master that no user steers. */
-  readonly requests?: RequestFollower;
+  /** Reads the requests of users while the master waits for a view. */
+  readonly requests?: {
+    begin(ports: ControlPorts): Promise<void>;
+    refreshIfDue(ports: ControlPorts): Promise<void>;
+    checkNotStopped(ports: ControlPorts): Promise<void>;
+  };
   /** See `RendezvousContext`. */
   readonly beforeFounding?: (latest: View | null) => Promise<void>;
 }
@@ -76,14 +82,6 @@ export type MembershipOf<O extends MembershipOptions, P extends ControlPorts> = 
 interface NoViewOutcome extends MasterOutcome {
   readonly summary: null;
 }
-
-const noViewOutcome = (error: FlockstepError, control: MasterControl): NoViewOutcome => ({
-  exitCode: error.exitCode,
-  error: outcomeErrorOf(error, control),
-  ...(isSeenEviction(error) && { othersGoOn: true }),
-  rank: null,
-  summary: null,
-});
 
 /** Enters a view and calls `run` as its member. */
 export const enterView = async <O extends MembershipOptions, P extends ControlPorts, T>(
@@ -99,9 +97,9 @@ export const enterView = async <O extends MembershipOptions, P extends ControlPo
   let own: OwnRegister | null = null;
   const heartbeatStop = new AbortController();
   const { memberTtlMs } = options;
-  const patience = new RetryPolicy({ clock, log, memberTtlMs, signal: heartbeatStop.signal });
+  const retryPolicy = new RetryPolicy({ clock, log, memberTtlMs, signal: heartbeatStop.signal });
   const ports = {
-    ...retryingPorts(given.ports, patience),
+    ...retryingPorts(given.ports, retryPolicy),
     clock,
     wakeup: lifetime.wakeup(given.ports.wakeup),
     reach: reachBoth(given.ports.reach, carrier),
@@ -124,12 +122,7 @@ export const enterView = async <O extends MembershipOptions, P extends ControlPo
       lifecycle: 'qualifying',
       decision: null,
     });
-    const peers = peersOf(
-      view,
-      incarnation,
-      (peer) => new PeerRegister(ports.directory, clock, peer, carrier),
-    );
-    carrier.follow(peers);
+    const peers = followPeers(ports, own, view);
     const membership = {
       options,
       ports,
@@ -144,17 +137,33 @@ export const enterView = async <O extends MembershipOptions, P extends ControlPo
       clusterKey,
       isReturning: given.isReturning === true,
     };
-    void runHeartbeat(membership, patience, heartbeatStop.signal);
+    void runHeartbeat(membership, retryPolicy, heartbeatStop.signal);
     return await run(membership, failure);
-  } catch (error) {
-    failure.set(error);
-    return noViewOutcome(publishFailure(failure, own), entry.control);
+  } catch (thrown) {
+    const error = failure.set(thrown);
+    // The peers that wait for this master report the cause.
+    if (own !== null) publishFailure(own, error, '0', 'failed');
+    return { ...failedOutcome(error, control), rank: null, summary: null };
   } finally {
     heartbeatStop.abort();
     lifetime.end();
     own?.close();
     if (given.keepsPorts !== true) closePorts(ports);
   }
+};
+
+/** The peers of a view. Those that are `known` keep their register readers and timers. */
+export const followPeers = (
+  { directory, clock, incarnation }: ControlPorts,
+  { carrierControl }: OwnRegister,
+  view: View,
+  known?: Peers,
+): Peers => {
+  const registerOf = (peer: string): PeerRegister =>
+    known?.of(peer) ?? new PeerRegister(directory, clock, peer, carrierControl);
+  const peers = peersOf(view, incarnation, registerOf);
+  carrierControl?.follow(peers);
+  return peers;
 };
 
 export const closePorts = (ports: ControlPorts): void => {
@@ -195,7 +204,7 @@ const withMountHint = (
   return new FlockstepError(code, boundedWith(error.message, `; ${why}`), { cause: error });
 };
 
-export const isAskedToStop = ({ drain, now, leave }: MasterControl): boolean =>
+export const isAskedToStop = ({ drain, now, leave }: LifecycleControl): boolean =>
   drain.aborted || now.aborted || leave?.aborted === true;
 
 /** A failed probe does not end a founding master yet, so that its peers learn the cause in the proof. */
@@ -230,19 +239,6 @@ const joinsByNames = async ({
 const checkFitToJoin = (options: MembershipOptions, observation: LocalObservation): void => {
   if (options.join === undefined || observation.localError === '') return;
   throw new FlockstepError(observation.localCode ?? 'E_NOT_QUALIFIED', observation.localError);
-};
-
-/**
- * Publishes the failure of a master that never joined a view, so that waiting peers can report it.
- */
-const publishFailure = (failure: FirstError, own: OwnRegister | null): FlockstepError => {
-  const error = failure.error ?? new FlockstepError('E_INVARIANT', 'ended without a cause');
-  own?.update({
-    lifecycle: 'failed',
-    failure: { failedGeneration: '0', code: error.code, text: boundedText(error.message) },
-  });
-  own?.flush();
-  return error;
 };
 
 /** Created by every master at its start, so that no master looks up an absent name [P-2]. */
@@ -344,7 +340,7 @@ const SLOW_HEARTBEAT_STATES: ReadonlySet<string> = new Set(['running', 'draining
 /** Writes heartbeats independently of the main loop, which may be waiting for something else. */
 const runHeartbeat = async (
   { options, ports, own, view }: ViewMembership,
-  patience: RetryPolicy,
+  retryPolicy: RetryPolicy,
   signal: AbortSignal,
 ): Promise<void> => {
   while (!signal.aborted) {
@@ -356,6 +352,6 @@ const runHeartbeat = async (
     await ports.clock.sleep(beatMs, signal);
     if (signal.aborted) return;
     own.beat();
-    patience.logSlowCalls();
+    retryPolicy.logSlowCalls();
   }
 };

@@ -41,29 +41,13 @@ import { usesOut } from '../../base/template/expansion.ts';
 import { locksOfKind } from '../../base/ports/locks.ts';
 import { handledElsewhere } from '../../base/errors/expected-failures.ts';
 import type { Share } from '../../base/records/items/input-share.ts';
+import type { MasterLifecycle } from './lifecycle.ts';
+import { stopOf } from '../../coordinator/lifecycle/rules/lifecycle.ts';
 
 type Bring = NonNullable<WorkerEvents['bring']>;
 
 /** The round and selection that root chose for this run. */
 type Run = JobRound & { readonly selection: number };
-
-export interface JobWorkContext {
-  /** The membership in this master's first view. */
-  readonly firstMembership: Membership;
-  /** See WorkContext. */
-  readonly awaitValidProof: () => Promise<void>;
-  readonly hasValidProof: () => boolean;
-  readonly awaitMayStart: () => Promise<void>;
-  /** Resolves once the requests that were stored before the view opened are in the ledger. */
-  readonly awaitRequests: () => Promise<void>;
-  readonly fatal: (error: unknown) => void;
-  /** Stops the whole job after the running commands. */
-  readonly stop: () => void;
-  /** True while new commands may start. */
-  readonly isOpen: () => boolean;
-  /** True once running commands are being killed. */
-  readonly isKilling: () => boolean;
-}
 
 /** What a master has once the job is open. */
 interface OpenJob extends Explorers {
@@ -88,7 +72,16 @@ export class JobWork {
   opened: OpenJob | null = null;
   /** Recent failures of all members. Filled only while this master is root. */
   readonly failures = new LatestFailures();
-  private readonly context: JobWorkContext;
+  private readonly firstMembership: Membership;
+  private readonly lifecycle: MasterLifecycle;
+  /** The parts of the job reach the master through these. See `WorkContext`. */
+  private readonly hooks = {
+    awaitValidProof: (): Promise<void> => this.lifecycle.awaitValidProof(),
+    hasValidProof: (): boolean => this.lifecycle.hasValidProof,
+    awaitMayStart: (): Promise<void> => this.lifecycle.awaitMayStart(),
+    fatal: (error: unknown): void => this.lifecycle.fatal(error),
+    stop: (): void => this.lifecycle.dispatch({ kind: 'stop-requested', stopRequest: 'drain' }),
+  };
   /** Resolves once the workers can run commands, or at once if they start on demand. */
   private poolReady: Promise<unknown> = Promise.resolve();
   /** Resolves when the job is open. */
@@ -110,10 +103,11 @@ export class JobWork {
   private readonly changes: Changes;
   private readonly notices: StartNotices;
 
-  constructor(context: JobWorkContext) {
-    this.context = context;
-    this.changes = new Changes(context.firstMembership, context.fatal, () => this.parts.run);
-    this.notices = new StartNotices(context.firstMembership);
+  constructor(firstMembership: Membership, lifecycle: MasterLifecycle) {
+    this.firstMembership = firstMembership;
+    this.lifecycle = lifecycle;
+    this.changes = new Changes(firstMembership, this.hooks.fatal, () => this.parts.run);
+    this.notices = new StartNotices(firstMembership);
   }
 
   /** For callers that run only once the job is open. */
@@ -129,7 +123,7 @@ export class JobWork {
 
   startWorkers(): void {
     if (this.pool !== null) return;
-    const { ports, view, incarnation, control } = this.context.firstMembership;
+    const { ports, view, incarnation, control } = this.firstMembership;
     const pool = ports.workers(view.epoch, incarnation);
     this.pool = pool;
     const started = pool.startsOnDemand === true ? null : this.startPool(pool);
@@ -144,15 +138,15 @@ export class JobWork {
   private starterOnDemand(pool: WorkerPool): (() => void) | undefined {
     const onFailure = (error: unknown): void => {
       // A launcher's signal to all processes ends a worker host that is still booting.
-      if (isProgrammingError(error) || !isAskedToStop(this.context.firstMembership.control))
-        this.context.fatal(error);
+      if (isProgrammingError(error) || !isAskedToStop(this.firstMembership.control))
+        this.hooks.fatal(error);
     };
     if (pool.startsOnDemand !== true) return undefined;
     return () => void this.startPool(pool).catch(onFailure);
   }
 
   private startPool(pool: WorkerPool): Promise<void> {
-    const { control } = this.context.firstMembership;
+    const { control } = this.firstMembership;
     return pool.start({
       ready: (worker) => {
         if (this.opened === null) this.readyEarly.push(worker);
@@ -167,8 +161,9 @@ export class JobWork {
       follow: async (calls) => (await this.mapsOpen.promise).follow(calls),
       died: (reason, cause) => {
         // If an immediate stop was requested, the worker process was killed on purpose.
-        const code = this.context.isKilling() ? 'E_INTERRUPTED' : 'E_WORKERS';
-        this.context.fatal(
+        const isKilling = control.now.aborted || stopOf(this.lifecycle.state) === 'now';
+        const code = isKilling ? 'E_INTERRUPTED' : 'E_WORKERS';
+        this.hooks.fatal(
           cause ?? new FlockstepError(code, `the process that runs the commands ended: ${reason}`),
         );
       },
@@ -183,7 +178,7 @@ export class JobWork {
       this.opened.run = run;
       // A root that never had the job open has begun a new selection, which lacks this master's
       // inputs.
-      if (isOtherSelection && this.hasBegun) this.scan({ rank: 0, size: 1 });
+      if (isOtherSelection && this.lifecycle.hasBegun) this.scan({ rank: 0, size: 1 });
       return;
     }
     const { options, ports, incarnation, view, control } = membership;
@@ -209,7 +204,7 @@ export class JobWork {
         ...(options.feedback ? { filesOf: (...result) => corpus.resultFiles(...result) } : {}),
         ...this.heldCancels(corpus),
         isFirstView: view.cause.kind === 'founded',
-        mayPublish: this.context.hasValidProof,
+        mayPublish: this.hooks.hasValidProof,
         batchDelayMs: () => this.opened?.work.batchDelayMs ?? 0,
         // The failure limit counts failures in the ledger, so with a limit they must not be
         // delayed.
@@ -235,15 +230,11 @@ export class JobWork {
       markRefused: (text) => markRefused(directory, view.epoch, this.parts.run.selection, text),
       attempts: control.attempts,
       dependencies: this.changes.recording,
-      awaitValidProof: this.context.awaitValidProof,
-      hasValidProof: this.context.hasValidProof,
-      awaitMayStart: this.context.awaitMayStart,
-      isSilent: () => this.context.firstMembership.own.isSilent,
+      ...this.hooks,
+      isSilent: () => this.firstMembership.own.isSilent,
       isTimeUp: () => isTimeUp(control),
       warn: (text, switches = {}) => ports.log.warn(switches, text),
-      stop: this.context.stop,
       nudge: () => ports.wakeup.nudge(),
-      fatal: this.context.fatal,
     });
     const mapCalls = this.mapCallsOf(work, ledger, corpus);
     this.opened = { ledger, work, run, mapCalls, ...explorers };
@@ -253,13 +244,13 @@ export class JobWork {
 
   private mapCallsOf(work: Work, ledger: Ledger, corpus: CorpusPort): MapCalls | null {
     if (work.slots.wants === null) return null;
-    const { options, ports, resumed: isResumed } = this.context.firstMembership;
+    const { options, ports, resumed: isResumed } = this.firstMembership;
     const patienceMs = contentTimeoutMs(options.memberTtlMs);
     return new MapCalls(work, { corpus, ledger, clock: ports.clock, patienceMs, isResumed });
   }
 
   private heldCancels(corpus: CorpusPort): Pick<SelectorOptions, 'heldCancels' | 'onHeldCancel'> {
-    const { ports, requests, view } = this.context.firstMembership;
+    const { ports, requests, view } = this.firstMembership;
     let held: ReturnType<typeof readHeldCancels> | undefined;
     return {
       heldCancels: () => {
@@ -272,7 +263,7 @@ export class JobWork {
   }
 
   private openWorkload(ledger: Ledger, corpus: CorpusPort): Explorers & { workload: Workload } {
-    const { firstMembership, hasValidProof } = this.context;
+    const { firstMembership, hooks } = this;
     const { options } = firstMembership;
     const hasStages = usesOut(options) || corpus.isStep?.() === true;
     if (options.explore === undefined) {
@@ -283,11 +274,11 @@ export class JobWork {
     invariant(exploring !== undefined, 'a master that explores has the code for it');
     const explorer = new exploring.Explorer(this.explorerContext(options.explore, ledger, corpus));
     const work = (): Work | null => this.opened?.work ?? null;
-    const hybrid = hybridOf({ ...this.context, exploring, explorer, corpus, work });
+    const hybrid = hybridOf({ ...hooks, firstMembership, exploring, explorer, corpus, work });
     const workload = new exploring.Exploration({
       options,
       ledger,
-      hasValidProof,
+      hasValidProof: hooks.hasValidProof,
       explorer,
       hybrid,
       measuringMs: () => measuringMsOf(firstMembership),
@@ -300,7 +291,7 @@ export class JobWork {
     ledger: Ledger,
     corpus: CorpusPort,
   ): ExplorerContext {
-    const { firstMembership, awaitValidProof, stop, fatal } = this.context;
+    const { firstMembership } = this;
     const { options, ports, incarnation, view } = firstMembership;
     const { workers } = options;
     if (ports.children === undefined)
@@ -315,15 +306,13 @@ export class JobWork {
       corpus,
       ledger,
       children: ports.children(),
-      awaitValidProof,
+      ...this.hooks,
       onEntry: newBugEvents(firstMembership),
       isListed: () => this.isListed,
       onAdopted: (count) => {
         this.parts.work.counters.adopted += count;
       },
       warn: (text) => ports.log.warn({}, text),
-      stop,
-      fatal,
     };
   }
 
@@ -332,14 +321,13 @@ export class JobWork {
     this.load ??= (async () => {
       const { ledger, work } = this.parts;
       await this.recover(ledger);
-      if (this.context.firstMembership.ports.versions !== undefined)
-        await this.changes.load(ledger);
+      if (this.firstMembership.ports.versions !== undefined) await this.changes.load(ledger);
       this.notices.load(ledger, this.parts.run);
       work.imports.enterJob();
       await this.poolReady;
       this.isLoaded = true;
-      if (this.context.isOpen()) work.setHold('view', false);
-      this.context.firstMembership.ports.wakeup.nudge();
+      if (this.lifecycle.state.mayStart) work.setHold('view', false);
+      this.firstMembership.ports.wakeup.nudge();
     })();
     // Callers that await the promise handle the rejection.
     this.load.catch(handledElsewhere);
@@ -349,12 +337,12 @@ export class JobWork {
   private recover(ledger: Ledger): Promise<void> {
     const recovered = ledger.recover();
     const states = recovered.then(() => ledger.states(), handledElsewhere);
-    this.context.firstMembership.control.onLedger?.(states.then((read) => read ?? []));
+    this.firstMembership.control.onLedger?.(states.then((read) => read ?? []));
     return recovered;
   }
 
   /** Called when `view` is proved: moves the ledger into it and resumes work. */
-  resume(view: View): void {
+  resume(view: View, awaitRequests: () => Promise<void>): void {
     const { ledger, work, run, mapCalls, explorer, hybrid } = this.parts;
     const members = view.members.map((member) => member.incarnation);
     if (ledger.view !== view.view)
@@ -375,14 +363,14 @@ export class JobWork {
       await explorer?.enterView(members);
       hybrid?.enterView(view);
       // The scans that follow may reopen items, which an earlier request must not cancel afterwards.
-      await this.context.awaitRequests();
-      if (members[0] === this.context.firstMembership.incarnation) await this.selectAdditions();
+      await awaitRequests();
+      if (members[0] === this.firstMembership.incarnation) await this.selectAdditions();
     });
   }
 
   /** Each master does this when it first is root, because its predecessor may not have [P-246]. */
   private async selectAdditions(): Promise<void> {
-    const { ports, view, requests } = this.context.firstMembership;
+    const { ports, view, requests } = this.firstMembership;
     if (this.hasSelectedAdditions) return;
     this.hasSelectedAdditions = true;
     const { ledger } = this.parts;
@@ -401,23 +389,13 @@ export class JobWork {
     void this.opened?.ledger.freeze('view');
   }
 
-  /** Freezes the ledger and resolves once no transaction is in flight. Call only while paused. */
-  async freezeLedger(): Promise<void> {
-    await this.opened?.ledger.freeze('view');
-  }
-
-  /** True once an input scan was requested, which happens when work begins in the first view. */
-  get hasBegun(): boolean {
-    return this.scans.kind !== 'unbegun';
-  }
-
   /** Queues a scan that adds a share of the inputs to the ledger. */
   scan(share: Share): void {
     this.scans = stepScans(this.scans, 'requested');
     this.queueBackgroundTask(async () => {
       await this.ready();
       this.importing = this.import(share);
-      this.importing.catch((error: unknown) => this.context.fatal(error));
+      this.importing.catch(this.hooks.fatal);
     });
   }
 
@@ -433,7 +411,7 @@ export class JobWork {
   rescan(): void {
     const { imports } = this.parts.work;
     this.importing = Promise.all([this.importing, imports.rescan()]).then(() => undefined);
-    this.importing.catch((error: unknown) => this.context.fatal(error));
+    this.importing.catch(this.hooks.fatal);
   }
 
   async importsDone(): Promise<void> {
@@ -456,7 +434,7 @@ export class JobWork {
       await this.ready();
       const { ledger, work } = this.parts;
       if (work.slots.bringsInputs) await ledger.selector.selectAddedByPrograms();
-      if (this.context.firstMembership.options.retryFailed === true && !this.namesInputs)
+      if (this.firstMembership.options.retryFailed === true && !this.namesInputs)
         await ledger.selector.retryFailed();
     });
   }
@@ -478,7 +456,7 @@ export class JobWork {
   }
 
   private async endListing(): Promise<void> {
-    const { ports, view } = this.context.firstMembership;
+    const { ports, view } = this.firstMembership;
     const { ledger, work, run } = this.parts;
     if (this.namesInputs) await markListed(ports.directory, view.epoch, run.selection);
     const { pending, leased } = ledger.counts();
@@ -511,8 +489,8 @@ export class JobWork {
     this.backgroundTaskCount += 1;
     this.backgroundTasks = this.backgroundTasks.then(task).then(() => {
       this.backgroundTaskCount -= 1;
-      this.context.firstMembership.ports.wakeup.nudge();
+      this.firstMembership.ports.wakeup.nudge();
     });
-    this.backgroundTasks.catch((error: unknown) => this.context.fatal(error));
+    this.backgroundTasks.catch(this.hooks.fatal);
   }
 }

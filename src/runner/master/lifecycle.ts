@@ -8,33 +8,31 @@
 import { invariant } from '../../base/errors/assert.ts';
 import { FlockstepError } from '../../base/errors/errors.ts';
 import { isFaultInjected } from '../../base/errors/fault-points.ts';
-import type { View } from '../../base/records/record-kinds.ts';
 import {
   initialState,
   holdsWork,
   lifecycleOf,
   stepMaster,
   stopOf,
-  type MasterEffect,
   type LifecycleEvent,
   type MasterState,
   type StopRequest,
 } from '../../coordinator/lifecycle/rules/lifecycle.ts';
 import { isAskedToStop } from './enter.ts';
-import { JobWork } from './job-work.ts';
 import { noFiles, type ProvedFiles } from '../../coordinator/proof/descriptors.ts';
 import type { FirstError } from '../../coordinator/members/membership.ts';
 import { CallTally, Partners, type MemberCallService } from '../../coordinator/rpc/index.ts';
 import { linkMember } from '../../coordinator/group/member-link.ts';
-import type { Membership } from './membership.ts';
-import { Steering } from './steering.ts';
 import { PastMembers } from '../../coordinator/members/past-members.ts';
+import type { MemberContext } from './context.ts';
+import type { MemberWork } from './work.ts';
 
 /** The view under whose proof the master currently works. */
 export interface ProvedView {
-  readonly view: View;
   readonly isProofValid: boolean;
 }
+
+export type WorkFactory = (lifecycle: MasterLifecycle) => MemberWork;
 
 const DRAINING_TEXTS: Readonly<Record<StopRequest, string>> = {
   none: '',
@@ -46,8 +44,9 @@ const DRAINING_TEXTS: Readonly<Record<StopRequest, string>> = {
 
 export class MasterLifecycle {
   readonly failure: FirstError;
-  readonly job: JobWork;
-  readonly steering: Steering;
+  readonly work: MemberWork;
+  /** True once a view has opened. */
+  hasBegun = false;
   readonly past = new PastMembers();
   readonly callTally = new CallTally();
   /** Null unless this master's program makes or answers calls. */
@@ -56,30 +55,19 @@ export class MasterLifecycle {
   readonly memberCalls: MemberCallService | null;
   /** Identities of the state root and lock files, which must not change between proofs. */
   readonly proved: ProvedFiles = noFiles();
-  private readonly firstMembership: Membership;
+  private readonly firstMembership: MemberContext;
   private current: MasterState;
   private provedView: ProvedView | null = null;
   private readonly waiting = new Set<() => void>();
 
-  constructor(firstMembership: Membership, failure: FirstError) {
+  constructor(firstMembership: MemberContext, failure: FirstError, workOf: WorkFactory) {
     this.firstMembership = firstMembership;
     this.failure = failure;
     this.current = initialState({
       mayChange: firstMembership.options.failFast !== true,
       isFounded: firstMembership.view.cause.kind === 'founded',
     });
-    this.job = new JobWork({
-      firstMembership,
-      awaitValidProof: () => this.awaitValidProof(),
-      hasValidProof: () => this.hasValidProof,
-      awaitMayStart: () => this.waitUntil(() => this.current.mayStart),
-      awaitRequests: () => this.steering.awaitFollowed(),
-      fatal: (error) => this.fatal(error),
-      stop: () => this.dispatch({ kind: 'stop-requested', stopRequest: 'drain' }),
-      isOpen: () => this.current.mayStart,
-      isKilling: () => this.firstMembership.control.now.aborted || stopOf(this.current) === 'now',
-    });
-    this.steering = new Steering(firstMembership, this);
+    this.work = workOf(this);
     const { control, own, ports, peers } = firstMembership;
     this.partners = control.calls === undefined ? null : new Partners({ ...ports, own }, peers);
     this.memberCalls = linkMember(firstMembership, {
@@ -114,34 +102,13 @@ export class MasterLifecycle {
         why: DRAINING_TEXTS[state.stopRequest],
         ...(effects.some(({ kind }) => kind === 'kill') ? { isImmediate: true } : {}),
       });
-    for (const effect of effects) this.applyEffect(effect);
+    for (const effect of effects) {
+      if (effect.kind === 'fail') this.failure.set(effect.cause);
+      this.work.apply(effect);
+    }
     this.publishState();
     this.wakeAll();
     this.firstMembership.ports.wakeup.nudge();
-  }
-
-  private applyEffect(effect: MasterEffect): void {
-    const { job } = this;
-    switch (effect.kind) {
-      case 'work':
-        invariant(this.provedView !== null, 'work starts only in a proved view');
-        job.resume(this.provedView.view);
-        return;
-      case 'pause':
-        job.pause();
-        return;
-      case 'drain':
-        job.opened?.work.drain();
-        return;
-      case 'kill':
-        job.opened?.work.stopNow();
-        return;
-      case 'fail':
-        this.failure.set(effect.cause);
-        // The ledger is now frozen, so a caller that waits for it to be read would wait forever.
-        if (!job.isReady && this.failure.error !== null)
-          job.opened?.ledger.abandon(this.failure.error);
-    }
   }
 
   /** Writes the lifecycle and the stop request to the register if either changed. */
@@ -163,6 +130,8 @@ export class MasterLifecycle {
   onProved(provedView: ProvedView): void {
     this.provedView = provedView;
     this.dispatch({ kind: 'proved' });
+    if (!this.hasBegun) this.work.begin?.();
+    this.hasBegun = true;
   }
 
   /**
@@ -196,14 +165,14 @@ export class MasterLifecycle {
   }
 
   /** True if a result may be published right now. */
-  private get hasValidProof(): boolean {
+  get hasValidProof(): boolean {
     if (this.firstMembership.own.isSilent) return false;
     if (isFaultInjected('publish-without-proof')) return this.current.mayStart;
     return this.current.mayPublish && this.provedView?.isProofValid === true;
   }
 
   /** Resolves when a result may be published. Rejects if this master has failed. */
-  private awaitValidProof(): Promise<void> {
+  awaitValidProof(): Promise<void> {
     return this.waitUntil(() => {
       // Checked first, so that a proof which expires meanwhile leads to a suspension and its wake-up.
       if (this.hasValidProof) return true;
@@ -213,10 +182,14 @@ export class MasterLifecycle {
     });
   }
 
+  awaitMayStart(): Promise<void> {
+    return this.waitUntil(() => this.current.mayStart);
+  }
+
   private async waitUntil(isAllowed: () => boolean): Promise<void> {
     for (;;) {
       this.firstMembership.own.checkSilence();
-      this.steering.checkStall();
+      this.work.checkStall?.();
       this.checkStopRequest();
       const isOver = isAllowed();
       if (this.failure.error !== null) throw this.failure.error;

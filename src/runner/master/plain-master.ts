@@ -8,6 +8,8 @@ import type { MasterOptions } from './options.ts';
 import type { MasterOutcome } from '../../coordinator/members/events.ts';
 import type { MasterPorts } from '../../base/ports/master.ts';
 import { runIncarnations } from './rejoin.ts';
+import { lastSelection } from '../ledger/selection/selections.ts';
+import { JobRunner } from './job-runner.ts';
 
 const withStops = (
   control: MasterControl,
@@ -32,6 +34,15 @@ export const runPlainMaster = (
     ports,
     control: withStops(bound.control, requests),
     requests,
+    workOf: (member, lifecycle) => {
+      // The member has the options and ports of this incarnation, which replace the given ones.
+      const own = {
+        options: { ...options, ...member.options },
+        ports: { ...ports, ...member.ports },
+      };
+      return new JobRunner({ ...member, ...own, requests }, lifecycle);
+    },
+    lacksInputs: async (epoch) => (await lastSelection(ports.directory, epoch)).isIncomplete,
     configuration: configurationDigest(options),
     clusterKey: keyFingerprint(ports.calls.clusterKey),
   }).finally(bound.dispose);

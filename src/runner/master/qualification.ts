@@ -7,13 +7,8 @@
  * time with no failure of the lock. Not guaranteed: that a master which loses contact in the final
  * exchange learns that the others completed it.
  */
-import {
-  FlockstepError,
-  boundedText,
-  isFlockstepError,
-  messageOf,
-} from '../../base/errors/errors.ts';
-import { qualificationDigest } from './configuration.ts';
+import { FlockstepError, isFlockstepError, messageOf } from '../../base/errors/errors.ts';
+import { qualificationDigest } from '../../coordinator/members/rules/configuration.ts';
 import type { HostFacts } from '../../base/mounts/mount-diagnoses.ts';
 import type { ProofResult } from '../../coordinator/proof/rules/result.ts';
 import type { Visibility } from '../../coordinator/proof/rules/visibility.ts';
@@ -25,13 +20,14 @@ import {
   recordAbort,
   type FirstError,
   type ViewMembership,
+  publishFailure,
 } from '../../coordinator/members/membership.ts';
-import type { MasterControl } from './membership.ts';
+import type { LifecycleControl } from './context.ts';
 import type { MembershipOptions } from '../../coordinator/members/options.ts';
 import type { MasterOutcome } from '../../coordinator/members/events.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';
 import { Prover } from '../../coordinator/proof/prover.ts';
-import { elapsedMs } from './final-report.ts';
+import { elapsedMs } from './outcome.ts';
 import { ViewMonitor } from '../../coordinator/members/view-monitor.ts';
 
 export interface QualificationOptions extends Pick<
@@ -89,7 +85,7 @@ const BACK_TO_BACK_MS = 1;
 export const runQualification = (
   options: QualificationOptions,
   ports: ControlPorts,
-  control: MasterControl,
+  control: LifecycleControl,
 ): Promise<QualificationOutcome> =>
   enterView<MembershipOptions, ControlPorts, QualificationOutcome>(
     {
@@ -195,23 +191,21 @@ class QualificationRun {
   private async fail(): Promise<QualificationOutcome> {
     const { membership, failure, prover } = this;
     const { own, ports } = membership;
-    const error = prover.nameCause(this.verdict(failure.error));
-    const text = boundedText(error.message);
+    const error = prover.nameCause(this.reportedError(failure.error));
     const { failedGeneration } = prover;
-    own.update({ failure: { failedGeneration, code: error.code, text }, lifecycle: 'stopping' });
-    own.flush();
+    publishFailure(own, error, failedGeneration, 'stopping');
     await prover.settled();
     if (isFlockstepError(failure.error)) prover.concede(failure.error);
     prover.reportRenewals();
     await shutdownStep(ports, 'removing the nonce files', () => prover.close());
     await prover.storeConceded(error);
-    await recordAbort(membership, { failedGeneration, code: error.code, message: text });
+    await recordAbort(membership, error, failedGeneration);
     own.update({ lifecycle: 'failed' });
     own.flush();
     return this.outcome(error);
   }
 
-  private verdict(error: unknown): FlockstepError {
+  private reportedError(error: unknown): FlockstepError {
     const peerFailure = this.membership.peers.failure();
     if (peerFailure?.code === 'E_INTERRUPTED')
       return new FlockstepError('E_INTERRUPTED', peerFailure.text);

@@ -9,18 +9,23 @@ import { FlockstepError } from '../../base/errors/errors.ts';
 import type { LedgerCounts } from '../../base/records/items/item.ts';
 import { layout } from '../../base/records/layout.ts';
 import type { Frame, View } from '../../base/records/record-kinds.ts';
-import type { MasterPorts } from '../../base/ports/master.ts';
 import type { MasterOutcome } from '../../coordinator/members/events.ts';
-import type { MasterOptions } from './options.ts';
 import { PeerRegister } from '../../coordinator/members/peers.ts';
 import { endsJob, EVICTED_TEXT } from '../../coordinator/members/rules/view-change.ts';
-import { lastSelection } from '../ledger/selection/selections.ts';
-import type { RequestFollower } from '../steering/follower.ts';
 import { closePorts, enterView, isAskedToStop, type Entry } from './enter.ts';
 import { Session } from './session.ts';
-import { finalReportOfOthers } from './final-report.ts';
+import { finalReportOfOthers } from './outcome.ts';
+import type { MasterLifecycle } from './lifecycle.ts';
+import type { MemberPorts } from '../../base/ports/master.ts';
+import type { MemberContext } from './context.ts';
+import type { MemberWork } from './work.ts';
 
-type MasterEntry = Entry<MasterOptions, MasterPorts> & { readonly requests: RequestFollower };
+export interface MemberEntry extends Entry<MemberContext['options'], MemberPorts> {
+  /** Creates the work of each incarnation. */
+  readonly workOf: (membership: MemberContext, lifecycle: MasterLifecycle) => MemberWork;
+  /** Whether the last run of this job ended before it had listed all its inputs. */
+  readonly lacksInputs?: (epoch: string) => Promise<boolean>;
+}
 
 /** A master that is dropped this often in a row, without finishing an item, only delays the others. */
 const FUTILE_INCARNATIONS_MAX = 4;
@@ -28,11 +33,9 @@ const FUTILE_INCARNATIONS_MAX = 4;
 /** A returning master reports these errors instead of its eviction, because they are more specific. */
 const OWN_CAUSES: ReadonlySet<string> = new Set(['E_NOT_QUALIFIED', 'E_INVARIANT', 'E_RECORD']);
 
-const runIncarnation = (entry: MasterEntry): Promise<MasterOutcome> =>
-  enterView<MasterOptions, MasterPorts, MasterOutcome>(
-    { ...entry, keepsPorts: true },
-    (membership, failure) =>
-      new Session({ ...membership, requests: entry.requests }, failure).run(),
+const runIncarnation = (entry: MemberEntry): Promise<MasterOutcome> =>
+  enterView({ ...entry, keepsPorts: true }, (membership, failure) =>
+    new Session(membership, failure, (lifecycle) => entry.workOf(membership, lifecycle)).run(),
   );
 
 /** True if a view has dropped the master, either as a member or before it noticed its admission. */
@@ -48,7 +51,7 @@ const stillDropped = (dropped: MasterOutcome, why: string): MasterOutcome => ({
   othersGoOn: true,
 });
 
-const lastFrames = ({ directory, clock }: MasterPorts, view: View): (Frame | null)[] => {
+const lastFrames = ({ directory, clock }: MemberPorts, view: View): (Frame | null)[] => {
   const names = new Set(directory.listFresh(layout.registers));
   return view.members.map(({ incarnation }) =>
     names.has(`${incarnation}.json`)
@@ -58,7 +61,7 @@ const lastFrames = ({ directory, clock }: MasterPorts, view: View): (Frame | nul
 };
 
 /** How the members of a view have ended: with the job's totals, or with a reason not to go on. */
-const endOfView = (ports: MasterPorts, view: View): LedgerCounts | string | null => {
+const endOfView = (ports: MemberPorts, view: View): LedgerCounts | string | null => {
   const frames = lastFrames(ports, view);
   const [root] = frames;
   if (root?.probe?.verdict === 'commit' && root.work?.totals !== undefined) return root.work.totals;
@@ -71,11 +74,11 @@ const endOfView = (ports: MasterPorts, view: View): LedgerCounts | string | null
 class Return {
   /** True if the master could not join, and must not try again. */
   hasGivenUp = false;
-  private readonly entry: MasterEntry;
+  private readonly entry: MemberEntry;
   private readonly dropped: MasterOutcome;
   private finished: MasterOutcome | null = null;
 
-  constructor(entry: MasterEntry, dropped: MasterOutcome) {
+  constructor(entry: MemberEntry, dropped: MasterOutcome) {
     this.entry = entry;
     this.dropped = dropped;
   }
@@ -122,7 +125,7 @@ class Return {
       this.finished = { ...this.dropped, exitCode, error: null, summary, othersGoOn: true };
       throw refusal('the job is finished');
     }
-    if ((await lastSelection(ports.directory, latest.epoch)).isIncomplete)
+    if ((await this.entry.lacksInputs?.(latest.epoch)) === true)
       throw refusal('the others ended before all inputs were listed');
   }
 }
@@ -132,7 +135,7 @@ const withoutStatistics = ({ summary }: MasterOutcome): MasterOutcome['summary']
   summary && { ...summary, statistics: [] };
 
 /** Runs the incarnations of one master until one of them ends for good. Never rejects. */
-export const runIncarnations = async (entry: MasterEntry): Promise<MasterOutcome> => {
+export const runIncarnations = async (entry: MemberEntry): Promise<MasterOutcome> => {
   const { options, ports, control } = entry;
   try {
     let outcome = await runIncarnation(entry);

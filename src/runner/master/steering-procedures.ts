@@ -44,8 +44,9 @@ import { readAddition } from '../steering/additions.ts';
 import { REQUEST_PROCEDURE } from '../steering/confirm.ts';
 import { listedPosition, type Appended } from '../steering/log.ts';
 import { storeAddOfList, storeCancel, storePause } from '../steering/store.ts';
-import type { MasterLifecycle } from './lifecycle.ts';
 import type { Membership } from './membership.ts';
+import type { JobWork } from './job-work.ts';
+import type { Steering } from './steering.ts';
 
 /** The limit of schemas/control-applied.json. A command reads more outcomes from the ledger. */
 const OUTCOMES_MAX = 2_000;
@@ -62,15 +63,17 @@ const refusalFor = (error: unknown): ProcedureOutcome => {
 
 class SteeringProcedures {
   private readonly membership: Membership;
-  private readonly lifecycle: MasterLifecycle;
+  private readonly job: JobWork;
+  private readonly steering: Steering;
 
-  constructor(membership: Membership, lifecycle: MasterLifecycle) {
+  constructor(membership: Membership, job: JobWork, steering: Steering) {
     this.membership = membership;
-    this.lifecycle = lifecycle;
+    this.job = job;
+    this.steering = steering;
   }
 
   private get applied(): number | undefined {
-    return this.lifecycle.job.opened?.ledger.selector.applied;
+    return this.job.opened?.ledger.selector.applied;
   }
 
   /** The position comes from a caller, so it is not read before a listing shows it. */
@@ -78,12 +81,12 @@ class SteeringProcedures {
     const { ports, requests } = this.membership;
     const isKnown =
       position <= requests.end.position || position <= (await listedPosition(ports.directory));
-    if (isKnown) await this.lifecycle.steering.applyUntil(position);
+    if (isKnown) await this.steering.applyUntil(position);
     return { ok: true, result: this.answer(position) };
   }
 
   private answer(position: number): ControlApplied {
-    const { steering, job } = this.lifecycle;
+    const { steering, job } = this;
     if (steering.followed.applied < position) return { status: 'busy', positions: [] };
     const effect = steering.effects.get(position) ?? {};
     const fits = (effect.outcomes?.length ?? 0) <= OUTCOMES_MAX;
@@ -97,7 +100,7 @@ class SteeringProcedures {
     const stored = await storePause(ports, view.epoch, paused).catch(refusalFor);
     if ('ok' in stored) return stored;
     const { position } = stored.record;
-    await this.lifecycle.steering.applyUntil(position);
+    await this.steering.applyUntil(position);
     const unconfirmed = (): number =>
       peers.ranks.filter((rank) => (peers.frame(rank)?.steering?.obeyed ?? 0) < position).length;
     const untilMs = clock.now() + FOLLOW_MS_MAX;
@@ -123,7 +126,7 @@ class SteeringProcedures {
 
   /** Stores the request as work in progress, so that the job does not end before it is applied. */
   private async storeAndApply(store: () => Promise<Appended>): Promise<ProcedureOutcome> {
-    const { job, steering } = this.lifecycle;
+    const { job, steering } = this;
     const performed = !job.isReady
       ? null
       : job.opened?.work.perform(async () => {
@@ -144,10 +147,11 @@ class SteeringProcedures {
 
 export const steeringProcedures = (
   membership: Membership,
-  lifecycle: MasterLifecycle,
+  job: JobWork,
+  steering: Steering,
 ): Procedure[] => {
   if (membership.rank !== 0) return [];
-  const root = new SteeringProcedures(membership, lifecycle);
+  const root = new SteeringProcedures(membership, job, steering);
   return [
     {
       name: REQUEST_PROCEDURE,

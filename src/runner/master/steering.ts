@@ -22,9 +22,9 @@ import { stateOfView, type OpenedView, type RequestState } from '../steering/rul
 import type { SteeredLedger } from '../steering/target.ts';
 import type { JobWork } from './job-work.ts';
 import type { Membership } from './membership.ts';
-import type { LifecycleEvent, MasterState } from '../../coordinator/lifecycle/rules/lifecycle.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
 import { FOR_PEOPLE } from '../../base/ports/log.ts';
+import type { MasterLifecycle } from './lifecycle.ts';
 
 /** The least interval between listings of the log, and that while a command is ringing. */
 const LISTING_MS = { usual: 1_000, called: 200 };
@@ -51,18 +51,11 @@ const evicted = (): never => {
   throw new FlockstepError('E_EVICTED', EVICTED_TEXT);
 };
 
-/** The parts of `MasterLifecycle` that requests act on. */
-interface Steered {
-  readonly job: JobWork;
-  readonly state: MasterState;
-  dispatch(event: LifecycleEvent): void;
-  fatal(error: unknown): void;
-}
-
 export class Steering {
   readonly effects = new Map<number, Effect>();
   private membership: Membership;
-  private readonly master: Steered;
+  private readonly master: MasterLifecycle;
+  private readonly job: JobWork;
   private readonly log: RequestFollower;
   private activeAtMs: number;
   private newsAtMs = Number.NEGATIVE_INFINITY;
@@ -75,9 +68,10 @@ export class Steering {
   private change = deferred();
   private isPauseLogged = false;
 
-  constructor(membership: Membership, master: Steered) {
+  constructor(membership: Membership, master: MasterLifecycle, job: JobWork) {
     this.membership = membership;
     this.master = master;
+    this.job = job;
     this.log = membership.requests;
     this.activeAtMs = membership.ports.clock.now();
     membership.control.feeder?.((position) => this.applyUntil(position));
@@ -211,7 +205,7 @@ export class Steering {
 
   private obey(): void {
     const { ports, rank, options, view } = this.membership;
-    const { opened, pool } = this.master.job;
+    const { opened, pool } = this.job;
     const { work, ledger } = opened ?? {};
     const { stop, end } = this.log;
     const { paused } = this.state;
@@ -253,7 +247,7 @@ export class Steering {
    * requests on items, and another master reads what root has applied.
    */
   followItems(): void {
-    const { job } = this.master;
+    const { job } = this;
     if (this.applying !== null || !job.isReady) return;
     const { ledger, work } = job.parts;
     const { applied } = this.ofRoot;

@@ -13,7 +13,6 @@ import {
   isFlockstepError,
   messageOf,
 } from '../../base/errors/errors.ts';
-import { isFollower, shareOf } from '../../base/records/items/input-share.ts';
 import { largeViewBeatMs } from '../../coordinator/members/rules/pace.ts';
 import type { View } from '../../base/records/record-kinds.ts';
 import { isLeaving, stopOf } from '../../coordinator/lifecycle/rules/lifecycle.ts';
@@ -27,25 +26,20 @@ import { handledElsewhere } from '../../base/errors/expected-failures.ts';
 import { agree, exchangeError } from '../../coordinator/members/agreement.ts';
 import { controlProcedures, type MailPace, CallService } from '../../coordinator/rpc/index.ts';
 import { RootBell } from '../../coordinator/members/bell.ts';
-import { openAsRoot } from './job-opening.ts';
-import { readRound } from '../ledger/selection/rounds.ts';
 import { Examiner } from '../../coordinator/proof/examiner.ts';
 import { failedProof } from '../../coordinator/proof/failed-proof.ts';
 import type { MasterLifecycle, ProvedView } from './lifecycle.ts';
 import { MainLoop, type LoopEnd } from './main-loop.ts';
 import { shutdownStep } from '../../coordinator/members/membership.ts';
-import type { Membership } from './membership.ts';
-import { OverviewWriter } from './overview.ts';
 import { paceOf } from '../../coordinator/members/pace.ts';
 import { Prover } from '../../coordinator/proof/prover.ts';
 import { isObservedChange, rootChange } from '../../coordinator/proof/root-change.ts';
-import { isSeenEviction } from '../ledger/shard/errors.ts';
+import { isSeenEviction } from './outcome.ts';
 import { prefetchRegisters } from '../../coordinator/members/parallel-reads.ts';
-import { FAILED_ITEMS_LISTED, statisticsOf } from './final-report.ts';
-import { steeringProcedures } from './steering-procedures.ts';
-import { Sweep } from './sweep.ts';
 import { ViewChange } from '../../coordinator/members/view-change.ts';
 import { ViewMonitor } from '../../coordinator/members/view-monitor.ts';
+import type { MemberContext } from './context.ts';
+import type { ViewWork } from './work.ts';
 
 export type ViewRunEnd =
   | LoopEnd
@@ -58,21 +52,21 @@ const POLL_MS = 100;
 const CALLER_LISTING_MS = 1_200;
 
 export class ViewRun implements ProvedView {
-  readonly membership: Membership;
+  readonly membership: MemberContext;
   readonly prover: Prover;
   readonly monitor: ViewMonitor;
-  private readonly bell: RootBell;
+  private readonly wakeupFile: RootBell;
   private readonly lifecycle: MasterLifecycle;
   private readonly change: ViewChange | null;
   private loop: MainLoop | null = null;
   private calls: CallService | null = null;
-  private sweep: Sweep | null = null;
+  private viewWork: ViewWork | null = null;
   private examiner: Examiner | null = null;
   /** The newer view that names this master, once one is seen. */
   private next: View | null = null;
   private readonly interruption = deferred<never>();
 
-  constructor(membership: Membership, lifecycle: MasterLifecycle, before: ViewRun | null) {
+  constructor(membership: MemberContext, lifecycle: MasterLifecycle, before: ViewRun | null) {
     const { options, own } = membership;
     this.membership = membership;
     this.lifecycle = lifecycle;
@@ -82,7 +76,7 @@ export class ViewRun implements ProvedView {
         : new ViewChange({
             membership,
             isGroup: membership.control.member !== undefined,
-            settled: () => lifecycle.job.opened?.work.settled ?? true,
+            settled: () => lifecycle.work.isSettled,
             mayJoin: () =>
               this.loop?.mayJoin === true &&
               lifecycle.state.stage === 'working' &&
@@ -93,7 +87,11 @@ export class ViewRun implements ProvedView {
             past: lifecycle.past,
             checkRoots: () => this.checkRoots(),
           });
-    this.bell = new RootBell(membership.ports.directory, membership.view, membership.incarnation);
+    this.wakeupFile = new RootBell(
+      membership.ports.directory,
+      membership.view,
+      membership.incarnation,
+    );
     this.monitor = new ViewMonitor(membership, this.change, before?.monitor.lastCheckMs);
     const changes = this.change !== null;
     this.prover = new Prover({
@@ -103,7 +101,7 @@ export class ViewRun implements ProvedView {
       heartbeat: async () => {
         own.beat();
         own.flush();
-        return lifecycle.job.opened?.work.lostLeases() ?? [];
+        return lifecycle.work.lostLeases?.() ?? [];
       },
       fatal: (error) => {
         if (this.isCurrent) lifecycle.fatal(error);
@@ -130,11 +128,11 @@ export class ViewRun implements ProvedView {
     }
   }
 
-  /** Discards this view's ballot, waits for its sweep and renewal, and removes its nonce files. */
+  /** Discards this view's ballot, waits for its work and renewal, and removes its nonce files. */
   async end(): Promise<void> {
     const { membership } = this;
     this.loop?.release();
-    await this.sweep?.settled();
+    await this.viewWork?.settled?.();
     await this.prover.settled();
     await shutdownStep(membership.ports, 'removing the nonce files', () => this.prover.close());
   }
@@ -171,7 +169,7 @@ export class ViewRun implements ProvedView {
       isFlockstepError(error) &&
       error.code === 'E_EVICTED' &&
       (isLeaving(lifecycle.state) || this.membership.control.leave?.aborted === true) &&
-      (lifecycle.job.opened?.work.settled ?? true)
+      lifecycle.work.isSettled
     );
   }
 
@@ -211,8 +209,7 @@ export class ViewRun implements ProvedView {
         this.lifecycle.fatal(error);
       }
       this.lifecycle.checkStopRequest();
-      this.lifecycle.steering.poll();
-      this.lifecycle.job.opened?.work.tick();
+      this.lifecycle.work.pollWhileOpening?.();
       const why = this.interruptReason();
       if (why !== '') this.interruption.reject(new FlockstepError('E_CONTROL', why));
       else await ports.clock.sleep(pauseMs, signal);
@@ -228,55 +225,28 @@ export class ViewRun implements ProvedView {
 
   private async open(): Promise<void> {
     const { membership, lifecycle, prover } = this;
-    const { options, ports, view, rank } = membership;
-    const { failure } = lifecycle;
-    // The workers start up while the lock is proved and the ledger is read. They get no item
-    // before.
-    lifecycle.job.startWorkers();
+    const { options, view, rank } = membership;
+    const { failure, work } = lifecycle;
+    work.enterView?.(membership);
     await this.prove();
     const exchange = prover.exchange(options.clusterTimeoutMs);
     const isFounded = view.cause.kind === 'founded';
-    const opened = await agree({ exchange, rank, failure }, 'job-open', async () => {
-      if (rank !== 0) return null;
-      return openAsRoot(membership, lifecycle.job.opened?.run ?? null, lifecycle.steering);
-    });
-    const { shards, round = 1, selection = 0 } = opened;
-    lifecycle.job.open(
-      { shards, selection, ...(await readRound(ports, view.epoch, round)) },
-      membership,
+    await work.open?.((step) =>
+      agree({ exchange, rank, failure }, 'job-open', async () => (rank === 0 ? step() : null)),
     );
-    await lifecycle.steering.open();
     await prover.prepareRenewal();
     lifecycle.dispatch({ kind: 'halted' });
     if (isFounded)
       await agree({ exchange, rank, failure }, 'start', async () => {
         // An interruption is not a failure of this step; it also ends the exchange that follows.
         const interrupted = this.interruption.promise.catch(handledElsewhere);
-        await Promise.race([lifecycle.job.ready(), interrupted]);
+        await Promise.race([work.ready?.(), interrupted]);
         return null;
       });
-    else await Promise.race([lifecycle.job.freezeLedger(), this.interruption.promise]);
+    else await Promise.race([work.ready?.(), this.interruption.promise]);
     const why = this.interruptReason();
     if (why !== '') throw new FlockstepError('E_CONTROL', why);
-    this.begin();
-  }
-
-  private begin(): void {
-    const { lifecycle, membership } = this;
-    const { view, rank, peers } = membership;
     lifecycle.onProved(this);
-    if (lifecycle.job.hasBegun) return;
-    if (rank === 0) lifecycle.job.beginRun();
-    // A joiner may have inputs of its own, so it adds all that it sees. In a large view, one with
-    // the same sources as root does not read them all again [P-184].
-    const { sources } = lifecycle.job.parts.work.imports;
-    const hasRootSources = sources !== undefined && sources === peers.root?.frame?.work?.sources;
-    const shares = view.cause.kind === 'founded' || (hasRootSources && isFollower(rank));
-    lifecycle.job.scan(shares ? shareOf(rank, view.members.length) : { rank: 0, size: 1 });
-  }
-
-  get view(): View {
-    return this.membership.view;
   }
 
   get isProofValid(): boolean {
@@ -319,34 +289,29 @@ export class ViewRun implements ProvedView {
   private async work(): Promise<ViewRunEnd> {
     const { membership, lifecycle, prover, monitor, change } = this;
     prover.renewal?.restart();
-    this.sweep = this.sweepOf();
+    const hasMailboxes = (): boolean => this.calls?.hasMailboxes === true;
+    const parts = { renewal: prover.renewal, change, hasMailboxes };
+    const work = lifecycle.work.inView(parts);
+    this.viewWork = work;
     this.examiner = new Examiner(membership, prover.latest?.members ?? [], (error) =>
       lifecycle.fatal(error),
     );
-    const { ledger } = lifecycle.job.parts;
-    const overview =
-      membership.rank === 0 ? new OverviewWriter(membership, ledger, lifecycle.job) : null;
     this.loop = new MainLoop({
       membership,
       lifecycle,
-      renewal: prover.renewal,
+      ...parts,
+      work,
       monitor,
-      bell: this.bell,
-      change,
+      wakeupFile: this.wakeupFile,
       hasCalls: () => this.calls?.isActive === true || lifecycle.memberCalls?.isActive === true,
-      hasMailboxes: () => this.calls?.hasMailboxes === true,
-      onTurn: () => {
+      pollCalls: () => {
         this.calls?.poll();
         lifecycle.memberCalls?.poll();
-        lifecycle.steering.followItems();
-        if (lifecycle.state.stage !== 'working') return;
-        this.sweep?.poll();
-        overview?.poll();
       },
     });
-    this.calls = this.openCalls(this.loop);
+    this.calls = this.openCalls(this.loop, work);
     const close = (): Promise<unknown> =>
-      Promise.all([overview?.close(), this.bell.close(), this.examiner?.close()]);
+      Promise.all([work.close?.(), this.wakeupFile.close(), this.examiner?.close()]);
     let end: LoopEnd;
     try {
       end = await this.loop.run();
@@ -361,20 +326,6 @@ export class ViewRun implements ProvedView {
     return end;
   }
 
-  private sweepOf(): Sweep {
-    const { membership, lifecycle } = this;
-    const { ports, view, options, rank } = membership;
-    return new Sweep({
-      fatal: (error) => this.lifecycle.fatal(error),
-      isRoot: rank === 0,
-      ports,
-      view,
-      memberTtlMs: options.memberTtlMs,
-      lost: lifecycle.job.parts.ledger.lost,
-      corpus: ports.corpus(view.epoch),
-    });
-  }
-
   /** Settles the outstanding calls, within the time allowed for a shutdown step. */
   async endCalls(): Promise<void> {
     await shutdownStep(this.membership.ports, 'ending the calls', async () => this.calls?.close());
@@ -384,20 +335,20 @@ export class ViewRun implements ProvedView {
    * Polling of mail for a master without procedures of its own: root's register says which members
    * call and whether mailboxes exist [P-240].
    */
-  private mailPace(): MailPace {
+  private mailPace(work: ViewWork): MailPace {
     const { membership, lifecycle } = this;
     const { pollMs } = paceOf(membership);
-    // A caller rings the bell. While the job stops, root lists its mail in place of the roster.
+    // A caller creates a wake-up file. While the job stops, root lists its mail instead.
     const mayBeCalled =
       this.change?.expectsNews === true ||
-      lifecycle.steering.hasNews ||
+      work.expectsCall === true ||
       stopOf(lifecycle.state) !== null;
     const isQuick = membership.rank === 0 && mayBeCalled;
     const listingMs = Math.min(
       membership.options.memberTtlMs / 2,
       isQuick ? CALLER_LISTING_MS : Infinity,
     );
-    const { calling = [], mailed = false } = lifecycle.job.opened?.ledger.owners.all ?? {};
+    const { calling = [], mailed = false } = work.all ?? {};
     const isAsked = membership.rank === 0 || mailed;
     return {
       pollMs,
@@ -406,26 +357,20 @@ export class ViewRun implements ProvedView {
     };
   }
 
-  private openCalls(loop: MainLoop): CallService {
+  private openCalls(loop: MainLoop, work: ViewWork): CallService {
     const { membership, prover, lifecycle } = this;
     const { view, rank, incarnation, observation, own, peers, ports, control, options } =
       membership;
     const controls = controlProcedures({
       rank,
       view: view.view,
-      statistics: () => statisticsOf(membership, lifecycle.job.opened?.work.counters ?? null, true),
-      vote: () => ({
-        ...loop.vote(),
-        active: lifecycle.job.opened?.work.active ?? 0,
-        stopping: stopOf(lifecycle.state),
-      }),
+      ...work.controls,
+      vote: () => ({ ...loop.vote(), active: work.active, stopping: stopOf(lifecycle.state) }),
       stopping: () => stopOf(lifecycle.state),
       stop: (kind) => lifecycle.dispatch({ kind: 'stop-requested', stopRequest: kind }),
       nextRenewal: () => prover.renewal?.next() ?? { refusal: 'nothing is renewed in this view' },
       renewedUpTo: () => prover.renewal?.begunOrAsked ?? 0n,
       renew: (generation) => prover.renewal?.ask(generation),
-      unstartedLeases: () => lifecycle.job.opened?.work.queuedCount ?? 0,
-      releaseLeases: async (count) => lifecycle.job.opened?.work.releaseQueued(count),
     });
     const { calls = {} } = control;
     const service = new CallService({
@@ -439,15 +384,11 @@ export class ViewRun implements ProvedView {
       mayAct: () => this.isCurrent && lifecycle.mayAct,
       tally: lifecycle.callTally,
       partners: lifecycle.partners,
-      procedures: [
-        ...controls,
-        ...steeringProcedures(membership, lifecycle),
-        ...(calls.procedures ?? []),
-      ],
+      procedures: [...controls, ...(work.procedures ?? []), ...(calls.procedures ?? [])],
       persistent: (calls.persistent ?? false) || calls.outbox !== undefined,
       outbox: calls.outbox ?? null,
       drainMs: options.shutdownGraceMs,
-      ...(control.calls === undefined ? { pace: () => this.mailPace() } : {}),
+      ...(control.calls === undefined ? { pace: () => this.mailPace(work) } : {}),
     });
     calls.onOpen?.(service);
     return service;
@@ -467,11 +408,8 @@ export class ViewRun implements ProvedView {
     return evicted;
   }
 
-  /**
-   * The final exchange of a job: returns all members' statistics in rank order. A master lost
-   * meanwhile does not block the others, because its work is in the ledger.
-   */
-  async exchangeStatistics(own: PayloadStatistics): Promise<PayloadStatistics[]> {
+  /** A master that is lost meanwhile does not block the others, because its work is stored. */
+  async exchangeStatistics(own: PayloadStatistics): Promise<PayloadStatistics[] | null> {
     const { membership, prover, lifecycle } = this;
     const { options, ports } = membership;
     const exchange = prover.exchange(options.shutdownGraceMs + options.memberTtlMs);
@@ -483,9 +421,8 @@ export class ViewRun implements ProvedView {
         { error: collected.error },
         'the report lacks the statistics of the other masters',
       );
-      return [own];
+      return null;
     }
-    await lifecycle.job.opened?.ledger.readFailed(FAILED_ITEMS_LISTED);
     return collected.payloads.filter((payload) => isPayloadStatistics(payload));
   }
 

@@ -5,22 +5,19 @@
 import { isSameReport, type WorkReport } from '../ledger/rules/shard-owners.ts';
 import { stopOf } from '../../coordinator/lifecycle/rules/lifecycle.ts';
 import { BUSY_POLL_MS } from '../../coordinator/members/rules/pace.ts';
-import type { Ledger } from '../ledger/ledger.ts';
 import type { MasterLifecycle } from './lifecycle.ts';
 import type { Membership } from './membership.ts';
 import { largeViewPollMsOf, paceOf } from '../../coordinator/members/pace.ts';
-import type { Work } from '../scheduler/work.ts';
+import type { JobWork } from './job-work.ts';
+import type { ViewParts } from './work.ts';
 
 /** After this many missed heartbeats, root no longer relies on an owner's report of its shards. */
 const MISSED_BEATS = 2;
 
-export interface WorkPublisherContext {
+export interface WorkPublisherContext extends ViewParts {
   readonly membership: Membership;
   readonly lifecycle: MasterLifecycle;
-  readonly work: Work;
-  readonly ledger: Ledger;
-  /** True if a caller has used mailbox files. */
-  readonly hasMailboxes: () => boolean;
+  readonly job: JobWork;
 }
 
 export class WorkPublisher {
@@ -33,7 +30,8 @@ export class WorkPublisher {
   }
 
   publish(idle: boolean): void {
-    const { membership, lifecycle, work, ledger } = this.context;
+    const { membership, lifecycle, job } = this.context;
+    const { work, ledger } = job.parts;
     const { own, ports } = membership;
     const next = this.report(idle);
     const isAwaited =
@@ -58,11 +56,12 @@ export class WorkPublisher {
   }
 
   private report(idle: boolean): WorkReport {
-    const { membership, lifecycle, work, ledger } = this.context;
+    const { membership, lifecycle, job } = this.context;
+    const { work, ledger } = job.parts;
     const { incarnation, peers, rank } = membership;
     const { published, failed, attempts } = work.counters;
     const { health: fitness } = ledger.claims;
-    const isSettled = work.settled && !lifecycle.job.isBusy && ledger.owners.behind(false) === null;
+    const isSettled = work.settled && !job.isBusy && ledger.owners.behind(false) === null;
     const report: WorkReport = {
       idle,
       // Root reports the highest positions that any member wrote; the others what they have read or
@@ -72,9 +71,9 @@ export class WorkPublisher {
       // stop.
       active: isSettled ? 0 : Math.max(1, work.active),
       unbegun: work.queuedCount,
-      imported: lifecycle.job.hasImported,
+      imported: job.hasImported,
       ...work.imports.report,
-      ...(lifecycle.job.opened?.explorer?.reportsMeasuring === true && { measuring: true }),
+      ...(job.opened?.explorer?.reportsMeasuring === true && { measuring: true }),
       published,
       failed,
       attempts,

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { timingDigest } from '../../../src/coordinator/members/rules/configuration.ts';
 import {
-  configurationDigest,
+  timingDigest,
   qualificationDigest,
-} from '../../../src/runner/master/configuration.ts';
+} from '../../../src/coordinator/members/rules/configuration.ts';
+import { configurationDigest } from '../../../src/runner/master/configuration.ts';
 import type { Roster } from '../../../src/base/records/generated/roster.ts';
 import type { View } from '../../../src/base/records/generated/view.ts';
 import {

@@ -71,3 +71,17 @@ export const differingOptions = (left: Agreement, right: Agreement): string => {
   const last = names.pop() ?? '';
   return names.length === 0 ? last : `${names.join(', ')} and ${last}`;
 };
+
+/** The digest for masters that only prove the lock. It never matches that of a job's masters. */
+export const qualificationDigest = (configuration: {
+  readonly renewals: number;
+  readonly memberTtlMs: number;
+  readonly clusterTimeoutMs: number;
+}): string =>
+  optionsDigest({
+    '--member-ttl': configuration.memberTtlMs,
+    '--cluster-timeout': configuration.clusterTimeoutMs,
+    '--renew': configuration.renewals,
+    // These are the values of a job without such options.
+    'the options for retries and memory': [undefined, [], false, []],
+  });

@@ -7,10 +7,6 @@ import { EVICTED_TEXT } from '../../../coordinator/members/rules/view-change.ts'
 export const evictedError = (shard: number, view: number, writer: Writer): FlockstepError =>
   new FlockstepError('E_EVICTED', EVICTED_TEXT, { details: { shard, view, ownView: writer.view } });
 
-/** Whether the master has seen a newer view that excludes it, as opposed to only suspecting one. */
-export const isSeenEviction = ({ code, details }: FlockstepError): boolean =>
-  code === 'E_EVICTED' && details.view !== undefined;
-
 export const MISSING_TRANSACTION =
   'it does not exist, though a later transaction or a peer says so';
 

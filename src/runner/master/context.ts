@@ -1,0 +1,35 @@
+/** What a member works with in one view, and how its owner controls it. */
+import type { ViewMembership, MemberControl } from '../../coordinator/members/membership.ts';
+import type { MembershipOptions } from '../../coordinator/members/options.ts';
+import type { MasterCounters } from '../../coordinator/lifecycle/counters.ts';
+import type { CallsControl } from '../../coordinator/rpc/index.ts';
+import type { MemberHooks } from '../../coordinator/group/member-link.ts';
+import type { MemberPorts } from '../../base/ports/master.ts';
+
+export interface MemberContext extends ViewMembership {
+  readonly options: MembershipOptions & { readonly shutdownGraceMs: number };
+  readonly ports: MemberPorts;
+  readonly control: LifecycleControl;
+  /** An earlier incarnation of this master had the job open, so its run has begun [P-198]. */
+  readonly isReturning?: boolean;
+}
+
+export interface LifecycleControl extends MemberControl {
+  /**
+   * The embedding program's procedures and call options. The built-in procedures are always served.
+   */
+  readonly calls?: CallsControl;
+  /**
+   * Gets a function that reads the master's counters at any time, also after its end. A master that
+   * was dropped and joins again calls this again, and its counters restart at 0.
+   */
+  readonly onCounters?: (read: () => MasterCounters) => void;
+  /** @internal Connects an agent, whose calls outlive views. */
+  readonly member?: MemberHooks;
+  /**
+   * Asked just before this master would found a view. If false, it ends as if asked to stop, so a
+   * master that arrives at the end of a run does not begin another. If it throws, the master ends
+   * with that error.
+   */
+  readonly mayFound?: () => boolean;
+}

@@ -1,0 +1,252 @@
+/** The job runner as the work of a master: it opens the job in each view, and ends it. */
+import { FlockstepError, ERRORS } from '../../base/errors/errors.ts';
+import type { View } from '../../base/records/record-kinds.ts';
+import type { ViewMembership } from '../../coordinator/members/membership.ts';
+import type { MasterOutcome } from '../../coordinator/members/events.ts';
+import type { LedgerCounts } from '../../base/records/items/item.ts';
+import { countsOf } from '../ledger/rules/counts.ts';
+import { shareOf, isFollower } from '../../base/records/items/input-share.ts';
+import type { PayloadStatistics } from '../../base/records/generated/payload-statistics.ts';
+import { plural } from '../../base/strings/words.ts';
+import { rankIn } from '../../coordinator/members/rules/view.ts';
+import { timeLimitReason, failedOutcome, reportedCounts, type WorkSummary } from './outcome.ts';
+import type { MasterLifecycle } from './lifecycle.ts';
+import type { Membership } from './membership.ts';
+import { statisticsOf, withRefusedInputs } from './final-report.ts';
+import { openAsRoot } from './job-opening.ts';
+import { readRound } from '../ledger/selection/rounds.ts';
+import type { MasterEffect } from '../../coordinator/lifecycle/rules/lifecycle.ts';
+import { JobWork } from './job-work.ts';
+import { Steering } from './steering.ts';
+import type { MemberWork, Ending, ViewWork, ViewParts } from './work.ts';
+import type { RootValues } from '../../coordinator/members/agreement.ts';
+import { JobInView } from './view-work.ts';
+
+/** Maximum number of failed items that a final report names. The ledger has all of them. */
+const FAILED_ITEMS_LISTED = 100;
+
+type ExitStatus = Pick<MasterOutcome, 'exitCode' | 'error'>;
+
+export class JobRunner implements MemberWork {
+  private membership: Membership;
+  private readonly lifecycle: MasterLifecycle;
+  private readonly job: JobWork;
+  private readonly steering: Steering;
+  private statistics: PayloadStatistics[] | null = null;
+  /** See `countsIfOver`. */
+  private finalCounts: LedgerCounts | null = null;
+
+  constructor(membership: Membership, lifecycle: MasterLifecycle) {
+    this.membership = membership;
+    this.lifecycle = lifecycle;
+    this.job = new JobWork(membership, lifecycle);
+    this.steering = new Steering(membership, lifecycle, this.job);
+  }
+
+  get isSettled(): boolean {
+    return this.job.opened?.work.settled ?? true;
+  }
+
+  apply({ kind }: MasterEffect): void {
+    const { job, steering } = this;
+    const { error } = this.lifecycle.failure;
+    if (kind === 'work') job.resume(this.membership.view, () => steering.awaitFollowed());
+    if (kind === 'pause') job.pause();
+    if (kind === 'drain') job.opened?.work.drain();
+    if (kind === 'kill') job.opened?.work.stopNow();
+    // The ledger is now frozen, so a caller that waits for it to be read would wait forever.
+    if (kind === 'fail' && !job.isReady && error !== null) job.opened?.ledger.abandon(error);
+  }
+
+  checkStall(): void {
+    this.steering.checkStall();
+  }
+
+  lostLeases(): string[] {
+    return this.job.opened?.work.lostLeases() ?? [];
+  }
+
+  enterView({ view, rank, peers, observation }: ViewMembership): void {
+    this.membership = { ...this.membership, view, rank, peers, observation };
+    this.steering.enterView(this.membership);
+    // The workers start up while the lock is proved and the ledger is read.
+    this.job.startWorkers();
+  }
+
+  pollWhileOpening(): void {
+    this.steering.poll();
+    this.job.opened?.work.tick();
+  }
+
+  async open(fromRoot: (step: () => Promise<RootValues>) => Promise<RootValues>): Promise<void> {
+    const { membership, job, steering } = this;
+    const { ports, view } = membership;
+    const opened = await fromRoot(() => openAsRoot(membership, job.opened?.run ?? null, steering));
+    const { shards, round = 1, selection = 0 } = opened;
+    job.open({ shards, selection, ...(await readRound(ports, view.epoch, round)) }, membership);
+    await steering.open();
+  }
+
+  ready(): Promise<void> {
+    const isFounded = this.membership.view.cause.kind === 'founded';
+    return isFounded ? this.job.ready() : this.job.parts.ledger.freeze('view');
+  }
+
+  begin(): void {
+    const { view, rank, peers } = this.membership;
+    if (rank === 0) this.job.beginRun();
+    // A joiner may have inputs of its own, so it adds all that it sees. In a large view, one with
+    // the same sources as root does not read them all again [P-184].
+    const { sources } = this.job.parts.work.imports;
+    const hasRootSources = sources !== undefined && sources === peers.root?.frame?.work?.sources;
+    const shares = view.cause.kind === 'founded' || (hasRootSources && isFollower(rank));
+    this.job.scan(shares ? shareOf(rank, view.members.length) : { rank: 0, size: 1 });
+  }
+
+  inView(parts: ViewParts): ViewWork {
+    const { membership, lifecycle, job, steering } = this;
+    return new JobInView({ ...parts, membership, lifecycle, job, steering });
+  }
+
+  leaveView(next: View): boolean {
+    this.takeShares(next);
+    this.job.opened?.ledger.owners.forgetPending();
+    return this.job.hasImported;
+  }
+
+  /**
+   * Divides the inputs among the remaining members if a dropped master had not added its share
+   * [P-184].
+   */
+  private takeShares(view: View): void {
+    const { membership, job } = this;
+    if (!this.lifecycle.hasBegun) return;
+    const staying = membership.view.members.filter(
+      ({ incarnation }) => rankIn(view, incarnation) !== null,
+    );
+    const hasUnfinishedShare = ({ incarnation }: { incarnation: string }): boolean => {
+      if (rankIn(view, incarnation) !== null) return false;
+      // Only a frame of the view being left counts: older ones predate the master's current share.
+      const rank = rankIn(membership.view, incarnation) ?? 0;
+      return membership.peers.frame(rank)?.work?.imported !== true;
+    };
+    const isDone = job.opened?.ledger.owners.all?.imported === true;
+    if (isDone || !membership.view.members.some(hasUnfinishedShare)) return;
+    const rank = staying.findIndex(({ incarnation }) => incarnation === membership.incarnation);
+    job.scan(shareOf(rank, staying.length));
+  }
+
+  async complete(): Promise<void> {
+    await this.job.endRun(this.membership);
+    await this.steering.endRun();
+  }
+
+  async finish({ kind, exchange }: Ending): Promise<ExitStatus> {
+    const { own, rank } = this.membership;
+    const { work, ledger, explorer } = this.job.opened ?? {};
+    const failures = kind === 'drained' ? await work?.failures.afterStop() : null;
+    await explorer?.report();
+    const clean = await this.stopWorkers();
+    const counters = work?.counters ?? null;
+    const ownStatistics = withRefusedInputs(
+      statisticsOf(this.membership, counters, clean),
+      counters,
+      kind === 'left' || rank === 0 ? null : own,
+    );
+    const ofAll = kind === 'left' ? null : await exchange(ownStatistics);
+    if (ofAll !== null) await ledger?.readFailed(FAILED_ITEMS_LISTED);
+    this.statistics = ofAll ?? [ownStatistics];
+    await explorer?.refresh();
+    if (kind !== 'quiescent' && !failures) this.finalCounts = await this.countsIfOver();
+    await ledger?.stop();
+    if (clean) return this.exitStatus(kind);
+    const text = `master ${rank}: a worker did not acknowledge its stop in time`;
+    throw new FlockstepError('E_SHUTDOWN', text);
+  }
+
+  private exitStatus(kind: Ending['kind']): ExitStatus {
+    const { control } = this.membership;
+    const { items, done, failed, statistics } = this.summary();
+    const hasRefused = kind === 'quiescent' && statistics.some((each) => each.refusedInputs > 0);
+    if (kind === 'quiescent' || this.finalCounts !== null)
+      return { exitCode: failed > 0 || hasRefused ? 1 : 0, error: null };
+    const error = this.job.opened?.work.failures.reached ?? this.job.opened?.explorer?.end;
+    if (error) return failedOutcome(error, control);
+    const open = items - done - failed;
+    const left =
+      this.isIncomplete && open === 0
+        ? 'before all inputs were listed'
+        : `with ${this.isIncomplete ? 'at least ' : ''}${plural(open, 'item')} left`;
+    const timeUp = timeLimitReason(control);
+    const cause = timeUp === '' ? 'on request' : `in time (${timeUp})`;
+    const rest = open === 0 && !this.isIncomplete ? '' : ` ${left}`;
+    // The other masters may have the same time limit, so do not promise that they go on.
+    const others = timeUp === '' ? '; the others go on' : '';
+    const message = kind === 'left' ? `left ${cause}${others}${rest}` : `stopped ${cause} ${left}`;
+    return { exitCode: ERRORS.E_INTERRUPTED.exitCode, error: { code: 'E_INTERRUPTED', message } };
+  }
+
+  /**
+   * The job's counts if a program has left of its own accord and no item is open, so that there is
+   * nothing to resume. Root's totals lag behind, so this reads all shards.
+   */
+  private async countsIfOver(): Promise<LedgerCounts | null> {
+    const { member } = this.membership.control;
+    const { opened, isReady, isListing, hasImported } = this.job;
+    if (member === undefined || opened === null || !isReady) return null;
+    const { ledger, work } = opened;
+    const mayLackInputs = !hasImported || work.imports.isOpen || work.imports.awaitsOthers;
+    if ((isListing && mayLackInputs) || !(await member.hasLeft())) return null;
+    await ledger.refresh();
+    const counts = countsOf(ledger.selector.states);
+    return counts.pending + counts.leased === 0 ? counts : null;
+  }
+
+  /** True if the run ended before all inputs were listed. Only root knows this. */
+  private get isIncomplete(): boolean {
+    return this.membership.rank === 0 && this.job.isListing;
+  }
+
+  abandon(error: FlockstepError): void {
+    this.job.opened?.ledger.abandon(error);
+    this.job.pool?.killAll();
+  }
+
+  async stopped(): Promise<void> {
+    await this.job.opened?.work.stopped();
+  }
+
+  async stopWorkers(): Promise<boolean> {
+    const { pool } = this.job;
+    if (pool === null) return true;
+    const { ports, options } = this.membership;
+    const outcome = await pool.shutdown({
+      seed: ports.random.hex(32),
+      graceMs: options.shutdownGraceMs,
+    });
+    if (!outcome.clean)
+      ports.log.warn(
+        { ...outcome },
+        'a command, or the process that runs commands, did not end in time',
+      );
+    return outcome.clean;
+  }
+
+  summary(): WorkSummary {
+    const { work, ledger, explorer } = this.job.opened ?? {};
+    const final = this.finalCounts;
+    return {
+      ...reportedCounts(ledger?.counts() ?? countsOf([])),
+      ...(final && { items: final.items, done: final.items - final.failed, failed: final.failed }),
+      ...(this.isIncomplete && { incomplete: true }),
+      ...(explorer?.isOpen === true && { campaign: explorer.campaign }),
+      failedItems: ledger?.failedItems(FAILED_ITEMS_LISTED) ?? [],
+      statistics: this.statistics ?? [statisticsOf(this.membership, work?.counters ?? null, false)],
+    };
+  }
+
+  async close(): Promise<void> {
+    await this.job.opened?.hybrid?.stop();
+    await this.job.opened?.explorer?.close();
+  }
+}

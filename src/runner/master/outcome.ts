@@ -1,0 +1,126 @@
+/** Builds the outcome with which a master ends: its error and its final report (`RunSummary`). */
+import type { FlockstepError } from '../../base/errors/errors.ts';
+import type { View } from '../../base/records/record-kinds.ts';
+import type { ViewMembership, MemberControl } from '../../coordinator/members/membership.ts';
+import type {
+  MasterOutcome,
+  QuiescenceProof,
+  RunSummary,
+} from '../../coordinator/members/events.ts';
+import type { LedgerCounts } from '../../base/records/items/item.ts';
+import type { Prover } from '../../coordinator/proof/prover.ts';
+
+/** Abort reason that distinguishes the time limit from other requests to leave. */
+export class TimeUp {
+  readonly why: string;
+
+  constructor(why: string) {
+    this.why = why;
+  }
+}
+
+type Requests = Partial<Pick<MemberControl, 'leave' | 'drain'>>;
+
+/** Describes the time limit that made this master leave, or returns '' if none did. */
+export const timeLimitReason = ({ leave, drain }: Requests): string =>
+  [leave?.reason, drain?.reason].find((reason) => reason instanceof TimeUp)?.why ?? '';
+
+/** The error of a master's outcome. An interruption names the time limit, if that has caused it. */
+export const outcomeErrorOf = (
+  { code, message, details: { stoppedBefore } }: FlockstepError,
+  control: Requests,
+): MasterOutcome['error'] => {
+  const why = timeLimitReason(control);
+  if (code !== 'E_INTERRUPTED' || why === '') return { code, message };
+  const stopped = stoppedBefore === undefined ? message : `stopped in time before ${stoppedBefore}`;
+  return { code, message: `${stopped} (${why})` };
+};
+
+/** Whether the master has seen a newer view that excludes it, as opposed to only suspecting one. */
+export const isSeenEviction = ({ code, details }: FlockstepError): boolean =>
+  code === 'E_EVICTED' && details.view !== undefined;
+
+export const failedOutcome = (
+  error: FlockstepError,
+  control: Requests,
+): Omit<MasterOutcome, 'rank' | 'summary'> => ({
+  exitCode: error.exitCode,
+  error: outcomeErrorOf(error, control),
+  ...(isSeenEviction(error) && { othersGoOn: true }),
+});
+
+export const elapsedMs = (membership: ViewMembership): number =>
+  membership.ports.clock.now() - membership.startedAtMs;
+
+type ReportedCounts = Pick<RunSummary, 'items' | 'done' | 'failed' | 'setAside' | 'earlier'>;
+
+/** The part of the final report that the work supplies. */
+export type WorkSummary = ReportedCounts &
+  Pick<RunSummary, 'incomplete' | 'campaign' | 'failedItems' | 'statistics'>;
+
+export const reportedCounts = (counts: LedgerCounts): ReportedCounts => ({
+  items: counts.items,
+  // A commit is irreversible, so users see a committing item as done.
+  done: counts.done + counts.committing,
+  failed: counts.failed,
+  ...(counts.setAside === undefined ? {} : { setAside: counts.setAside }),
+  ...(counts.earlier === undefined ? {} : { earlier: counts.earlier }),
+});
+
+export const finalReportOf = (
+  membership: ViewMembership,
+  prover: Prover,
+  work: WorkSummary,
+  proof: QuiescenceProof | null,
+): RunSummary => {
+  const { view, options, resumed } = membership;
+  const qualification = prover.latest;
+  const renewals = prover.ownTotals?.metrics ?? null;
+  // A failed generation voids all earlier proofs.
+  const lost = renewals !== null && renewals.failures > 0 ? renewals : null;
+  return {
+    epoch: view.epoch,
+    run: options.run,
+    view: view.view,
+    resumed,
+    masters: view.members.length,
+    clients: qualification?.clients ?? 0,
+    syntheticTopology:
+      (qualification?.syntheticTopology ?? false) ||
+      membership.observation.identity?.synthetic === true,
+    verified: lost === null && qualification?.verified === true,
+    ...(qualification?.lock === undefined ? {} : { lock: qualification.lock }),
+    generation: lost?.generation ?? String(qualification?.generation ?? 0n),
+    transcript: lost === null ? (qualification?.transcript ?? '') : '',
+    scope: lost === null ? (qualification?.scope ?? '') : 'none',
+    ...work,
+    quiescence: proof,
+    renewals,
+    elapsedMs: elapsedMs(membership),
+  };
+};
+
+/** The final report of a job that `view` has finished without this master, whose own last one is `own`. */
+export const finalReportOfOthers = (
+  view: View,
+  totals: LedgerCounts,
+  own: RunSummary | null,
+): RunSummary => ({
+  epoch: view.epoch,
+  run: view.run,
+  view: view.view,
+  resumed: own?.resumed ?? true,
+  masters: view.members.length,
+  clients: own?.clients ?? 0,
+  syntheticTopology: own?.syntheticTopology ?? false,
+  verified: own?.verified ?? false,
+  generation: own?.generation ?? '0',
+  transcript: own?.transcript ?? '',
+  scope: own?.scope ?? '',
+  ...reportedCounts(totals),
+  failedItems: [],
+  statistics: own?.statistics ?? [],
+  quiescence: null,
+  renewals: own?.renewals ?? null,
+  elapsedMs: own?.elapsedMs ?? 0,
+});

@@ -1,0 +1,255 @@
+/**
+ * The job's part of the main loop in one view. Each iteration reads the ledger, keeps the workers
+ * busy and reports the progress.
+ */
+import { statisticsOf } from './final-report.ts';
+import { OverviewWriter } from './overview.ts';
+import { steeringProcedures } from './steering-procedures.ts';
+import { Sweep } from './sweep.ts';
+import type { Ledger } from '../ledger/ledger.ts';
+import { hasReadOwnShards, type WorkReport } from '../ledger/rules/shard-owners.ts';
+import { allLeave } from '../../coordinator/members/rules/view-change.ts';
+import { busyOfAll } from '../scheduler/work-status.ts';
+import type { Work } from '../scheduler/work.ts';
+import { WorkPublisher, type WorkPublisherContext } from './work-publisher.ts';
+import type { Steering } from './steering.ts';
+import type { Procedure } from '../../coordinator/rpc/index.ts';
+import { reportedCounts } from './outcome.ts';
+import type { ViewWork } from './work.ts';
+
+/** Interval between progress events. */
+const PROGRESS_MS = 500;
+/**
+ * Interval between checks of one shard for revoked leases, while unstarted items are held [P-59].
+ * Started items need no prompt check, because the ledger refuses their commits.
+ */
+const REVOCATION_CHECK_MS = 2_000;
+const REVOCATION_CHECKS_PER_TTL = 2;
+
+type Context = WorkPublisherContext & { readonly steering: Steering };
+
+export class JobInView implements ViewWork {
+  readonly ballot: ViewWork['ballot'] = {
+    positions: () => this.ledger.owners.knownPositions(),
+    hasRead: (rank) => this.hasRead(rank),
+    ledger: () => this.ledger.digest(),
+    idle: () => this.hasNoWork,
+    setFrozen: (frozen) => this.work.setFrozen(frozen),
+  };
+  readonly controls: ViewWork['controls'] = {
+    statistics: () => statisticsOf(this.context.membership, this.work.counters, true),
+    unstartedLeases: () => this.work.queuedCount,
+    releaseLeases: (count) => this.work.releaseQueued(count),
+  };
+  readonly procedures: readonly Procedure[];
+  private readonly context: Context;
+  private readonly ledger: Ledger;
+  private readonly work: Work;
+  private readonly sweep: Sweep;
+  private readonly overview: OverviewWriter | null;
+  private catchingUp = false;
+  private revocationsCheckedAtMs = 0;
+  private progressAtMs = 0;
+  private readonly publisher: WorkPublisher;
+
+  constructor(context: Context) {
+    const { membership, lifecycle, job, steering } = context;
+    const { ports, view, options, rank } = membership;
+    this.context = context;
+    this.ledger = job.parts.ledger;
+    this.work = job.parts.work;
+    this.sweep = new Sweep({
+      fatal: (error) => lifecycle.fatal(error),
+      isRoot: rank === 0,
+      ports,
+      view,
+      memberTtlMs: options.memberTtlMs,
+      lost: this.ledger.lost,
+      corpus: ports.corpus(view.epoch),
+    });
+    this.overview = rank === 0 ? new OverviewWriter(membership, this.ledger, job) : null;
+    this.publisher = new WorkPublisher(context);
+    this.procedures = steeringProcedures(membership, job, steering);
+  }
+
+  get active(): number {
+    return this.work.active;
+  }
+
+  get isDrained(): boolean {
+    if (!this.work.settled || this.context.job.isBusy) return false;
+    // The totals are exact only after each shard's owner has read all writes to it.
+    return this.context.membership.rank !== 0 || this.ledger.owners.behind(false) === null;
+  }
+
+  get mayEndInStop(): boolean {
+    const { membership, job } = this.context;
+    if (this.work.imports.wasCutShort) return false;
+    if (membership.rank !== 0) return true;
+    if (job.isListing || job.parts.explorer !== null) return false;
+    const { pending, leased, committing } = this.ledger.counts();
+    return pending + leased + committing === 0;
+  }
+
+  get all(): ViewWork['all'] {
+    return this.ledger.owners.all;
+  }
+
+  get isWaiting(): boolean {
+    const { imports, hasFreeWorker, failures } = this.work;
+    return imports.awaitsOthers || imports.needsNames || hasFreeWorker || failures.isNear;
+  }
+
+  get awaitsItems(): boolean {
+    return this.work.imports.awaitsOthers && this.work.hasFreeWorker;
+  }
+
+  get expectsCall(): boolean {
+    return this.context.steering.hasNews;
+  }
+
+  get pollKey(): unknown {
+    return [this.ballot.positions(), this.all?.hungry, this.active, this.work.hasFreeWorker];
+  }
+
+  readRequests(): void {
+    this.context.steering.poll(this.context.change?.expectsNews === true);
+  }
+
+  step(): void {
+    this.followLedger();
+    this.followImports();
+    this.work.tick();
+    this.publishWork();
+    // Compaction needs a valid proof, because retiring a segment cannot be undone.
+    if (this.context.job.isReady && this.context.lifecycle.state.stage === 'working')
+      this.ledger.compact(this.work.imports.isOpen);
+  }
+
+  afterStep(): void {
+    this.progress();
+    this.context.steering.followItems();
+    if (this.context.lifecycle.state.stage !== 'working') return;
+    this.sweep.poll();
+    this.overview?.poll();
+  }
+
+  async endLoop(): Promise<void> {
+    // The ledger may have advanced during the last sleep, and peers need the final positions.
+    this.publishWork();
+    await this.context.renewal?.settled();
+    this.work.imports.end();
+    await this.context.job.importsDone();
+    if (this.context.lifecycle.failure.error === null) this.progress(true);
+  }
+
+  async close(): Promise<void> {
+    await this.overview?.close();
+  }
+
+  settled(): Promise<void> {
+    return this.sweep.settled();
+  }
+
+  onRegistersRead(): void {
+    const { peers, rank } = this.context.membership;
+    const reports: (WorkReport | null)[] = [];
+    for (const each of rank === 0 ? peers.ranks : [0])
+      reports[each] = peers.frame(each)?.work ?? null;
+    this.ledger.updateReports(Array.from(reports, (report) => report ?? null));
+  }
+
+  private get hasNoWork(): boolean {
+    const { job, steering } = this.context;
+    if (steering.hasPending) return false;
+    return job.isReady && this.work.idle && !job.isBusy && !this.catchingUp;
+  }
+
+  private hasRead(rank: number): boolean {
+    const { peers, view } = this.context.membership;
+    const { positions = [] } = peers.frame(rank)?.work ?? {};
+    const member = { rank, size: view.members.length };
+    return hasReadOwnShards(positions, this.ledger.owners.knownPositions(), member);
+  }
+
+  /**
+   * Reads the transactions that peers have announced: in this master's own shards, or in all shards
+   * while it needs every input's name [P-148]. Also checks periodically for revoked leases [P-59].
+   */
+  private followLedger(): void {
+    const { membership, job } = this.context;
+    // A renewal that ends late makes an expired proof valid again, without a change of state.
+    this.ledger.wake();
+    if (this.catchingUp || !job.isReady) return;
+    const { ledger, work } = this;
+    const known = ledger.positions();
+    const isKnown = (position: number, shard: number): boolean => position === known[shard];
+    const unread = ledger.owners.behind(work.imports.needsNames);
+    const now = membership.ports.clock.now();
+    const rareMs = Math.max(
+      REVOCATION_CHECK_MS,
+      membership.options.memberTtlMs / REVOCATION_CHECKS_PER_TTL,
+    );
+    const checkMs = work.queuedCount > 0 ? REVOCATION_CHECK_MS : rareMs;
+    const isCheckDue = work.active > 0 && now - this.revocationsCheckedAtMs >= checkMs;
+    if (unread === null && !isCheckDue) return;
+    if (unread === null) this.revocationsCheckedAtMs = now;
+    this.catchingUp = true;
+    const read = () =>
+      unread === null ? ledger.checkRevocations(checkMs) : ledger.catchUp(unread);
+    void read()
+      .catch((error: unknown) => this.context.lifecycle.fatal(error))
+      .finally(() => {
+        this.catchingUp = false;
+        // A revocation check that found nothing must not wake the loop.
+        if (unread !== null || !ledger.positions().every(isKnown)) membership.ports.wakeup.nudge();
+      });
+  }
+
+  /** Once all shares are added, starts the second listing that finds what they missed [P-155]. */
+  private followImports(): void {
+    const { job, membership } = this.context;
+    if (membership.rank === 0) job.checkListing();
+    if (!this.work.imports.awaitsOthers || !job.hasImported) return;
+    if (this.ledger.owners.all?.imported === true) job.rescan();
+  }
+
+  private publishWork(): void {
+    if (this.context.job.isReady) this.publisher.publish(this.hasNoWork);
+  }
+
+  private get isLastToStay(): boolean {
+    const { membership, change } = this.context;
+    const members = change?.members(membership.ports.clock.now()) ?? [];
+    return allLeave(members.filter((_, rank) => rank !== membership.rank));
+  }
+
+  private progress(last = false): void {
+    const { membership, job } = this.context;
+    const { work, ledger } = this;
+    const now = membership.ports.clock.now();
+    if (!last && now - this.progressAtMs < PROGRESS_MS) return;
+    this.progressAtMs = now;
+    const counts = ledger.counts();
+    const { admission } = work;
+    const active = work.status.busy(work.active);
+    const running = membership.rank === 0 ? busyOfAll(active, membership.peers) : null;
+    const { explorer } = job.parts;
+    const isOpening = !ledger.owners.hasTotals || explorer?.hasFigures === false;
+    membership.control.onEvent({
+      kind: 'progress',
+      ...reportedCounts(counts),
+      ...(isOpening ? { isOpening } : {}),
+      ...(membership.own.current.steering?.paused === true ? { isPaused: true } : {}),
+      pending: counts.pending,
+      leased: counts.leased,
+      active,
+      ...(running === null ? {} : { running }),
+      ...(explorer === null ? {} : { campaign: explorer.campaign }),
+      firstOpen: () =>
+        job.hasImported && !work.imports.awaitsOthers ? ledger.owners.firstOpen() : 0,
+      isLastToStay: () => this.isLastToStay,
+      ...(admission && { areAllTooLarge: () => admission.areAllTooLarge() }),
+    });
+  }
+}

@@ -1,0 +1,107 @@
+/**
+ * The work that a master drives. The job runner implements it with a ledger and workers. The work
+ * asks `MasterLifecycle` whether it may start or publish anything.
+ */
+import type { FlockstepError } from '../../base/errors/errors.ts';
+import type { View, Frame } from '../../base/records/record-kinds.ts';
+import type { ViewMembership } from '../../coordinator/members/membership.ts';
+import type { MasterOutcome } from '../../coordinator/members/events.ts';
+import type { PayloadStatistics } from '../../base/records/generated/payload-statistics.ts';
+import type { ViewChange } from '../../coordinator/members/view-change.ts';
+import type { Renewal } from '../../coordinator/proof/renewal.ts';
+import type { MasterEffect } from '../../coordinator/lifecycle/rules/lifecycle.ts';
+import type { Procedure, ControlHooks } from '../../coordinator/rpc/index.ts';
+import type { WorkSummary } from './outcome.ts';
+import type { RootValues } from '../../coordinator/members/agreement.ts';
+import type { BallotWork } from '../../coordinator/lifecycle/quiescence.ts';
+
+/** The work of one incarnation. Each group of methods is listed in the order of the calls. */
+export interface MemberWork {
+  /** True if nothing is in progress, so that the master may leave. */
+  readonly isSettled: boolean;
+  /** Starts, pauses or stops the work when the master's state has changed. */
+  apply(effect: MasterEffect): void;
+  /** Called before each check whether the work may start or publish something. */
+  checkStall?(): void;
+  /** The items whose leases were granted to another master. Any of them fails a renewal [P-93]. */
+  lostLeases?(): string[];
+
+  /** Called before the lock is proved in a view. */
+  enterView?(membership: ViewMembership): void;
+  /** Called periodically until the view is open. */
+  pollWhileOpening?(): void;
+  /** Called after the proof. `fromRoot` runs a step on root, and gives all members its result. */
+  open?(fromRoot: (step: () => Promise<RootValues>) => Promise<RootValues>): Promise<void>;
+  /** Resolves when the paused work can go on in this view. */
+  ready?(): Promise<void>;
+  /** Called once, when the first view is open. */
+  begin?(): void;
+  inView(parts: ViewParts): ViewWork;
+  /** Returns whether this master's inputs still count as imported in the next view. */
+  leaveView?(next: View): boolean;
+
+  /** Root only: all members have agreed that no work is left. */
+  complete?(): Promise<void>;
+  /** Ends the work without a failure, and decides the exit status. */
+  finish(ending: Ending): Promise<Pick<MasterOutcome, 'exitCode' | 'error'>>;
+  /** After a failure: refuses all further writes and kills what runs. */
+  abandon?(error: FlockstepError): void;
+  /** Resolves when each result in progress is visible or never will be. */
+  stopped?(): Promise<void>;
+  stopWorkers?(): Promise<unknown>;
+  summary(): WorkSummary;
+  close?(): Promise<void>;
+}
+
+export interface Ending {
+  readonly kind: 'quiescent' | 'drained' | 'left';
+  /** Returns the statistics of all members in rank order, or null if a member was lost. */
+  readonly exchange: (own: PayloadStatistics) => Promise<PayloadStatistics[] | null>;
+}
+
+export interface ViewParts {
+  /** Null when there is nothing to renew: one client, or renewal is off. */
+  readonly renewal: Renewal | null;
+  /** Null if membership is fixed [P-183]. */
+  readonly change: ViewChange | null;
+  /** True if a caller has used mailbox files. */
+  readonly hasMailboxes: () => boolean;
+}
+
+/** The work as the main loop of one view sees it. */
+export interface ViewWork {
+  readonly ballot: BallotWork;
+  /** What the built-in procedures report and do. */
+  readonly controls: Pick<ControlHooks, 'statistics' | 'unstartedLeases' | 'releaseLeases'>;
+  readonly procedures?: readonly Procedure[];
+  /** The number of items that this master holds. */
+  readonly active: number;
+  /** True if a stopping master need not wait for its work. */
+  readonly isDrained: boolean;
+  /** True if a job that the time limit stops may still end as finished [P-179]. */
+  readonly mayEndInStop?: boolean;
+
+  /** Root's report on all members, as far as it affects polling. */
+  readonly all?: NonNullable<Frame['work']>['all'] | null;
+  /** True while the work waits for the peers, so that they are polled more often. */
+  readonly isWaiting?: boolean;
+  /** True while a free worker waits for the peers to add their inputs. */
+  readonly awaitsItems?: boolean;
+  /** True if a user's command is likely to call soon. */
+  readonly expectsCall?: boolean;
+  /** A change of this value restarts the backoff of polling. */
+  readonly pollKey?: unknown;
+
+  onRegistersRead?(): void;
+  /** Each iteration calls this before it applies the stop requests. */
+  readRequests?(): void;
+  /** Advances the work, and reports it in the register. */
+  step(): void;
+  /** Called last in each iteration, after the ballot, the renewal and the calls. */
+  afterStep?(): void;
+  /** Called after the last iteration, unless the view has changed or the master has failed. */
+  endLoop?(): Promise<void>;
+  close?(): Promise<void>;
+  /** Resolves when nothing of this view runs in the background any more. */
+  settled?(): Promise<void>;
+}
