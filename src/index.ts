@@ -29,7 +29,7 @@ export type {
   GivenMasterOptions as MasterOptions,
   GivenQualificationOptions as QualificationOptions,
 } from './library/api/defaults.ts';
-export type { QualificationOutcome } from './runner/master/qualification.ts';
+export type { QualificationOutcome } from './coordinator/lifecycle/qualification.ts';
 export type {
   CallOptions,
   CallOutboxControl,

@@ -8,7 +8,7 @@ import {
   runQualification,
   type QualificationOptions,
   type QualificationOutcome,
-} from '../../src/runner/master/qualification.ts';
+} from '../../src/coordinator/lifecycle/qualification.ts';
 import {
   NO_FAULTS,
   simulate,

@@ -1297,7 +1297,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'leaving-masters-wait-for-a-root-that-has-left',
     reverts: '4ae7a405',
-    file: 'runner/master/main-loop.ts',
+    file: 'coordinator/lifecycle/main-loop.ts',
     text: "'stopping' && root.stop !== null",
     replacement: "'stopping'",
     tests: ['model/all-leave'],
@@ -1865,7 +1865,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'main-loop-rereads-what-the-mail-has-read',
-    file: 'runner/master/main-loop.ts',
+    file: 'coordinator/lifecycle/main-loop.ts',
     text: 'isEarlyPoll ? now : now - HEARTBEAT_MS;',
     replacement: 'isEarlyPoll ? now : Infinity;',
     tests: ['model/group-cost'],
@@ -2726,7 +2726,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'quick-reads-of-a-shared-file-system-count-as-fresh',
     reverts: '9db9a696',
-    file: 'runner/master/enter.ts',
+    file: 'coordinator/lifecycle/enter.ts',
     text: 'ports.directory.keepsOwnTime?.() !== false && (',
     replacement: '(',
     tests: ['model/carrier-masters'],

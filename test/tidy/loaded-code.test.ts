@@ -36,7 +36,7 @@ const BATCH_SYSTEMS =
   /^jobs\/batch\/(submission|queue|systems\/(known|slurm|pbs|lsf|grid-engine))\.ts/;
 /** A master reads its own results, to find those that are lost. */
 const READERS = /^(jobs\/reader\/(open|locate|logs|exploration)|library\/api\/(status|job)\/)/;
-const MASTER = /^(runner\/master\/main-loop|coordinator\/(rpc\/service|proof\/prover))\.ts/;
+const MASTER = /^coordinator\/(lifecycle\/main-loop|rpc\/service|proof\/prover)\.ts/;
 
 test('an agent loads neither exploration, nor batch systems, nor readers', () => {
   const steps = /^jobs\/pipelines\/step/;

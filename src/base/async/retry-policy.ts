@@ -2,7 +2,7 @@
  * Retries file operations that fail transiently. base/errors/file-failure.ts decides which errors are
  * retried and for how long.
  *
- * Each master makes one RetryPolicy (runner/master/enter.ts) and passes it to `retryingPorts`. The
+ * Each master makes one RetryPolicy (coordinator/lifecycle/enter.ts) and passes it to `retryingPorts`. The
  * wrapped ports retry each asynchronous call as a whole, with new temporary files. A synchronous call
  * cannot wait, so it only gets a few immediate tries; a caller that needs backoff uses `withRetry` or
  * `PolledRead`. test/model/outage-sites.test.ts and test/fault/outage-sites.test.ts find a caller that

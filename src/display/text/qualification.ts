@@ -13,7 +13,7 @@ import {
   type Qualification,
 } from '../../base/records/generated/qualification.ts';
 import { NO_COUNTS } from '../../coordinator/proof/rules/phases.ts';
-import type { QualificationOutcome } from '../../runner/master/qualification.ts';
+import type { QualificationOutcome } from '../../coordinator/lifecycle/qualification.ts';
 import { paint } from './format.ts';
 import { duration, plural, printable } from '../../base/strings/words.ts';
 import { withKind } from '../../base/records/lock-kinds.ts';

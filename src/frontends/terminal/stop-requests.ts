@@ -20,7 +20,7 @@
  */
 import type { EnclosingJob, Term } from '../../jobs/batch/batch-system.ts';
 import { ENCLOSING_JOBS } from '../../jobs/batch/systems/enclosing.ts';
-import { TimeUp } from '../../runner/master/outcome.ts';
+import { TimeUp } from '../../coordinator/lifecycle/outcome.ts';
 import { listen, sinceContinuedMs, takeHeldSignals, type StopSignal } from './stop-signals.ts';
 
 const WARNINGS: ReadonlySet<StopSignal> = new Set(['SIGUSR1', 'SIGUSR2', 'SIGXCPU']);

@@ -3,7 +3,7 @@ import { availableParallelism } from 'node:os';
 import { isFlockstepError, isProgrammingError, messageOf } from '../../base/errors/errors.ts';
 import type { MasterControl } from '../../runner/master/membership.ts';
 import { MASTER_DEFAULTS, type MasterOptions } from '../../runner/master/options.ts';
-import type { QualificationOptions } from '../../runner/master/qualification.ts';
+import type { QualificationOptions } from '../../coordinator/lifecycle/qualification.ts';
 import { MEMBERSHIP_DEFAULTS } from '../../coordinator/members/options.ts';
 import { memoryHere } from '../../jobs/site/memory.ts';
 

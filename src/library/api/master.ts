@@ -27,7 +27,7 @@ import type { MasterOutcome } from '../../coordinator/members/events.ts';
 import {
   runQualification as runWholeQualification,
   type QualificationOutcome,
-} from '../../runner/master/qualification.ts';
+} from '../../coordinator/lifecycle/qualification.ts';
 import { Hybrid, openSyncDirectory } from '../../host/fuzzing/afl/hybrid.ts';
 import { LocalChildren } from '../../host/fuzzing/coverage/local-children.ts';
 import { earlierResultFinder } from '../../jobs/pipelines/earlier-paths.ts';

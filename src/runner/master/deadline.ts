@@ -10,7 +10,7 @@ import type { Clock } from '../../base/ports/clock.ts';
 import { graceWithin, measuringMs, reserveMs, DurationEstimate } from './rules/deadline.ts';
 import type { MasterControl, Membership } from './membership.ts';
 import type { MasterOptions } from './options.ts';
-import { TimeUp } from './outcome.ts';
+import { TimeUp } from '../../coordinator/lifecycle/outcome.ts';
 
 const CHECK_MS = 1_000;
 

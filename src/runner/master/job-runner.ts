@@ -9,8 +9,13 @@ import { shareOf, isFollower } from '../../base/records/items/input-share.ts';
 import type { PayloadStatistics } from '../../base/records/generated/payload-statistics.ts';
 import { plural } from '../../base/strings/words.ts';
 import { rankIn } from '../../coordinator/members/rules/view.ts';
-import { timeLimitReason, failedOutcome, reportedCounts, type WorkSummary } from './outcome.ts';
-import type { MasterLifecycle } from './lifecycle.ts';
+import {
+  timeLimitReason,
+  failedOutcome,
+  reportedCounts,
+  type WorkSummary,
+} from '../../coordinator/lifecycle/outcome.ts';
+import type { MasterLifecycle } from '../../coordinator/lifecycle/lifecycle.ts';
 import type { Membership } from './membership.ts';
 import { statisticsOf, withRefusedInputs } from './final-report.ts';
 import { openAsRoot } from './job-opening.ts';
@@ -18,7 +23,7 @@ import { readRound } from '../ledger/selection/rounds.ts';
 import type { MasterEffect } from '../../coordinator/lifecycle/rules/lifecycle.ts';
 import { JobWork } from './job-work.ts';
 import { Steering } from './steering.ts';
-import type { MemberWork, Ending, ViewWork, ViewParts } from './work.ts';
+import type { MemberWork, Ending, ViewWork, ViewParts } from '../../coordinator/lifecycle/work.ts';
 import type { RootValues } from '../../coordinator/members/agreement.ts';
 import { JobInView } from './view-work.ts';
 

@@ -21,7 +21,7 @@ import { warnOfAppeared } from '../changes/appeared-inputs.ts';
 import { Changes } from './changes.ts';
 import { StartNotices } from './start-notices.ts';
 import { isTimeUp, measuringMsOf } from './deadline.ts';
-import { isAskedToStop } from './enter.ts';
+import { isAskedToStop } from '../../coordinator/lifecycle/enter.ts';
 import { hybridOf } from './hybrid.ts';
 import type { Membership } from './membership.ts';
 import { newBugEvents } from './new-bugs.ts';
@@ -41,7 +41,7 @@ import { usesOut } from '../../base/template/expansion.ts';
 import { locksOfKind } from '../../base/ports/locks.ts';
 import { handledElsewhere } from '../../base/errors/expected-failures.ts';
 import type { Share } from '../../base/records/items/input-share.ts';
-import type { MasterLifecycle } from './lifecycle.ts';
+import type { MasterLifecycle } from '../../coordinator/lifecycle/lifecycle.ts';
 import { stopOf } from '../../coordinator/lifecycle/rules/lifecycle.ts';
 
 type Bring = NonNullable<WorkerEvents['bring']>;

@@ -4,7 +4,7 @@ import type { ShardState } from '../ledger/rules/ledger.ts';
 import type { MasterPorts } from '../../base/ports/master.ts';
 import type { Exploring } from './exploring.ts';
 import type { RequestFollower } from '../steering/follower.ts';
-import type { MemberContext, LifecycleControl } from './context.ts';
+import type { MemberContext, LifecycleControl } from '../../coordinator/lifecycle/context.ts';
 
 export interface Membership extends MemberContext {
   readonly options: MasterOptions;

@@ -7,7 +7,7 @@ import type { MasterControl } from './membership.ts';
 import type { MasterOptions } from './options.ts';
 import type { MasterOutcome } from '../../coordinator/members/events.ts';
 import type { MasterPorts } from '../../base/ports/master.ts';
-import { runIncarnations } from './rejoin.ts';
+import { runIncarnations } from '../../coordinator/lifecycle/rejoin.ts';
 import { lastSelection } from '../ledger/selection/selections.ts';
 import { JobRunner } from './job-runner.ts';
 

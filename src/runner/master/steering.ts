@@ -24,7 +24,7 @@ import type { JobWork } from './job-work.ts';
 import type { Membership } from './membership.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
 import { FOR_PEOPLE } from '../../base/ports/log.ts';
-import type { MasterLifecycle } from './lifecycle.ts';
+import type { MasterLifecycle } from '../../coordinator/lifecycle/lifecycle.ts';
 
 /** The least interval between listings of the log, and that while a command is ringing. */
 const LISTING_MS = { usual: 1_000, called: 200 };

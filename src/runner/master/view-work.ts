@@ -14,8 +14,8 @@ import type { Work } from '../scheduler/work.ts';
 import { WorkPublisher, type WorkPublisherContext } from './work-publisher.ts';
 import type { Steering } from './steering.ts';
 import type { Procedure } from '../../coordinator/rpc/index.ts';
-import { reportedCounts } from './outcome.ts';
-import type { ViewWork } from './work.ts';
+import { reportedCounts } from '../../coordinator/lifecycle/outcome.ts';
+import type { ViewWork } from '../../coordinator/lifecycle/work.ts';
 
 /** Interval between progress events. */
 const PROGRESS_MS = 500;

@@ -5,11 +5,11 @@
 import { isSameReport, type WorkReport } from '../ledger/rules/shard-owners.ts';
 import { stopOf } from '../../coordinator/lifecycle/rules/lifecycle.ts';
 import { BUSY_POLL_MS } from '../../coordinator/members/rules/pace.ts';
-import type { MasterLifecycle } from './lifecycle.ts';
+import type { MasterLifecycle } from '../../coordinator/lifecycle/lifecycle.ts';
 import type { Membership } from './membership.ts';
 import { largeViewPollMsOf, paceOf } from '../../coordinator/members/pace.ts';
 import type { JobWork } from './job-work.ts';
-import type { ViewParts } from './work.ts';
+import type { ViewParts } from '../../coordinator/lifecycle/work.ts';
 
 /** After this many missed heartbeats, root no longer relies on an owner's report of its shards. */
 const MISSED_BEATS = 2;

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { jobEndIn } from '../../../src/jobs/site/job-end.ts';
 import { withTimeLimit } from '../../../src/runner/master/deadline.ts';
-import { outcomeErrorOf, timeLimitReason } from '../../../src/runner/master/outcome.ts';
+import { outcomeErrorOf, timeLimitReason } from '../../../src/coordinator/lifecycle/outcome.ts';
 import type { MasterControl } from '../../../src/runner/master/membership.ts';
 import { reserveMs, DurationEstimate } from '../../../src/runner/master/rules/deadline.ts';
 import { timeText } from '../../../src/base/strings/error-text.ts';

@@ -11,7 +11,7 @@ import {
   runQualification,
   type QualificationOptions,
   type QualificationOutcome,
-} from '../../../runner/master/qualification.ts';
+} from '../../../coordinator/lifecycle/qualification.ts';
 import { placementOf, type Launched } from '../../../jobs/site/launcher.ts';
 import { printJson, printMessage } from '../../terminal/output.ts';
 import type { Parsed } from '../../../library/options/parse.ts';

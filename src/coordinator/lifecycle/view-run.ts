@@ -13,31 +13,31 @@ import {
   isFlockstepError,
   messageOf,
 } from '../../base/errors/errors.ts';
-import { largeViewBeatMs } from '../../coordinator/members/rules/pace.ts';
+import { largeViewBeatMs } from '../members/rules/pace.ts';
 import type { View } from '../../base/records/record-kinds.ts';
-import { isLeaving, stopOf } from '../../coordinator/lifecycle/rules/lifecycle.ts';
-import { endsJob } from '../../coordinator/members/rules/view-change.ts';
+import { isLeaving, stopOf } from './rules/lifecycle.ts';
+import { endsJob } from '../members/rules/view-change.ts';
 import {
   isPayloadStatistics,
   type PayloadStatistics,
 } from '../../base/records/generated/payload-statistics.ts';
 import { deferred } from '../../base/async/queues.ts';
 import { handledElsewhere } from '../../base/errors/expected-failures.ts';
-import { agree, exchangeError } from '../../coordinator/members/agreement.ts';
-import { controlProcedures, type MailPace, CallService } from '../../coordinator/rpc/index.ts';
-import { RootBell } from '../../coordinator/members/bell.ts';
-import { Examiner } from '../../coordinator/proof/examiner.ts';
-import { failedProof } from '../../coordinator/proof/failed-proof.ts';
+import { agree, exchangeError } from '../members/agreement.ts';
+import { controlProcedures, type MailPace, CallService } from '../rpc/index.ts';
+import { RootBell } from '../members/bell.ts';
+import { Examiner } from '../proof/examiner.ts';
+import { failedProof } from '../proof/failed-proof.ts';
 import type { MasterLifecycle, ProvedView } from './lifecycle.ts';
 import { MainLoop, type LoopEnd } from './main-loop.ts';
-import { shutdownStep } from '../../coordinator/members/membership.ts';
-import { paceOf } from '../../coordinator/members/pace.ts';
-import { Prover } from '../../coordinator/proof/prover.ts';
-import { isObservedChange, rootChange } from '../../coordinator/proof/root-change.ts';
+import { shutdownStep } from '../members/membership.ts';
+import { paceOf } from '../members/pace.ts';
+import { Prover } from '../proof/prover.ts';
+import { isObservedChange, rootChange } from '../proof/root-change.ts';
 import { isSeenEviction } from './outcome.ts';
-import { prefetchRegisters } from '../../coordinator/members/parallel-reads.ts';
-import { ViewChange } from '../../coordinator/members/view-change.ts';
-import { ViewMonitor } from '../../coordinator/members/view-monitor.ts';
+import { prefetchRegisters } from '../members/parallel-reads.ts';
+import { ViewChange } from '../members/view-change.ts';
+import { ViewMonitor } from '../members/view-monitor.ts';
 import type { MemberContext } from './context.ts';
 import type { ViewWork } from './work.ts';
 

@@ -8,24 +8,24 @@
 import { invariant } from '../../base/errors/assert.ts';
 import { FlockstepError, isProgrammingError } from '../../base/errors/errors.ts';
 import type { Frame, View } from '../../base/records/record-kinds.ts';
-import { endsJob } from '../../coordinator/members/rules/view-change.ts';
-import { describeMember, rankIn } from '../../coordinator/members/rules/view.ts';
-import { renewalCountersOf, type MasterCounters } from '../../coordinator/lifecycle/counters.ts';
+import { endsJob } from '../members/rules/view-change.ts';
+import { describeMember, rankIn } from '../members/rules/view.ts';
+import { renewalCountersOf, type MasterCounters } from './counters.ts';
 import { isAskedToStop, followPeers } from './enter.ts';
 import { MasterLifecycle, type WorkFactory } from './lifecycle.ts';
-import { observeHost } from '../../coordinator/proof/observation.ts';
+import { observeHost } from '../proof/observation.ts';
 import {
   shutdownStep,
   recordAbort,
   type FirstError,
   publishFailure,
-} from '../../coordinator/members/membership.ts';
+} from '../members/membership.ts';
 import {
   stoppedEarly,
   type MasterOutcome,
   type QuiescenceProof,
   type RunSummary,
-} from '../../coordinator/members/events.ts';
+} from '../members/events.ts';
 import { finalReportOf, failedOutcome } from './outcome.ts';
 import { ViewRun } from './view-run.ts';
 import type { MemberContext } from './context.ts';

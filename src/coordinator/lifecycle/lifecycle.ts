@@ -17,13 +17,13 @@ import {
   type LifecycleEvent,
   type MasterState,
   type StopRequest,
-} from '../../coordinator/lifecycle/rules/lifecycle.ts';
+} from './rules/lifecycle.ts';
 import { isAskedToStop } from './enter.ts';
-import { noFiles, type ProvedFiles } from '../../coordinator/proof/descriptors.ts';
-import type { FirstError } from '../../coordinator/members/membership.ts';
-import { CallTally, Partners, type MemberCallService } from '../../coordinator/rpc/index.ts';
-import { linkMember } from '../../coordinator/group/member-link.ts';
-import { PastMembers } from '../../coordinator/members/past-members.ts';
+import { noFiles, type ProvedFiles } from '../proof/descriptors.ts';
+import type { FirstError } from '../members/membership.ts';
+import { CallTally, Partners, type MemberCallService } from '../rpc/index.ts';
+import { linkMember } from '../group/member-link.ts';
+import { PastMembers } from '../members/past-members.ts';
 import type { MemberContext } from './context.ts';
 import type { MemberWork } from './work.ts';
 

@@ -8,27 +8,27 @@
  * exchange learns that the others completed it.
  */
 import { FlockstepError, isFlockstepError, messageOf } from '../../base/errors/errors.ts';
-import { qualificationDigest } from '../../coordinator/members/rules/configuration.ts';
+import { qualificationDigest } from '../members/rules/configuration.ts';
 import type { HostFacts } from '../../base/mounts/mount-diagnoses.ts';
-import type { ProofResult } from '../../coordinator/proof/rules/result.ts';
-import type { Visibility } from '../../coordinator/proof/rules/visibility.ts';
-import { agree } from '../../coordinator/members/agreement.ts';
+import type { ProofResult } from '../proof/rules/result.ts';
+import type { Visibility } from '../proof/rules/visibility.ts';
+import { agree } from '../members/agreement.ts';
 import { enterView } from './enter.ts';
-import { failedProof } from '../../coordinator/proof/failed-proof.ts';
+import { failedProof } from '../proof/failed-proof.ts';
 import {
   shutdownStep,
   recordAbort,
   type FirstError,
   type ViewMembership,
   publishFailure,
-} from '../../coordinator/members/membership.ts';
+} from '../members/membership.ts';
 import type { LifecycleControl } from './context.ts';
-import type { MembershipOptions } from '../../coordinator/members/options.ts';
-import type { MasterOutcome } from '../../coordinator/members/events.ts';
+import type { MembershipOptions } from '../members/options.ts';
+import type { MasterOutcome } from '../members/events.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';
-import { Prover } from '../../coordinator/proof/prover.ts';
+import { Prover } from '../proof/prover.ts';
 import { elapsedMs } from './outcome.ts';
-import { ViewMonitor } from '../../coordinator/members/view-monitor.ts';
+import { ViewMonitor } from '../members/view-monitor.ts';
 
 export interface QualificationOptions extends Pick<
   MembershipOptions,

@@ -14,7 +14,7 @@ import {
 import type { ClientIdentity, LocalObservation } from '../../base/ports/identity.ts';
 import type { Reach } from '../../base/ports/reach.ts';
 import { layout } from '../../base/records/layout.ts';
-import { timingDigest } from '../../coordinator/members/rules/configuration.ts';
+import { timingDigest } from '../members/rules/configuration.ts';
 import {
   CALL_ROOM_BYTES,
   HEARTBEAT_MS,
@@ -22,31 +22,27 @@ import {
   registerCapacityBytes,
 } from '../../base/records/limits.ts';
 import { whyAlone } from '../../base/mounts/mount-diagnoses.ts';
-import { largeViewBeatMs } from '../../coordinator/members/rules/pace.ts';
-import { newFrameState } from '../../coordinator/members/rules/register.ts';
+import { largeViewBeatMs } from '../members/rules/pace.ts';
+import { newFrameState } from '../members/rules/register.ts';
 import { boundedWith } from '../../base/strings/error-text.ts';
-import { CarrierControl } from '../../coordinator/members/carrier.ts';
+import { CarrierControl } from '../members/carrier.ts';
 import { Lifetime } from '../../base/async/lifetime.ts';
-import { lockOfView, probeAtStart, type LocalLock } from '../../coordinator/proof/lock-kind.ts';
-import { Probationer } from '../../coordinator/proof/probationer.ts';
+import { lockOfView, probeAtStart, type LocalLock } from '../proof/lock-kind.ts';
+import { Probationer } from '../proof/probationer.ts';
 import { VIEW, type View } from '../../base/records/record-kinds.ts';
-import {
-  FirstError,
-  type ViewMembership,
-  publishFailure,
-} from '../../coordinator/members/membership.ts';
+import { FirstError, type ViewMembership, publishFailure } from '../members/membership.ts';
 import type { LifecycleControl } from './context.ts';
-import type { MembershipOptions } from '../../coordinator/members/options.ts';
-import { type MasterOutcome, stoppedEarly } from '../../coordinator/members/events.ts';
+import type { MembershipOptions } from '../members/options.ts';
+import { type MasterOutcome, stoppedEarly } from '../members/events.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';
-import { paceOf } from '../../coordinator/members/pace.ts';
+import { paceOf } from '../members/pace.ts';
 import { RetryPolicy, retryingPorts, withRetry } from '../../base/async/retry-policy.ts';
-import { PeerRegister, peersOf, type Peers } from '../../coordinator/members/peers.ts';
-import { OwnRegister } from '../../coordinator/members/register.ts';
-import { rendezvous, type Joined } from '../../coordinator/members/rendezvous.ts';
+import { PeerRegister, peersOf, type Peers } from '../members/peers.ts';
+import { OwnRegister } from '../members/register.ts';
+import { rendezvous, type Joined } from '../members/rendezvous.ts';
 import { readRecord } from '../../base/async/record-reader.ts';
 import { LOCK_TEXTS } from '../../base/records/lock-texts.ts';
-import { latestViewNumber } from '../../coordinator/members/rules/view.ts';
+import { latestViewNumber } from '../members/rules/view.ts';
 import { failedOutcome } from './outcome.ts';
 
 export interface Entry<O extends MembershipOptions, P extends ControlPorts> {

@@ -1,9 +1,9 @@
 /** What a member works with in one view, and how its owner controls it. */
-import type { ViewMembership, MemberControl } from '../../coordinator/members/membership.ts';
-import type { MembershipOptions } from '../../coordinator/members/options.ts';
-import type { MasterCounters } from '../../coordinator/lifecycle/counters.ts';
-import type { CallsControl } from '../../coordinator/rpc/index.ts';
-import type { MemberHooks } from '../../coordinator/group/member-link.ts';
+import type { ViewMembership, MemberControl } from '../members/membership.ts';
+import type { MembershipOptions } from '../members/options.ts';
+import type { MasterCounters } from './counters.ts';
+import type { CallsControl } from '../rpc/index.ts';
+import type { MemberHooks } from '../group/member-link.ts';
 import type { MemberPorts } from '../../base/ports/master.ts';
 
 export interface MemberContext extends ViewMembership {

@@ -4,23 +4,19 @@
  */
 import { timeLimitReason, elapsedMs } from './outcome.ts';
 import type { MasterLifecycle } from './lifecycle.ts';
-import type { QuiescenceProof } from '../../coordinator/members/events.ts';
+import type { QuiescenceProof } from '../members/events.ts';
 import { HEARTBEAT_MS } from '../../base/records/limits.ts';
-import { BUSY_POLL_MS, nextPollMs } from '../../coordinator/members/rules/pace.ts';
+import { BUSY_POLL_MS, nextPollMs } from '../members/rules/pace.ts';
 import type { View } from '../../base/records/record-kinds.ts';
-import {
-  isLeaving,
-  stopOf,
-  type StopRequest,
-} from '../../coordinator/lifecycle/rules/lifecycle.ts';
-import { allLeave } from '../../coordinator/members/rules/view-change.ts';
-import { PollBackoff } from '../../coordinator/members/poll-backoff.ts';
-import type { RootBell } from '../../coordinator/members/bell.ts';
-import { largeViewPollMsOf, paceOf } from '../../coordinator/members/pace.ts';
-import { ROOT_SILENT_MS } from '../../coordinator/rpc/index.ts';
-import { Quiescence } from '../../coordinator/lifecycle/quiescence.ts';
-import { prefetchRegisters } from '../../coordinator/members/parallel-reads.ts';
-import type { ViewMonitor } from '../../coordinator/members/view-monitor.ts';
+import { isLeaving, stopOf, type StopRequest } from './rules/lifecycle.ts';
+import { allLeave } from '../members/rules/view-change.ts';
+import { PollBackoff } from '../members/poll-backoff.ts';
+import type { RootBell } from '../members/bell.ts';
+import { largeViewPollMsOf, paceOf } from '../members/pace.ts';
+import { ROOT_SILENT_MS } from '../rpc/index.ts';
+import { Quiescence } from './quiescence.ts';
+import { prefetchRegisters } from '../members/parallel-reads.ts';
+import type { ViewMonitor } from '../members/view-monitor.ts';
 import type { MemberContext } from './context.ts';
 import type { ViewWork, ViewParts } from './work.ts';
 

@@ -4,16 +4,16 @@
  */
 import type { FlockstepError } from '../../base/errors/errors.ts';
 import type { View, Frame } from '../../base/records/record-kinds.ts';
-import type { ViewMembership } from '../../coordinator/members/membership.ts';
-import type { MasterOutcome } from '../../coordinator/members/events.ts';
+import type { ViewMembership } from '../members/membership.ts';
+import type { MasterOutcome } from '../members/events.ts';
 import type { PayloadStatistics } from '../../base/records/generated/payload-statistics.ts';
-import type { ViewChange } from '../../coordinator/members/view-change.ts';
-import type { Renewal } from '../../coordinator/proof/renewal.ts';
-import type { MasterEffect } from '../../coordinator/lifecycle/rules/lifecycle.ts';
-import type { Procedure, ControlHooks } from '../../coordinator/rpc/index.ts';
+import type { ViewChange } from '../members/view-change.ts';
+import type { Renewal } from '../proof/renewal.ts';
+import type { MasterEffect } from './rules/lifecycle.ts';
+import type { Procedure, ControlHooks } from '../rpc/index.ts';
 import type { WorkSummary } from './outcome.ts';
-import type { RootValues } from '../../coordinator/members/agreement.ts';
-import type { BallotWork } from '../../coordinator/lifecycle/quiescence.ts';
+import type { RootValues } from '../members/agreement.ts';
+import type { BallotWork } from './quiescence.ts';
 
 /** The work of one incarnation. Each group of methods is listed in the order of the calls. */
 export interface MemberWork {

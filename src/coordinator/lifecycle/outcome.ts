@@ -1,14 +1,10 @@
 /** Builds the outcome with which a master ends: its error and its final report (`RunSummary`). */
 import type { FlockstepError } from '../../base/errors/errors.ts';
 import type { View } from '../../base/records/record-kinds.ts';
-import type { ViewMembership, MemberControl } from '../../coordinator/members/membership.ts';
-import type {
-  MasterOutcome,
-  QuiescenceProof,
-  RunSummary,
-} from '../../coordinator/members/events.ts';
+import type { ViewMembership, MemberControl } from '../members/membership.ts';
+import type { MasterOutcome, QuiescenceProof, RunSummary } from '../members/events.ts';
 import type { LedgerCounts } from '../../base/records/items/item.ts';
-import type { Prover } from '../../coordinator/proof/prover.ts';
+import type { Prover } from '../proof/prover.ts';
 
 /** Abort reason that distinguishes the time limit from other requests to leave. */
 export class TimeUp {
