@@ -10,28 +10,33 @@ from collections.abc import Callable, Sequence
 from typing import Any
 
 from .._frames import Bytes
-from .buffers import blocks_of, buffer_of, is_in_place, operands_of, vector_of
+from .buffers import Buffer, blocks_of, buffer_of, check_same_datatype, is_in_place, operands_of
 from .constants import ERR_COUNT
 from .context import Context
-from .datatypes import Datatype
+from .datatypes import Datatype, code_of
 from .errors import MpiError
-from .matching import fill
+from .integers import integers_of
 from .operations import SUM, Op
 from .rounds import Fold, Round, Steps
 
-# `blocks_of` or `vector_of`.
-Parts = Callable[[object, int, bool], tuple[list[memoryview], Datatype]]
+# `blocks_of`, `vector_of` or `typed_vector_of`.
+Parts = Callable[[object, int, bool], list[Buffer]]
 
 
-def _into(target: memoryview | None, steps: Steps[Any]) -> Steps[None]:
+def _into(target: Buffer | None, steps: Steps[Any]) -> Steps[None]:
+    """Data that have arrived in the target itself are not copied again."""
     data = yield from steps
     if target is not None and data is not None:
-        fill(target, memoryview(data))
+        target.write(data)
 
 
-def _into_each(targets: Sequence[memoryview], steps: Steps[Any]) -> Steps[None]:
+def into_each(targets: Sequence[Buffer], steps: Steps[Any]) -> Steps[None]:
     for target, data in zip(targets, (yield from steps) or ()):
-        fill(target, memoryview(data))
+        target.write(data)
+
+
+def _views(targets: Sequence[Buffer]) -> list[memoryview | None]:
+    return [target.view for target in targets]
 
 
 def barrier(context: Context) -> Steps[None]:
@@ -40,38 +45,43 @@ def barrier(context: Context) -> Steps[None]:
 
 def bcast(context: Context, buf: object, root: int = 0) -> Steps[None]:
     is_root = context.checked_root(root) == context.rank
-    memory = buffer_of(buf, is_written=not is_root).memory
-    return _into(None if is_root else memory, Round(context, "Bcast", root).broadcast(memory))
+    buffer = buffer_of(buf, is_written=not is_root)
+    this = Round(context, "Bcast", root)
+    if is_root:
+        return _into(None, this.broadcast(buffer.read()))
+    return _into(buffer, this.broadcast(None, buffer.view))
 
 
 def gather(
     parts_of: Parts, context: Context, sendbuf: object, recvbuf: object, root: int = 0
 ) -> Steps[None]:
     is_root = context.checked_root(root) == context.rank
-    targets = parts_of(recvbuf, context.size, True)[0] if is_root else []
-    own = b"" if is_root and is_in_place(sendbuf) else buffer_of(sendbuf).memory
-    return _into_each(targets, Round(context, "Gather", root).gather(own))
+    targets = parts_of(recvbuf, context.size, True) if is_root else []
+    own = b"" if is_root and is_in_place(sendbuf) else buffer_of(sendbuf).read()
+    return into_each(targets, Round(context, "Gather", root).gather(own, _views(targets)))
 
 
 def allgather(parts_of: Parts, context: Context, sendbuf: object, recvbuf: object) -> Steps[None]:
-    targets = parts_of(recvbuf, context.size, True)[0]
-    own = targets[context.rank] if is_in_place(sendbuf) else buffer_of(sendbuf).memory
-    return _into_each(targets, Round(context, "Allgather").allgather(own))
+    targets = parts_of(recvbuf, context.size, True)
+    own = targets[context.rank] if is_in_place(sendbuf) else buffer_of(sendbuf)
+    return into_each(targets, Round(context, "Allgather").allgather(own.read(), _views(targets)))
 
 
 def scatter(
     parts_of: Parts, context: Context, sendbuf: object, recvbuf: object, root: int = 0
 ) -> Steps[None]:
     is_root = context.checked_root(root) == context.rank
-    pieces = parts_of(sendbuf, context.size, False)[0] if is_root else None
-    target = None if is_root and is_in_place(recvbuf) else buffer_of(recvbuf, True).memory
-    return _into(target, Round(context, "Scatter", root).scatter(pieces))
+    pieces = [part.read() for part in parts_of(sendbuf, context.size, False)] if is_root else None
+    target = None if is_root and is_in_place(recvbuf) else buffer_of(recvbuf, True)
+    view = None if target is None else target.view
+    return _into(target, Round(context, "Scatter", root).scatter(pieces, view))
 
 
 def alltoall(parts_of: Parts, context: Context, sendbuf: object, recvbuf: object) -> Steps[None]:
-    targets = parts_of(recvbuf, context.size, True)[0]
-    pieces = targets if is_in_place(sendbuf) else parts_of(sendbuf, context.size, False)[0]
-    return _into_each(targets, Round(context, "Alltoall").alltoall(pieces))
+    targets = parts_of(recvbuf, context.size, True)
+    sources = targets if is_in_place(sendbuf) else parts_of(sendbuf, context.size, False)
+    pieces = [source.read() for source in sources]
+    return into_each(targets, Round(context, "Alltoall").alltoall(pieces, _views(targets)))
 
 
 def _reduction(
@@ -81,7 +91,7 @@ def _reduction(
     if not isinstance(op, Op):
         raise TypeError(f"expecting an Op, got {type(op).__name__}")
     fold = op.fold_for(datatype)
-    return Round(context, kind, root, f"{op!r} of the type code {datatype.layout}"), fold
+    return Round(context, kind, root, f"{op!r} of the type code {code_of(datatype)}"), fold
 
 
 def reduce(
@@ -90,13 +100,13 @@ def reduce(
     is_root = context.checked_root(root) == context.rank
     own, target = operands_of(sendbuf, recvbuf) if is_root else (buffer_of(sendbuf), None)
     this, fold = _reduction(context, "Reduce", op, own.datatype, root)
-    return _into(target, this.reduce(own.memory, fold))
+    return _into(target, this.reduce(own.read(), fold))
 
 
 def allreduce(context: Context, sendbuf: object, recvbuf: object, op: Op = SUM) -> Steps[None]:
     own, target = operands_of(sendbuf, recvbuf)
     this, fold = _reduction(context, "Allreduce", op, own.datatype)
-    return _into(target, this.allreduce(own.memory, fold))
+    return _into(target, this.allreduce(own.read(), fold, target.view))
 
 
 def scan(
@@ -104,7 +114,7 @@ def scan(
 ) -> Steps[None]:
     own, target = operands_of(sendbuf, recvbuf)
     this, fold = _reduction(context, f"Scan {is_exclusive}", op, own.datatype)
-    return _into(target, this.scan(own.memory, fold, is_exclusive))
+    return _into(target, this.scan(own.read(), fold, is_exclusive))
 
 
 def reduce_scatter(
@@ -116,22 +126,28 @@ def reduce_scatter(
     if recvcounts is None and is_in_place(sendbuf):
         raise ValueError("expecting recvcounts for IN_PLACE")
     own = result if is_in_place(sendbuf) else buffer_of(sendbuf)
-    if own.datatype.layout != result.datatype.layout:
-        raise ValueError("mismatch in send and receive MPI datatypes")
-    if recvcounts is not None:
-        vector_of([own.memory, list(recvcounts), own.datatype], context.size)
-    extent = own.datatype.extent
-    wanted = len(result.memory) if recvcounts is None else int(recvcounts[context.rank]) * extent
-    this, fold = _reduction(context, "Reduce_scatter", op, own.datatype)
-    return _into(result.memory, _reduce_and_scatter(this, own.memory, fold, wanted))
+    if recvcounts is None:
+        return _scattered_reduction(context, own, result, result.count, op)
+    counts = integers_of(recvcounts, context.size)
+    if min(counts) < 0 or sum(counts) > own.count:
+        raise ValueError(f"message: the counts {counts} do not fit a buffer of {own.count} values")
+    return _scattered_reduction(context, own, result, counts[context.rank], op)
 
 
 def reduce_scatter_block(
     context: Context, sendbuf: object, recvbuf: object, op: Op = SUM
 ) -> Steps[None]:
-    parts, datatype = blocks_of(recvbuf if is_in_place(sendbuf) else sendbuf, context.size)
-    counts = [len(part) // datatype.extent for part in parts]
-    return reduce_scatter(context, [b"".join(parts), datatype], recvbuf, counts, op)
+    first = blocks_of(recvbuf if is_in_place(sendbuf) else sendbuf, context.size)[0]
+    own, result = first.repeated(context.size), buffer_of(recvbuf, is_written=True)
+    return _scattered_reduction(context, own, result, first.count, op)
+
+
+def _scattered_reduction(
+    context: Context, own: Buffer, result: Buffer, count: int, op: Op
+) -> Steps[None]:
+    check_same_datatype(own, result)
+    this, fold = _reduction(context, "Reduce_scatter", op, own.datatype)
+    return _into(result, _reduce_and_scatter(this, own.read(), fold, count * own.datatype.size))
 
 
 def _reduce_and_scatter(this: Round, own: Bytes, fold: Fold, wanted: int) -> Steps[Bytes]:
@@ -142,4 +158,5 @@ def _reduce_and_scatter(this: Round, own: Bytes, fold: Fold, wanted: int) -> Ste
     ends = list(itertools.accumulate(int(bytes(length)) for length in lengths))
     if ends[-1] != len(total):
         raise MpiError(ERR_COUNT, f"the ranks ask for {ends[-1]} bytes of {len(total)}")
-    return (yield from this.scatter([total[start:end] for start, end in zip([0, *ends], ends)]))
+    view = memoryview(total)
+    return (yield from this.scatter([view[start:end] for start, end in zip([0, *ends], ends)]))

@@ -4,59 +4,131 @@ from __future__ import annotations
 import itertools
 import pickle
 import sys
-from typing import Any, NamedTuple
+from typing import TYPE_CHECKING, Any
 
-from .constants import ERR_BUFFER
-from .datatypes import BY_CODE, BYTE, Datatype
+from .._frames import Bytes
+from .constants import ERR_BUFFER, ERR_TRUNCATE
+from .datatypes import BY_CODE, BYTE, Datatype, code_of, definition_of, handle_of
 from .errors import MpiError, Unsupported
-from .integers import integer_of
+from .integers import integer_of, integers_of
+
+if TYPE_CHECKING:
+    from .layouts import Layout
 
 _NATIVE_ORDER = "@=" + ("<" if sys.byteorder == "little" else ">!")
 
 
-class _InPlace:
+class _Marker:
+    def __init__(self, name: str) -> None:
+        self._name = name
+
     def __repr__(self) -> str:
-        return "MPI.IN_PLACE"
+        return f"MPI.{self._name}"
 
 
-IN_PLACE = _InPlace()
+IN_PLACE, BOTTOM = _Marker("IN_PLACE"), _Marker("BOTTOM")
 
 
 class LayoutError(ValueError, BufferError):
     """In mpi4py, the class of this error depends on the object that exports the buffer."""
 
 
-class Buffer(NamedTuple):
-    # The program's own memory, as bytes.
-    memory: memoryview
-    datatype: Datatype
+class Buffer:
+    """Some elements of a datatype in the program's memory. A message holds them without gaps."""
+
+    def __init__(
+        self, exporter: object, memory: memoryview, origin: int, count: int, datatype: Datatype
+    ) -> None:
+        """`origin` is the byte of the first element. An empty buffer may lie anywhere."""
+        if count < 0:
+            raise ValueError(f"message: negative count {count}")
+        self._definition = definition = definition_of(datatype)
+        self._start = exporter, memory, origin
+        self.count, self.size = count, count * definition.size
+        # The program's own memory, if the elements are contiguous.
+        self.view: memoryview | None = None
+        if self.size == 0 or (definition.is_dense and 0 <= origin <= len(memory) - self.size):
+            self.view = memory[origin:origin + self.size]
+            return
+        self._layout = layout = definition.layout().repeated(count)
+        self._memory, self._origin = _located(exporter, memory, origin, layout)
+        if layout.is_contiguous:
+            self.view = self._memory[self._origin + layout.true_lb:self._origin + layout.true_ub]
+
+    @property
+    def datatype(self) -> Datatype:
+        return handle_of(self._definition)
+
+    def repeated(self, times: int) -> Buffer:
+        return Buffer(*self._start, self.count * times, self.datatype)
+
+    def read(self) -> Bytes:
+        return self._layout.pack(self._memory, self._origin) if self.view is None else self.view
+
+    def write(self, data: Bytes) -> None:
+        """Short data leave the rest untouched."""
+        fitting = memoryview(data)[:self.size]
+        if self.view is not None:
+            self.view[:len(fitting)] = fitting
+        else:
+            element = self._definition.layout()
+            whole = len(fitting) // element.size
+            element.repeated(whole).unpack(self._memory, fitting, self._origin)
+            if rest := fitting[whole * element.size:]:
+                element.unpack(self._memory, rest, self._origin + whole * element.extent)
+        if len(data) > self.size:
+            text = f"{len(data)} bytes have arrived for a buffer of {self.size}"
+            raise MpiError(ERR_TRUNCATE, text)
 
 
-class _Form(NamedTuple):
-    memory: memoryview
-    counts: Any
-    displacements: Any
-    datatype: Datatype
+def _located(
+    exporter: object, memory: memoryview, origin: int, layout: Layout
+) -> tuple[memoryview, int]:
+    low, high = origin + layout.true_lb, origin + layout.true_ub
+    if low >= 0 and high <= len(memory):
+        return memory, origin
+    from .addresses import locate
 
-    def part(self, displacement: int, count: int) -> memoryview:
-        """Both are in units of the datatype. An empty part may lie anywhere."""
-        extent = self.datatype.extent
-        start, length = integer_of(displacement) * extent, integer_of(count) * extent
-        if start < 0 or length < 0:
-            raise ValueError(f"message: negative count {count} or displacement {displacement}")
-        if length > 0 and start + length > len(self.memory):
-            values = f"{count} values from {displacement} on"
-            raise ValueError(f"message: {values} exceed a buffer of {len(self.memory)} bytes")
-        return self.memory[start:start + length]
+    found = locate(exporter, origin, layout)
+    if found is not None:
+        return found
+    if exporter is BOTTOM:
+        raise ValueError("message: with BOTTOM, the displacements must come from Get_address")
+    raise ValueError(f"message: the bytes {low} to {high} exceed a buffer of {len(memory)} bytes")
+
+
+class _Form:
+    def __init__(self, given: object, is_written: bool, pairs: tuple[type, ...]) -> None:
+        """A count of one of the classes `pairs` is a count with its displacement."""
+        items: list[Any] = list(given) if isinstance(given, (list, tuple)) else [given]
+        if not 1 <= len(items) <= 4:
+            raise ValueError("message: expecting 1 to 4 items")
+        self.exporter, *numbers = items
+        has_type = len(numbers) > 1 or (numbers and isinstance(numbers[-1], (Datatype, str)))
+        named = numbers.pop() if has_type else None
+        if len(numbers) == 1 and isinstance(numbers[0], pairs):
+            self.counts, self.displacements = numbers[0]
+        else:
+            self.counts, self.displacements = [*numbers, None, None][:2]
+        self.memory = bytes_of(self.exporter, is_written)
+        self.datatype = _inferred(self.exporter) if named is None else _datatype_of(named)
+        self.extent = self.datatype.extent
+
+    def part(self, displacement: int, count: int) -> Buffer:
+        """Both are in units of the datatype's extent."""
+        if displacement < 0:
+            raise ValueError(f"message: negative displacement {displacement}")
+        return Buffer(self.exporter, self.memory, displacement * self.extent, count, self.datatype)
 
     def values_from(self, displacement: int) -> int:
-        count, rest = divmod(len(self.memory), self.datatype.extent)
-        if rest != 0:
+        if not self.memory:
+            return 0
+        if self.extent <= 0 or len(self.memory) % self.extent != 0:
             raise ValueError(
                 f"message: cannot infer count, buffer length {len(self.memory)} is not a multiple "
-                f"of datatype extent {self.datatype.extent}"
+                f"of datatype extent {self.extent}"
             )
-        return count - displacement
+        return len(self.memory) // self.extent - displacement
 
 
 def is_in_place(given: object) -> bool:
@@ -65,37 +137,32 @@ def is_in_place(given: object) -> bool:
 
 
 def buffer_of(given: object, is_written: bool = False) -> Buffer:
-    (memory,), datatype = blocks_of(given, 1, is_written)
-    return Buffer(memory, datatype)
+    return blocks_of(given, 1, is_written)[0]
 
 
-def blocks_of(
-    given: object, blocks: int, is_written: bool = False
-) -> tuple[list[memoryview], Datatype]:
+def blocks_of(given: object, blocks: int, is_written: bool = False) -> list[Buffer]:
     """Equal parts, one for each rank. A count is that of one part."""
-    form = _form_of(given, is_written, (list, tuple))
+    form = _Form(given, is_written, (list, tuple))
     start, count = integer_of(form.displacements or 0), form.counts
-    if start != 0 and start * form.datatype.extent > len(form.memory):
+    if start != 0 and start * form.extent > len(form.memory):
         raise ValueError(f"message: displacement {start} out of bounds")
     if count is None:
-        count, rest = divmod(form.values_from(start), blocks)
+        count, rest = divmod(form.values_from(start), blocks or 1)
         if rest != 0:
             raise ValueError(
                 f"message: cannot infer count, number of entries {form.values_from(start)} is not "
                 f"a multiple of required number of blocks {blocks}"
             )
     count = integer_of(count)
-    return [form.part(start + block * count, count) for block in range(blocks)], form.datatype
+    return [form.part(start + block * count, count) for block in range(blocks)]
 
 
-def vector_of(
-    given: object, blocks: int, is_written: bool = False
-) -> tuple[list[memoryview], Datatype]:
+def vector_of(given: object, blocks: int, is_written: bool = False) -> list[Buffer]:
     """The parts for a collective whose name ends in v."""
-    form = _form_of(given, is_written, (tuple,))
+    form = _Form(given, is_written, (tuple,))
     counts, displacements = form.counts, form.displacements
     if counts is None:
-        share, rest = divmod(form.values_from(0), blocks)
+        share, rest = divmod(form.values_from(0), blocks or 1)
         counts = [share + (block < rest) for block in range(blocks)]
     elif not _is_sequence(counts):
         counts = [counts] * blocks
@@ -103,59 +170,66 @@ def vector_of(
         displacements = [0, *itertools.accumulate(map(integer_of, counts))][:-1]
     elif not _is_sequence(displacements):
         displacements = [block * integer_of(displacements) for block in range(blocks)]
-    for each in (counts, displacements):
-        if len(each) != blocks:
-            raise ValueError(f"expecting {blocks} items, got {len(each)}")
-    return list(map(form.part, displacements, counts)), form.datatype
+    return list(map(form.part, integers_of(displacements, blocks), integers_of(counts, blocks)))
 
 
-def operands_of(sendbuf: object, recvbuf: object) -> tuple[Buffer, memoryview]:
-    """The rank's contribution, and the memory for the result."""
+def typed_vector_of(given: Any, blocks: int, is_written: bool = False) -> list[Buffer]:
+    """The parts for `Alltoallw`. Each has its own datatype, and a displacement in bytes."""
+    if not isinstance(given, (list, tuple)):
+        raise TypeError(f"message: expecting list/tuple, got {type(given).__name__}")
+    if not 2 <= len(given) <= 4:
+        raise ValueError("message: expecting 2 to 4 items")
+    exporter, *numbers, datatypes = given
+    counts, displacements = numbers[0] if len(numbers) == 1 else numbers or (None, None)
+    counts = integers_of([1] * blocks if counts is None else counts, blocks)
+    origins = integers_of([0] * blocks if displacements is None else displacements, blocks)
+    if len(datatypes) != blocks:
+        raise ValueError(f"expecting {blocks} items, got {len(datatypes)}")
+    memory = bytes_of(exporter, is_written)
+    return [
+        Buffer(exporter, memory, origin, count, _datatype_of(datatype) if count else BYTE)
+        for origin, count, datatype in zip(origins, counts, datatypes)
+    ]
+
+
+def operands_of(sendbuf: object, recvbuf: object) -> tuple[Buffer, Buffer]:
+    """The rank's contribution to a reduction, and the buffer for the result."""
     result = buffer_of(recvbuf, is_written=True)
     own = result if is_in_place(sendbuf) else buffer_of(sendbuf)
-    if own.datatype.layout != result.datatype.layout:
+    check_same_datatype(own, result)
+    if own.count != result.count:
+        raise ValueError(f"mismatch in send count {own.count} and receive count {result.count}")
+    return own, result
+
+
+def check_same_datatype(own: Buffer, result: Buffer) -> None:
+    if own._definition is result._definition:
+        return
+    sent, received = own.datatype, result.datatype
+    if (code_of(sent), sent.size) != (code_of(received), received.size):
         raise ValueError("mismatch in send and receive MPI datatypes")
-    if len(own.memory) != len(result.memory):
-        counts = [len(each.memory) // own.datatype.extent for each in (own, result)]
-        raise ValueError("mismatch in send count {} and receive count {}".format(*counts))
-    return own, result.memory
 
 
 def _is_sequence(value: object) -> bool:
     return hasattr(value, "__len__") and getattr(value, "ndim", 1) > 0
 
 
-def _form_of(given: object, is_written: bool, pairs: tuple[type, ...]) -> _Form:
-    """A count of one of the classes `pairs` is a count with its displacement."""
-    items: list[Any] = list(given) if isinstance(given, (list, tuple)) else [given]
-    if not 1 <= len(items) <= 4:
-        raise ValueError("message: expecting 1 to 4 items")
-    exporter, *numbers = items
-    has_type = len(numbers) > 1 or (numbers and isinstance(numbers[-1], (Datatype, str)))
-    named = numbers.pop() if has_type else None
-    if len(numbers) == 1 and isinstance(numbers[0], pairs):
-        counts, displacements = numbers[0]
-    else:
-        counts, displacements = [*numbers, None, None][:2]
-    if exporter is None:
-        return _Form(memoryview(bytearray()), counts, displacements, _datatype_of(named or BYTE))
+def bytes_of(exporter: Any, is_written: bool = False) -> memoryview:
+    if exporter is None or exporter is BOTTOM:
+        return memoryview(bytearray())
     view = _view_of(exporter)
     if is_written and view.readonly:
         raise LayoutError("the buffer is read-only")
     if not view.contiguous:
         raise LayoutError("the buffer is not contiguous")
-    datatype = _inferred(view) if named is None else _datatype_of(named)
-    return _Form(_bytes_of(exporter, view), counts, displacements, datatype)
-
-
-def _bytes_of(exporter: Any, view: memoryview) -> memoryview:
-    """`cast` refuses empty arrays and Fortran's order.
-
-    The other way is not for a view: Python may crash when it collects one that is still exported.
-    """
+    # `cast` refuses empty arrays and Fortran's order. The other way is not for a view: Python may
+    # crash when it collects one that is still exported.
     if view.nbytes == 0:
         return memoryview(bytearray())
-    return view.cast("B") if view.c_contiguous else pickle.PickleBuffer(exporter).raw()
+    if view.c_contiguous:
+        return view.cast("B")
+    owner: Any = exporter if isinstance(exporter, memoryview) else view.obj
+    return pickle.PickleBuffer(owner).raw()
 
 
 def _view_of(exporter: Any) -> memoryview:
@@ -169,12 +243,22 @@ def _view_of(exporter: Any) -> memoryview:
         raise TypeError(
             f"message: expecting buffer or list/tuple, got {type(exporter).__name__}"
         ) from None
+    except ValueError:
+        # NumPy has no buffer format for dates and durations, nor for a record with such a field.
+        dtype = getattr(exporter, "dtype", None)
+        if dtype is None or dtype.kind not in "mMV":
+            raise
+        plain = f"V{dtype.itemsize}" if dtype.kind == "V" else f"{dtype.byteorder}i8"
+        view = memoryview(exporter.view(plain))
     if view.format == "O":
         raise LayoutError("an array of Python objects is no buffer; use the lowercase methods")
     return view
 
 
-def _inferred(view: memoryview) -> Datatype:
+def _inferred(exporter: object) -> Datatype:
+    if exporter is None or exporter is BOTTOM:
+        return BYTE
+    view = _view_of(exporter)
     datatype = BY_CODE.get(view.format.lstrip(_NATIVE_ORDER))
     if datatype is None or datatype.extent != view.itemsize:
         raise ValueError(f"message: cannot infer a datatype from the format {view.format!r}")

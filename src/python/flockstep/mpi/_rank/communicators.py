@@ -6,9 +6,11 @@ import os
 from typing import Any, NoReturn
 
 from . import constants
+from .attributes import Attributes
 from .buffer_collectives import BufferCollectives
 from .constants import COMM_TYPE_SHARED, CONGRUENT, ERR_ARG, ERR_COMM, ERR_GROUP, IDENT, UNDEFINED
 from .context import SELF_CONTEXT, TAG_MAX, WORLD_CONTEXT, Context
+from .deferred import load, methods_from
 from .errors import MpiError, Unsupported
 from .groups import Group, group_of, members_of
 from .integers import integer_of
@@ -21,7 +23,8 @@ from .rounds import Round, run
 from .world import world
 
 
-class Comm(Messages, ObjectCollectives, BufferCollectives):
+@methods_from("persistent", "Bsend_init Recv_init Rsend_init Send_init Ssend_init")
+class Comm(Messages, ObjectCollectives, BufferCollectives, Attributes):
     def __new__(cls, comm: Comm | None = None, *_: Any, **__: Any) -> Comm:
         """As in mpi4py, a subclass gets its communicator without calling `__init__`."""
         if not isinstance(comm, (Comm, type(None))):
@@ -76,20 +79,29 @@ class Comm(Messages, ObjectCollectives, BufferCollectives):
         return not self.Is_intra()
 
     def Get_topology(self) -> int:
-        self._require()
-        return UNDEFINED
+        return UNDEFINED if self._context.grid is None else constants.CART
+
+    def Get_info(self) -> Any:
+        return load("info", "info_of")(self._context.hints)
+
+    def Set_info(self, info: object) -> None:
+        self._context.hints.update(load("info", "hints_of")(info))
 
     rank, size, group = property(Get_rank), property(Get_size), property(Get_group)
     name, topology = property(Get_name, Set_name), property(Get_topology)
-    is_intra, is_inter, is_topo = property(Is_intra), property(Is_inter), False
+    is_intra, is_inter = property(Is_intra), property(Is_inter)
+    is_topo = property(lambda self: bool(self) and self.topology != UNDEFINED)
+    info = property(Get_info, Set_info)
 
     def Compare(self, comm: Comm) -> int:
         of_groups = self.Get_group().Compare(comm.Get_group())
         return CONGRUENT if of_groups == IDENT and self != comm else of_groups
 
-    def Get_attr(self, keyval: int) -> int:
-        self._require()
-        values = {
+    def _attributes(self) -> dict[int, Any]:
+        return self._context.attributes
+
+    def _predefined_attributes(self) -> dict[int, Any]:
+        return {
             constants.TAG_UB: TAG_MAX,
             constants.HOST: constants.PROC_NULL,
             constants.IO: constants.ANY_SOURCE,
@@ -98,9 +110,6 @@ class Comm(Messages, ObjectCollectives, BufferCollectives):
             constants.LASTUSEDCODE: constants.ERR_LASTCODE,
             constants.UNIVERSE_SIZE: world.blocks.ranks,
         }
-        if keyval not in values:
-            raise MpiError(constants.ERR_KEYVAL, f"there is no attribute {keyval}")
-        return values[keyval]
 
     def Get_errhandler(self) -> Errhandler:
         self._require()
@@ -121,12 +130,17 @@ class Comm(Messages, ObjectCollectives, BufferCollectives):
         os._exit(status)
 
     def Dup(self, info: object = None) -> Comm:
-        return self._like(self._context.derive(None, self._context.members))
-
-    Clone = Dup
+        duplicate = self._like(self._context.duplicate())
+        if info:
+            Comm.Set_info(duplicate, info)
+        self._copy_attributes(duplicate)
+        return duplicate
 
     def Idup(self, info: object = None) -> tuple[Comm, Request]:
-        return self.Dup(), request_for(Operation(is_done=True))
+        return Comm.Dup(self, info), request_for(Operation(is_done=True))
+
+    Clone = Dup_with_info = Dup
+    Idup_with_info = Idup
 
     def Create(self, group: Group) -> Comm:
         return _plain(self._context.derive(None, self._checked(group)))
@@ -150,6 +164,7 @@ class Comm(Messages, ObjectCollectives, BufferCollectives):
     def Free(self) -> None:
         if self._context.number in (WORLD_CONTEXT, SELF_CONTEXT):
             raise MpiError(ERR_COMM, "a predefined communicator cannot be freed")
+        self._delete_attributes()
         self._shared = None
 
     def free(self) -> None:
@@ -176,6 +191,7 @@ class Comm(Messages, ObjectCollectives, BufferCollectives):
         return comm
 
 
+@methods_from("cartesian", "Cart_map Create_cart")
 class Intracomm(Comm):
     pass
 

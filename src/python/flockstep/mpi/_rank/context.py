@@ -5,6 +5,7 @@ import collections
 import functools
 import hashlib
 import itertools
+from typing import TYPE_CHECKING, Any
 
 from .._frames import Bytes
 from .constants import ANY_SOURCE, ANY_TAG, ERR_RANK, ERR_ROOT, ERR_TAG, PROC_NULL
@@ -12,6 +13,9 @@ from .errors import MpiError
 from .integers import integer_of
 from .matching import Message, Operation, Receive
 from .world import world
+
+if TYPE_CHECKING:
+    from .cartesian import Grid
 
 TAG_MAX = 2**31 - 1
 WORLD_CONTEXT, SELF_CONTEXT = 2, 4
@@ -24,6 +28,9 @@ class Context:
         self.number, self.members, self.name = number, members, name
         self.rank, self.size = members.index(world.rank), len(members)
         self.rounds = itertools.count()
+        self.grid: Grid | None = None
+        self.attributes: dict[int, Any] = {}
+        self.hints: dict[str, str] = {}
         self._derived: collections.Counter[object] = collections.Counter()
 
     @functools.cached_property
@@ -32,6 +39,17 @@ class Context:
         masters = [world.blocks.master_of(member) for member in self.members]
         starts = [rank for rank in range(1, self.size) if masters[rank] != masters[rank - 1]]
         return list(map(range, [0, *starts], [*starts, self.size]))
+
+    @functools.cached_property
+    def neighborhood(self) -> Context:
+        """The context for the messages of the collectives among neighbours."""
+        return self.duplicate("neighbors")
+
+    def duplicate(self, key: object = None) -> Context:
+        duplicate = self.derive(key, self.members)
+        assert duplicate is not None
+        duplicate.grid = self.grid
+        return duplicate
 
     def derive(self, key: object, members: tuple[int, ...]) -> Context | None:
         """Needs no message, because all members have derived equally often with this key.
@@ -46,7 +64,7 @@ class Context:
         return Context((int.from_bytes(digest, "little") | 1 << 63) & ~1, members)
 
     def send(self, data: Bytes, dest: int, tag: int, is_synchronous: bool = False) -> Operation:
-        dest, tag = self._checked_rank(dest, ERR_RANK, PROC_NULL), _checked_tag(tag)
+        dest, tag = self.checked_destination(dest, tag)
         engine = world.engine()
         if dest != PROC_NULL and is_synchronous:
             return engine.send_synchronously(self.members[dest], self.number, self.rank, tag, data)
@@ -56,7 +74,7 @@ class Context:
 
     def wanted(self, source: int, tag: int, target: memoryview | None = None) -> Receive:
         """A receive that is not posted yet. One from PROC_NULL is done."""
-        source = self._checked_rank(source, ERR_RANK, PROC_NULL, ANY_SOURCE)
+        source = self.checked_rank(source, ERR_RANK, PROC_NULL, ANY_SOURCE)
         tag = ANY_TAG if tag == ANY_TAG else _checked_tag(tag)
         origin = self.members[source] if source >= 0 else source
         receive = Receive(self.number, source, tag, origin, target)
@@ -64,10 +82,13 @@ class Context:
             receive.message, receive.is_done = NO_MESSAGE, True
         return receive
 
-    def checked_root(self, root: int) -> int:
-        return self._checked_rank(root, ERR_ROOT)
+    def checked_destination(self, dest: int, tag: int) -> tuple[int, int]:
+        return self.checked_rank(dest, ERR_RANK, PROC_NULL), _checked_tag(tag)
 
-    def _checked_rank(self, given: int, error_class: int, *special: int) -> int:
+    def checked_root(self, root: int) -> int:
+        return self.checked_rank(root, ERR_ROOT)
+
+    def checked_rank(self, given: int, error_class: int, *special: int) -> int:
         rank = integer_of(given)
         if not 0 <= rank < self.size and rank not in special:
             raise MpiError(error_class, f"there is no rank {rank} among {self.size}")

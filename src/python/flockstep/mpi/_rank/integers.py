@@ -2,9 +2,17 @@
 from __future__ import annotations
 
 import operator
+from collections.abc import Iterable
 from typing import Any
 
 
 def integer_of(given: Any) -> int:
     """mpi4py 3 also takes a float, such as `rank / 2` or a count from `numpy.ones`."""
     return int(given) if hasattr(given, "__int__") else operator.index(given)
+
+
+def integers_of(given: Iterable[Any], length: int | None = None) -> list[int]:
+    numbers = list(map(integer_of, given))
+    if length not in (None, len(numbers)):
+        raise ValueError(f"expecting {length} items, got {len(numbers)}")
+    return numbers

@@ -6,9 +6,9 @@ from __future__ import annotations
 
 from typing import Any
 
-from .buffers import buffer_of
+from .buffers import Buffer, buffer_of
 from .constants import ANY_SOURCE, ANY_TAG, ERR_REQUEST, PROC_NULL
-from .context import NO_MESSAGE, posted
+from .context import NO_MESSAGE, Context, posted
 from .errors import MpiError, Refusing
 from .handle import Handle
 from .matching import Message as Arrived
@@ -19,8 +19,14 @@ from .status import Status, describe
 from .world import world
 
 
-def _memory(buf: object, peer: int, is_written: bool = False) -> memoryview:
-    return buffer_of(None if peer == PROC_NULL else buf, is_written).memory
+def buffer_for(buf: object, peer: int, is_written: bool = False) -> Buffer:
+    return buffer_of(None if peer == PROC_NULL else buf, is_written)
+
+
+def wanted_into(context: Context, target: Buffer, source: int, tag: int) -> Receive:
+    receive = context.wanted(source, tag, target.view)
+    receive.unpack = target.write
+    return receive
 
 
 def _received(receive: Receive, status: Status | None) -> memoryview:
@@ -59,7 +65,7 @@ class Message(Refusing):
 
     def Irecv(self, buf: object) -> Request:
         source = 0 if self._arrived is None else self._arrived.source
-        return request_for(self._match(_memory(buf, source, is_written=True)))
+        return request_for(self._match(buffer_for(buf, source, is_written=True)))
 
     def recv(self, status: Status | None = None) -> Any:
         return self.irecv().wait(status)
@@ -67,13 +73,15 @@ class Message(Refusing):
     def irecv(self) -> Request:
         return request_for(self._match(None), has_object=True)
 
-    def _match(self, target: memoryview | None) -> Receive:
+    def _match(self, target: Buffer | None) -> Receive:
         arrived = self._arrived
         if arrived is None:
             raise MpiError(ERR_REQUEST, "the message is MESSAGE_NULL")
         if self is not MESSAGE_NO_PROC:
             self._arrived = None
-        receive = Receive(arrived.context, arrived.source, arrived.tag, arrived.origin, target)
+        view, unpack = (None, None) if target is None else (target.view, target.write)
+        receive = Receive(arrived.context, arrived.source, arrived.tag, arrived.origin, view)
+        receive.unpack = unpack
         world.engine().match(receive, arrived)
         return receive
 
@@ -92,16 +100,17 @@ class Messages(Handle):
     """Its public methods never call each other through `self`: a subclass may replace one."""
 
     def Send(self, buf: object, dest: int, tag: int = 0) -> None:
-        self._context.send(_memory(buf, dest), dest, tag)
+        self._context.send(buffer_for(buf, dest).read(), dest, tag)
 
     def Isend(self, buf: object, dest: int, tag: int = 0) -> Request:
-        return request_for(self._context.send(_memory(buf, dest), dest, tag))
+        return request_for(self._context.send(buffer_for(buf, dest).read(), dest, tag))
 
     def Ssend(self, buf: object, dest: int, tag: int = 0) -> None:
         Messages.Issend(self, buf, dest, tag).wait()
 
     def Issend(self, buf: object, dest: int, tag: int = 0) -> Request:
-        return request_for(self._context.send(_memory(buf, dest), dest, tag, is_synchronous=True))
+        data = buffer_for(buf, dest).read()
+        return request_for(self._context.send(data, dest, tag, is_synchronous=True))
 
     Bsend = Rsend = Send
     Ibsend = Irsend = Isend
@@ -184,7 +193,7 @@ class Messages(Handle):
     probe, iprobe, mprobe, improbe = Probe, Iprobe, Mprobe, Improbe
 
     def _wanted_into(self, buf: object, source: int, tag: int) -> Receive:
-        return self._context.wanted(source, tag, _memory(buf, source, is_written=True))
+        return wanted_into(self._context, buffer_for(buf, source, is_written=True), source, tag)
 
     def _probe(
         self, source: int, tag: int, status: Status | None, takes: bool, waits: bool

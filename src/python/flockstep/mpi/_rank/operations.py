@@ -13,8 +13,8 @@ from typing import Any, NamedTuple
 from .._frames import Bytes
 from .buffers import operands_of
 from .constants import ERR_OP, ERR_TRUNCATE
-from .datatypes import Datatype
-from .errors import MpiError, Refusing
+from .datatypes import Datatype, code_of, definition_of, layout_of
+from .errors import MpiError, Refusing, Unsupported
 
 _INTEGERS = "bBhHiIlLqQ"
 _REALS = "efdg"
@@ -82,8 +82,8 @@ class Op(Refusing):
         return self.is_commutative
 
     def Reduce_local(self, inbuf: object, inoutbuf: object) -> None:
-        (left, datatype), right = operands_of(inbuf, inoutbuf)
-        right[:] = self.fold_for(datatype)([left, right])
+        left, right = operands_of(inbuf, inoutbuf)
+        right.write(self.fold_for(left.datatype)([left.read(), right.read()]))
 
     @property
     def is_predefined(self) -> bool:
@@ -107,13 +107,15 @@ class Op(Refusing):
         return f"MPI.{self._what or 'OP_NULL'}" if self.is_predefined else "MPI.Op.Create(...)"
 
     def fold_for(self, datatype: Datatype) -> Callable[[Sequence[Bytes]], Bytes]:
-        """Raises on every rank if the operation does not fit the datatype."""
-        code = datatype.code
+        """It combines packed values. Every rank raises if the operation does not fit the type."""
+        code = code_of(datatype)
         combine: Callable[[Sequence[Bytes]], Bytes]
         if callable(self._what):
             combine = functools.partial(_by_program, self._what, datatype)
         elif self._kind().codes == _PAIRS and len(code) > 1:
-            combine = functools.partial(_of_pairs, self._kind(), code)
+            if code[0] in _NEED_NUMPY:
+                raise Unsupported(f"{self!r} of MPI.LONG_DOUBLE_INT")
+            combine = functools.partial(_of_pairs, self._kind(), f"={code}")
         elif self._kind().codes == _PAIRS or len(code) != 1 or code not in self._kind().codes:
             raise MpiError(ERR_OP, f"{self!r} is not defined for {datatype!r}")
         elif "numpy" in sys.modules or code in _NEED_NUMPY:
@@ -137,11 +139,33 @@ def _fold(combine: Callable[[Sequence[Bytes]], Bytes], values: Sequence[Bytes]) 
 
 
 def _by_program(function: Callable[..., Any], datatype: Datatype, values: Sequence[Bytes]) -> Bytes:
+    if not definition_of(datatype).is_dense:
+        return _by_program_with_gaps(function, datatype, values)
     total = bytearray(values[0])
     for value in values[1:]:
         left, total = total, bytearray(value)
         function(memoryview(left), memoryview(total), datatype)
     return total
+
+
+def _by_program_with_gaps(
+    function: Callable[..., Any], datatype: Datatype, values: Sequence[Bytes]
+) -> Bytes:
+    """The function gets the elements as they lie in the program's memory, a whole extent each."""
+    count = len(values[0]) // datatype.size
+    layout = layout_of(datatype).repeated(count)
+    origin, length = max(0, -layout.true_lb), max(0, count * datatype.extent, layout.true_ub)
+
+    def unpacked(value: Bytes) -> memoryview:
+        memory = memoryview(bytearray(origin + length))
+        layout.unpack(memory, value, origin)
+        return memory
+
+    total = unpacked(values[0])
+    for value in values[1:]:
+        left, total = total, unpacked(value)
+        function(left[origin:], total[origin:], datatype)
+    return layout.pack(total, origin)
 
 
 def _of_pairs(kind: _Kind, code: str, values: Sequence[Bytes]) -> Bytes:

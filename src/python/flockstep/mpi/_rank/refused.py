@@ -38,8 +38,6 @@ class _Null(Refusing):
         return type(other) is type(self)
 
 
-_NAMES = (
-    "Cartcomm Distgraphcomm File Graphcomm Grequest Info Intercomm Prequest Session Topocomm Win"
-)
+_NAMES = "Distgraphcomm File Graphcomm Grequest Intercomm Session Win"
 CLASSES = {name: type(name, (_Null,), {}) for name in _NAMES.split()}
-NULL_HANDLES = {f"{name.upper()}_NULL": CLASSES[name]() for name in ("File", "Info", "Win")}
+NULL_HANDLES = {f"{name.upper()}_NULL": CLASSES[name]() for name in ("File", "Win")}

@@ -2,7 +2,8 @@
 from __future__ import annotations
 
 import itertools
-from collections.abc import Callable, Iterable, Iterator, Sequence
+import operator
+from collections.abc import Callable, Iterator, Sequence
 from typing import Any, Optional
 
 from .constants import ERR_REQUEST, UNDEFINED
@@ -14,6 +15,11 @@ from .world import world
 
 # The indices of the requests that are done, and their objects. None if no request was active.
 _Some = tuple[Optional[list[int]], Optional[list[Any]]]
+_IS_DONE = operator.attrgetter("is_done")
+# Among so few requests, `waitany` returns the first that is done, as MPI libraries do.
+_SHORT_LIST = 100
+# The index that it has last returned from a longer list. Any value gives a valid result.
+_last_index = 0
 
 
 class Request(Refusing):
@@ -21,6 +27,8 @@ class Request(Refusing):
 
     _operation: Operation | None = None
     _has_object = False
+    # A persistent request makes a new operation with this, and has none while it is inactive.
+    _start: Callable[[], Operation] | None = None
 
     def __new__(cls, request: Request | None = None) -> Request:
         if not isinstance(request, (Request, type(None))):
@@ -30,27 +38,29 @@ class Request(Refusing):
         return self
 
     def __bool__(self) -> bool:
-        return self._operation is not None
+        return self._operation is not None or self._start is not None
 
     def __eq__(self, other: object) -> bool:
-        return isinstance(other, Request) and self._operation is other._operation
+        if not isinstance(other, Request):
+            return False
+        return (self._start or self._operation) is (other._start or other._operation)
 
     def Cancel(self) -> None:
         """A send has left already, so it completes as usual."""
-        operation = self._active()
+        operation = self._require()
         if isinstance(operation, Receive):
             world.engine().cancel(operation)
 
     def Free(self) -> None:
         """The operation goes on."""
-        self._active()
-        self._operation = None
+        self._require()
+        Request.free(self)
 
     def free(self) -> None:
-        self._operation = None
+        self._operation = self._start = None
 
     def Get_status(self, status: Status | None = None) -> bool:
-        is_done = _settle([self], all, waits=False)
+        is_done = _settle_all([self], waits=False)
         if is_done:
             describe(status, self._operation)
         return is_done
@@ -58,11 +68,11 @@ class Request(Refusing):
     cancel, get_status = Cancel, Get_status
 
     def wait(self, status: Status | None = None) -> Any:
-        _settle([self], all, waits=True)
+        _settle_all([self], waits=True)
         return self._finish(status)
 
     def test(self, status: Status | None = None) -> tuple[bool, Any]:
-        return (True, self._finish(status)) if _settle([self], all, waits=False) else (False, None)
+        return (True, self._finish(status)) if _settle_all([self], waits=False) else (False, None)
 
     def Wait(self, status: Status | None = None) -> bool:
         Request.wait(self, status)
@@ -90,14 +100,14 @@ class Request(Refusing):
 
     @staticmethod
     def waitall(requests: Sequence[Request], statuses: list[Status] | None = None) -> list[Any]:
-        _settle(requests, all, waits=True)
+        _settle_all(requests, waits=True)
         return _finish_each(requests, statuses)
 
     @staticmethod
     def testall(
         requests: Sequence[Request], statuses: list[Status] | None = None
     ) -> tuple[bool, list[Any] | None]:
-        is_done = _settle(requests, all, waits=False)
+        is_done = _settle_all(requests, waits=False)
         return is_done, _finish_each(requests, statuses) if is_done else None
 
     @staticmethod
@@ -129,8 +139,8 @@ class Request(Refusing):
     ) -> list[int] | None:
         return _finish_some(requests, statuses, waits=False)[0]
 
-    def _active(self) -> Operation:
-        if self._operation is None:
+    def _require(self) -> Operation | None:
+        if not self:
             raise MpiError(ERR_REQUEST, "the request is REQUEST_NULL")
         return self._operation
 
@@ -150,50 +160,75 @@ def request_for(operation: Operation, has_object: bool = False) -> Request:
     return request
 
 
-def _settle(
-    requests: Sequence[Request], enough: Callable[[Iterable[bool]], bool], waits: bool
-) -> bool:
-    """Whether `all` or `any` of the active requests are done. True if none is active."""
+def _check_sequence(requests: Sequence[Request]) -> None:
     if isinstance(requests, Iterator):
         raise TypeError(f"expecting a sequence of requests, got {type(requests).__name__}")
-    operations = [each._operation for each in requests if each._operation is not None]
-    if not operations:
-        return True
 
-    def is_done() -> bool:
-        # Each arrival asks again, so a wait for thousands must not look at all that are done.
-        while enough is all and operations and operations[-1].is_done:
-            operations.pop()
-        return not operations if enough is all else any(each.is_done for each in operations)
 
+def _operations_of(requests: Sequence[Request]) -> list[Operation]:
+    _check_sequence(requests)
+    return [each._operation for each in requests if each._operation is not None]
+
+
+def _progress(is_done: Callable[[], bool], operations: list[Operation], waits: bool) -> bool:
     if not waits:
-        return world.engine().test(is_done)
+        return world.engine().test(is_done, operations)
     world.engine().wait_until(is_done, operations)
     return True
 
 
-def _done_among(requests: Sequence[Request]) -> list[int]:
-    operations = (each._operation for each in requests)
-    return [index for index, each in enumerate(operations) if each is not None and each.is_done]
+def _settle_all(requests: Sequence[Request], waits: bool) -> bool:
+    """Whether all active requests are done."""
+    operations = _operations_of(requests)
+
+    def is_done() -> bool:
+        # Each arrival asks again, so a wait for thousands must not look at all that are done.
+        while operations and operations[-1].is_done:
+            operations.pop()
+        return not operations
+
+    return not operations or _progress(is_done, operations, waits)
+
+
+def _settle_any(operations: list[Operation], waits: bool) -> bool:
+    return _progress(lambda: any(map(_IS_DONE, operations)), operations, waits)
+
+
+def _done_among(requests: Sequence[Request], start: int = 0) -> Iterator[int]:
+    for index in itertools.chain(range(start, len(requests)), range(start)):
+        operation = requests[index]._operation
+        if operation is not None and operation.is_done:
+            yield index
 
 
 def _finish_any(
     requests: Sequence[Request], status: Status | None, waits: bool
 ) -> tuple[int, bool, Any]:
-    if not any(requests):
-        describe(status, None)
-        return UNDEFINED, True, None
-    if not _settle(requests, any, waits):
-        return UNDEFINED, False, None
-    index = _done_among(requests)[0]
+    """In a long list the search resumes where it last ended, so that draining it takes one pass."""
+    global _last_index
+    _check_sequence(requests)
+    is_long = len(requests) > _SHORT_LIST
+    start = _last_index if is_long and _last_index < len(requests) - 1 else 0
+    index = next(_done_among(requests, start), None) if is_long else None
+    if index is None:
+        operations = _operations_of(requests)
+        if not operations:
+            describe(status, None)
+            return UNDEFINED, True, None
+        if not _settle_any(operations, waits):
+            return UNDEFINED, False, None
+        index = next(_done_among(requests))
+    if is_long:
+        _last_index = index
     return index, True, requests[index]._finish(status)
 
 
 def _finish_some(requests: Sequence[Request], statuses: list[Status] | None, waits: bool) -> _Some:
-    if not any(requests):
+    operations = _operations_of(requests)
+    if not operations:
         return None, None
-    _settle(requests, any, waits)
-    indices = _done_among(requests)
+    _settle_any(operations, waits)
+    indices = list(_done_among(requests))
     return indices, _finish_each([requests[index] for index in indices], statuses)
 
 

@@ -2,7 +2,7 @@
 from __future__ import annotations
 
 from .constants import ANY_SOURCE, ANY_TAG, SUCCESS, UNDEFINED
-from .datatypes import BYTE, Datatype
+from .datatypes import BYTE, Datatype, definition_of
 from .errors import Refusing
 from .matching import Operation
 
@@ -39,14 +39,16 @@ class Status(Refusing):
         self.error = error
 
     def Get_count(self, datatype: Datatype = BYTE) -> int:
-        count, rest = divmod(self.count, datatype.extent)
+        size = definition_of(datatype).size
+        count, rest = divmod(self.count, size) if size else (0, 0)
         return UNDEFINED if rest else count
 
     def Get_elements(self, datatype: Datatype) -> int:
-        return self.Get_count(datatype)
+        elements = definition_of(datatype).elements_in(self.count)
+        return UNDEFINED if elements is None else elements
 
     def Set_elements(self, datatype: Datatype, count: int) -> None:
-        self.count = count * datatype.extent
+        self.count = definition_of(datatype).size_of(count)
 
     def Is_cancelled(self) -> bool:
         return self.cancelled
@@ -63,6 +65,6 @@ def describe(status: Status | None, operation: Operation | None) -> None:
     status.source, status.tag, status.count = (
         (ANY_SOURCE, ANY_TAG, 0)
         if message is None
-        else (message.source, message.tag, len(message.data))
+        else (message.source, message.tag, message.size)
     )
     status.cancelled = operation is not None and operation.is_cancelled

@@ -9,6 +9,7 @@ from flockstep.mpi._rank import buffers as _buffers
 from flockstep.mpi._rank import communicators as _communicators
 from flockstep.mpi._rank import constants as _constants
 from flockstep.mpi._rank import datatypes as _datatypes
+from flockstep.mpi._rank import deferred as _deferred
 from flockstep.mpi._rank import environment as _environment
 from flockstep.mpi._rank import errors as _errors
 from flockstep.mpi._rank import groups as _groups
@@ -20,12 +21,12 @@ from flockstep.mpi._rank import requests as _requests
 from flockstep.mpi._rank import status as _status
 
 _EXPORTED = {
-    _buffers: "IN_PLACE",
+    _buffers: "BOTTOM IN_PLACE",
     _communicators: "Comm Intracomm COMM_NULL COMM_SELF COMM_WORLD",
     _constants: " ".join(filter(str.isupper, vars(_constants))),
     _datatypes: "Datatype",
     _environment: (
-        "Alloc_mem Attach_buffer Detach_buffer Finalize Free_mem Get_library_version "
+        "Attach_buffer Detach_buffer Finalize Get_library_version "
         "Get_processor_name Get_version Init Init_thread Is_finalized Is_initialized "
         "Is_thread_main Query_thread Wtick Wtime get_vendor"
     ),
@@ -38,6 +39,16 @@ _EXPORTED = {
     _requests: "Request",
     _status: "Status",
 }
+# These modules are imported when a program first uses one of their names.
+_LAZY = {
+    "addresses": "Aint_add Aint_diff Get_address",
+    "cartesian": "Cartcomm Compute_dims",
+    "info": "Info INFO_ENV INFO_NULL",
+    "memory": "Alloc_mem Free_mem buffer memory",
+    "neighbors": "Topocomm",
+    "persistent": "Prequest",
+}
+_MODULE_OF = {name: module for module, names in _LAZY.items() for name in names.split()}
 _NAMES: dict[str, _Any] = {
     **{name: vars(module)[name] for module, names in _EXPORTED.items() for name in names.split()},
     **_datatypes.DATATYPES,
@@ -49,13 +60,19 @@ _NAMES: dict[str, _Any] = {
 }
 _C_NAMES = ("__pyx_capi__", "_addressof", "_handleof", "_sizeof")
 
-__all__ = sorted(_NAMES)
+__all__ = sorted([*_NAMES, *_MODULE_OF])
 globals().update(_NAMES)
 # It is not documented, but many programs find the datatype of an array with it.
 _typedict = _datatypes.BY_CODE
 
 
+def __dir__() -> list[str]:
+    return sorted({*globals(), *_MODULE_OF})
+
+
 def __getattr__(name: str) -> _Any:
+    if name in _MODULE_OF:
+        return globals().setdefault(name, _deferred.load(_MODULE_OF[name], name))
     if name in _C_NAMES:
         raise _errors.UnsupportedName(_errors.refusal_text(*_refused.C_INTERFACE))
     raise _errors.refuse_name("MPI", name)
