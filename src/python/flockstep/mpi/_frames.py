@@ -1,7 +1,6 @@
 """What travels between a rank and its master, and between masters."""
 from __future__ import annotations
 
-import json
 import struct
 from collections.abc import Sequence
 from typing import Any, NamedTuple, Union
@@ -9,14 +8,21 @@ from typing import Any, NamedTuple, Union
 Bytes = Union[bytes, bytearray, memoryview]
 Json = dict[str, Any]
 
-# A message for the frame's ranks. Only ranks look into its body.
+# A message for the frame's ranks: its envelope and its data. Only ranks look into the body.
 MESSAGE = 0
-# The body is JSON with a `type`.
+# A control message of _notices.py.
 NOTICE = 1
+# The beginning of a large message: its id and its envelope.
+OFFER = 2
+# That id, and the next data. The receiver's master holds it until a receive has matched.
+PIECE = 3
+
+# The sender's rank in the world, and its serial number for the message.
+MESSAGE_ID = struct.Struct("<iQ")
 
 # The most that a pipe holds.
 READ_BYTES = 64 * 1024
-# A message with more data than this is large.
+# A message with more data than this is large, and travels in pieces of this size.
 PIECE_BYTES = 256 * 1024
 
 # The kind, the number of ranks, and the length of the body.
@@ -31,11 +37,6 @@ class Frame(NamedTuple):
 
 def head_of(kind: int, ranks: Sequence[int], body_bytes: int) -> bytes:
     return _HEADER.pack(kind, len(ranks), body_bytes) + struct.pack(f"<{len(ranks)}I", *ranks)
-
-
-def notice_frame(notice: Json) -> bytes:
-    body = json.dumps(notice).encode()
-    return head_of(NOTICE, (), len(body)) + body
 
 
 class Parser:

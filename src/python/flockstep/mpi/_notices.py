@@ -13,6 +13,9 @@ from ._frames import NOTICE, head_of
 # It changes with the frames and the notices, so that different releases refuse each other.
 PROTOCOL = 2
 
+# How long a rank may wait in vain after another has exited with a status other than 0.
+IN_VAIN_SECONDS = 10
+
 # The stages of a master, by the least advanced of its ranks.
 RUNNING, FINALIZED, ENDED = range(3)
 
@@ -53,19 +56,15 @@ class Fetch(NamedTuple):
 
 
 class Waiting(NamedTuple):
-    """The rank has been blocked for some seconds."""
+    """The rank has been blocked for some seconds, or after `PeerExited` has only polled."""
 
     text: str
     # False if another thread or a timer may still act.
     is_certain: bool
     # If the master has sent more than this, the wait may be over.
     bytes_read: int
-
-
-class Polling(NamedTuple):
-    """After `PeerExited`, the rank only polls without success. It repeats this while it does."""
-
-    valid_seconds: float
+    # A rank that polls may begin to compute unnoticed, so it must renew its notice in this time.
+    valid_seconds: float | None = None
 
 
 class Running(NamedTuple):
@@ -167,9 +166,7 @@ class RoundWanted(NamedTuple):
 
 
 ToRank = Union[Start, Finalized, PeerExited]
-FromRank = Union[
-    Attached, Fetch, Waiting, Polling, Running, GivesUp, Finalizes, Fails, Exits, Collectives
-]
+FromRank = Union[Attached, Fetch, Waiting, Running, GivesUp, Finalizes, Fails, Exits, Collectives]
 Report = Union[Failure, Exited, Signalled, GivesUp, Stuck, Running, Reached]
 Decision = Union[Failure, PeerExited, Signalled, AllReached]
 Notice = Union[ToRank, FromRank, Report, Decision, RoundWanted]

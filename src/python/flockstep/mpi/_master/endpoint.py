@@ -1,73 +1,63 @@
-"""The master's side of one rank: the frames that wait for it, and what it is known to do."""
+"""What a master knows about one of its ranks: what it does, and how it has ended."""
 from __future__ import annotations
 
-import collections
-import itertools
+import math
 import os
+import time
 
-from .._frames import READ_BYTES, Bytes, Frame, Json, Parser
+from .._notices import IN_VAIN_SECONDS, Waiting
 from .children import Child
-
-_PARTS_PER_WRITE = 64
+from .waits import printable
+from .wrapped import Wrapped
 
 
 class Endpoint:
     def __init__(self, rank: int, child: Child) -> None:
         self.rank, self.child = rank, child
-        self.has_finalized = False
-        # Whether its program has called `sys.exit` with a status other than 0.
-        self.has_exited = False
-        # The checksum of its collectives, once it has ended.
+        self.name = f"rank {rank} on {os.uname().nodename}"
+        self.has_finalized = self.has_ended = False
+        # When it has exited with a status other than 0. Its threads and exit handlers may go on.
+        self.exited_at: float | None = None
+        # The checksum of its collectives, once its interpreter has ended in order.
         self.collectives: int | None = None
-        # The rank's last notice of a wait, until a frame passes in either direction.
-        self.wait: Json | None = None
-        self._parser = Parser()
-        self._outgoing: collections.deque[Bytes] = collections.deque()
-        self._frames_sent = 0
-        for descriptor in child.pipes:
-            os.set_blocking(descriptor, False)
+        # The rank's last notice of a wait, until its next frame or `expire_wait`.
+        self.wait: Waiting | None = None
+        self.wrapped: Wrapped | None = None
+        self._is_attached = False
+        self._wait_expires_at = math.inf
 
     @property
-    def has_ended(self) -> bool:
-        return self.child.status is not None
+    def has_ended_abruptly(self) -> bool:
+        """Whether its interpreter has skipped the exit handlers, as in a crash or `os._exit`."""
+        return self._is_attached and self.collectives is None
 
-    def note_wait(self, wait: Json) -> None:
+    @property
+    def lingers(self) -> bool:
+        """A thread or an exit handler may keep a rank alive for ever after `sys.exit`."""
+        return self.exited_at is not None and time.monotonic() >= self.exited_at + IN_VAIN_SECONDS
+
+    @property
+    def activity(self) -> str:
+        if self.has_ended:
+            return "ended"
+        return "computing or polling" if self.wait is None else printable(self.wait.text)
+
+    def attach(self, pid: int) -> None:
+        self._is_attached = True
+        if pid != self.child.pid:
+            self.wrapped = Wrapped(pid, self.child.pid)
+
+    def note_wait(self, wait: Waiting) -> None:
+        self.wait = wait
+        self._wait_expires_at = time.monotonic() + (wait.valid_seconds or math.inf)
+
+    def expire_wait(self, bytes_queued: int) -> None:
         """A frame that the rank had not read yet may end its wait."""
-        self.wait = wait if wait["frames"] == self._frames_sent else None
+        has_unread = self.wait is not None and self.wait.bytes_read != bytes_queued
+        if has_unread or time.monotonic() >= self._wait_expires_at:
+            self.wait = None
 
-    def parse(self, data: bytes) -> list[Frame]:
-        self.wait = None
-        return self._parser.feed(data)
-
-    def put(self, *parts: bytes) -> None:
-        """Queues one frame. The queue has no limit, so that no sender waits for a receiver."""
-        self.wait = None
-        self._frames_sent += 1
-        if not self.has_ended:
-            self._outgoing.extend(parts)
-
-    def write(self) -> bool:
-        """Writes what the pipe takes. Returns whether more is queued."""
-        outgoing = self._outgoing
-        while outgoing:
-            parts = list(itertools.islice(outgoing, _PARTS_PER_WRITE))
-            try:
-                written = os.writev(self.child.pipes.to_rank, parts)
-            except BlockingIOError:
-                return True
-            except BrokenPipeError:
-                outgoing.clear()
-                break
-            while outgoing and len(outgoing[0]) <= written:
-                written -= len(outgoing.popleft())
-            if written:
-                outgoing[0] = memoryview(outgoing[0])[written:]
-        return False
-
-
-def read_ready(descriptor: int) -> bytes | None:
-    """None if there is nothing yet, and no bytes at the end."""
-    try:
-        return os.read(descriptor, READ_BYTES)
-    except BlockingIOError:
-        return None
+    def warn(self, number: int) -> None:
+        """Passes on a signal after which the run goes on."""
+        if self.wrapped is None or not self.wrapped.signal_alone(number):
+            self.child.send_signal(number)

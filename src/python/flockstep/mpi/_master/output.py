@@ -16,16 +16,21 @@ class Output:
         # A terminal shows a prompt at once.
         self._is_terminal = os.isatty(descriptor)
         self._held: dict[int, bytearray] = {}
+        # The ranks whose current line has a carriage return. A progress bar must show at once.
+        self._redrawing: set[int] = set()
         # The rank whose line is begun and not ended.
         self._unfinished: int | None = None
 
     def take(self, rank: int, data: bytes) -> None:
         held = self._held.setdefault(rank, bytearray())
-        # A progress bar ends each of its states with a carriage return.
-        last = max(data.rfind(b"\n"), data.rfind(b"\r"))
+        last = data.rfind(b"\n")
+        if data.rfind(b"\r") > last:
+            self._redrawing.add(rank)
+        elif last >= 0:
+            self._redrawing.discard(rank)
         end = 0 if last < 0 else len(held) + last + 1
         held += data
-        if self._is_terminal or len(held) - end > _LINE_BYTES_MAX:
+        if self._is_terminal or rank in self._redrawing or len(held) - end > _LINE_BYTES_MAX:
             end = len(held)
         self._pass_on(rank, end)
 

@@ -2,42 +2,52 @@
 from __future__ import annotations
 
 import functools
-import json
+import os
 import select
 from collections.abc import Callable, Sequence
 from typing import Protocol
 
 from .._blocks import Blocks
-from .._frames import MESSAGE, Frame, Json, head_of, notice_frame
-from .endpoint import Endpoint, read_ready
+from .._frames import MESSAGE_ID, NOTICE, OFFER, PIECE, READ_BYTES, Frame, Parser, head_of
+from .._notices import Fetch, Notice, ToRank, Waiting, frame_of, notice_in
+from .._store import Store
+from .delivery import Delivery
+from .endpoint import Endpoint
 from .output import Output
 
 # A process that a rank has left behind may write for ever.
 _LAST_READS_MAX = 32
+# A frame of this size is stored once for all its receivers. A smaller one is copied for each.
+_SHARED_BYTES_MIN = 16 * 1024
 
 
 class Listener(Protocol):
-    def take_of_rank(self, endpoint: Endpoint, notice: Json) -> None: ...
+    def take_of_rank(self, endpoint: Endpoint, notice: Notice) -> None: ...
 
-    def forward(self, ranks_by_master: dict[int, list[int]], body: bytes) -> None: ...
+    def forward(self, ranks_by_master: dict[int, list[int]], frame: Frame) -> None: ...
 
     def lose_output(self, error: OSError) -> None: ...
 
 
 class Router:
-    def __init__(self, blocks: Blocks, endpoints: Sequence[Endpoint], listener: Listener) -> None:
+    def __init__(
+        self, blocks: Blocks, endpoints: Sequence[Endpoint], store: Store, listener: Listener
+    ) -> None:
         self.stdout, self.stderr = Output(1), Output(2)
-        self._blocks, self._listener = blocks, listener
-        self._endpoints = {endpoint.rank: endpoint for endpoint in endpoints}
+        self._blocks, self._store, self._listener = blocks, store, listener
+        self._deliveries: dict[int, Delivery] = {}
         self._poll = select.epoll()
         self._readers: dict[int, Callable[[bytes], None]] = {}
         self._outputs: set[int] = set()
         # The ranks with new frames, and by descriptor those whose pipe is full.
-        self._unwritten: set[Endpoint] = set()
-        self._full: dict[int, Endpoint] = {}
+        self._unwritten: set[Delivery] = set()
+        self._full: dict[int, Delivery] = {}
         for endpoint in endpoints:
             pipes = endpoint.child.pipes
-            self.watch(pipes.from_rank, functools.partial(self._take_frames, endpoint))
+            for descriptor in pipes:
+                os.set_blocking(descriptor, False)
+            self._deliveries[endpoint.rank] = Delivery(pipes.to_rank, store)
+            self.watch(pipes.from_rank, functools.partial(self._take_frames, endpoint, Parser()))
             for descriptor, output in ((pipes.stdout, self.stdout), (pipes.stderr, self.stderr)):
                 self.watch(descriptor, functools.partial(self._take_output, output, endpoint.rank))
                 self._outputs.add(descriptor)
@@ -46,15 +56,39 @@ class Router:
         self._readers[descriptor] = reader
         self._poll.register(descriptor, select.EPOLLIN)
 
-    def deliver(self, ranks: Sequence[int], body: bytes) -> None:
-        """The ranks of other masters among them are left out."""
-        head = head_of(MESSAGE, (), len(body))
+    def deliver(self, frame: Frame) -> None:
+        """Ranks of other masters, and those that have ended, are left out."""
+        kind, ranks, body = frame
+        deliveries = []
         for rank in ranks:
-            if rank in self._endpoints:
-                self._put(self._endpoints[rank], head, body)
+            delivery = self._deliveries.get(rank)
+            if delivery is not None and delivery.is_open:
+                deliveries.append(delivery)
+        if not deliveries:
+            return
+        self._unwritten.update(deliveries)
+        data = head_of(kind, (), len(body)) + body
+        if kind == PIECE or len(data) >= _SHARED_BYTES_MIN:
+            key = self._store.put(data, len(deliveries))
+            message_id = body[:MESSAGE_ID.size] if kind == PIECE else b""
+            for delivery in deliveries:
+                delivery.put_stored(key, len(data), message_id)
+            return
+        for delivery in deliveries:
+            delivery.put(data)
+            if kind == OFFER:
+                delivery.hold(body[:MESSAGE_ID.size])
 
-    def tell(self, endpoint: Endpoint, notice: Json) -> None:
-        self._put(endpoint, notice_frame(notice))
+    def tell(self, endpoint: Endpoint, notice: ToRank) -> None:
+        delivery = self._deliveries[endpoint.rank]
+        delivery.put(frame_of(notice))
+        self._unwritten.add(delivery)
+
+    def bytes_queued(self, endpoint: Endpoint) -> int:
+        return self._deliveries[endpoint.rank].bytes_queued
+
+    def close(self, endpoint: Endpoint) -> None:
+        self._deliveries[endpoint.rank].close()
 
     def turn(self, timeout: float) -> None:
         """Writes what is queued, and handles what is ready within `timeout` seconds."""
@@ -85,8 +119,11 @@ class Router:
 
     def _read(self, descriptor: int) -> bool:
         reader = self._readers.get(descriptor)
-        data = None if reader is None else read_ready(descriptor)
-        if reader is None or data is None:
+        if reader is None:
+            return False
+        try:
+            data = os.read(descriptor, READ_BYTES)
+        except BlockingIOError:
             return False
         if data:
             reader(data)
@@ -95,15 +132,11 @@ class Router:
             del self._readers[descriptor]
         return bool(data)
 
-    def _put(self, endpoint: Endpoint, *parts: bytes) -> None:
-        endpoint.put(*parts)
-        self._unwritten.add(endpoint)
-
-    def _write(self, endpoint: Endpoint) -> None:
-        descriptor = endpoint.child.pipes.to_rank
-        is_full = endpoint.write()
+    def _write(self, delivery: Delivery) -> None:
+        descriptor = delivery.descriptor
+        is_full = delivery.write()
         if is_full and descriptor not in self._full:
-            self._full[descriptor] = endpoint
+            self._full[descriptor] = delivery
             self._poll.register(descriptor, select.EPOLLOUT)
         elif not is_full and self._full.pop(descriptor, None) is not None:
             self._poll.unregister(descriptor)
@@ -114,19 +147,30 @@ class Router:
         except OSError as error:
             self._listener.lose_output(error)
 
-    def _take_frames(self, endpoint: Endpoint, data: bytes) -> None:
-        for frame in endpoint.parse(data):
+    def _take_frames(self, endpoint: Endpoint, parser: Parser, data: bytes) -> None:
+        endpoint.wait = None
+        for frame in parser.feed(data):
             endpoint.wait = None
-            if frame.kind == MESSAGE:
-                self._route(frame)
+            if frame.kind == NOTICE:
+                self._take_notice(endpoint, notice_in(frame.body))
             else:
-                self._listener.take_of_rank(endpoint, json.loads(frame.body))
+                self._route(frame)
+
+    def _take_notice(self, endpoint: Endpoint, notice: Notice) -> None:
+        if isinstance(notice, Fetch):
+            delivery = self._deliveries[endpoint.rank]
+            delivery.fetch(MESSAGE_ID.pack(notice.origin, notice.serial))
+            self._unwritten.add(delivery)
+        elif isinstance(notice, Waiting):
+            endpoint.note_wait(notice)
+        else:
+            self._listener.take_of_rank(endpoint, notice)
 
     def _route(self, frame: Frame) -> None:
-        self.deliver(frame.ranks, frame.body)
+        self.deliver(frame)
         elsewhere: dict[int, list[int]] = {}
         for rank in frame.ranks:
-            if rank not in self._endpoints:
+            if rank not in self._deliveries:
                 elsewhere.setdefault(self._blocks.master_of(rank), []).append(rank)
         if elsewhere:
-            self._listener.forward(elsewhere, frame.body)
+            self._listener.forward(elsewhere, frame)

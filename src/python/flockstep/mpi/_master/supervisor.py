@@ -1,9 +1,9 @@
 """Runs a master until all ranks have ended, or one failure has ended them."""
 from __future__ import annotations
 
+import collections
 import contextlib
 import errno
-import json
 import math
 import os
 import signal
@@ -12,22 +12,29 @@ from collections.abc import Sequence
 
 from ..._flockstep_error import FlockstepError
 from .._blocks import Blocks
-from .._frames import MESSAGE, Json
-from .decisions import ENDED, FINALIZED, RUNNING, Decisions, Failure
+from .._frames import NOTICE, Frame
+from .._notices import (
+    ENDED, FINALIZED, RUNNING, AllReached, Attached, Collectives, Exited, Exits, Fails, Failure,
+    Finalized, Finalizes, GivesUp, Notice, PeerExited, Reached, Report, RoundWanted, Running,
+    Signalled, Start, Stuck, notice_in,
+)
+from .._store import STORE_FAILED_STATUS, Store
+from .decisions import Decisions
 from .endpoint import Endpoint
 from .link import Link
 from .meeting import Meeting
 from .router import Router
-from .waits import activity_lines, ranks_text
+from .waits import activity_lines, printable, ranks_text
 
 STOP_SIGNALS = (signal.SIGHUP, signal.SIGINT, signal.SIGTERM)
 _FORWARDED_SIGNALS = (signal.SIGUSR1, signal.SIGUSR2)
-# How long a rank may take for its own end, or for handling a stop signal.
+_PASSED_SIGNALS = (*STOP_SIGNALS, *_FORWARDED_SIGNALS)
+# How long a rank of a failed run may take for its own end, or for handling a stop signal.
 _GRACE_SECONDS = 3
 # How long a master that has failed waits for the word of master 0, and for its killed ranks.
 _LAST_WAIT_SECONDS = 15
-# How long the other ranks may run after a `sys.exit` with a bad status.
-_EXIT_SECONDS = 10
+# Waiting messages beyond this lie in files.
+_MEMORY_BYTES = 32 * 1024 * 1024
 _TICK_SECONDS = 1
 
 
@@ -39,31 +46,33 @@ def stopped_by(number: int) -> Failure:
 class Supervisor:
     def __init__(self, blocks: Blocks, endpoints: Sequence[Endpoint], meeting: Meeting | None):
         self._blocks, self._endpoints, self._meeting = blocks, endpoints, meeting
-        self._router = Router(blocks, endpoints, self)
+        self._store = Store(_MEMORY_BYTES)
+        self._router = Router(blocks, endpoints, self._store, self)
         woken, self._wake = os.pipe2(os.O_NONBLOCK | os.O_CLOEXEC)
         self._router.watch(woken, self._take_wakeups)
-        self._link = None if meeting is None else Link(meeting.master, self._wake)
+        self._link = None if meeting is None else Link(meeting.master, self._store, self._wake)
         self._number = blocks.master_of(endpoints[0].rank)
-        self._decisions = Decisions(blocks.masters)
-        # The messages of ranks that have passed to and from each master.
+        self._decisions = Decisions(blocks.masters, self._say)
+        # The frames of ranks that have passed to and from each master.
         self._sent, self._received = [0] * blocks.masters, [0] * blocks.masters
         self._own_stage = self._stage_of_all = RUNNING
-        self._last_state: Json = {"type": "runs"}
+        self._last_stuck: Stuck | None = None
         self._last_lines: list[str] = []
         self._failure: Failure | None = None
-        # When the first `sys.exit` with a bad status ends the other ranks.
-        self._exit: tuple[float, Failure] | None = None
+        # How often this master has got TERM and HUP, and the last of each that its ranks have got.
+        self._signals_got: collections.Counter[int] = collections.Counter()
+        self._signals_passed: dict[int, Signalled] = {}
         self._is_decided = False
         self._kill_at = self._give_up_at = math.inf
 
     def run(self) -> int:
         """Returns the exit status."""
         signal.set_wakeup_fd(self._wake, warn_on_full_buffer=False)
-        for number in (signal.SIGCHLD, *STOP_SIGNALS, *_FORWARDED_SIGNALS):
+        for number in (signal.SIGCHLD, *_PASSED_SIGNALS):
             if signal.getsignal(number) != signal.SIG_IGN:
                 signal.signal(number, lambda *_: None)
         for endpoint in self._endpoints:
-            self._router.tell(endpoint, {"rank": endpoint.rank, "blocks": list(self._blocks)})
+            self._router.tell(endpoint, Start(endpoint.rank, *self._blocks))
         self._check_children()
         tick_at = time.monotonic()
         while not self._is_over():
@@ -71,6 +80,9 @@ class Supervisor:
                 tick_at = time.monotonic() + _TICK_SECONDS
                 self._tick()
             self._router.turn(max(0, tick_at - time.monotonic()))
+            if self._store.error is not None:
+                summary = f"the master on {os.uname().nodename} {self._store.error}"
+                self._fail(Failure(STORE_FAILED_STATUS, summary))
         self._finish()
         return 0 if self._failure is None else self._failure.status
 
@@ -83,32 +95,37 @@ class Supervisor:
     def _tick(self) -> None:
         if time.monotonic() >= self._kill_at:
             self._signal_ranks(signal.SIGKILL)
-        if self._exit is not None and time.monotonic() >= self._exit[0]:
-            self._fail(self._exit[1])
+        # No SIGCHLD tells of a program that has outlived its wrapper.
+        self._check_children()
         if self._failure is not None:
             return
+        for endpoint in self._endpoints:
+            endpoint.expire_wait(self._router.bytes_queued(endpoint))
         activities = self._activities()
         lines = activity_lines(activities)
         if self._meeting is not None and lines != self._last_lines:
             self._meeting.publish(lines)
         self._last_lines = lines
-        waits = [each.wait for each in self._endpoints if not each.has_ended]
-        state: Json = {"type": "runs"}
-        if None not in waits:
-            state = {
-                "type": "stuck",
-                "stage": self._stage_of_all,
-                "activities": activities,
-                "is_certain": all(wait and wait["is_certain"] for wait in waits),
-                "sent": self._sent.copy(),
-                "received": self._received.copy(),
-            }
-        if state != self._last_state:
-            self._last_state = state
-            self._report(state)
+        stuck = self._stuck(activities)
+        if stuck != self._last_stuck:
+            self._last_stuck = stuck
+            self._report(stuck or Running())
+
+    def _stuck(self, activities: list[tuple[int, str]]) -> Stuck | None:
+        # After TERM or HUP, an exit handler may be writing the checkpoint.
+        waits = [
+            each.wait
+            for each in self._endpoints
+            if not each.has_ended and (self._signals_passed or not each.lingers)
+        ]
+        if None in waits:
+            return None
+        is_certain = all(wait and wait.is_certain for wait in waits)
+        sent, received = self._sent.copy(), self._received.copy()
+        return Stuck(self._stage_of_all, activities, is_certain, sent, received)
 
     def _activities(self) -> list[tuple[int, str]]:
-        return [(each.rank, _activity_of(each)) for each in self._endpoints]
+        return [(each.rank, each.activity) for each in self._endpoints]
 
     def _finish(self) -> None:
         if self._failure is not None:
@@ -130,59 +147,90 @@ class Supervisor:
 
     # --- What the router reports ---
 
-    def take_of_rank(self, endpoint: Endpoint, notice: Json) -> None:
-        if notice["type"] == "waits":
-            endpoint.note_wait(notice)
-        elif notice["type"] == "finalizes":
+    def take_of_rank(self, endpoint: Endpoint, notice: Notice) -> None:
+        if isinstance(notice, Attached):
+            endpoint.attach(notice.pid)
+        elif isinstance(notice, Finalizes):
             endpoint.has_finalized = True
             self._check_stage()
-        elif notice["type"] == "fails":
-            summary = f"{_name_of(endpoint)} {notice['what']}"
-            self._fail(Failure(notice["status"], summary, notice["details"]), spared=endpoint)
-        elif notice["type"] == "exits":
-            summary = f"{_name_of(endpoint)} {notice['what']}"
-            self._note_exit(endpoint, Failure(notice["status"], summary, notice["details"]))
-        elif notice["type"] == "collectives":
-            endpoint.collectives = notice["checksum"]
+        elif isinstance(notice, (Fails, Exits)):
+            failure = Failure(notice.status, f"{endpoint.name} {notice.what}", notice.details)
+            if isinstance(notice, Fails):
+                self._fail(failure, spared=endpoint)
+            else:
+                self._note_exit(endpoint, failure)
+        elif isinstance(notice, GivesUp):
+            self._report(notice)
+        elif isinstance(notice, Collectives):
+            endpoint.collectives = notice.checksum
 
-    def forward(self, ranks_by_master: dict[int, list[int]], body: bytes) -> None:
+    def forward(self, ranks_by_master: dict[int, list[int]], frame: Frame) -> None:
         assert self._link is not None
         if self._failure is None:
             for master in ranks_by_master:
                 self._sent[master] += 1
-            self._link.forward(ranks_by_master, body)
+            self._link.forward(ranks_by_master, frame)
 
     def lose_output(self, error: OSError) -> None:
         self._fail(_lost_output(error))
 
     def _take_wakeups(self, numbers: bytes) -> None:
         for number in sorted(set(numbers), key=lambda each: each == signal.SIGCHLD):
-            if number in STOP_SIGNALS:
+            if number == signal.SIGINT:
                 self._fail(stopped_by(number))
+            elif number in STOP_SIGNALS:
+                self._signals_got[number] += 1
+                signalled = Signalled(number, self._signals_got[number], stopped_by(number).summary)
+                self._pass_on(signalled)
+                self._report(signalled)
             elif number in _FORWARDED_SIGNALS:
-                self._signal_ranks(number)
+                for endpoint in self._endpoints:
+                    endpoint.warn(number)
             elif number == signal.SIGCHLD:
                 self._check_children()
-        while self._link is not None and not self._link.arrivals.empty():
-            arrival = self._link.arrivals.get()
-            if isinstance(arrival, FlockstepError):
-                self._lose_link(arrival)
-                continue
-            master, (kind, ranks, body) = arrival
-            if kind == MESSAGE:
-                self._received[master] += 1
-                self._router.deliver(ranks, body)
-            else:
-                self._take_of_master(master, json.loads(body))
+        if self._link is not None:
+            try:
+                self._take_arrivals(self._link)
+            except FlockstepError as error:
+                self._lose_link(error)
+
+    def _pass_on(self, signalled: Signalled) -> None:
+        """A signal that has reached several masters is passed to each rank once."""
+        last = self._signals_passed.get(signalled.signal)
+        if last is None or signalled.times > last.times:
+            self._signals_passed[signalled.signal] = signalled
+            self._signal_ranks(signalled.signal)
+
+    # --- The ends of ranks ---
 
     def _check_children(self) -> None:
         for endpoint in self._endpoints:
             status = None if endpoint.has_ended else endpoint.child.check()
-            if status is not None:
-                self._router.drain(endpoint)
-            if status and not endpoint.has_exited:
-                self._fail(_ended_badly(endpoint, status))
+            if status is None:
+                continue
+            self._router.drain(endpoint)
+            # A signal that kills a shell leaves its program alive, if that handles it.
+            if -status in _PASSED_SIGNALS and endpoint.wrapped and endpoint.wrapped.is_alive():
+                continue
+            self._router.drain(endpoint)
+            self._router.close(endpoint)
+            endpoint.has_ended = True
+            if status != 0 and endpoint.exited_at is None:
+                self._judge_bad_end(endpoint, status)
         self._check_stage()
+
+    def _judge_bad_end(self, endpoint: Endpoint, status: int) -> None:
+        """An executed command cannot announce its `sys.exit`, which shows only in its status."""
+        failure = _ended_badly(endpoint, status)
+        passed = self._signals_passed.get(failure.status - 128)
+        if passed is not None:
+            failure = Failure(failure.status, passed.summary, signal=passed.signal)
+        # A rank may get such a signal twice, and Python removes its handlers just before it ends.
+        is_late_signal = -status in _PASSED_SIGNALS and endpoint.collectives is not None
+        if is_late_signal or (status > 0 and not endpoint.has_ended_abruptly):
+            self._note_exit(endpoint, failure)
+        else:
+            self._fail(failure)
 
     def _check_stage(self) -> None:
         stage = min(
@@ -192,47 +240,58 @@ class Supervisor:
         if stage > self._own_stage and self._failure is None:
             self._own_stage = stage
             checksums = [(each.rank, each.collectives) for each in self._endpoints]
-            self._report({"type": "reached", "stage": stage, "checksums": checksums})
+            self._report(Reached(stage, checksums))
 
     def _note_exit(self, endpoint: Endpoint, failure: Failure) -> None:
         """Under MPI this rank would wait for the others, which may still print the reason."""
-        endpoint.has_exited = True
-        if self._exit is None:
-            self._exit = (time.monotonic() + _EXIT_SECONDS, failure)
-            self._report(failure.notice("exited"))
+        endpoint.exited_at = time.monotonic()
+        self._report(Exited(endpoint.rank, failure.status, failure.summary, failure.details))
 
     # --- Between masters ---
 
-    def _report(self, report: Json) -> None:
+    def _take_arrivals(self, link: Link) -> None:
+        for master, frame in link.arrivals():
+            if frame.kind != NOTICE:
+                self._received[master] += 1
+                self._router.deliver(frame)
+            elif isinstance(notice := notice_in(frame.body), RoundWanted):
+                link.join_round(notice)
+            else:
+                self._take_of_master(master, notice)
+
+    def _report(self, report: Report) -> None:
         if self._link is not None and self._number != 0:
             self._link.tell([0], report)
         else:
             self._take_of_master(0, report)
 
-    def _take_of_master(self, master: int, notice: Json) -> None:
+    def _take_of_master(self, master: int, notice: Notice) -> None:
         if self._number == 0:
             decision = self._decisions.take(master, notice)
             if decision is None:
                 return
             # A launcher ends all tasks when one has failed, so the cause is printed first.
             self._follow(decision)
-            if self._link is not None and decision["type"] != "warning":
+            if self._link is not None:
                 self._link.tell(range(1, self._blocks.masters), decision)
         else:
             self._follow(notice)
 
-    def _follow(self, decision: Json) -> None:
-        if decision["type"] == "warning":
-            self._say(decision["text"])
-        elif decision["type"] == "all-fail":
-            self._decide(Failure(*decision["failure"]), is_own=self._number == 0)
-        else:
-            if self._number == 0 and decision["warning"]:
-                self._say(decision["warning"])
-            self._stage_of_all = decision["stage"]
+    def _follow(self, decision: Notice) -> None:
+        if isinstance(decision, Failure):
+            self._decide(decision, is_own=self._number == 0)
+        elif isinstance(decision, Signalled):
+            self._pass_on(decision)
+        elif isinstance(decision, PeerExited):
+            for endpoint in self._endpoints:
+                self._router.tell(endpoint, decision)
+        elif isinstance(decision, AllReached):
+            self._stage_of_all = decision.stage
+            if self._link is not None and decision.stage == ENDED:
+                self._link.discard()
             for endpoint in self._endpoints:
                 if endpoint.has_finalized:
-                    self._router.tell(endpoint, {"type": "finalized"})
+                    self._router.tell(endpoint, Finalized())
 
     def _lose_link(self, error: FlockstepError) -> None:
         assert self._link is not None and self._meeting is not None
@@ -257,7 +316,7 @@ class Supervisor:
         """Master 0 chooses one of the failures, so that all masters end with its status."""
         if self._failure is None:
             self._end_ranks(failure, spared)
-            self._report(failure.notice("failed"))
+            self._report(failure)
 
     def _decide(self, failure: Failure, is_own: bool) -> None:
         if self._is_decided:
@@ -267,21 +326,24 @@ class Supervisor:
             self._end_ranks(failure, None)
         self._failure = failure
         self._router.drain_outputs()
+        summary = printable(failure.summary)
         if is_own:
-            self._say(f"{failure.details}flockstep: {failure.summary}")
+            self._say(f"{failure.details}flockstep: {summary}")
             if self._meeting is not None:
-                self._meeting.publish([failure.summary, *self._last_lines], has_failed=True)
+                self._meeting.publish([summary, *self._last_lines], has_failed=True)
         elif self._meeting is not None and not self._meeting.placement.is_launched:
             where = f"; see the master on {self._meeting.hosts[0]}" if failure.details else ""
-            self._say(f"flockstep: {failure.summary}{where}")
+            self._say(f"flockstep: {summary}{where}")
 
     def _end_ranks(self, failure: Failure, spared: Endpoint | None) -> None:
         """A rank that has reported its own failure may still close its files."""
         self._failure = failure
         self._kill_at = time.monotonic() + _GRACE_SECONDS
         self._give_up_at = time.monotonic() + _LAST_WAIT_SECONDS
+        if self._link is not None:
+            self._link.discard()
         for endpoint in self._endpoints:
-            if endpoint is not spared:
+            if endpoint is not spared and failure.signal not in self._signals_passed:
                 endpoint.child.send_signal(failure.signal or signal.SIGKILL)
 
     def _signal_ranks(self, number: int) -> None:
@@ -293,21 +355,11 @@ class Supervisor:
             self._router.stderr.say(text)
 
 
-def _name_of(endpoint: Endpoint) -> str:
-    return f"rank {endpoint.rank} on {os.uname().nodename}"
-
-
-def _activity_of(endpoint: Endpoint) -> str:
-    if endpoint.has_ended:
-        return "ended"
-    return "computing or polling" if endpoint.wait is None else f"waiting {endpoint.wait['text']}"
-
-
 def _ended_badly(endpoint: Endpoint, status: int) -> Failure:
     if status > 0:
-        return Failure(status, f"{_name_of(endpoint)} has ended with status {status}")
+        return Failure(status, f"{endpoint.name} has ended with status {status}")
     number = -status
-    summary = f"{_name_of(endpoint)} was ended by signal {number} ({signal.strsignal(number)})"
+    summary = f"{endpoint.name} was ended by signal {number} ({signal.strsignal(number)})"
     # A batch system sends its signal to all ranks, and the others may be handling it.
     return Failure(128 + number, summary, signal=number if number in STOP_SIGNALS else 0)
 

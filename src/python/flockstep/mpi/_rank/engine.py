@@ -1,7 +1,7 @@
 """Sends, receives and waits. Threads may share it.
 
 It has no thread of its own: one of the threads that wait reads the pipe for all. The master keeps
-what arrives while the rank computes.
+what arrives while the rank computes, and the data of a large message until a receive has matched.
 """
 from __future__ import annotations
 
@@ -9,18 +9,19 @@ import contextlib
 import itertools
 import os
 import select
-import struct
 import threading
 from collections.abc import Callable, Iterator, Sequence
 
-from .._frames import MESSAGE, Bytes, Frame
+from .._frames import MESSAGE, MESSAGE_ID, OFFER, PIECE, PIECE_BYTES, Bytes, Frame
+from .._notices import Fails, Fetch, Finalized, Notice, PeerExited, notice_in
+from .._store import STORE_FAILED_STATUS, Store
 from .errors import Unsupported
-from .matching import Matcher, Message, Operation, Receive
+from .matching import ENVELOPE, Matcher, Message, Operation, Receive, message_in
 from .pipe import Pipe
 from .waits import SAMPLE_MS, Waits
 
-# The fields of a Message before its data.
-_ENVELOPE = struct.Struct("<QqiiQ")
+# Unexpected messages beyond this lie in files. A host may have a rank for each core.
+_MEMORY_BYTES = 16 * 1024 * 1024
 # The context of the message which says that a synchronous send was matched.
 _MATCHED = 0
 # A poll ends after this many reads, even if other ranks keep sending.
@@ -41,6 +42,7 @@ class Task(Operation):
                 self._needed = next(self._steps, None)
             except Exception as error:
                 self._needed, self.error = None, error
+            self.peers = () if self._needed is None else self._needed.peers
             self.is_done = self._needed is None
 
 
@@ -50,7 +52,13 @@ class Engine:
         # It is done when all ranks have finalized.
         self.finalization = Operation()
         self._changed = threading.Condition(threading.RLock())
-        self._matcher = Matcher()
+        self._store = Store(_MEMORY_BYTES)
+        self._matcher = Matcher(self._store)
+        self._serials = itertools.count(1)
+        # The receives that have matched a large message, by its id.
+        self._fetching: dict[bytes, Receive] = {}
+        # The large messages whose receive an exception has interrupted.
+        self._lost: list[Message] = []
         self._tokens = itertools.count(1)
         self._unmatched: dict[int, Operation] = {}
         self._tasks: list[Task] = []
@@ -64,19 +72,24 @@ class Engine:
         self, ranks: Sequence[int], context: int, source: int, tag: int, data: Bytes, token: int = 0
     ) -> None:
         """`ranks` are those of the world. The data are copied before it returns."""
+        fields = context, tag, source, self.rank, token, len(data)
         if self.rank in ranks:
             ranks = [rank for rank in ranks if rank != self.rank]
             with self._changed:
-                copy = memoryview(bytes(data))
-                self._arrive(Message(context, tag, source, self.rank, token, copy))
+                self._arrive(ENVELOPE.pack(*fields, 0) + data)
                 self._notify()
-        if ranks:
-            self.pipe.send(ranks, _ENVELOPE.pack(context, tag, source, self.rank, token), data)
+        if ranks and len(data) <= PIECE_BYTES:
+            self.pipe.send(ranks, ENVELOPE.pack(*fields, 0), data)
+        elif ranks:
+            serial = next(self._serials)
+            message_id = MESSAGE_ID.pack(self.rank, serial)
+            self.pipe.send_large(ranks, message_id, ENVELOPE.pack(*fields, serial), data)
 
     def send_synchronously(
         self, rank: int, context: int, source: int, tag: int, data: Bytes
     ) -> Operation:
         operation = Operation(awaited=f"rank {rank} to receive a message with tag {tag}")
+        operation.peers = (rank,)
         token = next(self._tokens)
         self._unmatched[token] = operation
         self.send([rank], context, source, tag, data, token)
@@ -88,15 +101,24 @@ class Engine:
 
     def post(self, receive: Receive) -> Receive:
         with self._changed:
-            message = self._matcher.find(receive, takes=True)
+            message = self._find(receive, takes=True)
             if message is None:
                 self._matcher.post(receive)
             else:
                 self.match(receive, message)
         return receive
 
+    def _find(self, receive: Receive, takes: bool) -> Message | None:
+        for lost in self._lost:
+            if lost.context == receive.context and receive.fits(lost):
+                raise Unsupported("receiving a message whose arrival an exception has interrupted")
+        return self._matcher.find(receive, takes)
+
     def match(self, receive: Receive, message: Message) -> None:
-        receive.complete(message)
+        receive.match(message)
+        if message.serial != 0:
+            self._fetching[MESSAGE_ID.pack(message.origin, message.serial)] = receive
+            self.pipe.tell(Fetch(message.origin, message.serial))
         if message.token != 0:
             self.send([message.origin], _MATCHED, 0, 0, b"", message.token)
 
@@ -107,10 +129,17 @@ class Engine:
 
     def _withdraw(self, receive: Receive) -> None:
         with self._changed:
-            if not receive.is_done:
+            if not receive.is_done and receive.message is None:
                 self._matcher.withdraw(receive)
                 receive.is_cancelled = receive.is_done = True
                 self._notify()
+
+    def _abandon(self, receive: Receive) -> None:
+        with self._changed:
+            self._withdraw(receive)
+            if not receive.is_done and receive.message is not None:
+                receive.discard_pieces()
+                self._lost.append(receive.message._replace(data=memoryview(b"")))
 
     def start(self, steps: Iterator[Receive]) -> Task:
         task = Task(steps)
@@ -122,13 +151,13 @@ class Engine:
 
     def probe(self, wanted: Receive, takes: bool, waits: bool) -> Message | None:
         def is_found() -> bool:
-            wanted.message = wanted.message or self._matcher.find(wanted, takes)
+            wanted.message = wanted.message or self._find(wanted, takes)
             return wanted.message is not None
 
         if waits:
             self.wait_until(is_found, [wanted])
         else:
-            self.test(is_found)
+            self.test(is_found, [wanted])
         return wanted.message
 
     def test(self, is_done: Callable[[], bool], operations: Sequence[Operation] = ()) -> bool:
@@ -136,7 +165,9 @@ class Engine:
         with self._changed:
             self._read_all()
             if is_done():
+                self._waits.end_polls()
                 return True
+            self._waits.note_failed_poll(operations)
         # A program that polls must leave the processor to the master and to other ranks.
         os.sched_yield()
         return False
@@ -148,7 +179,7 @@ class Engine:
                 self.wait_until(lambda: operation.is_done, [operation])
         except BaseException:
             if isinstance(operation, Receive):
-                self._withdraw(operation)
+                self._abandon(operation)
             raise
         if operation.error is not None:
             raise operation.error
@@ -215,20 +246,39 @@ class Engine:
             return
         for kind, _, body in frames:
             if kind == MESSAGE:
-                data = memoryview(body)[_ENVELOPE.size:]
-                self._arrive(Message._make((*_ENVELOPE.unpack_from(body), data)))
+                self._arrive(body)
+            elif kind == OFFER:
+                self._arrive(body[MESSAGE_ID.size:])
+            elif kind == PIECE:
+                self._take_piece(body[:MESSAGE_ID.size], memoryview(body)[MESSAGE_ID.size:])
             else:
-                self.finalization.is_done = True
+                self._take_notice(notice_in(body))
         if self._tasks:
             for task in self._tasks:
                 task.advance()
             self._tasks = [task for task in self._tasks if not task.is_done]
         self._notify()
 
-    def _arrive(self, message: Message) -> None:
+    def _take_piece(self, message_id: bytes, piece: memoryview) -> None:
+        receive = self._fetching[message_id]
+        receive.add_piece(piece)
+        if receive.is_done:
+            del self._fetching[message_id]
+
+    def _take_notice(self, notice: Notice) -> None:
+        if isinstance(notice, Finalized):
+            self.finalization.is_done = True
+        elif isinstance(notice, PeerExited):
+            self._waits.exited.add(notice.rank)
+
+    def _arrive(self, body: bytes) -> None:
+        message = message_in(body)
         if message.context == _MATCHED:
             self._unmatched.pop(message.token).is_done = True
             return
-        receive = self._matcher.arrive(message)
+        receive = self._matcher.arrive(message, body)
         if receive is not None:
             self.match(receive, message)
+        elif self._store.error is not None:
+            self.pipe.tell(Fails(STORE_FAILED_STATUS, self._store.error))
+            os._exit(STORE_FAILED_STATUS)

@@ -3,11 +3,17 @@ from __future__ import annotations
 
 import collections
 import itertools
+import struct
 from collections.abc import Callable, Sequence
 from typing import NamedTuple
 
+from .._store import Store
+from .backlog import Backlog
 from .constants import ANY_SOURCE, ANY_TAG, ERR_TRUNCATE
 from .errors import MpiError
+
+# The fields of a Message without its data.
+ENVELOPE = struct.Struct("<QqiiQQQ")
 
 
 class Message(NamedTuple):
@@ -18,11 +24,18 @@ class Message(NamedTuple):
     origin: int
     # Not 0 if the sender waits for the match.
     token: int
+    # It is empty for a large message, unless a receive without a target has completed with it.
     data: memoryview
+    # The number of bytes that were sent.
+    size: int = 0
+    # Not 0 for a large message, whose data must be fetched from the master.
+    serial: int = 0
 
-    @property
-    def size(self) -> int:
-        return len(self.data)
+
+def message_in(body: bytes) -> Message:
+    context, tag, source, origin, token, size, serial = ENVELOPE.unpack_from(body)
+    data = memoryview(body)[ENVELOPE.size:]
+    return Message(context, tag, source, origin, token, data, size, serial)
 
 
 class Operation:
@@ -50,17 +63,39 @@ class Receive(Operation):
         super().__init__()
         self.context, self.source, self.tag = context, source, tag
         self._origin, self._target = origin, target
+        self.peers = (origin,)
+        self._bytes_arrived = 0
         # Without a target, it gets the data before the receive is done. It may raise MpiError.
         self.unpack: Callable[[memoryview], None] | None = None
 
     def fits(self, message: Message) -> bool:
         return self.source in (ANY_SOURCE, message.source) and self.tag in (ANY_TAG, message.tag)
 
-    def complete(self, message: Message) -> None:
+    def match(self, message: Message) -> None:
+        """A large message completes the receive only with its last piece."""
+        if message.serial != 0 and self._target is None:
+            message = message._replace(data=memoryview(bytearray(message.size)))
         self.message = message
+        if message.serial == 0:
+            if self._target is not None:
+                _copy_what_fits(self._target, message.data)
+            self._complete(message)
+
+    def add_piece(self, piece: memoryview) -> None:
+        assert self.message is not None
+        memory = self.message.data if self._target is None else self._target
+        _copy_what_fits(memory[self._bytes_arrived:], piece)
+        self._bytes_arrived += len(piece)
+        if self._bytes_arrived == self.message.size:
+            self._complete(self.message)
+
+    def discard_pieces(self) -> None:
+        self._target = memoryview(bytearray())
+
+    def _complete(self, message: Message) -> None:
         try:
             if self._target is not None:
-                fill(self._target, message.data)
+                _check_room(self._target, message.size)
             elif self.unpack is not None:
                 self.unpack(message.data)
         except MpiError as error:
@@ -83,58 +118,80 @@ def is_collective(context: int) -> bool:
 
 def fill(target: memoryview, data: memoryview | bytes) -> None:
     """Short data leave the rest untouched."""
-    if len(data) > len(target):
-        target[:] = data[:len(target)]
-        text = f"{len(data)} bytes have arrived for a buffer of {len(target)}"
-        raise MpiError(ERR_TRUNCATE, text)
-    target[:len(data)] = data
+    _copy_what_fits(target, data)
+    _check_room(target, len(data))
+
+
+def _copy_what_fits(target: memoryview, data: memoryview | bytes) -> None:
+    target[:len(data)] = data[:len(target)]
+
+
+def _check_room(target: memoryview, size: int) -> None:
+    if size > len(target):
+        raise MpiError(ERR_TRUNCATE, f"{size} bytes have arrived for a buffer of {len(target)}")
 
 
 class Matcher:
     """The posted receives and the unexpected messages, each in their order."""
 
-    def __init__(self) -> None:
-        self._posted: dict[int, collections.deque[Receive]] = {}
-        # By context and source. The number orders the messages of different sources.
-        self._unexpected: dict[int, dict[int, collections.deque[tuple[int, Message]]]] = {}
-        self._arrivals = itertools.count()
+    def __init__(self, store: Store) -> None:
+        self._store = store
+        # By context, source and tag, with wildcards as posted. The number orders all receives.
+        self._posted: dict[tuple[int, int, int], collections.OrderedDict[Receive, int]] = {}
+        self._posts = itertools.count()
+        # By context and source.
+        self._unexpected: dict[int, dict[int, Backlog]] = {}
 
-    def arrive(self, message: Message) -> Receive | None:
-        """Returns the earliest posted receive that fits. Without one, the message is kept."""
-        for receive in self._posted.get(message.context, ()):
-            if receive.fits(message):
-                self.withdraw(receive)
-                return receive
-        sources = self._unexpected.setdefault(message.context, {})
-        waiting = sources.setdefault(message.source, collections.deque())
-        waiting.append((next(self._arrivals), message))
+    def arrive(self, message: Message, body: bytes) -> Receive | None:
+        """Returns the earliest posted receive that fits. Without one, the body is kept."""
+        context, tag, source = message[:3]
+        earliest, its_number = None, 0
+        for pattern in (
+            (context, source, tag),
+            (context, source, ANY_TAG),
+            (context, ANY_SOURCE, tag),
+            (context, ANY_SOURCE, ANY_TAG),
+        ):
+            if pattern in self._posted:
+                receive, number = next(iter(self._posted[pattern].items()))
+                if earliest is None or number < its_number:
+                    earliest, its_number = receive, number
+        if earliest is not None:
+            self.withdraw(earliest)
+            return earliest
+        sources = self._unexpected.setdefault(context, {})
+        if source not in sources:
+            sources[source] = Backlog()
+        sources[source].append(tag, self._store.put(body))
         return None
 
     def post(self, receive: Receive) -> None:
-        self._posted.setdefault(receive.context, collections.deque()).append(receive)
+        pattern = receive.context, receive.source, receive.tag
+        self._posted.setdefault(pattern, collections.OrderedDict())[receive] = next(self._posts)
 
     def withdraw(self, receive: Receive) -> None:
-        posted = self._posted[receive.context]
-        posted.remove(receive)
+        pattern = receive.context, receive.source, receive.tag
+        posted = self._posted[pattern]
+        del posted[receive]
         if not posted:
-            del self._posted[receive.context]
+            del self._posted[pattern]
 
     def find(self, receive: Receive, takes: bool) -> Message | None:
         """The earliest unexpected message that fits."""
         sources = self._unexpected.get(receive.context)
         if sources is None:
             return None
-        found = []
-        for source in sources if receive.source == ANY_SOURCE else [receive.source]:
-            for index, (number, message) in enumerate(sources.get(source, ())):
-                if receive.fits(message):
-                    found.append((number, index, message))
-                    break
-        if not found:
+        if receive.source == ANY_SOURCE:
+            keys = [backlog.find(receive.tag) for backlog in sources.values()]
+            key = min((each for each in keys if each is not None), default=None)
+        else:
+            key = sources[receive.source].find(receive.tag) if receive.source in sources else None
+        if key is None:
             return None
-        _, index, message = min(found)
+        message = message_in(self._store.get(key))
         if takes:
-            del sources[message.source][index]
+            self._store.release(key)
+            sources[message.source].remove(message.tag, key)
             if not sources[message.source]:
                 del sources[message.source]
             if not sources:

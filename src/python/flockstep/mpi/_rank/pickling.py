@@ -27,7 +27,7 @@ class Pickle:
         return self._dumps(obj) if self.PROTOCOL is None else self._dumps(obj, self.PROTOCOL)
 
     def loads(self, data: Bytes) -> Any:
-        return self._loads(bytes(data))
+        return standard.loads(data) if self._loads is standard.loads else self._loads(bytes(data))
 
 
 pickle = Pickle()
@@ -39,4 +39,4 @@ def dumped(obj: object) -> bytes:
 
 def loaded(data: Bytes | None) -> Any:
     """None for no data, as from PROC_NULL."""
-    return pickle.loads(bytes(data)) if data else None
+    return pickle.loads(data) if data else None

@@ -1,15 +1,14 @@
 """A rank's pipes to and from its master."""
 from __future__ import annotations
 
-import json
 import os
 import select
 import signal
 import threading
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 
-from .._frames import MESSAGE, READ_BYTES, Bytes, Frame, Json, Parser, head_of, notice_frame
-from .._notices import FromRank, Start, frame_of
+from .._frames import MESSAGE, OFFER, PIECE, PIECE_BYTES, READ_BYTES, Bytes, Frame, Parser, head_of
+from .._notices import Attached, FromRank, Start, frame_of, notice_in
 
 # The signals that programs handle.
 _SIGNALS = [
@@ -20,26 +19,23 @@ _SIGNALS = [
 class Pipe:
     def __init__(self, incoming: int, outgoing: int) -> None:
         self.incoming, self._outgoing = incoming, outgoing
-        self.frames_read = 0
+        self.bytes_read = 0
         self._parser = Parser()
         self._writing = threading.RLock()
         self._early: list[Frame] = []
 
     def attach(self) -> Start | None:
         """Waits for the first frame. None if the master has ended."""
-        start = self.read_start()
-        return None if start is None else Start(start["rank"], *start["blocks"])
-
-    def read_start(self) -> Json | None:
-        """Waits for the first frame. None if the master has ended."""
         while not self._early:
             data = os.read(self.incoming, READ_BYTES)
             if not data:
                 return None
+            self.bytes_read += len(data)
             self._early = self._parser.feed(data)
         os.set_blocking(self.incoming, False)
-        self.frames_read = 1
-        start: Json = json.loads(self._early.pop(0).body)
+        start = notice_in(self._early.pop(0).body)
+        assert isinstance(start, Start)
+        self.tell(Attached(os.getpid()))
         return start
 
     def is_readable(self) -> bool:
@@ -56,28 +52,43 @@ class Pipe:
             if not data:
                 os._exit(1)
             frames = self._parser.feed(data)
-        self.frames_read += len(frames)
+            self.bytes_read += len(data)
         return frames
 
     def send(self, ranks: Sequence[int], envelope: bytes, data: Bytes) -> None:
         """The master always reads, so this waits for no other rank."""
         self._write(head_of(MESSAGE, ranks, len(envelope) + len(data)) + envelope, data)
 
-    def tell(self, notice: FromRank | Json) -> None:
-        self._write(notice_frame(notice) if isinstance(notice, dict) else frame_of(notice))
+    def send_large(
+        self, ranks: Sequence[int], message_id: bytes, envelope: bytes, data: Bytes
+    ) -> None:
+        view = memoryview(data)
+        parts: list[tuple[int, Bytes]] = [(OFFER, envelope)]
+        parts += ((PIECE, view[at:at + PIECE_BYTES]) for at in range(0, len(view), PIECE_BYTES))
+        self._write_uninterrupted(
+            (head_of(kind, ranks, len(message_id) + len(part)) + message_id, part)
+            for kind, part in parts
+        )
+
+    def tell(self, notice: FromRank) -> None:
+        self._write(frame_of(notice))
 
     def _write(self, head: bytes, data: Bytes = b"") -> None:
-        """A signal handler that sends or raises must not do so within a frame."""
+        if len(head) + len(data) > select.PIPE_BUF:
+            return self._write_uninterrupted([(head, data)])
         with self._writing:
-            if len(head) + len(data) <= select.PIPE_BUF:
-                os.write(self._outgoing, head + data)
-                return
+            os.write(self._outgoing, head + data)
+
+    def _write_uninterrupted(self, frames: Iterable[tuple[bytes, Bytes]]) -> None:
+        """A signal handler that sends or raises must not do so within a message."""
+        with self._writing:
             blocked = signal.pthread_sigmask(signal.SIG_BLOCK, ())
             try:
                 signal.pthread_sigmask(signal.SIG_BLOCK, _SIGNALS)
-                written = os.writev(self._outgoing, [head, data])
-                while written < len(head) + len(data):
-                    rest = memoryview(data)[max(0, written - len(head)):]
-                    written += os.writev(self._outgoing, [head[written:], rest])
+                for head, data in frames:
+                    written = os.writev(self._outgoing, [head, data])
+                    while written < len(head) + len(data):
+                        rest = memoryview(data)[max(0, written - len(head)):]
+                        written += os.writev(self._outgoing, [head[written:], rest])
             finally:
                 signal.pthread_sigmask(signal.SIG_SETMASK, blocked)

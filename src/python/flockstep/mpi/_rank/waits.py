@@ -7,16 +7,18 @@ import sys
 import threading
 import time
 import types
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 
-from .._frames import Json
+from .._notices import IN_VAIN_SECONDS, GivesUp, Running, Waiting
 from .matching import Operation
 from .pipe import Pipe
+from .polls import Polls
 
 SAMPLE_MS = 1000
 # A thread that was just woken still looks as if it waited, so one sample proves nothing.
 _SAMPLES_IF_CERTAIN = 2
 _SAMPLES_IF_UNCERTAIN = 10
+_SAMPLES_IN_VAIN = IN_VAIN_SECONDS * 1000 // SAMPLE_MS
 # A rank that uses more of a processor between two samples has a thread that computes.
 _IDLE_SECONDS_MAX = 0.02
 _AWAITED_SHOWN = 3
@@ -34,7 +36,10 @@ class Waits:
         self._pipe = pipe
         self.servers: set[threading.Thread] = set()
         self._operations: dict[int, Sequence[Operation]] = {}
-        self._last: Json | None = None
+        # The ranks that have exited with a status other than 0.
+        self.exited: set[int] = set()
+        self._polls: Polls | None = None
+        self._last: Waiting | None = None
         self._samples = 0
         self._used_seconds = 0.0
         self._is_reported = False
@@ -60,37 +65,66 @@ class Waits:
         self._samples += 1
         if notice is None:
             return
-        needed = _SAMPLES_IF_CERTAIN if notice["is_certain"] else _SAMPLES_IF_UNCERTAIN
+        needed = _SAMPLES_IF_CERTAIN if notice.is_certain else _SAMPLES_IF_UNCERTAIN
         if self._samples == needed:
             self._is_reported = True
             self._pipe.tell(notice)
+        if self._samples == _SAMPLES_IN_VAIN:
+            if all(self._is_hopeless(self._operations[each]) for each in self._waiting_threads()):
+                self._pipe.tell(GivesUp())
 
-    def _reset(self, notice: Json | None) -> None:
+    def note_failed_poll(self, operations: Sequence[Operation]) -> None:
+        """A rank that polls counts as computing, until another has exited."""
+        if not self.exited:
+            return
+        if self._polls is None or self._polls.bytes_read != self._pipe.bytes_read:
+            self._polls = Polls(self._pipe.bytes_read)
+        polls = self._polls
+        if not polls.add(self._is_hopeless(operations)):
+            return
+        others = self._active_threads(sys._current_frames()) - {threading.get_ident()}
+        if threading.main_thread().ident in others:
+            return
+        if polls.are_hopeless and not self._waiting_threads():
+            self._pipe.tell(GivesUp())
+        else:
+            valid_seconds = 2 * polls.last_interval_seconds
+            self._pipe.tell(Waiting("polling", False, polls.bytes_read, valid_seconds))
+
+    def end_polls(self) -> None:
+        self._polls = None
+
+    def _is_hopeless(self, operations: Iterable[Operation]) -> bool:
+        pending = [each for each in operations if not each.is_done]
+        return bool(pending) and not any(self.exited.isdisjoint(each.peers) for each in pending)
+
+    def _reset(self, notice: Waiting | None) -> None:
         self._last, self._samples = notice, 0
         if self._is_reported:
             self._is_reported = False
-            self._pipe.tell({"type": "runs"})
+            self._pipe.tell(Running())
 
-    def _notice(self) -> Json | None:
-        """None unless the main thread waits."""
-        frames = sys._current_frames()
-        active = {
+    def _waiting_threads(self) -> list[int]:
+        servers = {each.ident for each in list(self.servers) if each.is_alive()}
+        return [thread for thread in self._operations if thread not in servers]
+
+    def _active_threads(self, frames: dict[int, types.FrameType]) -> set[int]:
+        return {
             thread
             for thread, frame in frames.items()
             if thread not in self._operations and not _waits_for_thread(frame)
         }
-        servers = {each.ident for each in list(self.servers) if each.is_alive()}
-        waiting = [thread for thread in self._operations if thread not in servers]
+
+    def _notice(self) -> Waiting | None:
+        """None unless the main thread waits."""
+        frames = sys._current_frames()
+        active, waiting = self._active_threads(frames), self._waiting_threads()
         if threading.main_thread().ident in active or not waiting:
             return None
         texts = [_describe(frames[thread], self._operations[thread]) for thread in waiting]
+        text = "waiting " + ", and ".join(dict.fromkeys(texts))
         has_timer = signal.getitimer(signal.ITIMER_REAL)[0] > 0
-        return {
-            "type": "waits",
-            "text": ", and ".join(dict.fromkeys(texts)),
-            "is_certain": not active and not has_timer,
-            "frames": self._pipe.frames_read,
-        }
+        return Waiting(text, not active and not has_timer, self._pipe.bytes_read)
 
 
 def _waits_for_thread(frame: types.FrameType) -> bool:

@@ -1,0 +1,32 @@
+"""The Python process of a rank whose command is a wrapper, such as a shell script."""
+from __future__ import annotations
+
+import contextlib
+import os
+from typing import NamedTuple
+
+
+class Wrapped(NamedTuple):
+    pid: int
+    # The master's child, which leads the rank's session.
+    wrapper: int
+
+    def is_alive(self) -> bool:
+        """The session shows that the pid is neither reused, nor one of another namespace."""
+        try:
+            return os.getsid(self.pid) == self.wrapper and _status(self.pid, b"State") != b"Z"
+        except OSError:
+            return False
+
+    def signal_alone(self, number: int) -> bool:
+        """Spares a wrapper that has no handler for the signal. False if nothing was sent."""
+        with contextlib.suppress(OSError):
+            if self.is_alive() and not int(_status(self.wrapper, b"SigCgt"), 16) >> number - 1 & 1:
+                os.kill(self.pid, number)
+                return True
+        return False
+
+
+def _status(pid: int, field: bytes) -> bytes:
+    with open(f"/proc/{pid}/status", "rb") as lines:
+        return next((line.split()[1] for line in lines if line.startswith(field + b":")), b"0")

@@ -1,0 +1,132 @@
+"""Keeps the data of waiting messages: in memory up to a bound, and beyond it in files.
+
+The files have no names, so nobody else can open them, and the kernel removes them however the
+process ends.
+"""
+from __future__ import annotations
+
+import contextlib
+import functools
+import os
+import struct
+import threading
+
+# The exit status of E_NO_SPACE in docs/reference/errors.md.
+STORE_FAILED_STATUS = 75
+
+# A file is only appended to, and its space is free once all its records are taken.
+_FILE_BYTES = 64 * 1024 * 1024
+# What Python needs for a record in memory, beside its data.
+_OVERHEAD_BYTES = 150
+_LENGTH = struct.Struct("<Q")
+
+
+class _File:
+    def __init__(self, directory: str) -> None:
+        """`tempfile` would import modules whose names a program may use, such as `random`."""
+        self.records = 0
+        try:
+            self.descriptor = os.open(directory, os.O_RDWR | os.O_EXCL | os.O_TMPFILE, 0o600)
+        except OSError:
+            # Network file systems lack O_TMPFILE.
+            path = os.path.join(directory, f".flockstep-mpi-{os.urandom(8).hex()}")
+            self.descriptor = os.open(path, os.O_RDWR | os.O_EXCL | os.O_CREAT, 0o600)
+            os.unlink(path)
+
+    def write(self, offset: int, data: bytes) -> None:
+        for part in (_LENGTH.pack(len(data)), data):
+            rest = memoryview(part)
+            while rest:
+                written = os.pwrite(self.descriptor, rest, offset)
+                rest, offset = rest[written:], offset + written
+        self.records += 1
+
+    def read(self, offset: int) -> bytes:
+        (length,) = _LENGTH.unpack(os.pread(self.descriptor, _LENGTH.size, offset))
+        data = b""
+        while len(data) < length:
+            part = os.pread(self.descriptor, length - len(data), offset + _LENGTH.size + len(data))
+            if not part:
+                raise EOFError("a file of waiting messages is cut short")
+            data += part
+        return data
+
+
+class Store:
+    """Threads may share it. A later record has a greater key, which is also its file position."""
+
+    def __init__(self, memory_bytes: int) -> None:
+        # Why a write has failed. Records then stay in memory, and the owner must end the run.
+        self.error: str | None = None
+        self._free_bytes = memory_bytes
+        self._lock = threading.RLock()
+        self._next_key = 0
+        self._in_memory: dict[int, bytes] = {}
+        self._files: dict[int, _File] = {}
+        # The readers that are left, for the records that have several.
+        self._readers: dict[int, int] = {}
+
+    def put(self, data: bytes, readers: int = 1) -> int:
+        """Returns the key. Each reader must take or release it once."""
+        with self._lock:
+            key, cost = self._next_key, len(data) + _OVERHEAD_BYTES
+            needs_file = cost > self._free_bytes and self.error is None
+            self._next_key += _LENGTH.size + len(data) if needs_file else 1
+            if not (needs_file and self._write(key, data)):
+                self._in_memory[key] = data
+                self._free_bytes -= cost
+            if readers > 1:
+                self._readers[key] = readers
+            return key
+
+    def get(self, key: int) -> bytes:
+        data = self._in_memory.get(key)
+        return self._files[key // _FILE_BYTES].read(key % _FILE_BYTES) if data is None else data
+
+    def take(self, key: int) -> bytes:
+        data = self.get(key)
+        self.release(key)
+        return data
+
+    def release(self, key: int) -> None:
+        with self._lock:
+            readers = self._readers.pop(key, 1) - 1
+            if readers > 0:
+                self._readers[key] = readers
+            elif key in self._in_memory:
+                self._free_bytes += len(self._in_memory.pop(key)) + _OVERHEAD_BYTES
+            else:
+                file = self._files[key // _FILE_BYTES]
+                file.records -= 1
+                if file.records == 0:
+                    del self._files[key // _FILE_BYTES]
+                    os.close(file.descriptor)
+
+    @functools.cached_property
+    def _directory(self) -> str:
+        """Files on a tmpfs count as the job's memory, so such a directory is the last choice."""
+        candidates = (os.environ.get("TMPDIR", ""), "/tmp", "/var/tmp", ".")
+        usable = [each for each in candidates if os.path.isdir(each) and os.access(each, os.W_OK)]
+        return os.path.abspath(min(usable, key=_is_in_memory, default="/tmp"))
+
+    def _write(self, key: int, data: bytes) -> bool:
+        number, offset = divmod(key, _FILE_BYTES)
+        try:
+            if number not in self._files:
+                self._files[number] = _File(self._directory)
+            self._files[number].write(offset, data)
+        except OSError as error:
+            self.error = (
+                f"cannot keep waiting messages in {self._directory}: {error.strerror}; "
+                "set TMPDIR to a directory on a disk with room"
+            )
+        return self.error is None
+
+
+def _is_in_memory(directory: str) -> bool:
+    with contextlib.suppress(OSError), open("/proc/self/mountinfo", "rb") as mounts:
+        device = os.stat(directory).st_dev
+        for fields in map(bytes.split, mounts):
+            if fields[2] == b"%d:%d" % (os.major(device), os.minor(device)):
+                return fields[fields.index(b"-") + 1] in (b"tmpfs", b"ramfs", b"rootfs")
+    return False
