@@ -6,6 +6,7 @@ A notice travels as JSON, so a tuple in a field arrives as a list. Tell notices 
 from __future__ import annotations
 
 import json
+from collections.abc import Sequence
 from typing import Any, NamedTuple, Union, get_args
 
 from ._frames import NOTICE, head_of
@@ -16,8 +17,12 @@ PROTOCOL = 2
 # How long a rank may wait in vain after another has exited with a status other than 0.
 IN_VAIN_SECONDS = 10
 
-# The stages of a master, by the least advanced of its ranks.
-RUNNING, FINALIZED, ENDED = range(3)
+# A rank's stage counts its calls of Init and Finalize, without the first: a wrapper script may run
+# several programs in turn. The stage of a master is that of its least advanced rank.
+RUNNING, ENDED = 0, 2**31
+
+# It precedes `Start`, so that a program can skip what an earlier one has left in the pipe.
+START_MARK = bytes.fromhex("9d1c7be2f04a86d3518ec7a93b60f52e")
 
 
 # --- From a master to a rank ---
@@ -28,10 +33,13 @@ class Start(NamedTuple):
     rank: int
     ranks: int
     masters: int
+    ends: Sequence[int] = ()
+    # How many programs the rank's wrapper has run before this one.
+    program: int = 0
 
 
-class Finalized(NamedTuple):
-    """All ranks have finalized or ended."""
+class Proceed(NamedTuple):
+    """All ranks have ended or reached the stage of this one, in Finalize or in a further Init."""
 
 
 class PeerExited(NamedTuple):
@@ -43,7 +51,7 @@ class PeerExited(NamedTuple):
 # --- From a rank to its master ---
 
 class Attached(NamedTuple):
-    """This process has read `Start`. Under a wrapper script, it is not the master's child."""
+    """This process waits for `Start`. Under a wrapper script, it is not the master's child."""
 
     pid: int
 
@@ -76,7 +84,7 @@ class GivesUp(NamedTuple):
 
 
 class Finalizes(NamedTuple):
-    """The rank waits for `Finalized`."""
+    """The rank waits for `Proceed`."""
 
 
 class Fails(NamedTuple):
@@ -165,7 +173,7 @@ class RoundWanted(NamedTuple):
     number: int
 
 
-ToRank = Union[Start, Finalized, PeerExited]
+ToRank = Union[Start, Proceed, PeerExited]
 FromRank = Union[Attached, Fetch, Waiting, Running, GivesUp, Finalizes, Fails, Exits, Collectives]
 Report = Union[Failure, Exited, Signalled, GivesUp, Stuck, Running, Reached]
 Decision = Union[Failure, PeerExited, Signalled, AllReached]

@@ -11,7 +11,7 @@ from .outbox import Outbox
 class Delivery:
     def __init__(self, descriptor: int, store: Store) -> None:
         self.descriptor, self._store = descriptor, store
-        # All that was ever queued for the pipe. Held pieces do not count.
+        # All that was queued for the rank's current program. Held pieces do not count.
         self.bytes_queued = 0
         self.is_open = True
         self._outbox = Outbox(store)
@@ -51,6 +51,10 @@ class Delivery:
             except BrokenPipeError:
                 self.close()
         return False
+
+    def restart(self) -> None:
+        self.close()
+        self.is_open, self.bytes_queued = True, 0
 
     def close(self) -> None:
         """Drops what the rank will never read."""

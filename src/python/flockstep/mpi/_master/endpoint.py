@@ -5,7 +5,7 @@ import math
 import os
 import time
 
-from .._notices import IN_VAIN_SECONDS, Waiting
+from .._notices import ENDED, IN_VAIN_SECONDS, RUNNING, Waiting
 from .children import Child
 from .waits import printable
 from .wrapped import Wrapped
@@ -15,7 +15,11 @@ class Endpoint:
     def __init__(self, rank: int, child: Child) -> None:
         self.rank, self.child = rank, child
         self.name = f"rank {rank} on {os.uname().nodename}"
-        self.has_finalized = self.has_ended = False
+        self.stage = RUNNING
+        # Whether it waits for all ranks to reach its stage.
+        self.awaits_others = False
+        # How many programs its wrapper has run before the current one.
+        self.program = 0
         # When it has exited with a status other than 0. Its threads and exit handlers may go on.
         self.exited_at: float | None = None
         # The checksum of its collectives, once its interpreter has ended in order.
@@ -27,8 +31,12 @@ class Endpoint:
         self._wait_expires_at = math.inf
 
     @property
-    def has_ended_abruptly(self) -> bool:
-        """Whether its interpreter has skipped the exit handlers, as in a crash or `os._exit`."""
+    def has_ended(self) -> bool:
+        return self.stage == ENDED
+
+    @property
+    def is_in_program(self) -> bool:
+        """Whether its interpreter still runs, or has ended by a crash or `os._exit`."""
         return self._is_attached and self.collectives is None
 
     @property
@@ -43,9 +51,14 @@ class Endpoint:
         return "computing or polling" if self.wait is None else printable(self.wait.text)
 
     def attach(self, pid: int) -> None:
-        self._is_attached = True
-        if pid != self.child.pid:
-            self.wrapped = Wrapped(pid, self.child.pid)
+        if self._is_attached:
+            self.program += 1
+            self.stage, self.awaits_others = 2 * self.program, True
+        self._is_attached, self.collectives = True, None
+        self.wrapped = None if pid == self.child.pid else Wrapped(pid, self.child.pid)
+
+    def finalize(self) -> None:
+        self.stage, self.awaits_others = 2 * self.program + 1, True
 
     def note_wait(self, wait: Waiting) -> None:
         self.wait = wait

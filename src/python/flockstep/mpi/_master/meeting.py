@@ -9,14 +9,12 @@ import subprocess
 from concurrent.futures import ThreadPoolExecutor
 
 from ..._flockstep_error import FlockstepError
-from ..._member.master import Master
+from ..._member.master import Master, RelayMaster
 from .._blocks import Blocks
 from .._frames import Json
+from .._notices import PROTOCOL
 from .options import Options, usage_error
 from .placement import Placement
-
-# It changes with the frames, so that different releases refuse each other.
-_PROTOCOL = 1
 
 
 class AgentEnded(Exception):
@@ -45,7 +43,7 @@ class Meeting:
         by_hand = not self.placement.is_launched
         events: dict[str, Json] = {}
         try:
-            return Master(
+            return RelayMaster(
                 self._coordination,
                 self.placement.directory,
                 on_event=lambda event: events.update({event["type"]: event}),
@@ -68,10 +66,10 @@ class Meeting:
         if self.master.rank >= blocks.masters:
             text = f"{blocks.masters} masters already run in {self.placement.directory}"
             raise AgentEnded(69, FlockstepError("E_IN_USE", f"{text}; give this run another --dir"))
-        own = {"protocol": _PROTOCOL, "ranks": blocks.ranks, "host": os.uname().nodename}
+        own = {"protocol": PROTOCOL, "ranks": blocks.ranks, "host": os.uname().nodename}
         given = self.master.exchange(own)
         for each in given:
-            if each["protocol"] != _PROTOCOL:
+            if each["protocol"] != PROTOCOL:
                 raise usage_error(f"the master on {each['host']} has another release of flockstep")
             if each["ranks"] != blocks.ranks:
                 raise usage_error(

@@ -9,7 +9,7 @@ from typing import Protocol
 
 from .._blocks import Blocks
 from .._frames import MESSAGE_ID, NOTICE, OFFER, PIECE, READ_BYTES, Frame, Parser, head_of
-from .._notices import Fetch, Notice, ToRank, Waiting, frame_of, notice_in
+from .._notices import START_MARK, Fetch, Notice, Start, ToRank, Waiting, frame_of, notice_in
 from .._store import Store
 from .delivery import Delivery
 from .endpoint import Endpoint
@@ -78,6 +78,13 @@ class Router:
             delivery.put(data)
             if kind == OFFER:
                 delivery.hold(body[:MESSAGE_ID.size])
+
+    def start(self, endpoint: Endpoint) -> None:
+        delivery = self._deliveries[endpoint.rank]
+        delivery.restart()
+        delivery.put(START_MARK)
+        start = Start(endpoint.rank, *self._blocks)
+        self.tell(endpoint, start._replace(program=endpoint.program))
 
     def tell(self, endpoint: Endpoint, notice: ToRank) -> None:
         delivery = self._deliveries[endpoint.rank]

@@ -14,9 +14,9 @@ from ..._flockstep_error import FlockstepError
 from .._blocks import Blocks
 from .._frames import NOTICE, Frame
 from .._notices import (
-    ENDED, FINALIZED, RUNNING, AllReached, Attached, Collectives, Exited, Exits, Fails, Failure,
-    Finalized, Finalizes, GivesUp, Notice, PeerExited, Reached, Report, RoundWanted, Running,
-    Signalled, Start, Stuck, notice_in,
+    ENDED, RUNNING, AllReached, Attached, Collectives, Exited, Exits, Fails, Failure, Finalizes,
+    GivesUp, Notice, PeerExited, Proceed, Reached, Report, RoundWanted, Running, Signalled, Stuck,
+    notice_in,
 )
 from .._store import STORE_FAILED_STATUS, Store
 from .decisions import Decisions
@@ -72,7 +72,7 @@ class Supervisor:
             if signal.getsignal(number) != signal.SIG_IGN:
                 signal.signal(number, lambda *_: None)
         for endpoint in self._endpoints:
-            self._router.tell(endpoint, Start(endpoint.rank, *self._blocks))
+            self._router.start(endpoint)
         self._check_children()
         tick_at = time.monotonic()
         while not self._is_over():
@@ -148,10 +148,12 @@ class Supervisor:
     # --- What the router reports ---
 
     def take_of_rank(self, endpoint: Endpoint, notice: Notice) -> None:
+        if endpoint.has_ended:
+            return
         if isinstance(notice, Attached):
-            endpoint.attach(notice.pid)
+            self._attach(endpoint, notice.pid)
         elif isinstance(notice, Finalizes):
-            endpoint.has_finalized = True
+            endpoint.finalize()
             self._check_stage()
         elif isinstance(notice, (Fails, Exits)):
             failure = Failure(notice.status, f"{endpoint.name} {notice.what}", notice.details)
@@ -163,6 +165,15 @@ class Supervisor:
             self._report(notice)
         elif isinstance(notice, Collectives):
             endpoint.collectives = notice.checksum
+
+    def _attach(self, endpoint: Endpoint, pid: int) -> None:
+        if endpoint.is_in_program:
+            what = "has started a further MPI program while one runs, or after it has crashed"
+            return self._fail(Failure(1, f"{endpoint.name} {what}"))
+        endpoint.attach(pid)
+        if endpoint.program > 0:
+            self._router.start(endpoint)
+            self._check_stage()
 
     def forward(self, ranks_by_master: dict[int, list[int]], frame: Frame) -> None:
         assert self._link is not None
@@ -214,7 +225,7 @@ class Supervisor:
                 continue
             self._router.drain(endpoint)
             self._router.close(endpoint)
-            endpoint.has_ended = True
+            endpoint.stage = ENDED
             if status != 0 and endpoint.exited_at is None:
                 self._judge_bad_end(endpoint, status)
         self._check_stage()
@@ -227,16 +238,13 @@ class Supervisor:
             failure = Failure(failure.status, passed.summary, signal=passed.signal)
         # A rank may get such a signal twice, and Python removes its handlers just before it ends.
         is_late_signal = -status in _PASSED_SIGNALS and endpoint.collectives is not None
-        if is_late_signal or (status > 0 and not endpoint.has_ended_abruptly):
+        if is_late_signal or (status > 0 and not endpoint.is_in_program):
             self._note_exit(endpoint, failure)
         else:
             self._fail(failure)
 
     def _check_stage(self) -> None:
-        stage = min(
-            ENDED if each.has_ended else FINALIZED if each.has_finalized else RUNNING
-            for each in self._endpoints
-        )
+        stage = min(each.stage for each in self._endpoints)
         if stage > self._own_stage and self._failure is None:
             self._own_stage = stage
             checksums = [(each.rank, each.collectives) for each in self._endpoints]
@@ -290,8 +298,9 @@ class Supervisor:
             if self._link is not None and decision.stage == ENDED:
                 self._link.discard()
             for endpoint in self._endpoints:
-                if endpoint.has_finalized:
-                    self._router.tell(endpoint, Finalized())
+                if endpoint.awaits_others and endpoint.stage <= decision.stage:
+                    endpoint.awaits_others = False
+                    self._router.tell(endpoint, Proceed())
 
     def _lose_link(self, error: FlockstepError) -> None:
         assert self._link is not None and self._meeting is not None

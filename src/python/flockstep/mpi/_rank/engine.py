@@ -13,7 +13,7 @@ import threading
 from collections.abc import Callable, Iterator, Sequence
 
 from .._frames import MESSAGE, MESSAGE_ID, OFFER, PIECE, PIECE_BYTES, Bytes, Frame
-from .._notices import Fails, Fetch, Finalized, Notice, PeerExited, notice_in
+from .._notices import Fails, Fetch, Notice, PeerExited, Proceed, notice_in
 from .._store import STORE_FAILED_STATUS, Store
 from .errors import Unsupported
 from .matching import ENVELOPE, Matcher, Message, Operation, Receive, message_in
@@ -54,7 +54,8 @@ class Engine:
         self._changed = threading.Condition(threading.RLock())
         self._store = Store(_MEMORY_BYTES)
         self._matcher = Matcher(self._store)
-        self._serials = itertools.count(1)
+        # Pieces that an earlier program of this rank has sent may still be under way.
+        self._serials = itertools.count((pipe.program << 32) + 1)
         # The receives that have matched a large message, by its id.
         self._fetching: dict[bytes, Receive] = {}
         # The large messages whose receive an exception has interrupted.
@@ -72,18 +73,18 @@ class Engine:
         self, ranks: Sequence[int], context: int, source: int, tag: int, data: Bytes, token: int = 0
     ) -> None:
         """`ranks` are those of the world. The data are copied before it returns."""
-        fields = context, tag, source, self.rank, token, len(data)
+        fields, program = (context, tag, source, self.rank, token, len(data)), self.pipe.program
         if self.rank in ranks:
             ranks = [rank for rank in ranks if rank != self.rank]
             with self._changed:
-                self._arrive(ENVELOPE.pack(*fields, 0) + data)
+                self._arrive(ENVELOPE.pack(*fields, 0, program) + data)
                 self._notify()
         if ranks and len(data) <= PIECE_BYTES:
-            self.pipe.send(ranks, ENVELOPE.pack(*fields, 0), data)
+            self.pipe.send(ranks, ENVELOPE.pack(*fields, 0, program), data)
         elif ranks:
             serial = next(self._serials)
             message_id = MESSAGE_ID.pack(self.rank, serial)
-            self.pipe.send_large(ranks, message_id, ENVELOPE.pack(*fields, serial), data)
+            self.pipe.send_large(ranks, message_id, ENVELOPE.pack(*fields, serial, program), data)
 
     def send_synchronously(
         self, rank: int, context: int, source: int, tag: int, data: Bytes
@@ -260,19 +261,23 @@ class Engine:
         self._notify()
 
     def _take_piece(self, message_id: bytes, piece: memoryview) -> None:
-        receive = self._fetching[message_id]
+        receive = self._fetching.get(message_id)
+        if receive is None:  # It is for an earlier program.
+            return
         receive.add_piece(piece)
         if receive.is_done:
             del self._fetching[message_id]
 
     def _take_notice(self, notice: Notice) -> None:
-        if isinstance(notice, Finalized):
+        if isinstance(notice, Proceed):
             self.finalization.is_done = True
         elif isinstance(notice, PeerExited):
             self._waits.exited.add(notice.rank)
 
     def _arrive(self, body: bytes) -> None:
         message = message_in(body)
+        if message.program != self.pipe.program:
+            return
         if message.context == _MATCHED:
             self._unmatched.pop(message.token).is_done = True
             return

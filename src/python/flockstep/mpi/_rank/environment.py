@@ -5,6 +5,7 @@ import os
 import threading
 import time
 
+from .._notices import Finalizes
 from . import constants
 from .constants import ERR_OTHER, THREAD_MULTIPLE, THREAD_SINGLE
 from .errors import MpiError
@@ -31,7 +32,7 @@ def Finalize() -> None:
     """A rank that ends with status 0 has finalized too, so no exit handler is needed."""
     if world.is_rank:
         engine = world.engine()
-        engine.pipe.tell({"type": "finalizes"})
+        engine.pipe.tell(Finalizes())
         engine.wait(engine.finalization)
     world.is_finalized = True
 

@@ -13,7 +13,7 @@ from .constants import ANY_SOURCE, ANY_TAG, ERR_TRUNCATE
 from .errors import MpiError
 
 # The fields of a Message without its data.
-ENVELOPE = struct.Struct("<QqiiQQQ")
+ENVELOPE = struct.Struct("<QqiiQQQI")
 
 
 class Message(NamedTuple):
@@ -30,12 +30,14 @@ class Message(NamedTuple):
     size: int = 0
     # Not 0 for a large message, whose data must be fetched from the master.
     serial: int = 0
+    # As in the sender's `Start`.
+    program: int = 0
 
 
 def message_in(body: bytes) -> Message:
-    context, tag, source, origin, token, size, serial = ENVELOPE.unpack_from(body)
+    context, tag, source, origin, token, size, serial, program = ENVELOPE.unpack_from(body)
     data = memoryview(body)[ENVELOPE.size:]
-    return Message(context, tag, source, origin, token, data, size, serial)
+    return Message(context, tag, source, origin, token, data, size, serial, program)
 
 
 class Operation:

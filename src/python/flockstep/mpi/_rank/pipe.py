@@ -7,8 +7,10 @@ import signal
 import threading
 from collections.abc import Iterable, Sequence
 
-from .._frames import MESSAGE, OFFER, PIECE, PIECE_BYTES, READ_BYTES, Bytes, Frame, Parser, head_of
-from .._notices import Attached, FromRank, Start, frame_of, notice_in
+from .._frames import (
+    MESSAGE, NOTICE, OFFER, PIECE, PIECE_BYTES, READ_BYTES, Bytes, Frame, Parser, head_of,
+)
+from .._notices import START_MARK, Attached, FromRank, Proceed, Start, Waiting, frame_of, notice_in
 
 # The signals that programs handle.
 _SIGNALS = [
@@ -20,23 +22,57 @@ class Pipe:
     def __init__(self, incoming: int, outgoing: int) -> None:
         self.incoming, self._outgoing = incoming, outgoing
         self.bytes_read = 0
+        # As in `Start`.
+        self.program = 0
         self._parser = Parser()
         self._writing = threading.RLock()
         self._early: list[Frame] = []
 
     def attach(self) -> Start | None:
         """Waits for the first frame. None if the master has ended."""
-        while not self._early:
-            data = os.read(self.incoming, READ_BYTES)
-            if not data:
-                return None
-            self.bytes_read += len(data)
-            self._early = self._parser.feed(data)
+        os.set_blocking(self.incoming, True)
+        try:
+            self.tell(Attached(os.getpid()))
+            start = self._read_start()
+            if start.program > 0:
+                self._wait_for_others()
+        except (BrokenPipeError, EOFError):
+            return None
         os.set_blocking(self.incoming, False)
+        self.program = start.program
+        return start
+
+    def _read_start(self) -> Start:
+        data = b""
+        while START_MARK not in data:
+            data = data[-len(START_MARK):] + self._read_bytes()
+        data = data.partition(START_MARK)[2]
+        self.bytes_read = len(START_MARK) + len(data)
+        self._early = self._parser.feed(data)
+        while not self._early:
+            self._early = self._parser.feed(self._read_bytes())
         start = notice_in(self._early.pop(0).body)
         assert isinstance(start, Start)
-        self.tell(Attached(os.getpid()))
         return start
+
+    def _wait_for_others(self) -> None:
+        """A message to a rank that still runs its earlier program would be lost."""
+        frames, self._early = self._early, []
+        while True:
+            for index, frame in enumerate(frames):
+                if frame.kind == NOTICE and isinstance(notice_in(frame.body), Proceed):
+                    self._early += frames[index + 1:]
+                    return
+                self._early.append(frame)
+            self.tell(Waiting("waiting in Init of a further program", True, self.bytes_read))
+            frames = self._parser.feed(self._read_bytes())
+
+    def _read_bytes(self) -> bytes:
+        data = os.read(self.incoming, READ_BYTES)
+        if not data:
+            raise EOFError
+        self.bytes_read += len(data)
+        return data
 
     def is_readable(self) -> bool:
         return bool(self._early or select.select([self.incoming], [], [], 0)[0])
@@ -44,16 +80,12 @@ class Pipe:
     def read(self) -> list[Frame]:
         """The frames that one read completes."""
         frames, self._early = self._early, []
-        if not frames:
-            try:
-                data = os.read(self.incoming, READ_BYTES)
-            except BlockingIOError:
-                return []
-            if not data:
-                os._exit(1)
-            frames = self._parser.feed(data)
-            self.bytes_read += len(data)
-        return frames
+        try:
+            return frames or self._parser.feed(self._read_bytes())
+        except BlockingIOError:
+            return []
+        except EOFError:
+            os._exit(1)
 
     def send(self, ranks: Sequence[int], envelope: bytes, data: Bytes) -> None:
         """The master always reads, so this waits for no other rank."""

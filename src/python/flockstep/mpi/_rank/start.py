@@ -10,6 +10,7 @@ import traceback
 import types
 
 from .._blocks import Blocks
+from .._notices import Exits
 from . import program as programs
 from .engine import Engine
 from .pipe import Pipe
@@ -23,10 +24,10 @@ _SUMMARY_CHARACTERS_MAX = 200
 
 def run_rank(program: Program, incoming: int, outgoing: int) -> int:
     pipe = Pipe(incoming, outgoing)
-    start = pipe.read_start()
+    start = pipe.attach()
     if start is None:
         os._exit(1)
-    world.begin(Engine(pipe, start["rank"]), Blocks(*start["blocks"]))
+    world.begin(Engine(pipe, start.rank), Blocks(start.ranks, start.masters))
     # The first handler runs last.
     atexit.register(world.report_collectives)
     _open_streams()
@@ -73,7 +74,7 @@ def _report_exit(code: object) -> int:
     if code is None or isinstance(code, int):
         status, details = (code or 0) % 256, ""
     if status != 0:
-        world.report_failure(status, f"has ended with status {status}", details, kind="exits")
+        world.report_failure(status, f"has ended with status {status}", details, kind=Exits)
     return status
 
 

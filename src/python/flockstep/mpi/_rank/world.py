@@ -6,6 +6,7 @@ import os
 import sys
 
 from .._blocks import Blocks
+from .._notices import Collectives, Exits, Fails
 from .constants import ERR_OTHER
 from .engine import Engine
 from .errors import MpiError
@@ -44,18 +45,17 @@ class World:
 
     def report_collectives(self) -> None:
         if self._engine is not None:
-            self._engine.pipe.tell({"type": "collectives", "checksum": self.collectives})
+            self._engine.pipe.tell(Collectives(self.collectives))
 
     def report_failure(
-        self, status: int, what: str, details: str = "", kind: str = "fails"
+        self, status: int, what: str, details: str = "", kind: type[Fails] | type[Exits] = Fails
     ) -> None:
-        """`what` continues the name of this rank. After "exits", the others get time to end."""
+        """`what` continues the name of this rank. After `Exits`, the others get time to end."""
         for stream in (sys.stdout, sys.stderr):
             with contextlib.suppress(Exception):
                 stream.flush()
         if self._engine is not None:
-            notice = {"type": kind, "status": status, "what": what, "details": details}
-            self._engine.pipe.tell(notice)
+            self._engine.pipe.tell(kind(status, what, details))
 
     def _forget_engine(self) -> None:
         self._engine = None
