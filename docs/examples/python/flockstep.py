@@ -1444,6 +1444,9 @@ class Master(Messages):
     the signature does not name work too.
     """
 
+    # What the greeting tells the agent about this client.
+    _TRAITS = {"readsPacked": True, "outlivesSignals": True}
+
     def __init__(
         self,
         dir: _Path,
@@ -1503,8 +1506,7 @@ class Master(Messages):
         lines.listen()
         _open_masters.add(self)
         try:
-            traits = {"readsPacked": True, "outlivesSignals": True, "pid": lines.pid}
-            lines.say(lines.opened, type="hello", v=1, **traits)
+            lines.say(lines.opened, type="hello", v=1, pid=lines.pid, **self._TRAITS)
             for name, procedure in self._serve.items():
                 kind = effect_class_of(procedure, effect)
                 lines.say(lines.opened, type="serve", procedure=name, effect=kind)
@@ -1757,6 +1759,12 @@ class Master(Messages):
     def _respond(self, request: Json) -> None:
         response = response_to(request, self._serve[request["procedure"]], self._transfer)
         self._lines.say(None, type="respond", id=request["id"], **response)
+
+
+class RelayMaster(Master):
+    """A member that carries the messages of other processes, which may compute while it waits."""
+
+    _TRAITS = {**Master._TRAITS, "relays": True}
 
 
 _open_masters: set[Master] = set()

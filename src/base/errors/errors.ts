@@ -190,6 +190,12 @@ export const ERRORS = {
     cause: 'The item was taken back from this program, for example because --timeout had passed.',
     remedy: 'Another program gets the item. Raise --timeout if it needs longer.',
   },
+  E_RANKS: {
+    exitCode: 1,
+    cause: 'A run of `flockstep.mpi` has failed, or was stopped.',
+    remedy:
+      'See the output of the master of rank 0; `flockstep why` shows what the ranks did last.',
+  },
   E_RELEASE: {
     exitCode: 1,
     cause:

@@ -22,7 +22,7 @@ export interface ProcessUse {
 export interface ProgramWatch {
   /** Whether the program has asked for an item, and holds none. */
   readonly awaitsItem: () => boolean;
-  /** Whether the program runs a procedure for another member. */
+  /** Whether the program runs a procedure for another member, or relays for other processes. */
   readonly isServing: () => boolean;
   /** Null if the program's process cannot be seen. */
   readonly processUse: () => ProcessUse | null;

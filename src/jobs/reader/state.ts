@@ -9,6 +9,7 @@
  *   otherwise                             the ledger's snapshots, deltas and last transactions
  */
 import { campaignOf, type Campaign } from '../../base/records/exploration/entry.ts';
+import { boundedText } from '../../base/errors/errors.ts';
 import { isExpectedFailure } from '../../base/errors/expected-failures.ts';
 import type { LedgerCounts } from '../../base/records/items/item.ts';
 import type { Abort, Evidence, Frame, Overview, View } from '../../base/records/record-kinds.ts';
@@ -20,6 +21,7 @@ import { absentHosts } from './absent-hosts.ts';
 import { latestFailures, type Failure } from './latest-failures.ts';
 import { NO_REGISTER, type MemberLiveness, type ViewLiveness } from './liveness.ts';
 import { MemberStateReader, type MemberStates } from './member-states.ts';
+import { readRanks } from './mpi-ranks.ts';
 import type { JobReader } from './open.ts';
 import { hasRunFailed, openCount, type AbsentHost } from './rules/why.ts';
 
@@ -64,7 +66,7 @@ export interface JobState extends JobProgress {
   /** The latest ones, newest last. */
   readonly failures: readonly Failure[];
   readonly proof: Evidence | null;
-  readonly abort: Abort | null;
+  readonly abort: Pick<Abort, 'view' | 'rank' | 'code' | 'text'> | null;
   /** Age of the overview that `activity`, `leftMs` and `failures` come from; 0 without one. */
   readonly ageMs: number;
   /** How long the reader waited for signs of life. */
@@ -144,10 +146,25 @@ export const readState = async (
   job: JobReader,
   { isDiagnosis = false } = {},
 ): Promise<JobState> => {
-  const state = withIteration(job, withMemberStates(job, await readProgress(job, isDiagnosis)));
+  const progress = withFailedRanks(job, await readProgress(job, isDiagnosis));
+  const state = withIteration(job, withMemberStates(job, progress));
   const totals = isDiagnosis ? null : await job.coverage();
   if (totals === null) return state;
   return { ...state, campaign: campaignOf(totals, job.ports.clock.wall()) };
+};
+
+/** The masters of flockstep.mpi leave their group in order, also when their run has failed. */
+const withFailedRanks = (job: JobReader, state: JobState): JobState => {
+  if (state.phase === 'running' || state.phase === 'failed' || state.items.items > 0) return state;
+  const records = readRanks(job.directory);
+  const rank = records.findIndex(({ hasFailed }) => hasFailed);
+  if (rank < 0) return state;
+  const text = boundedText(records[rank]?.lines[0] ?? '');
+  return {
+    ...state,
+    phase: 'failed',
+    abort: { view: state.view.view, rank, code: 'E_RANKS', text },
+  };
 };
 
 const withIteration = (job: JobReader, state: JobState): JobState => {

@@ -326,7 +326,7 @@ export class Agent {
           leave: () => void (this.askedToLeave ??= this.leave({ type: 'leave', finished: false })),
           program: {
             awaitsItem: () => this.pool.isAwaited,
-            isServing: () => this.served.isAwaited,
+            isServing: () => this.served.isAwaited || this.hello?.relays === true,
             processUse: () => this.world.processUse?.(this.hello?.pid) ?? null,
           },
         });

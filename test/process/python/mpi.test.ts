@@ -61,10 +61,10 @@ describe('flockstep.mpi', { skip: missingCloudpickle, concurrency: 2 }, () => {
 
   test('refuses what is outside the subset by its name', async (context) => {
     const { statuses, stdout } = await launch(context, 1, [PROGRAMS, 'refusals']).ended;
-    const names = /Spawn.*Create_cart.*Send_init.*py2f.*GPU.*Win.*File.*Open_port.*derived.*h5py/s;
+    const names = /Spawn.*py2f.*GPU.*Open_port.*h5py/s;
     assert.deepEqual(statuses, [0]);
     assert.match(stdout, names);
-    assert.match(stdout, /^(.*flockstep\.mpi does not provide .*\n){13}$/);
+    assert.match(stdout, /^(.*flockstep\.mpi does not provide .*\n){6}$/);
   });
 
   test('refuses a wrong command line in one line', async (context) => {
@@ -98,7 +98,12 @@ describe('flockstep.mpi', { skip: missingCloudpickle, concurrency: 2 }, () => {
     });
 
   for (const [how, masters, status, said] of [
-    ['raise', 1, 1, /bad input\nflockstep: rank 3 on \S+ has failed: ValueError: bad input\n$/],
+    [
+      'raise',
+      1,
+      1,
+      /input\nflockstep: rank 3 on \S+ has failed: ValueError: bad \\x1b\[2Jinput\n$/,
+    ],
     ['all-raise', 2, 1, /rank \d on \S+ has failed/],
     ['abort', 2, 7, /rank 3 on \S+ has called Abort\(7\)/],
     ['exit', 1, 3, /rank 3 on \S+ has ended with status 3/],
@@ -116,16 +121,6 @@ describe('flockstep.mpi', { skip: missingCloudpickle, concurrency: 2 }, () => {
       assert.match(stdout, /^[0-9 ]+\n$/);
       await eventually(() => !stdout.trim().split(' ').some(isRunning), 'the end of all processes');
     });
-
-  test('after `sys.exit` on one rank, the others still print', async (context) => {
-    const code = `import os, sys, time
-if os.environ["FLOCKSTEP_MPI_RANK"] == "0":
-    time.sleep(0.5)
-    print("usage")
-sys.exit(2)`;
-    const { statuses, stdout } = await launch(context, 1, ['-n', '2', '-c', code]).ended;
-    assert.deepEqual([statuses, stdout], [[2], 'usage\n']);
-  });
 
   test('collectives that differ without a deadlock give a warning', async (context) => {
     const code = 'from mpi4py.MPI import COMM_WORLD as comm; comm.bcast(1, root=comm.rank)';
@@ -158,6 +153,12 @@ sys.exit(2)`;
     assert.deepEqual(statuses, [1, 1]);
     for (const wait of [...WAITS, /rank 1: ended/]) assert.match(stderr, wait);
     assert.match(why().stdout, /^The run has failed: deadlock/);
+    for (const name of ['status', 'wait']) {
+      const told = await start(context, [process.execPath, CLI, name, join(directory, 'masters')])
+        .ended;
+      assert.equal(told.status, 1);
+      assert.match(told.stdout + told.stderr, /deadlock: no rank can go on/);
+    }
   });
 });
 

@@ -1,26 +1,10 @@
 /** The part of `why` that tells of the ranks of flockstep.mpi, whose masters are a group. */
-import type { SharedDirectory } from '../../../base/ports/directory.ts';
-import { isMpiRanks, type MpiRanks } from '../../../base/records/generated/mpi-ranks.ts';
+import type { MpiRanks } from '../../../base/records/generated/mpi-ranks.ts';
 import type { Why } from '../../../base/records/generated/why.ts';
-import { layout } from '../../../base/records/layout.ts';
-import { RECORD_BYTES_MAX } from '../../../base/records/limits.ts';
-import { parseJson } from '../../../base/strings/json.ts';
 import { printable } from '../../../base/strings/words.ts';
 
 const LINES_MAX = 20;
 const LINE_CHARACTERS_MAX = 180;
-
-const recordOf = (directory: SharedDirectory, master: number): MpiRanks | null => {
-  const bytes = directory.readFresh(layout.mpiRanks(master), RECORD_BYTES_MAX);
-  const value = bytes === null ? null : parseJson(Buffer.from(bytes).toString('utf8'));
-  return isMpiRanks(value) ? value : null;
-};
-
-/** Empty unless flockstep.mpi has used the directory. An earlier launch may have had more masters. */
-export const readRanks = (directory: SharedDirectory): MpiRanks[] => {
-  const length = recordOf(directory, 0)?.masters ?? 0;
-  return Array.from({ length }, (_, master) => recordOf(directory, master) ?? []).flat();
-};
 
 const shown = (line: string): string => printable(line).slice(0, LINE_CHARACTERS_MAX);
 
@@ -39,7 +23,7 @@ export const whyWithRanks = (why: Why, records: readonly MpiRanks[]): Why => {
     const text = `The run has failed: ${shown(failure)}. Shortly before, this was so:${ranks}`;
     return { ...why, exitCode: 1, causes: [{ ...told, cause: 'interrupted-group', text }] };
   }
-  // Masters poll each other also while their ranks compute, and end a real deadlock themselves.
+  // Masters of protocol 1 look idle while their ranks compute. All masters end a real deadlock themselves.
   const faults = why.exitCode === 0 ? [] : why.causes.filter(({ cause }) => cause !== 'deadlock');
   const exitCode = faults.length === 0 ? 0 : why.exitCode;
   const text = `The ranks of the MPI program:${ranks}`;

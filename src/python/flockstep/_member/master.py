@@ -376,6 +376,8 @@ class Master(Messages):
 class RelayMaster(Master):
     """A member that carries the messages of other processes, which may compute while it waits."""
 
+    _TRAITS = {**Master._TRAITS, "relays": True}
+
 
 _open_masters: set[Master] = set()
 

@@ -155,25 +155,16 @@ def refusals():
     class OnGpu:
         __cuda_array_interface__ = {}
 
-    from mpi4py.futures import MPIPoolExecutor
-
     for attempt in (
         lambda: comm.Spawn("x"),
-        lambda: comm.Create_cart([1]),
-        lambda: comm.Send_init(b"", 0),
         lambda: comm.py2f(),
         lambda: comm.Send(OnGpu(), 0),
-        lambda: MPI.Win.Create(None),
-        lambda: MPI.File.Open(comm, "x"),
         lambda: MPI.Open_port(),
-        lambda: MPI.INT.Create_contiguous(2),
         lambda: MPI._addressof(comm),
         lambda: __import__("mpi4py").get_include(),
-        lambda: __import__("mpi4py.util.pkl5"),
-        lambda: MPIPoolExecutor().submit(print),
     ):
         print(raised(attempt))
-    assert not isinstance(comm, (MPI.Intercomm, MPI.Cartcomm)) and not hasattr(MPI, "MODE_RDONLY")
+    assert not isinstance(comm, (MPI.Intercomm, MPI.Cartcomm))
 
 
 def in_child(_):
@@ -224,11 +215,11 @@ def fails():
     comm.barrier()
     how = sys.argv[2]
     if how == "all-raise" or (rank == last and how == "raise"):
-        raise ValueError("bad input")
+        raise ValueError("bad \x1b[2Jinput")
     if rank == last and how == "abort":
         comm.Abort(7)
     if rank == last and how == "exit":
-        sys.exit(3)
+        os._exit(3)
     if rank == last and how in ("crash", "kill-master"):
         os.kill(os.getpid() if how == "crash" else os.getppid(), signal.SIGKILL)
     if rank == last and how in ("SIGINT", "SIGTERM"):

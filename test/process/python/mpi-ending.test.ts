@@ -1,0 +1,84 @@
+/** How signals and `sys.exit` end a run of flockstep.mpi. The programs mostly sleep. */
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { describe, test, type TestContext } from 'node:test';
+import { PACKAGE_PATH, PYTHON } from '../../support/python.ts';
+import { launch, programNamed } from '../mpi-helpers.ts';
+
+const ENDINGS = programNamed('endings.py');
+const CHECKPOINT = 'checkpoint [0, 1]\n';
+
+const run = (context: TestContext, masters: number, ranks: number, ...words: string[]) =>
+  launch(context, masters, ['-n', `${ranks}`, ENDINGS, ...words]).ended;
+
+/** In the script, `"$@"` runs the programs' file. */
+const wrapped = (context: TestContext, ranks: number, script: string) => {
+  const shell = ['sh', '-c', `export MASTER=$PPID; ${script}`, 'sh', PYTHON, '-B', ENDINGS];
+  return launch(context, 1, ['-n', `${ranks}`, ...shell]).ended;
+};
+
+describe('the end of ranks', { concurrency: true, timeout: 240_000 }, () => {
+  for (const [receivers, signals, status] of [
+    ['all', ['SIGUSR1', 'SIGUSR2', 'SIGTERM'], 143],
+    ['one', ['SIGHUP'], 129],
+  ] as const)
+    test(`ranks of two masters communicate after ${signals.join()} to ${receivers}`, async (context) => {
+      const { statuses, stdout, stderr } = await run(
+        context,
+        2,
+        2,
+        'checkpoint',
+        receivers,
+        ...signals,
+      );
+      assert.deepEqual([statuses, stdout], [[status, status], CHECKPOINT], stderr);
+    });
+
+  for (const [signal, status] of [
+    ['SIGUSR2', 0],
+    ['SIGTERM', 143],
+  ] as const)
+    test(`a program under a wrapper handles ${signal}`, async (context) => {
+      const { statuses, stdout, stderr } = await wrapped(
+        context,
+        2,
+        `"$@" checkpoint one ${signal}; true`,
+      );
+      assert.deepEqual([statuses, stdout], [[status], CHECKPOINT], stderr);
+    });
+
+  for (const how of ['forked', 'under a wrapper'])
+    test(`after \`sys.exit\`, ranks that compute finish, ${how}`, async (context) => {
+      const ended =
+        how === 'forked'
+          ? run(context, 1, 3, 'finishes')
+          : wrapped(context, 3, '"$@" finishes; exit $?');
+      const { statuses, stdout, stderr } = await ended;
+      assert.deepEqual([statuses, stdout], [[1], 'result\n'], stderr);
+      assert.match(stderr, /^nothing to do\nflockstep: rank 2 on \S+ has ended with status 1\n$/);
+    });
+
+  for (const [how, masters, ranks] of [
+    ['waits', 1, 3],
+    ['polls', 1, 3],
+    ['polls for any rank', 2, 2],
+  ] as const)
+    test(`after \`sys.exit\`, a rank that ${how} in vain ends the run`, async (context) => {
+      const { statuses, stderr } = await run(context, masters, ranks, 'in_vain', how);
+      assert.deepEqual(statuses, Array(masters).fill(3), stderr);
+    });
+
+  test('a wrapper runs programs in turn, whose messages stay apart', async (context) => {
+    const ended = await wrapped(context, 2, '"$@" step a && "$@" step b && "$@" step c');
+    assert.deepEqual(ended, { statuses: [0], stdout: 'a\nb\nc\n', stderr: '' });
+  });
+});
+
+test('a progress bar shows its latest state, and an ordinary line waits for its end', () => {
+  const code = String.raw`from flockstep.mpi._master.output import Output
+output = Output(1)
+for rank, data in [(1, b"\rdone\nheld"), (0, b"\r1%"), (0, b"\r"), (0, b"2%")]:
+    output.take(rank, data)`;
+  const options = { env: { PYTHONPATH: PACKAGE_PATH }, encoding: 'utf8' } as const;
+  assert.equal(spawnSync(PYTHON, ['-B', '-c', code], options).stdout, '\rdone\n\r1%\r2%');
+});

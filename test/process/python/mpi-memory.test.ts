@@ -1,0 +1,26 @@
+/** Large and waiting messages of flockstep.mpi. python/mpi/large.py has the ranks' checks. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { launch, programNamed } from '../mpi-helpers.ts';
+
+const LARGE = programNamed('large.py');
+
+for (const masters of [1, 3])
+  test(`messages wait in private files and arrive whole, with ${masters} masters`, async (context) => {
+    const { ended } = launch(context, masters, ['-n', '4', LARGE, 'everything']);
+    assert.deepEqual(await ended, {
+      statuses: Array(masters).fill(0),
+      stdout: 'checked\n',
+      stderr: '',
+    });
+  });
+
+for (const who of ['master', 'rank'])
+  test(`a ${who} that cannot write its file names the directory`, async (context) => {
+    const { statuses, stderr } = await launch(context, 1, ['-n', '2', LARGE, 'full', who]).ended;
+    assert.deepEqual(statuses, [75]);
+    assert.match(
+      stderr,
+      new RegExp(`^flockstep: .*${who} .* messages in /.*: File too large.*\n$`),
+    );
+  });

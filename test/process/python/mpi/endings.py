@@ -1,0 +1,89 @@
+"""The programs of mpi-ending.test.ts. The first argument names one."""
+import glob
+import os
+import signal
+import sys
+import time
+
+from mpi4py import MPI
+
+comm = MPI.COMM_WORLD
+rank = comm.rank
+# Longer than the time for which a rank may wait in vain, and a group may be idle after a signal.
+LONG_SECONDS = 13
+
+
+def family(pid):
+    yield pid
+    for path in glob.glob(f"/proc/{pid}/task/*/children"):
+        try:
+            with open(path) as file:
+                children = file.read().split()
+        except OSError:
+            continue
+        for child in children:
+            yield from family(int(child))
+
+
+def checkpoint(receivers, *names):
+    """Rank 0 signals its master, or every process as a batch system does."""
+    got = set()
+    numbers = [getattr(signal, name) for name in names]
+    for number in numbers:
+        signal.signal(number, lambda number, _: got.add(number))
+    masters = comm.gather(int(os.environ.get("MASTER", os.getppid())))
+    for number in numbers:
+        if rank == 0:
+            everyone = {pid for master in masters for pid in family(master)}
+            for pid in everyone if receivers == "all" else masters[:1]:
+                try:
+                    os.kill(pid, number)
+                except ProcessLookupError:
+                    pass
+        while number not in got:
+            time.sleep(0.05)
+        comm.barrier()
+    time.sleep(LONG_SECONDS)
+    parts = comm.gather(rank)
+    if rank == 0:
+        print("checkpoint", parts)
+
+
+def finishes():
+    """Rank 1 computes between polls for the rank that has exited, and rank 0 waits for it."""
+    if rank == 2:
+        sys.exit("nothing to do")
+    if rank == 0:
+        return print(comm.recv(source=1))
+    for _ in range(LONG_SECONDS):
+        until = time.process_time() + 0.01
+        while time.process_time() < until:
+            pass
+        time.sleep(1)
+        comm.iprobe(source=2)
+    comm.send("result", 0)
+
+
+def in_vain(how):
+    if rank == 1:
+        sys.exit(3)
+    if rank == 2:
+        time.sleep(3600)
+    if how == "waits":
+        comm.barrier()
+    while not comm.iprobe(source=1 if how == "polls" else MPI.ANY_SOURCE):
+        time.sleep(0.05)
+
+
+def step(name):
+    """It leaves messages behind, which the wrapper's next program must not get."""
+    other = 1 - rank
+    assert comm.sendrecv(name, other, source=other) == name
+    for size in (10, 200_000, 1_000_000):
+        comm.send(bytes(size), other)
+    comm.probe(other)
+    if rank == 0:
+        print(name)
+
+
+globals()[sys.argv[1]](*sys.argv[2:])
