@@ -20,7 +20,14 @@ const underOpenMpi = async (context: TestContext, ranks: number, program: string
   const yielding = ['--mca', 'mpi_yield_when_idle', '1'];
   const words = ['unshare', ...ISOLATED, ...mpirun, ...yielding, PYTHON, '-B', ...program];
   const TMPDIR = temporaryDirectory(context);
-  const { status, stdout, stderr } = await start(context, words, { TMPDIR }).ended;
+  // Open MPI names its shared memory by process ids, which are equal in two namespaces.
+  const variables = {
+    TMPDIR,
+    OMPI_MCA_btl_vader_backing_directory: TMPDIR,
+    OMPI_MCA_osc_sm_backing_directory: TMPDIR,
+    OMPI_MCA_osc_rdma_backing_directory: TMPDIR,
+  };
+  const { status, stdout, stderr } = await start(context, words, variables).ended;
   assert.equal(status, 0, stderr);
   return stdout;
 };

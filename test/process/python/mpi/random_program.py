@@ -4,12 +4,15 @@
 
 All ranks draw the same numbers, so they know what the others do. MPI determines every result.
 """
+import functools
 import hashlib
 import random
 import sys
 
 import numpy as np
 from mpi4py import MPI
+
+import random_datatypes
 
 TAGS = (0, 1, 5, 32767)
 TYPES = ("i1", "u2", "i4", "i8", "f4", "f8", "c16")
@@ -30,11 +33,13 @@ class Program:
 
     def run(self):
         steps = [self.messages] * 4 + [self.objects, self.vectors, self.reductions, self.derive]
+        steps += [functools.partial(step, self) for step in random_datatypes.STEPS]
         for _ in range(STEPS):
             step, comm = self.random.choice(steps), self.random.choice(self.comms)
             # The ranks of one communicator draw alike, and leave the common numbers alone.
             dice = random.Random(self.random.random())
-            step(comm, dice)
+            if comm != MPI.COMM_NULL or step == self.derive:
+                step(comm, dice)
         for comm in self.comms:
             if comm != MPI.COMM_NULL:
                 comm.Free()
@@ -63,8 +68,6 @@ class Program:
 
     def messages(self, comm, dice):
         """One rank sends. Another posts some receives early, and a collective comes in between."""
-        if comm == MPI.COMM_NULL:
-            return
         sender, receiver = dice.randrange(comm.size), dice.randrange(comm.size)
         tags = [dice.choice(TAGS) for _ in range(dice.randint(1, 8))]
         sizes = [dice.choice((0, 1, 3, 3, 20_000)) for _ in tags]
@@ -99,8 +102,6 @@ class Program:
         comm.Barrier()
 
     def objects(self, comm, dice):
-        if comm == MPI.COMM_NULL:
-            return
         rank, size, root = comm.rank, comm.size, dice.randrange(comm.size)
         own = [rank, "x" * dice.choice((1, 1, 50_000))][:dice.randint(1, 2)]
         row = [(rank, other) for other in range(size)]
@@ -118,8 +119,6 @@ class Program:
         ))())
 
     def vectors(self, comm, dice):
-        if comm == MPI.COMM_NULL:
-            return
         rank, size, root = comm.rank, comm.size, dice.randrange(comm.size)
         kind = dice.choice(TYPES)
         counts = [dice.randint(0, 4) for _ in range(size)]
@@ -143,8 +142,6 @@ class Program:
         self.note(whole, part, room, large)
 
     def reductions(self, comm, dice):
-        if comm == MPI.COMM_NULL:
-            return
         kind, root = dice.choice(TYPES[2:]), dice.randrange(comm.size)
         names = {"i": "SUM PROD MAX MIN LAND LOR LXOR BAND BOR BXOR", "f": "SUM PROD MAX MIN"}
         op = getattr(MPI, dice.choice(names.get(kind[0], "SUM").split()))

@@ -59,6 +59,10 @@ class Buffer:
     def datatype(self) -> Datatype:
         return handle_of(self._definition)
 
+    def location(self) -> tuple[memoryview, Layout, int]:
+        """Where elements that have no view lie: the memory, their layout and its origin."""
+        return self._memory, self._layout, self._origin
+
     def repeated(self, times: int) -> Buffer:
         return Buffer(*self._start, self.count * times, self.datatype)
 

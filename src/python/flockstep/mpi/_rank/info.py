@@ -14,8 +14,12 @@ from .world import world
 class Info(Refusing):
     """As a mapping, INFO_NULL is empty and cannot be changed."""
 
-    def __init__(self, info: Info | None = None) -> None:
-        self._hints: dict[str, str] | None = None if info is None else _checked(info)._hints
+    _hints: dict[str, str] | None
+
+    def __new__(cls, info: Info | None = None) -> Info:
+        self = super().__new__(cls)
+        self._hints = None if info is None else _checked(info)._hints
+        return self
 
     def __bool__(self) -> bool:
         return self._hints is not None
@@ -31,7 +35,7 @@ class Info(Refusing):
 
     @classmethod
     def Create(cls, items: Any = None) -> Info:
-        info = cls()
+        info = Info.__new__(cls)
         info._hints = {}
         info.update(() if items is None else items)
         return info

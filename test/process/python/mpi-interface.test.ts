@@ -1,0 +1,14 @@
+/** What the random programs do not reach of datatypes, requests and attributes. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { missingNumpy } from '../../support/python.ts';
+import { launch, programNamed } from '../mpi-helpers.ts';
+
+const skip = missingNumpy();
+
+test('datatypes, requests and attributes work as programs use them', { skip }, async (context) => {
+  const { ended } = launch(context, 1, ['-n', '2', programNamed('interface.py')]);
+  const { statuses, stderr } = await ended;
+  assert.deepEqual(statuses, [0], stderr);
+  assert.match(stderr, /^Ran [1-9]\d* tests/m);
+});
