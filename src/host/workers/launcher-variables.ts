@@ -5,6 +5,7 @@
  * The variables are named one by one, because the user's settings have the same prefixes.
  */
 import type { Environment } from '../../base/records/environment.ts';
+import { outsideRank } from '../process/rank-variables.ts';
 
 const anyOf = (...patterns: readonly string[]): RegExp => new RegExp(`^(${patterns.join('|')})$`);
 
@@ -65,7 +66,8 @@ const outsideStep = (environment: Environment): Environment => {
   };
 };
 
-export const withoutLauncher = (given: Environment): Environment => {
+export const withoutLauncher = (inherited: Environment): Environment => {
+  const given = outsideRank(inherited);
   const environment = given['SLURM_STEP_ID'] === undefined ? given : outsideStep(given);
   const isTask = Object.keys(environment).some((name) => RANKS.test(name));
   return isTask ? without(environment, OF_MPI) : environment;

@@ -12,6 +12,7 @@ import { MASTERS_MAX } from '../../base/records/limits.ts';
 import { isRunId } from '../../base/records/ids.ts';
 import { variablesOf } from '../../host/process/process-group.ts';
 import { processState } from '../../host/process/process-table.ts';
+import { outsideRank } from '../../host/process/rank-variables.ts';
 
 interface Launcher {
   readonly name: string;
@@ -302,7 +303,8 @@ const isStartedBySrun = (chosen: Placement, other: Placement, environment: Envir
   chosen.localSize !== 1 &&
   chosen.localSize === tasksOnNode(environment);
 
-export const placementOf = (given: Environment): Launched => {
+export const placementOf = (inherited: Environment): Launched => {
+  const given = outsideRank(inherited);
   const environment = isSlurmStep(given) ? given : { ...given, SLURM_STEP_ID: undefined };
   const job = batchRun(environment);
   let chosen: Placement | null = null;
@@ -359,13 +361,22 @@ const runOfTorchrun = (environment: Environment, task: Placement, job: string | 
  * The place of a member of a group. Another launcher starts one torchrun on each host, so it does not
  * describe the processes of that torchrun, unless there is only one.
  */
-export const memberPlacementOf = (environment: Environment): Launched => {
+export const memberPlacementOf = (inherited: Environment): Launched => {
+  const environment = outsideRank(inherited);
   const task = readLauncher(TORCHRUN, environment);
   if (task === null || environment['WORLD_SIZE'] === '1' || hasTorchrunOfMaster(environment))
     return placementOf(environment);
   const job = batchRun(environment);
   if ('refusal' in task) return { kind: 'refused', reason: task.refusal, run: job };
   return { kind: 'task', placement: { ...task, run: runOfTorchrun(environment, task, job) }, job };
+};
+
+/** False if the task's run is only the enclosing batch job or step, which may have several launches. */
+export const isLaunchNamed = (environment: Environment, task: Placement): boolean => {
+  const launcher = LAUNCHERS.find(({ name }) => name === task.launcher);
+  if (launcher === undefined) return task.run !== null;
+  const ownNames = launcher.run.filter((names) => !BATCH_JOBS.includes(names));
+  return launcher.name !== 'LSF' && runOf(environment, ownNames) !== null;
 };
 
 /** An environment that contradicts itself counts, so that the contradiction is reported. */

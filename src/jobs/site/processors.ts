@@ -7,6 +7,7 @@ import type { Environment } from '../../base/records/environment.ts';
 import { boundProcessors } from './binding.ts';
 import { condorSlot } from './condor-slot.ts';
 import { processorQuota, type ReadFile } from '../../host/process/control-group.ts';
+import { outsideRank } from '../../host/process/rank-variables.ts';
 import { textOrEmpty } from '../../host/process/small-file.ts';
 import { isSlurmStep, tasksOnNode, type Launched } from './launcher.ts';
 
@@ -19,7 +20,8 @@ const count = (value: string | undefined): number | null =>
   value !== undefined && /^[1-9][0-9]{0,5}$/.test(value) ? Number(value) : null;
 
 /** Under mpirun the step variables describe mpirun's helper step, and not this task. */
-const isTaskOfStep = (environment: Environment, launched: Launched): boolean => {
+const isTaskOfStep = (inherited: Environment, launched: Launched): boolean => {
+  const environment = outsideRank(inherited);
   if (!isSlurmStep(environment)) return false;
   if (launched.kind !== 'task') return true;
   const size = environment['SLURM_STEP_NUM_TASKS'] ?? environment['SLURM_NTASKS'];

@@ -7,7 +7,7 @@
 `reads` names a file that a call opens through a C library. `open` reads any job, and `Master` lets
 a program take the items of a job itself.
 """
-from . import _stored_names  # noqa: F401
+from . import _standard_first, _stored_names  # noqa: F401
 from ._errors import BrokenExecutor, CallFailed, ResumeWarning
 from ._flockstep_error import FlockstepError
 from ._inference.reads import reads

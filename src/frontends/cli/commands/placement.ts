@@ -1,6 +1,6 @@
 /** Tells flockstep.mpi, which has no table of launchers, how many tasks were started, and for which run. */
 import { isatty } from 'node:tty';
-import { isInSlurmShell, memberPlacementOf } from '../../../jobs/site/launcher.ts';
+import { isInSlurmShell, isLaunchNamed, memberPlacementOf } from '../../../jobs/site/launcher.ts';
 import { printJson } from '../../terminal/output.ts';
 
 const answer = (): object => {
@@ -9,7 +9,7 @@ const answer = (): object => {
   if (launched.kind === 'none' || isInSlurmShell(process.env, isatty(0)))
     return { size: 1, run: null };
   const { size, run } = launched.placement;
-  return { size, run };
+  return { size, run, isNamed: isLaunchNamed(process.env, launched.placement) };
 };
 
 export const printPlacement = async (): Promise<number> => {

@@ -6,13 +6,24 @@ import fcntl
 import os
 import resource
 import signal
+import struct
 from typing import NamedTuple
 
 from ..._flockstep_error import FlockstepError
 from ..._member.task_limits import with_task_limit
+from .._rank.handover import die_with_master
+from .._rank.variables import Place
 
-# Python names it only from 3.11 on.
-_F_SETSIG = 10
+# What a rank reads before the first frame.
+PLACE = struct.Struct(f"{len(Place._fields)}I")
+WARNING_SIGNALS = (signal.SIGUSR1, signal.SIGUSR2)
+
+# No host has nearly as many processors, so a larger number is a mistake.
+_RANKS_HERE_MAX = 8192
+# A fork that runs an empty program soon has this much memory of its own.
+_RANK_BYTES_MIN = 4 * 1024 * 1024
+# A shell script may redirect the descriptors up to 9, and the shell uses the next few.
+_FIRST_DESCRIPTOR = 20
 
 
 class Pipes(NamedTuple):
@@ -31,6 +42,11 @@ class Child:
         self.pid, self.pipes = pid, pipes
         # The exit status, or minus the signal. None while the process runs.
         self.status: int | None = None
+
+    def assign(self, place: Place) -> None:
+        """If the process is dead, the supervisor will find that."""
+        with contextlib.suppress(BrokenPipeError):
+            os.write(self.pipes.to_rank, PLACE.pack(*place))
 
     def check(self) -> int | None:
         """The process stays a zombie, so that no other group can get the number of its own."""
@@ -63,6 +79,7 @@ def fork_ranks(count: int) -> list[Child] | Pipes:
     files = resource.getrlimit(resource.RLIMIT_NOFILE)
     with contextlib.suppress(ValueError, OSError):
         resource.setrlimit(resource.RLIMIT_NOFILE, (files[1], files[1]))
+    _require_room(count)
     signal.signal(signal.SIGCHLD, signal.SIG_DFL)
     children: list[Child] = []
     try:
@@ -87,6 +104,23 @@ def fork_ranks(count: int) -> list[Child] | Pipes:
     return children
 
 
+def _require_room(count: int) -> None:
+    """Forking until a limit is reached would harm the user's other processes."""
+    memory = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")
+    processes = resource.getrlimit(resource.RLIMIT_NPROC)[0]
+    limits = {
+        "one master": _RANKS_HERE_MAX,
+        "the memory of this host": memory // _RANK_BYTES_MIN,
+        "ulimit -n": resource.getrlimit(resource.RLIMIT_NOFILE)[0] // len(Pipes._fields),
+    }
+    if processes != resource.RLIM_INFINITY and os.getuid() != 0:
+        limits["ulimit -u"] = processes
+    most, name = min((most, name) for name, most in limits.items())
+    if count > most:
+        text = f"{count} ranks cannot be started here: {name} allows at most {most}"
+        raise FlockstepError("E_LIMIT", text)
+
+
 def _make_pipes() -> tuple[Pipes, Pipes]:
     """The master's side, and the rank's."""
     up = [os.pipe() for _ in range(3)]
@@ -101,12 +135,11 @@ def _detach(inherited: Pipes) -> Pipes:
     os.dup2(inherited.stdout, 1)
     os.dup2(inherited.stderr, 2)
     # A late rank has descriptors above 1023, and its program may use `select`.
-    from_rank, to_rank, lifeline = map(
-        os.dup, (inherited.from_rank, inherited.to_rank, inherited.lifeline)
+    from_rank, to_rank, lifeline = (
+        fcntl.fcntl(descriptor, fcntl.F_DUPFD_CLOEXEC, _FIRST_DESCRIPTOR)
+        for descriptor in (inherited.from_rank, inherited.to_rank, inherited.lifeline)
     )
     for descriptor in inherited:
         os.close(descriptor)
-    fcntl.fcntl(lifeline, fcntl.F_SETOWN, -os.getpid())
-    fcntl.fcntl(lifeline, _F_SETSIG, signal.SIGKILL)
-    fcntl.fcntl(lifeline, fcntl.F_SETFL, os.O_ASYNC)
+    die_with_master(lifeline)
     return Pipes(from_rank, 1, 2, to_rank, lifeline)

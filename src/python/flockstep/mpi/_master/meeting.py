@@ -2,19 +2,25 @@
 from __future__ import annotations
 
 import contextlib
+import hashlib
 import json
 import os
+import shlex
 import shutil
 import subprocess
+import tempfile
 from concurrent.futures import ThreadPoolExecutor
 
 from ..._flockstep_error import FlockstepError
-from ..._member.master import Master, RelayMaster
+from ..._member.master import RelayMaster
 from .._blocks import Blocks
 from .._frames import Json
 from .._notices import PROTOCOL
 from .options import Options, usage_error
 from .placement import Placement
+from .processors import Site, own_site
+
+_LINE_CHARACTERS_SHOWN = 200
 
 
 class AgentEnded(Exception):
@@ -29,17 +35,29 @@ class Meeting:
     def __init__(self, options: Options, placement: Placement, blocks: Blocks) -> None:
         self.placement = placement
         self._coordination = os.path.join(placement.directory, ".flockstep")
+        self._make_private_directory()
         self.master = self._join(options)
         try:
-            self.hosts = self._compare(blocks)
+            self.sites = self._compare(blocks, options.words)
         except BaseException:
             self.leave()
             raise
+        self.hosts = [site.host for site in self.sites]
         self._rank = self.master.rank
         # A write may hang, and the master must still end its ranks.
         self._writer = ThreadPoolExecutor(1)
 
-    def _join(self, options: Options) -> Master:
+    def _make_private_directory(self) -> None:
+        """Messages are pickles, so whoever can write there can run code in the ranks."""
+        directory = self.placement.directory
+        # The agent reports a directory that cannot be made.
+        with contextlib.suppress(OSError):
+            os.makedirs(directory, mode=0o700, exist_ok=True)
+            if self.placement.is_temporary:
+                _close_to_others(directory)
+            os.mkdir(self._coordination, mode=0o700)
+
+    def _join(self, options: Options) -> RelayMaster:
         by_hand = not self.placement.is_launched
         events: dict[str, Json] = {}
         try:
@@ -62,11 +80,17 @@ class Meeting:
             # An agent prints a wrong option although it is quiet, and then sends no greeting.
             raise AgentEnded(ended["exitCode"], error if "hello" in events else None) from error
 
-    def _compare(self, blocks: Blocks) -> list[str]:
+    def _compare(self, blocks: Blocks, words: list[str]) -> list[Site]:
         if self.master.rank >= blocks.masters:
             text = f"{blocks.masters} masters already run in {self.placement.directory}"
             raise AgentEnded(69, FlockstepError("E_IN_USE", f"{text}; give this run another --dir"))
-        own = {"protocol": PROTOCOL, "ranks": blocks.ranks, "host": os.uname().nodename}
+        own = {
+            "protocol": PROTOCOL,
+            "ranks": blocks.ranks,
+            "line": shlex.join(words)[:_LINE_CHARACTERS_SHOWN].encode(errors="replace").decode(),
+            "program": _digest_of(words),
+            **own_site()._asdict(),
+        }
         given = self.master.exchange(own)
         for each in given:
             if each["protocol"] != PROTOCOL:
@@ -76,7 +100,14 @@ class Meeting:
                     f"the master on {each['host']} has -n {each['ranks']}, and this one has "
                     f"-n {blocks.ranks}; give each the number of all ranks"
                 )
-        return [each["host"] for each in given]
+            if each["program"] != own["program"] and not self.placement.is_named:
+                differs = f"runs {each['line']!r}, and this one {own['line']!r}"
+                if each["line"] == own["line"]:
+                    differs = f"runs another version of {own['line']!r}"
+                raise usage_error(
+                    f"the master on {each['host']} {differs}; give each run its own --dir"
+                )
+        return [Site(*(each[name] for name in Site._fields)) for each in given]
 
     def publish(self, lines: list[str], has_failed: bool = False) -> None:
         """Stores what this master's ranks do, for `flockstep why`. A failed write is harmless."""
@@ -116,3 +147,21 @@ class Meeting:
                 with contextlib.suppress(FileExistsError):
                     return os.mkdir(os.path.join(directory, f"left.{number}"))
             shutil.rmtree(directory, ignore_errors=True)
+
+
+def _close_to_others(directory: str) -> None:
+    """Its name can be guessed. A server may map users, so a new file shows this user's id."""
+    with tempfile.NamedTemporaryFile(dir=directory) as own:
+        if os.fstat(own.fileno()).st_uid != os.lstat(directory).st_uid:
+            raise usage_error(f"{directory} belongs to another user; give a directory with --dir")
+    os.chmod(directory, 0o700)
+
+
+def _digest_of(words: list[str]) -> str:
+    """Masters in different directories may have different programs of one name."""
+    digest = hashlib.sha256(json.dumps([os.path.normpath(words[0]), *words[1:]]).encode())
+    for word in words:
+        if word.endswith(".py") and os.path.isfile(word):
+            with contextlib.suppress(OSError), open(word, "rb") as file:
+                digest.update(file.read())
+    return digest.hexdigest()

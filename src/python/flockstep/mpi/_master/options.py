@@ -1,25 +1,33 @@
 """The command line."""
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 from ..._flockstep_error import FlockstepError
-from .._rank.program import Program, program_of
+from .._shell import shell_lines
 
-USAGE = """\
+_USAGE = """\
 usage: python -m flockstep.mpi [OPTION ...] PROGRAM [ARG ...]
        python -m flockstep.mpi [OPTION ...] -m MODULE [ARG ...]
        python -m flockstep.mpi [OPTION ...] -c CODE [ARG ...]
+       eval "$(python -m flockstep.mpi --env)"
 
 Runs an mpi4py program without MPI. Under srun or mpirun, each task is a master.
+PROGRAM is a Python file, or any command that ends up running Python.
 
   -n RANKS             the ranks of all masters together (default: one for each master)
   --masters M          meet M masters that were started by hand or by separate batch jobs
   --dir DIR            where the masters meet (default under a launcher: a new directory here)
   --join-timeout TIME  how long a master waits for the others, as in 10m (default: 60s)
   --member-ttl TIME    after how much silence a host counts as lost (default: 30s)
+  --env                print the lines that give this shell mpiexec, mpirun and mpi4py
 """
+
+_RANKS_MAX = 1_000_000
+# As in base/records/limits.ts.
+_MASTERS_MAX = 1024
 
 _COUNTS = {"-n": "ranks", "-np": "ranks", "--masters": "masters"}
 _TEXTS = {"--dir": "directory", "--join-timeout": "join_timeout", "--member-ttl": "member_ttl"}
@@ -27,20 +35,39 @@ _TEXTS = {"--dir": "directory", "--join-timeout": "join_timeout", "--member-ttl"
 
 @dataclass
 class Options:
-    program: Program
+    # The program and its arguments.
+    words: list[str]
     ranks: int | None = None
     masters: int | None = None
     directory: str | None = None
     join_timeout: str | None = None
     member_ttl: str | None = None
+    # The rest is only for `mpiexec`.
+    is_mpiexec: bool = False
+    exports: dict[str, str] = field(default_factory=dict)
+    working_directory: str | None = None
+    ranks_per_host: int | None = None
+    # The slots in a list of hosts that names only this one.
+    local_slots: int | None = None
+    # In a step of Slurm: `Blocks.ends`, and the variables of the job that srun has not seen.
+    block_ends: Sequence[int] = ()
+    withheld: dict[str, str] = field(default_factory=dict)
 
 
 def usage_error(text: str) -> FlockstepError:
     return FlockstepError("E_USAGE", text)
 
 
-def parse(arguments: Sequence[str]) -> Options | None:
-    """None if the user asks for help. The options end at the program."""
+def count_of(flag: str, value: str) -> int:
+    most = _MASTERS_MAX if flag == "--masters" else _RANKS_MAX
+    found = re.fullmatch("0*([1-9][0-9]{0,8})", value)
+    if found is None or int(found[1]) > most:
+        raise usage_error(f"{flag} needs a whole number from 1 to {most}, not {value[:40]!r}")
+    return int(found[1])
+
+
+def parse(arguments: Sequence[str]) -> Options | str:
+    """A text is the whole answer. The options end at the program."""
     words = list(arguments)
     values: dict[str, int | str] = {}
     while words and words[0].startswith("-") and words[0] not in ("-m", "-c"):
@@ -48,7 +75,11 @@ def parse(arguments: Sequence[str]) -> Options | None:
         if flag == "--":
             break
         if flag in ("-h", "--help"):
-            return None
+            return _USAGE
+        if flag == "--env":
+            if list(arguments) != [flag]:
+                raise usage_error('--env stands alone: eval "$(python -m flockstep.mpi --env)"')
+            return shell_lines()
         if flag not in _COUNTS and flag not in _TEXTS:
             hint = "give the options of Python before -m flockstep.mpi, and see --help for ours"
             raise usage_error(f"there is no option {flag}; {hint}")
@@ -58,10 +89,8 @@ def parse(arguments: Sequence[str]) -> Options | None:
             raise usage_error(f"{flag} needs a value")
         if flag in _TEXTS:
             values[_TEXTS[flag]] = value
-        elif value.isascii() and value.isdigit() and int(value) > 0:
-            values[_COUNTS[flag]] = int(value)
         else:
-            raise usage_error(f"{flag} needs a whole number from 1, not {value!r}")
-    options = Options(program_of(words))
+            values[_COUNTS[flag]] = count_of(flag, value)
+    options = Options(words)
     vars(options).update(values)
     return options

@@ -1,13 +1,15 @@
 """Finds out how many masters there are, and where they meet."""
 from __future__ import annotations
 
+import hashlib
 import json
 import os
 import subprocess
 from typing import NamedTuple
 
 from ..._runtime_command import error_in, find_command
-from .._rank.world import RANK_VARIABLE
+from .._rank.variables import RANK_VARIABLE
+from .allocation import count_in
 from .options import Options, usage_error
 
 # Without one of these, no launcher has started this process, and the runtime need not be asked.
@@ -32,6 +34,17 @@ class Placement(NamedTuple):
     is_launched: bool = False
     # The directory is removed after a good end.
     is_temporary: bool = False
+    # The masters of a launch with a name belong together, whatever they run.
+    is_named: bool = False
+
+
+class Launched(NamedTuple):
+    """What the launcher says of this process."""
+
+    tasks: int = 1
+    run: str | None = None
+    # False if `run` names only the batch job, which may have several launches.
+    is_named: bool = False
 
 
 def placement_of(options: Options) -> Placement:
@@ -40,23 +53,35 @@ def placement_of(options: Options) -> Placement:
         if options.masters > 1 and directory is None:
             raise usage_error("--masters needs --dir, a directory that all masters share")
         return Placement(options.masters, os.path.abspath(directory or ""))
-    masters, run = _ask_launcher()
+    if options.is_mpiexec and len(options.block_ends) < 2:
+        return Placement(1)
+    masters, run, is_named = ask_launcher()
     if masters == 1:
         if directory is not None and run is None:
             raise usage_error("--dir needs --masters, because no launcher has started this master")
         return Placement(1)
     if directory is not None:
-        return Placement(masters, os.path.abspath(directory), is_launched=True)
+        return Placement(masters, os.path.abspath(directory), is_launched=True, is_named=is_named)
     if run is None:
         raise usage_error("the launcher gives this launch no name; give a new directory with --dir")
+    if not is_named:
+        line = json.dumps([masters, options.ranks or masters, options.words])
+        run = f"{run}-{hashlib.sha256(line.encode()).hexdigest()[:12]}"
     directory = os.path.abspath(f"flockstep-mpi-{run}")
-    return Placement(masters, directory, is_launched=True, is_temporary=True)
+    return Placement(masters, directory, is_launched=True, is_temporary=True, is_named=is_named)
 
 
-def _ask_launcher() -> tuple[int, str | None]:
-    """The number of tasks, and the name of the launch. A rank's child is no task."""
+def is_part_of_other_work() -> bool:
+    """A rank, a command of a flockstep job, or a task of srun leaves the other hosts to others."""
+    has_other_tasks = (count_in("SLURM_STEP_NUM_TASKS") or 1) > 1
+    is_task = has_other_tasks and "SLURM_PTY_PORT" not in os.environ
+    return is_task or RANK_VARIABLE in os.environ or "FLOCKSTEP_HOST" in os.environ
+
+
+def ask_launcher() -> Launched:
+    """A rank's child is no task."""
     if RANK_VARIABLE in os.environ or os.environ.keys().isdisjoint(LAUNCHER_VARIABLES):
-        return 1, None
+        return Launched()
     # The runtime reads nothing from its input. It only asks whether that is a terminal.
     asked = subprocess.run([find_command(), "--placement"], capture_output=True, text=True)
     if asked.returncode != 0:
@@ -64,4 +89,4 @@ def _ask_launcher() -> tuple[int, str | None]:
     answer = json.loads(asked.stdout)
     if "refusal" in answer:
         raise usage_error(answer["refusal"])
-    return answer["size"], answer["run"]
+    return Launched(answer["size"], answer["run"], answer.get("isNamed", False))

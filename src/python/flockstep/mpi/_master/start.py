@@ -9,11 +9,17 @@ from collections.abc import Sequence
 from ..._flockstep_error import FlockstepError
 from .._blocks import Blocks
 from .._rank.start import run_rank
-from .children import Child, Pipes, fork_ranks
+from .._rank.variables import restore_inherited
+from .allocation import host_count, slurm_slots
+from .children import WARNING_SIGNALS, Child, Pipes, fork_ranks
+from .command import launch_of
 from .endpoint import Endpoint
 from .meeting import AgentEnded, Meeting
-from .options import USAGE, Options, parse, usage_error
-from .placement import Placement, placement_of
+from .mpiexec_options import parse_mpiexec
+from .options import Options, parse, usage_error
+from .placement import Placement, is_part_of_other_work, placement_of
+from .processors import own_site, places_of, processors_here
+from .slurm_step import needs_step, run_step, take_step
 from .supervisor import STOP_SIGNALS, Supervisor, stopped_by
 
 # As in docs/reference/errors.md.
@@ -25,24 +31,66 @@ class _Stopped(BaseException):
     """A stop signal has come before the ranks have begun."""
 
 
-def main(arguments: Sequence[str]) -> int:
+def main(arguments: Sequence[str], is_mpiexec: bool = False) -> int:
     """In a rank, it returns or raises as the program does."""
+    # A warning of the batch system must not end a run that has not begun.
+    for number in WARNING_SIGNALS:
+        if signal.getsignal(number) != signal.SIG_IGN:
+            signal.signal(number, lambda *_: None)
     try:
-        options = parse(arguments)
-        if options is None:
-            print(USAGE, end="")
+        options = parse_mpiexec(arguments) if is_mpiexec else parse(arguments)
+        if isinstance(options, str):
+            sys.stdout.buffer.write(os.fsencode(options))
             return 0
+        restore_inherited()
+        take_step(options)
+        if needs_step(options):
+            return run_step(options, arguments)
         placement = placement_of(options)
-        blocks = Blocks(options.ranks or placement.masters, placement.masters)
-        if blocks.ranks < blocks.masters:
-            raise usage_error(f"-n {blocks.ranks} is too few for {blocks.masters} masters")
+        _enter_working_directory(options)
+        launch = launch_of(options)
+        blocks = _blocks_of(options, placement)
+        _note_unused_hosts(options, placement)
         # The share of this master is known only in the group, whose threads forbid a later fork.
-        forked = fork_ranks(len(blocks.ranks_of(0)))
+        forked = fork_ranks(max(len(blocks.ranks_of(each)) for each in range(blocks.masters)))
     except FlockstepError as error:
         return _refuse(error)
     if isinstance(forked, Pipes):
-        return run_rank(options.program, forked.to_rank, forked.from_rank)
+        return run_rank(launch, {**options.withheld, **options.exports}, blocks, forked)
     return _run_master(options, placement, blocks, forked)
+
+
+def _enter_working_directory(options: Options) -> None:
+    if options.working_directory is not None:
+        try:
+            os.chdir(options.working_directory)
+        except OSError as error:
+            raise usage_error(f"-wdir {options.working_directory}: {error.strerror}") from error
+        os.environ["PWD"] = os.getcwd()
+
+
+def _blocks_of(options: Options, placement: Placement) -> Blocks:
+    ranks = options.ranks or options.ranks_per_host or options.local_slots
+    if ranks is None and options.is_mpiexec:
+        ranks = (0 if is_part_of_other_work() else sum(slurm_slots())) or processors_here()
+    blocks = Blocks(ranks or placement.masters, placement.masters, options.block_ends)
+    if blocks.ranks < blocks.masters:
+        raise usage_error(f"-n {blocks.ranks} is too few for {blocks.masters} masters")
+    if blocks.ends and len(blocks.ends) != blocks.masters:
+        raise usage_error("the variables of another launcher hide those of srun; unset them")
+    return blocks
+
+
+def _note_unused_hosts(options: Options, placement: Placement) -> None:
+    is_chosen = options.masters or options.local_slots or options.block_ends
+    if is_chosen or placement.masters > 1 or is_part_of_other_work() or host_count() == 1:
+        return
+    launcher = "srun --ntasks-per-node 1" if slurm_slots() else "the batch system's launcher"
+    print(
+        f"flockstep: this run uses only this host, {os.uname().nodename}, of the job's "
+        f"{host_count()} hosts; to use all, start `python -m flockstep.mpi` with {launcher}",
+        file=sys.stderr,
+    )
 
 
 def _run_master(
@@ -57,16 +105,22 @@ def _run_master(
         return _refuse(error)
     except AgentEnded as ended:
         if ended.cause is not None:
-            print(f"flockstep: {ended.cause}", file=sys.stderr)
+            cause = str(ended.cause).replace(" --size ", " --masters ")
+            print(f"flockstep: {cause}", file=sys.stderr)
         return ended.status
     except _Stopped as stopped:
         failure = stopped_by(stopped.args[0])
         print(f"flockstep: {failure.summary}", file=sys.stderr)
         return failure.status
-    ranks = blocks.ranks_of(0 if meeting is None else meeting.master.rank)
-    for surplus in children[len(ranks):]:
+    if meeting is None:
+        places = places_of(0, blocks, [own_site()])
+    else:
+        places = places_of(meeting.master.rank, blocks, meeting.sites)
+    for surplus in children[len(places):]:
         surplus.discard()
-    endpoints = [Endpoint(rank, child) for rank, child in zip(ranks, children)]
+    for place, child in zip(places, children):
+        child.assign(place)
+    endpoints = [Endpoint(place.rank, child) for place, child in zip(places, children)]
     status = Supervisor(blocks, endpoints, meeting).run()
     # Threads of the link still wait for the agent, which has ended.
     os._exit(status)

@@ -7,8 +7,10 @@ import time
 
 from .._notices import Finalizes
 from . import constants
+from .communicators import COMM_SELF
 from .constants import ERR_OTHER, THREAD_MULTIPLE, THREAD_SINGLE
 from .errors import MpiError
+from .joining import join
 from .world import world
 
 _VENDOR = "flockstep"
@@ -19,6 +21,7 @@ _attached: list[object] = []
 def Init_thread(required: int = THREAD_MULTIPLE) -> int:
     if world.is_initialized:
         raise MpiError(ERR_OTHER, "MPI is initialized already")
+    join()
     world.is_initialized = True
     _initialized.update(level=required, thread=threading.get_ident())
     return required
@@ -30,10 +33,12 @@ def Init() -> None:
 
 def Finalize() -> None:
     """A rank that ends with status 0 has finalized too, so no exit handler is needed."""
+    COMM_SELF._delete_attributes()
     if world.is_rank:
         engine = world.engine()
-        engine.pipe.tell(Finalizes())
-        engine.wait(engine.finalization)
+        if world.has_master:
+            engine.pipe.tell(Finalizes())
+            engine.wait(engine.finalization)
     world.is_finalized = True
 
 
@@ -84,11 +89,3 @@ def Attach_buffer(buf: object) -> None:
 
 def Detach_buffer() -> object:
     return _attached.pop() if _attached else None
-
-
-def Alloc_mem(size: int, info: object = None) -> memoryview:
-    return memoryview(bytearray(size))
-
-
-def Free_mem(mem: memoryview) -> None:
-    mem.release()

@@ -20,6 +20,16 @@ class Program(NamedTuple):
     arguments: list[str]
 
 
+class Launch(NamedTuple):
+    """How each rank starts."""
+
+    # What a fork of the master runs. Without it, the rank executes the command.
+    program: Program | None
+    words: list[str]
+    # The file of the command. None if the user has given a Python program without an interpreter.
+    executable: str | None
+
+
 def program_of(words: Sequence[str]) -> Program:
     flag = words[0] if words and words[0] in ("-m", "-c") else ""
     rest = list(words[1:] if flag else words)
@@ -27,9 +37,7 @@ def program_of(words: Sequence[str]) -> Program:
         raise FlockstepError("E_USAGE", "give a program, -m MODULE or -c CODE")
     name = rest[0]
     if not flag and not os.path.exists(name):
-        is_python = os.path.basename(name).startswith("python")
-        hint = "; give the program without the interpreter" if is_python else ""
-        raise FlockstepError("E_USAGE", f"the program {name} does not exist{hint}")
+        raise FlockstepError("E_USAGE", f"the program {name} does not exist")
     return Program(flag, name, rest[1:])
 
 
@@ -37,11 +45,11 @@ def prepare(program: Program) -> None:
     """Sets `sys.argv` and the beginning of `sys.path`, where `python -m` has put a directory."""
     flag, name, arguments = program
     sys.argv[:] = [flag or name, *arguments]
-    if flag == "-m":
-        return
     is_safe = sys.flags.isolated or getattr(sys.flags, "safe_path", False)
     if not flag and os.path.isdir(name):
         sys.path[:0 if is_safe else 1] = [name]
+    elif not is_safe and flag == "-m":
+        sys.path[0] = os.getcwd()
     elif not is_safe:
         sys.path[0] = "" if flag else os.path.dirname(os.path.realpath(name))
 

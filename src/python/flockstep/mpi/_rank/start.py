@@ -1,39 +1,89 @@
-"""Turns a fork of the master into a rank, and reports how its program ends."""
+"""Turns a fork of the master into a rank, which runs a Python program or executes a command."""
 from __future__ import annotations
 
-import atexit
 import importlib
-import io
 import os
+import select
+import signal
 import sys
-import traceback
-import types
+from typing import NoReturn
 
+from ..._standard_first import restore_path
 from .._blocks import Blocks
-from .._notices import Exits
+from .._master.children import PLACE, WARNING_SIGNALS, Pipes
+from .._shell import PROVIDED
+from . import failures, handover, streams
 from . import program as programs
-from .engine import Engine
+from .joining import join
 from .pipe import Pipe
-from .program import Program
-from .waits import is_own
+from .program import Launch, Program
+from .variables import Place, rank_variables
 from .world import world
 
-_PROVIDED = os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "_provided")
-_SUMMARY_CHARACTERS_MAX = 200
+
+def run_rank(launch: Launch, exports: dict[str, str], blocks: Blocks, pipes: Pipes) -> int:
+    place = _wait_for_place(pipes.to_rank)
+    for number in WARNING_SIGNALS:
+        if signal.getsignal(number) != signal.SIG_IGN:
+            signal.signal(number, signal.SIG_DFL)
+    os.environ.update(exports)
+    os.environ.update(rank_variables(place, os.environ))
+    # Nothing else makes a Fortran library write its lines before the rank is killed.
+    os.environ.setdefault("GFORTRAN_UNBUFFERED_PRECONNECTED", "y")
+    if place.rank != 0:
+        with open(os.devnull, "rb") as nothing:
+            os.dup2(nothing.fileno(), 0)
+    streams.reopen()
+    handover.offer(pipes.to_rank, pipes.from_rank, pipes.lifeline)
+    world.rank, world.blocks = place.rank, blocks
+    world.connect(Pipe(pipes.to_rank, pipes.from_rank))
+    if launch.executable is None:
+        join()
+    else:
+        _provide_to_commands()
+    if launch.program is None:
+        _execute(launch)
+    streams.buffer_by_line()
+    return _run(launch.program)
 
 
-def run_rank(program: Program, incoming: int, outgoing: int) -> int:
-    pipe = Pipe(incoming, outgoing)
-    start = pipe.attach()
-    if start is None:
+def _wait_for_place(incoming: int) -> Place:
+    data = os.read(incoming, PLACE.size)
+    if not data:
         os._exit(1)
-    world.begin(Engine(pipe, start.rank), Blocks(start.ranks, start.masters))
-    # The first handler runs last.
-    atexit.register(world.report_collectives)
-    _open_streams()
+    # The first frame shows that the master supervises. It stays for the process that joins.
+    poll = select.poll()
+    poll.register(incoming, select.POLLIN)
+    poll.poll()
+    return Place(*PLACE.unpack(data))
+
+
+def _provide_to_commands() -> None:
+    path = os.environ.get("PYTHONPATH", "")
+    if path.partition(os.pathsep)[0] != PROVIDED:
+        os.environ["PYTHONPATH"] = os.pathsep.join(filter(None, (PROVIDED, path)))
+
+
+def _execute(launch: Launch) -> NoReturn:
+    assert launch.executable is not None
+    # Python ignores these, and a command would inherit that.
+    for number in (signal.SIGPIPE, signal.SIGXFSZ):
+        signal.signal(number, signal.SIG_DFL)
+    try:
+        os.execv(launch.executable, launch.words)
+    except FileNotFoundError:
+        status, cause = 127, "its interpreter does not exist"
+    except OSError as error:
+        status, cause = 126, str(error.strerror)
+    world.report_failure(status, f"cannot execute {launch.words[0]}: {cause}")
+    os._exit(status)
+
+
+def _run(program: Program) -> int:
+    restore_path()
     programs.prepare(program)
     # The processes of `multiprocessing` inherit the path, and may import the program again.
-    sys.path.insert(0, _PROVIDED)
+    sys.path.insert(0, PROVIDED)
     importlib.import_module("mpi4py")
     sys.path.insert(1, sys.path.pop(0))
     pid, given_hook = os.getpid(), sys.excepthook
@@ -43,54 +93,11 @@ def run_rank(program: Program, incoming: int, outgoing: int) -> int:
         if os.getpid() != pid:
             raise
         if isinstance(error, SystemExit):
-            return _report_exit(error.code)
-        return _report_exception(error, has_own_hook=sys.excepthook is not given_hook)
+            return failures.report_exit(error.code)
+        has_own_hook = sys.excepthook is not given_hook
+        if has_own_hook:
+            frames = failures.frames_of_program(error)
+            sys.excepthook(type(error), error.with_traceback(frames), frames)
+        failures.report_exception(error, is_printed=has_own_hook)
+        return 1
     return 0
-
-
-def _open_streams() -> None:
-    """Under mpirun the output is a terminal, so a rank that is killed has written its lines."""
-    for name, descriptor in (("stdout", 1), ("stderr", 2)):
-        former = getattr(sys, name)
-        raw = io.FileIO(descriptor, "w", closefd=False)
-        raw.name = f"<{name}>"
-        stream = io.TextIOWrapper(
-            raw if former.write_through else io.BufferedWriter(raw),
-            former.encoding,
-            former.errors,
-            line_buffering=True,
-            write_through=former.write_through,
-        )
-        vars(stream)["mode"] = "w"
-        vars(sys).update({name: stream, f"__{name}__": stream})
-    if world.rank != 0:
-        with open(os.devnull, "rb") as nothing:
-            os.dup2(nothing.fileno(), 0)
-
-
-def _report_exit(code: object) -> int:
-    """A failure is reported at once, because other threads and exit handlers may never end."""
-    status, details = 1, f"{code}\n"
-    if code is None or isinstance(code, int):
-        status, details = (code or 0) % 256, ""
-    if status != 0:
-        world.report_failure(status, f"has ended with status {status}", details, kind=Exits)
-    return status
-
-
-def _report_exception(error: BaseException, has_own_hook: bool) -> int:
-    frames = _from_program(error.__traceback__)
-    details = ""
-    if has_own_hook:
-        sys.excepthook(type(error), error.with_traceback(frames), frames)
-    else:
-        details = "".join(traceback.format_exception(type(error), error, frames))
-    cause = ": ".join(filter(None, (type(error).__name__, str(error).partition("\n")[0])))
-    world.report_failure(1, f"has failed: {cause[:_SUMMARY_CHARACTERS_MAX]}", details)
-    return 1
-
-
-def _from_program(frames: types.TracebackType | None) -> types.TracebackType | None:
-    while frames is not None and is_own(frames.tb_frame):
-        frames = frames.tb_next
-    return frames

@@ -1,18 +1,19 @@
 """This process's place among the ranks."""
 from __future__ import annotations
 
-import contextlib
+import atexit
 import os
 import sys
+from collections.abc import Callable
 
 from .._blocks import Blocks
 from .._notices import Collectives, Exits, Fails
+from . import streams
 from .constants import ERR_OTHER
 from .engine import Engine
 from .errors import MpiError
-
-RANK_VARIABLE = "FLOCKSTEP_MPI_RANK"
-SIZE_VARIABLE = "FLOCKSTEP_MPI_SIZE"
+from .pipe import Pipe
+from .variables import RANK_VARIABLE, SIZE_VARIABLE
 
 
 class World:
@@ -21,19 +22,40 @@ class World:
     def __init__(self) -> None:
         self.rank = int(os.environ.get(RANK_VARIABLE, 0))
         self.blocks = Blocks(int(os.environ.get(SIZE_VARIABLE, 1)), 1)
-        self.is_initialized = self.is_finalized = False
+        self.is_initialized = self.is_finalized = self.has_failed = False
         # A checksum of the kinds and roots of this rank's collectives on COMM_WORLD.
         self.collectives = 0
+        # It runs after the program's exit handlers, unless the rank has failed.
+        self.before_exit: Callable[[], None] | None = None
+        # Set by `mpi4py.run.set_abort_status`.
+        self.abort_status = 0
         self._engine: Engine | None = None
+        self._to_master: Pipe | None = None
 
     @property
     def is_rank(self) -> bool:
         return self._engine is not None
 
-    def begin(self, engine: Engine, blocks: Blocks) -> None:
-        self._engine, self.rank, self.blocks = engine, engine.rank, blocks
-        os.environ.update({RANK_VARIABLE: str(self.rank), SIZE_VARIABLE: str(blocks.ranks)})
-        os.register_at_fork(after_in_child=self._forget_engine)
+    @property
+    def has_master(self) -> bool:
+        return self._to_master is not None
+
+    def connect(self, pipe: Pipe) -> None:
+        """From now on the master learns of a failure, even if the program never calls `Init`."""
+        self._to_master = pipe
+
+    def begin(self, pipe: Pipe) -> None:
+        self.connect(pipe)
+        start = pipe.attach()
+        if start is None:
+            os._exit(1)
+        self._engine = Engine(pipe, start.rank)
+        self.blocks = Blocks(start.ranks, start.masters, start.ends)
+
+    def begin_alone(self) -> None:
+        """A world of one sends only to itself, so nothing arrives on its pipe."""
+        silent, _ = os.pipe2(os.O_NONBLOCK | os.O_CLOEXEC)
+        self._engine = Engine(Pipe(silent, os.open(os.devnull, os.O_WRONLY)), 0)
 
     def engine(self) -> Engine:
         if self._engine is None:
@@ -43,22 +65,42 @@ class World:
             raise MpiError(ERR_OTHER, f"a rank cannot communicate {when}")
         return self._engine
 
-    def report_collectives(self) -> None:
-        if self._engine is not None:
-            self._engine.pipe.tell(Collectives(self.collectives))
+    def report_failure(self, status: int, what: str, details: str = "") -> None:
+        """Ends all ranks. `what` continues the name of this rank."""
+        self.has_failed = True
+        streams.flush()
+        if self._to_master is not None:
+            self._to_master.tell(Fails(status, what, details))
+        elif self.is_rank:
+            print(f"{details}flockstep: rank 0 {what}", file=sys.stderr, flush=True)
 
-    def report_failure(
-        self, status: int, what: str, details: str = "", kind: type[Fails] | type[Exits] = Fails
-    ) -> None:
-        """`what` continues the name of this rank. After `Exits`, the others get time to end."""
-        for stream in (sys.stdout, sys.stderr):
-            with contextlib.suppress(Exception):
-                stream.flush()
-        if self._engine is not None:
-            self._engine.pipe.tell(kind(status, what, details))
+    def report_exit(self, status: int, details: str) -> None:
+        """The other ranks may go on."""
+        streams.flush()
+        if self._to_master is not None:
+            self._to_master.tell(Exits(status, f"has ended with status {status}", details))
 
-    def _forget_engine(self) -> None:
-        self._engine = None
+    def end(self) -> None:
+        if not self.is_rank:
+            return
+        if self.abort_status != 0:
+            status = self.abort_status % 256 or 1
+            self.report_failure(status, f"has set the abort status {self.abort_status}")
+            os._exit(status)
+        if self.before_exit is not None and not self.has_failed:
+            self.before_exit()
+        if self._to_master is not None:
+            self._to_master.tell(Collectives(self.collectives))
+
+    def leave_to_parent(self) -> None:
+        """After a fork. The child of a process without a master is a world of one too."""
+        was_alone = self.is_rank and not self.has_master
+        self._engine = self._to_master = self.before_exit = None
+        if was_alone:
+            self.begin_alone()
 
 
 world = World()
+# The first handler runs last.
+atexit.register(world.end)
+os.register_at_fork(after_in_child=world.leave_to_parent)

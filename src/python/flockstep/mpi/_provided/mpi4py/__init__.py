@@ -1,7 +1,9 @@
-"""The `mpi4py` of flockstep.mpi. Only its ranks have this directory in their path."""
+"""The `mpi4py` of flockstep.mpi. Only its ranks and `--env` put this directory in the path."""
 from __future__ import annotations
 
-import importlib.abc
+# It makes the imports below possible.
+from . import _loading  # noqa: F401
+
 import sys
 from typing import Any, NoReturn
 
@@ -48,7 +50,7 @@ def __getattr__(name: str) -> Any:
     raise refuse_name(__name__, name)
 
 
-class _Refuser(importlib.abc.MetaPathFinder):
+class _Refuser:
     """It is asked only for a module that no other finder has."""
 
     def find_spec(self, fullname: str, path: object, target: object = None) -> None:

@@ -1,8 +1,5 @@
-"""`-m mpi4py PROGRAM`, with which an exception ends all ranks. Here it always does."""
-import sys
+"""`-m mpi4py` is the same as `-m mpi4py.run`."""
+from .run import main
 
-from flockstep.mpi._rank import program
-
-given = program.program_of(sys.argv[1:])
-program.prepare(given)
-program.run(given)
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,88 @@
+"""Divides the processors of a host among its ranks.
+
+It follows jobs/site/processors.ts, because a single master starts without the runtime.
+"""
+from __future__ import annotations
+
+import math
+import os
+import re
+from collections.abc import Iterator, Sequence
+from typing import NamedTuple
+
+from .._blocks import Blocks
+from .._rank.variables import PROCESSORS_VARIABLE, Place
+from .allocation import count_in, short_name, slots_by_host, text_or_empty
+
+
+class Site(NamedTuple):
+    """Where a master runs."""
+
+    host: str
+    affinity: list[int]
+    batch_job: str | None
+
+
+def own_site() -> Site:
+    jobs = map(os.environ.get, ("SLURM_JOB_ID", "PBS_JOBID", "LSB_JOBID", "JOB_ID"))
+    job = next(filter(None, jobs), None)
+    return Site(os.uname().nodename, sorted(os.sched_getaffinity(0)), job)
+
+
+def processors_here() -> int:
+    """What this process may use. In a rank, that is the rank's share."""
+    return min([len(os.sched_getaffinity(0)), *_limits_of_job(), *_limits_of_process()])
+
+
+def places_of(master: int, blocks: Blocks, sites: Sequence[Site]) -> list[Place]:
+    """The places of the ranks of this master. `sites` has those of all masters."""
+    own, ranks = sites[master], blocks.ranks_of(master)
+    before = on_host = on_processors = in_job = 0
+    for other, site in enumerate(sites):
+        if site.host == own.host:
+            count = len(blocks.ranks_of(other))
+            on_host += count
+            before += count if other < master else 0
+            on_processors += 0 if set(site.affinity).isdisjoint(own.affinity) else count
+            in_job += count if site.batch_job == own.batch_job else 0
+    share = min([
+        len(own.affinity) // on_processors,
+        *(limit // in_job for limit in _limits_of_job()),
+        *(limit // len(ranks) for limit in _limits_of_process()),
+    ])
+    return [
+        Place(rank, blocks.ranks, local_rank, on_host, max(1, share))
+        for local_rank, rank in enumerate(ranks, before)
+    ]
+
+
+def _limits_of_process() -> Iterator[int]:
+    of_task = count_in("SLURM_CPUS_PER_TASK") if "SLURM_STEP_ID" in os.environ else None
+    of_slot = count_in("CUBACORES") if "_CONDOR_SLOT" in os.environ else None
+    return filter(None, (of_task, of_slot, count_in(PROCESSORS_VARIABLE)))
+
+
+def _limits_of_job() -> Iterator[int]:
+    return filter(None, (_allocated_here(), *_quotas()))
+
+
+def _allocated_here() -> int | None:
+    if "SLURM_JOB_ID" in os.environ:
+        return count_in("SLURM_CPUS_ON_NODE")
+    slots = slots_by_host().get(short_name(os.uname().nodename))
+    if "PBS_JOBID" in os.environ:
+        threads = count_in("NCPUS")
+        return threads * (slots or 1) if threads else slots or count_in("PBS_NUM_PPN")
+    return slots or (count_in("NSLOTS") if "SGE_TASK_ID" in os.environ else None)
+
+
+def _quotas() -> Iterator[int]:
+    """Those of the control group and its ancestors, in version 1 and 2."""
+    membership = text_or_empty("/proc/self/cgroup")
+    for kind, path in re.findall(r"(?m)^\d+:([\w,]*\bcpu\b[\w,]*|):(/.*)", membership):
+        names = os.path.normpath(f"/sys/fs/cgroup/{kind}{path}").split("/")
+        files = ("cpu.cfs_quota_us", "cpu.cfs_period_us") if kind else ("cpu.max",)
+        for group in ("/".join(names[:end]) for end in range(4, len(names) + 1)):
+            numbers = " ".join(text_or_empty(f"{group}/{name}") for name in files).split()
+            if len(numbers) == 2 and numbers[0].isdecimal():
+                yield math.ceil(int(numbers[0]) / int(numbers[1]))

@@ -1,0 +1,61 @@
+"""Hands a rank's pipes to the Python process that its command runs, through the environment."""
+from __future__ import annotations
+
+import contextlib
+import fcntl
+import json
+import os
+import signal
+
+from .pipe import Pipe
+
+_VARIABLE = "FLOCKSTEP_MPI_PIPES"
+# Python names it only from 3.11 on.
+_F_SETSIG = 10
+
+
+def offer(incoming: int, outgoing: int, lifeline: int) -> None:
+    pipes = [(each, os.fstat(each).st_ino) for each in (incoming, outgoing, lifeline)]
+    for descriptor, _ in pipes:
+        os.set_inheritable(descriptor, True)
+    os.environ[_VARIABLE] = json.dumps([os.getpid(), pipes], separators=(",", ":"))
+
+
+def take() -> Pipe | None:
+    """None if another process is the rank. Raises OSError if the pipes are out of reach."""
+    if _VARIABLE not in os.environ:
+        return None
+    leader, pipes = json.loads(os.environ.pop(_VARIABLE))
+    incoming, outgoing, lifeline = (
+        _find(leader, descriptor, inode, mode)
+        for (descriptor, inode), mode in zip(pipes, (os.O_RDONLY, os.O_WRONLY, os.O_RDONLY))
+    )
+    try:
+        # No child inherits this lock, and it ends with the process.
+        fcntl.lockf(outgoing, fcntl.LOCK_EX | fcntl.LOCK_NB)
+    except (BlockingIOError, PermissionError):
+        return None
+    # A wrapper such as `timeout` leaves the process group that the master ends.
+    if os.getpgrp() != leader:
+        with contextlib.suppress(OSError):
+            die_with_master(os.open(f"/proc/self/fd/{lifeline}", os.O_RDONLY))
+    return Pipe(incoming, outgoing)
+
+
+def die_with_master(lifeline: int) -> None:
+    """When the master's end of this pipe closes, the kernel kills this process group."""
+    fcntl.fcntl(lifeline, fcntl.F_SETOWN, -os.getpgrp())
+    fcntl.fcntl(lifeline, _F_SETSIG, signal.SIGKILL)
+    fcntl.fcntl(lifeline, fcntl.F_SETFL, os.O_ASYNC)
+
+
+def _find(leader: int, descriptor: int, inode: int, mode: int) -> int:
+    """If a wrapper has not passed the descriptor on, the rank's first process still has it."""
+    with contextlib.suppress(OSError):
+        if os.fstat(descriptor).st_ino == inode:
+            os.set_inheritable(descriptor, False)
+            return descriptor
+    path = f"/proc/{leader}/fd/{descriptor}"
+    if os.readlink(path) != f"pipe:[{inode}]":
+        raise FileNotFoundError(path)
+    return os.open(path, mode)

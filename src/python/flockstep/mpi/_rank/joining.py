@@ -1,0 +1,52 @@
+"""What `Init` makes of a process: a rank, the child of one, or a world of its own."""
+from __future__ import annotations
+
+import os
+import shlex
+import sys
+from typing import NoReturn
+
+from ..._flockstep_error import FlockstepError
+from .._master.placement import ask_launcher
+from . import failures, handover, streams
+from .variables import RANK_VARIABLE
+from .world import world
+
+
+def join() -> None:
+    if world.is_rank:
+        return
+    if RANK_VARIABLE not in os.environ and not world.has_master:
+        _require_single_task()
+        world.begin_alone()
+        return
+    try:
+        pipe = handover.take()
+    except OSError:
+        _refuse(f"the command of rank {world.rank} has closed the pipes to its master [E_USAGE]")
+    if pipe is None:
+        return
+    if not world.has_master:
+        streams.buffer_by_line()
+        failures.watch_for_exception()
+    world.begin(pipe)
+
+
+def _require_single_task() -> None:
+    program = shlex.join(getattr(sys, "orig_argv", ["", *sys.argv])[1:])
+    if program.startswith("-") and not program.startswith(("-m", "-c")):
+        program = f"{shlex.quote(sys.executable)} {program}"
+    hint = f"give the launcher this command: python -m flockstep.mpi {program}"
+    try:
+        tasks = ask_launcher().tasks
+    except FlockstepError as error:
+        _refuse(f"this process may be one of several tasks: {error}; {hint}")
+    if tasks > 1:
+        _refuse(f"each of these {tasks} tasks would be a world of its own; {hint} [E_USAGE]")
+
+
+def _refuse(text: str) -> NoReturn:
+    """Libraries catch an error of the import, and then do all the work in each process."""
+    streams.flush()
+    os.write(2, os.fsencode(f"flockstep: {text}\n"))
+    os._exit(2)

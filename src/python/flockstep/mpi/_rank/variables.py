@@ -1,0 +1,150 @@
+"""The environment variables by which libraries know a rank, and its share of the processors."""
+from __future__ import annotations
+
+import json
+import os
+from collections.abc import Iterator, Mapping
+from typing import NamedTuple, Optional
+
+RANK_VARIABLE = "FLOCKSTEP_MPI_RANK"
+SIZE_VARIABLE = "FLOCKSTEP_MPI_SIZE"
+# What the rank was given, and what its master had. host/process/rank-variables.ts reads it too.
+_REPLACED_VARIABLE = "FLOCKSTEP_MPI_REPLACED"
+
+# None stands for a variable that is not set.
+_Values = dict[str, Optional[str]]
+
+_OPENMP = "OMP_NUM_THREADS"
+# As in host/workers/thread-variables.ts: each variable, with the others that it would override.
+_THREAD_COUNTS = {
+    _OPENMP: (),
+    "OPENBLAS_NUM_THREADS": ("GOTO_NUM_THREADS", _OPENMP),
+    "MKL_NUM_THREADS": (_OPENMP,),
+    "BLIS_NUM_THREADS": ("BLIS_NT", _OPENMP),
+    "NUMEXPR_NUM_THREADS": ("NUMEXPR_MAX_THREADS", _OPENMP),
+    "NUMBA_NUM_THREADS": (),
+    "RAYON_NUM_THREADS": ("RAYON_RS_NUM_CPUS",),
+    "POLARS_MAX_THREADS": (),
+    "JULIA_NUM_THREADS": (),
+    "GOMAXPROCS": (),
+}
+_NUMEXPR_THREADS_MAX = 64
+# The rank's share of the processors, whatever the user has set.
+PROCESSORS_VARIABLE = "FLOCKSTEP_MPI_PROCESSORS"
+
+
+class Place(NamedTuple):
+    """The local numbers count the ranks of the host, which may have several masters."""
+
+    rank: int
+    size: int
+    local_rank: int
+    local_size: int
+    processors: int
+
+
+def rank_variables(place: Place, inherited: Mapping[str, str]) -> dict[str, str]:
+    groups = [*_launcher_groups(place, inherited), *_thread_groups(place.processors, inherited)]
+    replaced = [
+        {name: (value, inherited.get(name)) for name, value in group.items()}
+        for group in groups
+        if any(value != inherited.get(name) for name, value in group.items())
+    ]
+    return {
+        **{name: value for group in groups for name, value in group.items() if value is not None},
+        RANK_VARIABLE: str(place.rank),
+        SIZE_VARIABLE: str(place.size),
+        PROCESSORS_VARIABLE: str(place.processors),
+        _REPLACED_VARIABLE: json.dumps(replaced, separators=(",", ":")),
+    }
+
+
+def restore_inherited() -> None:
+    """Undoes the variables of an enclosing rank, except groups that were changed since."""
+    for group in json.loads(os.environ.pop(_REPLACED_VARIABLE, "") or "[]"):
+        if all(os.environ.get(name) == given for name, (given, _) in group.items()):
+            for name, (_, former) in group.items():
+                if former is None:
+                    os.environ.pop(name, None)
+                else:
+                    os.environ[name] = former
+
+
+def _launcher_groups(place: Place, inherited: Mapping[str, str]) -> Iterator[_Values]:
+    """One group for each launcher.
+
+    A real launcher within the rank may set the same numbers. So a group also holds variables that
+    identify a launch, with their inherited values.
+    """
+    rank, size, local_rank, local_size, _ = place
+
+    def if_inherited(*identifying: str, **numbers: int) -> _Values:
+        own = {name: str(number) for name, number in numbers.items() if name in inherited}
+        return {**{name: inherited.get(name) for name in identifying}, **own}
+
+    yield {
+        "OMPI_COMM_WORLD_RANK": str(rank),
+        "OMPI_COMM_WORLD_SIZE": str(size),
+        "OMPI_COMM_WORLD_LOCAL_RANK": str(local_rank),
+        "OMPI_COMM_WORLD_LOCAL_SIZE": str(local_size),
+        **if_inherited(
+            "OMPI_FILE_LOCATION", "OMPI_MCA_ess_base_jobid", "OMPI_COMM_WORLD_NODE_RANK",
+            OMPI_COMM_WORLD_NODE_RANK=local_rank, OMPI_UNIVERSE_SIZE=size, OMPI_WORLD_SIZE=size,
+            OMPI_WORLD_LOCAL_SIZE=local_size, PRTE_COMM_WORLD_SIZE=size,
+        ),
+    }
+    yield {
+        "PMI_RANK": str(rank),
+        "PMI_SIZE": str(size),
+        **if_inherited(
+            "PMI_FD", "PMI_PORT", "PMI_JOBID", "PALS_APID",
+            PMI_LOCAL_RANK=local_rank, PMI_LOCAL_SIZE=local_size,
+            MPI_LOCALRANKID=local_rank, MPI_LOCALNRANKS=local_size,
+            PALS_RANKID=rank, PALS_LOCAL_RANKID=local_rank, PALS_LOCAL_SIZE=local_size,
+        ),
+    }
+    yield if_inherited("PMIX_NAMESPACE", PMIX_RANK=rank)
+    yield if_inherited(
+        "SLURM_JOB_ID", "SLURM_STEP_ID",
+        SLURM_PROCID=rank, SLURM_LOCALID=local_rank, SLURM_NTASKS_PER_NODE=local_size,
+        SLURM_NTASKS=size, SLURM_NPROCS=size, SLURM_STEP_NUM_TASKS=size,
+    )
+    yield if_inherited(
+        "MPIRUN_ID",
+        PMI_ID=rank, MPIRUN_RANK=rank, MPIRUN_NPROCS=size,
+        MV2_COMM_WORLD_RANK=rank, MV2_COMM_WORLD_SIZE=size,
+        MV2_COMM_WORLD_LOCAL_RANK=local_rank, MV2_COMM_WORLD_LOCAL_SIZE=local_size,
+    )
+    yield if_inherited(
+        "JSM_NAMESPACE_ID",
+        JSM_NAMESPACE_RANK=rank, JSM_NAMESPACE_SIZE=size,
+        JSM_NAMESPACE_LOCAL_RANK=local_rank, JSM_NAMESPACE_LOCAL_SIZE=local_size,
+    )
+    yield if_inherited(
+        "FLUX_JOB_ID", FLUX_TASK_RANK=rank, FLUX_JOB_SIZE=size, FLUX_TASK_LOCAL_ID=local_rank
+    )
+    yield if_inherited(LSF_PM_TASKID=rank + 1)
+    yield if_inherited(ALPS_APP_PE=rank)
+    yield if_inherited(_CONDOR_PROCNO=rank, _CONDOR_NPROCS=size)
+    # Other programs use these names too, and mean something else.
+    if "TORCHELASTIC_RUN_ID" in inherited:
+        yield if_inherited(
+            "TORCHELASTIC_ERROR_FILE",
+            RANK=rank, WORLD_SIZE=size, LOCAL_RANK=local_rank, LOCAL_WORLD_SIZE=local_size,
+        )
+
+
+def _thread_groups(processors: int, inherited: Mapping[str, str]) -> Iterator[_Values]:
+    def is_chosen(name: str) -> bool:
+        """PBS and HTCondor set some by themselves, to the processors of the whole job."""
+        value = inherited.get(name)
+        if value is None:
+            return False
+        is_of_pbs = "PBS_JOBID" in inherited and name == _OPENMP and value == inherited.get("NCPUS")
+        is_of_condor = "_CONDOR_SLOT" in inherited and value == inherited.get("CUBACORES")
+        return not ((is_of_pbs or is_of_condor) and value.isdecimal() and int(value) > processors)
+
+    for name, others in _THREAD_COUNTS.items():
+        if not any(map(is_chosen, (name, *others))):
+            limit = _NUMEXPR_THREADS_MAX if name == "NUMEXPR_NUM_THREADS" else processors
+            yield {name: str(min(processors, limit))}

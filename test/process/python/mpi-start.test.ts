@@ -1,0 +1,185 @@
+/** How flockstep.mpi starts its ranks, and what `--env` gives to a shell. */
+import assert from 'node:assert/strict';
+import {
+  chmodSync,
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, describe, test, type TestContext } from 'node:test';
+import { outsideRank } from '../../../src/host/process/rank-variables.ts';
+import { threadVariables } from '../../../src/host/workers/thread-variables.ts';
+import { isLaunchNamed, placementOf } from '../../../src/jobs/site/launcher.ts';
+import { temporaryDirectory } from '../../support/fs.ts';
+import { PACKAGE_PATH, PYTHON } from '../../support/python.ts';
+import { inDirectory } from '../mpi-helpers.ts';
+import { start } from '../targets/support.ts';
+
+type Texts = Record<string, string>;
+
+const IMPORT = 'import os, subprocess, sys, time\nfrom mpi4py.MPI import COMM_WORLD as comm\n';
+const SUM = `from mpi4py.MPI import COMM_WORLD as comm
+total = comm.reduce(1)
+if total: print(total)
+`;
+const STEP = 'SLURM_JOB_ID=7 SLURM_STEP_ID=0 SLURM_NTASKS=2 SLURM_PROCID=1 SLURM_LOCALID=0';
+
+/** Compiling the package would be most of the cost of each process. */
+const cache = mkdtempSync(join(tmpdir(), 'flockstep-bytecode-'));
+after(() => rmSync(cache, { recursive: true }));
+
+/** Runs `script` after the line for `--env`. There `$PY` cannot import flockstep, and `mpi` can. */
+const shell = async (context: TestContext, script: string, files: Texts = {}) => {
+  const directory = temporaryDirectory(context);
+  mkdirSync(join(directory, 'bin'));
+  for (const [name, text] of Object.entries({ 'sum.py': SUM, ...files }))
+    writeFileSync(join(directory, name), text, { mode: text.startsWith('#!') ? 0o755 : 0o644 });
+  const prelude = `export PY='${PYTHON}' PATH=$PWD/bin:$PATH PYTHONPYCACHEPREFIX='${cache}'
+    unset PYTHONPATH PYTHONUNBUFFERED PYTHONDONTWRITEBYTECODE
+    mpi() { PYTHONPATH='${PACKAGE_PATH}' "$PY" -m flockstep.mpi "$@"; }
+    eval "$(mpi --env)"`;
+  const line = [...inDirectory(directory), 'bash', '-c', `${prelude}\n${script}`];
+  return { directory, ...(await start(context, line).ended) };
+};
+
+const printed = async (context: TestContext, script: string, files?: Texts): Promise<string[]> => {
+  const { status, stdout, stderr } = await shell(context, script, files);
+  assert.deepEqual({ status, stderr }, { status: 0, stderr: '' });
+  return stdout.trimEnd().split('\n');
+};
+
+describe('the start of flockstep.mpi', { concurrency: 2 }, () => {
+  test('a rank has its own numbers, and flockstep within it sees those of the master', async (context) => {
+    const show = `-c 'import json, os; print(json.dumps(dict(os.environ)))'`;
+    const script = `${STEP} SLURM_CPUS_PER_TASK=2 GOMAXPROCS=5 mpi --masters 1 -n 3 ${show}`;
+    const ranks = (await printed(context, script)).map((line) => JSON.parse(line) as Texts);
+    const last = ranks.find((each) => each['OMPI_COMM_WORLD_RANK'] === '2') ?? {};
+    for (const name of ['OMPI_COMM_WORLD_LOCAL_RANK', 'PMI_RANK', 'SLURM_PROCID', 'SLURM_LOCALID'])
+      assert.equal(last[name], '2', name);
+    for (const name of ['OMPI_COMM_WORLD_SIZE', 'PMI_SIZE', 'SLURM_NTASKS'])
+      assert.equal(last[name], '3', name);
+    for (const [name, value] of Object.entries(threadVariables(1, process.env, {})))
+      if (value === '1') assert.equal(last[name], name === 'GOMAXPROCS' ? '5' : '1', name);
+    const step = Object.fromEntries(STEP.split(' ').map((each) => each.split('='))) as Texts;
+    assert.deepEqual(placementOf(last), placementOf(step));
+    const underMpirun = outsideRank({ ...last, OMPI_COMM_WORLD_NODE_RANK: '2' });
+    assert.equal(underMpirun['OMPI_COMM_WORLD_RANK'], '2');
+    assert.equal(underMpirun['PMI_RANK'], undefined);
+  });
+
+  test('ranks follow the slots of the nodes, and masters divide what they share', async (context) => {
+    const program = `from flockstep.mpi._blocks import Blocks
+from flockstep.mpi._master import options, processors, slurm_step
+print([slurm_step.shares_of(options.Options([], ranks), [6, 2]) for ranks in (None, 4, 1)])
+blocks = Blocks(6, 3, [1, 4, 6])
+print([blocks.master_of(rank) for rank in range(6)])
+processors._limits_of_job = processors._limits_of_process = list
+sites = [processors.Site(host, list(range(12)), None) for host in "aba"]
+print(*map(tuple, processors.places_of(2, blocks, sites)))`;
+    assert.deepEqual(await printed(context, 'mpi rules.py', { 'rules.py': program }), [
+      '[[6, 2], [3, 1], [1]]',
+      '[0, 1, 1, 1, 2, 2]',
+      '(4, 6, 1, 3, 4) (5, 6, 2, 3, 4)',
+    ]);
+  });
+
+  test('any command that runs Python is a rank, and plain Python is a world of one', async (context) => {
+    const script = `"$PY" sum.py
+      mpirun --oversubscribe --bind-to none -np 3 "$PY" sum.py
+      mpi -n 2 twice
+      mpiexec -n 2 "$PY" closing.py
+      mpiexec -n 1 "$PY" nested.py
+      module() { echo "$WORD \${PWD##*/}"; }; export -f module
+      mpiexec -n 1 -x WORD=in -wdir bin bash -c module`;
+    const lines = await printed(context, script, {
+      'bin/twice': '#!/bin/sh\n"$PY" sum.py\n"$PY" -m mpi4py -rc threads=False sum.py\n',
+      'closing.py': 'import subprocess, sys; subprocess.run([sys.executable, "sum.py"])',
+      'nested.py': `${IMPORT}subprocess.run(["mpiexec", "-n", "4", "sum.py"])
+child = subprocess.run([sys.executable, "sum.py"], capture_output=True, text=True)
+print("a child of a rank cannot communicate" in child.stderr)`,
+    });
+    assert.deepEqual(lines, ['1', '3', '2', '2', '2', '4', 'True', 'in bin']);
+  });
+
+  test('an executed rank reports its exception, and keeps what C has printed', async (context) => {
+    const program = `${IMPORT}import ctypes
+comm.barrier()
+if comm.rank == 0: time.sleep(600)
+exec(sys.argv[1])`;
+    const script = `fail() { mpiexec -n 2 env "$PY" fails.py "$1"; echo " $?"; }
+      fail '1 / 0'
+      fail 'sys.excepthook = lambda *_: None; [].pop()'
+      fail 'ctypes.CDLL(None).printf(b"last"); comm.Abort(7)'`;
+    const { stdout, stderr } = await shell(context, script, { 'fails.py': program });
+    assert.equal(stdout, ' 1\n 1\nlast 7\n');
+    assert.match(stderr, /rank 1 on \S+ has failed: ZeroDivisionError.*has failed: IndexError/s);
+    assert.equal(stderr.split('Traceback').length, 2);
+  });
+
+  test("the user's files may have the names of standard modules", async (context) => {
+    const script = 'mpi -n 2 queue.py; "$PY" queue.py';
+    const files = {
+      'queue.py': `import token\n${SUM}import random\nassert token.mine and random.mine`,
+      'token.py': 'mine = True',
+      'random.py': 'mine = True',
+    };
+    assert.deepEqual(await printed(context, script, files), ['2', '1']);
+  });
+
+  test('what cannot work is refused in one line', async (context) => {
+    const refusals = [
+      ['mpiexec -n 1 sum.py : -n 1 sum.py', 2, /":"/],
+      ['mpiexec -host localhost,other.invalid sum.py', 2, /-host with the host other/],
+      ['mpi -n 100000 sum.py', 78, /100000 ranks cannot be started/],
+      [`mpi -n ${'9'.repeat(5000)} sum.py`, 2, /-n needs a whole number/],
+      ['cc -o solver solver.c && mpiexec -n 2 env ./solver', 2, /linked with a real MPI/],
+      [`${STEP} "$PY" sum.py`, 2, /2 tasks.*python -m flockstep\.mpi sum\.py/],
+      ['LSB_MCPU_HOSTS="a 1 b 1" mpiexec -n 1 true', 0, /uses only this host/],
+    ] as const;
+    const script = refusals.map(([line]) => `${line}; echo $?`).join('\n');
+    const files = { 'solver.c': 'void MPI_Init(void) {} int main(void) { MPI_Init(); }' };
+    const { stdout, stderr } = await shell(context, script, files);
+    assert.equal(stdout, refusals.map(([, status]) => `${status}\n`).join(''), stderr);
+    for (const [index, [, , said]] of refusals.entries())
+      assert.match(stderr.split('\n')[index] ?? '', said);
+  });
+
+  test('masters with other arguments refuse each other, in a private directory', async (context) => {
+    const script = `umask 0
+      for gain in 1 2; do (mpi --masters 2 --dir meet sum.py $gain; echo $?) & done; wait`;
+    const { directory, stdout, stderr } = await shell(context, script);
+    assert.equal(stdout, '2\n2\n', stderr);
+    assert.match(stderr, /runs 'sum\.py 1', and this one 'sum\.py 2'/);
+    assert.equal(statSync(join(directory, 'meet')).mode & 0o777, 0o700);
+  });
+
+  test('the id of a batch job does not name a launch', () => {
+    const pmi = { PMI_RANK: '0', PMI_SIZE: '2' };
+    const step = { SLURM_JOB_ID: '7', SLURM_STEP_ID: '0', SLURM_PROCID: '0', SLURM_NTASKS: '2' };
+    for (const [environment, isNamed] of [
+      [{ ...pmi, PBS_JOBID: '41' }, false],
+      [{ ...pmi, ...step }, false],
+      [{ ...pmi, ...step, PMI_JOBID: '7.0' }, true],
+      [step, true],
+    ] as const) {
+      const launched = placementOf(environment);
+      assert.ok(launched.kind === 'task');
+      assert.equal(isLaunchNamed(environment, launched.placement), isNamed);
+    }
+  });
+
+  test('--env works from a copy without execute bits, with any name', async (context) => {
+    const copy = join(temporaryDirectory(context), "it's a copy");
+    cpSync(PACKAGE_PATH, copy, { recursive: true });
+    const commands = join(copy, 'flockstep/mpi/_commands');
+    for (const name of ['mpiexec', 'mpirun']) chmodSync(join(commands, name), 0o644);
+    const script = `eval "$(XDG_CACHE_HOME=$PWD PYTHONPATH="${copy}" "$PY" -m flockstep.mpi --env)"
+      mpirun -n 1 -c 'import flockstep; print(flockstep.__file__)'`;
+    assert.deepEqual(await printed(context, script), [join(copy, 'flockstep/__init__.py')]);
+  });
+});
