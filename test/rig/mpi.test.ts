@@ -8,7 +8,10 @@ import { launchRig } from './launch.ts';
 
 const systems = new Set(['moosefs', 'bindfs-no-forwarding', ...inLongForm('nfs4.2')]);
 for (const spec of RIGS.filter(({ name }) => systems.has(name))) {
-  const end = spec.expected.kind === 'refused' ? 'start no rank' : 'give the output of one';
+  const end =
+    spec.expected.kind === 'refused'
+      ? 'start no rank'
+      : 'give the output of one, and write one file together';
   const skip = reasonToSkip(spec) || missingNumpy();
   test(`${spec.name}: two masters of an mpi4py program ${end}`, { skip }, async () => {
     const { status, record } = await launchRig(spec.name, 'mpi');

@@ -38,6 +38,5 @@ class _Null(Refusing):
         return type(other) is type(self)
 
 
-_NAMES = "Distgraphcomm File Graphcomm Grequest Intercomm Session Win"
+_NAMES = "Distgraphcomm Graphcomm Grequest Intercomm Session"
 CLASSES = {name: type(name, (_Null,), {}) for name in _NAMES.split()}
-NULL_HANDLES = {f"{name.upper()}_NULL": CLASSES[name]() for name in ("File", "Win")}

@@ -43,10 +43,12 @@ _EXPORTED = {
 _LAZY = {
     "addresses": "Aint_add Aint_diff Get_address",
     "cartesian": "Cartcomm Compute_dims",
+    "files.file": "File FILE_NULL",
     "info": "Info INFO_ENV INFO_NULL",
     "memory": "Alloc_mem Free_mem buffer memory",
     "neighbors": "Topocomm",
     "persistent": "Prequest",
+    "windows.win": "Win WIN_NULL",
 }
 _MODULE_OF = {name: module for module, names in _LAZY.items() for name in names.split()}
 _NAMES: dict[str, _Any] = {
@@ -54,7 +56,6 @@ _NAMES: dict[str, _Any] = {
     **_datatypes.DATATYPES,
     **_operations.OPERATIONS,
     **_refused.CLASSES,
-    **_refused.NULL_HANDLES,
     "Exception": _errors.MpiError,
     "REQUEST_NULL": _requests.Request(),
 }

@@ -1,0 +1,1 @@
+"""Parallel input and output: `MPI.File`."""

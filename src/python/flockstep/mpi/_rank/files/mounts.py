@@ -1,0 +1,23 @@
+"""Finds out whether the locks of a file also exclude the other hosts that can write to it."""
+from __future__ import annotations
+
+import os
+
+_ALWAYS = ("btrfs", "ceph", "ext3", "ext4", "gpfs", "overlay", "tmpfs", "xfs", "zfs")
+_WITH_OPTION = {"lustre": "flock", "nfs": "local_lock=none", "nfs4": "local_lock=none"}
+
+
+def has_global_locks(descriptor: int) -> bool:
+    """False if that is unknown, as with any FUSE mount."""
+    device = os.fstat(descriptor).st_dev
+    try:
+        with open("/proc/self/mountinfo", errors="replace") as table:
+            lines = table.read().splitlines()
+    except OSError:
+        return False
+    for line in lines:
+        fields = line.split(" ")
+        if fields[2] == f"{os.major(device)}:{os.minor(device)}":
+            kind, _, options = fields[fields.index("-") + 1:][:3]
+            return kind in _ALWAYS or _WITH_OPTION.get(kind) in options.split(",")
+    return False

@@ -1,0 +1,105 @@
+"""The thread that executes other ranks' calls on this rank's windows, while it has any."""
+from __future__ import annotations
+
+import os
+import pickle
+import signal
+import struct
+import threading
+from collections.abc import Sequence
+
+from ..._notices import Finalizes
+from ..constants import ANY_SOURCE, ANY_TAG
+from ..context import Context
+from ..matching import Message, Operation, Receive
+from ..world import world
+from .target import Call, Target
+
+_SERVER_CONTEXT = 6
+# The window's context, and the length of the pickled method and arguments. The data follow these.
+_HEADER = struct.Struct("<QQ")
+
+
+def send_call(
+    context: Context, rank: int, method: str, call: Call, arguments: Sequence[object]
+) -> None:
+    pickled = pickle.dumps((method, arguments))
+    body = b"".join([_HEADER.pack(context.number, len(pickled)), pickled, call.data])
+    world.engine().send([context.members[rank]], _SERVER_CONTEXT, call.origin, call.tag, body)
+
+
+class _Server:
+    def __init__(self) -> None:
+        self._targets: dict[int, Target] = {}
+        self._thread: threading.Thread | None = None
+        self._changing = threading.RLock()
+
+    def add(self, target: Target) -> None:
+        with self._changing:
+            self._targets[target.context.number] = target
+            if self._thread is None:
+                self._start()
+
+    def remove(self, target: Target) -> None:
+        with self._changing:
+            self._targets.pop(target.context.number, None)
+            if not self._targets:
+                self._stop()
+
+    def _start(self) -> None:
+        self._engine = world.engine()
+        self._thread = threading.Thread(target=self._serve, name="MPI windows", daemon=True)
+        # The thread inherits this mask, so signals still interrupt the program's own calls.
+        blocked = signal.pthread_sigmask(signal.SIG_BLOCK, signal.valid_signals())
+        try:
+            self._thread.start()
+        finally:
+            signal.pthread_sigmask(signal.SIG_SETMASK, blocked)
+        world.before_exit = self._serve_until_all_end
+
+    def _stop(self) -> None:
+        thread, self._thread = self._thread, None
+        if thread is not None:
+            world.before_exit = None
+            self._engine.send([world.rank], _SERVER_CONTEXT, 0, 0, b"")
+            thread.join()
+
+    def _serve_until_all_end(self) -> None:
+        """The program has ended without freeing a window, which other ranks may still use."""
+        if not world.is_finalized:
+            self._engine.pipe.tell(Finalizes())
+            awaited = Operation(awaited="the other ranks, because a window or file is still open")
+            self._engine.wait_until(lambda: self._engine.finalization.is_done, [awaited])
+        self._stop()
+
+    def _serve(self) -> None:
+        self._engine.mark_server_thread()
+        try:
+            while self._execute(self._receive()):
+                pass
+        except Exception as error:
+            world.report_failure(1, f"has failed to serve a window: {str(error) or repr(error)}")
+            os._exit(1)
+
+    def _receive(self) -> Message:
+        receive = Receive(_SERVER_CONTEXT, ANY_SOURCE, ANY_TAG, ANY_SOURCE)
+        self._engine.wait(self._engine.post(receive))
+        assert receive.message is not None
+        return receive.message
+
+    def _execute(self, message: Message) -> bool:
+        """Returns False for the empty message that stops the thread."""
+        body = message.data
+        if not body:
+            return False
+        number, length = _HEADER.unpack_from(body)
+        end = _HEADER.size + length
+        method, arguments = pickle.loads(body[_HEADER.size:end])
+        target = self._targets.get(number)
+        # No origin waits for an unlock, so one may arrive after its window was freed.
+        if target is not None:
+            target.execute(method, Call(message.source, message.tag, body[end:]), arguments)
+        return True
+
+
+server = _Server()
