@@ -13,6 +13,7 @@ import numpy as np
 from mpi4py import MPI
 
 import random_datatypes
+import random_windows
 
 TAGS = (0, 1, 5, 32767)
 TYPES = ("i1", "u2", "i4", "i8", "f4", "f8", "c16")
@@ -33,7 +34,8 @@ class Program:
 
     def run(self):
         steps = [self.messages] * 4 + [self.objects, self.vectors, self.reductions, self.derive]
-        steps += [functools.partial(step, self) for step in random_datatypes.STEPS]
+        for module in (random_datatypes, random_windows):
+            steps += [functools.partial(step, self) for step in module.STEPS]
         for _ in range(STEPS):
             step, comm = self.random.choice(steps), self.random.choice(self.comms)
             # The ranks of one communicator draw alike, and leave the common numbers alone.

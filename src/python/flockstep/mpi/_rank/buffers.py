@@ -114,8 +114,9 @@ class _Form:
             self.counts, self.displacements = numbers[0]
         else:
             self.counts, self.displacements = [*numbers, None, None][:2]
-        self.memory = bytes_of(self.exporter, is_written)
-        self.datatype = _inferred(self.exporter) if named is None else _datatype_of(named)
+        view = _view_of(self.exporter)
+        self.memory = _flattened(self.exporter, view, is_written)
+        self.datatype = _inferred(view) if named is None else _datatype_of(named)
         self.extent = self.datatype.extent
 
     def part(self, displacement: int, count: int) -> Buffer:
@@ -124,7 +125,24 @@ class _Form:
             raise ValueError(f"message: negative displacement {displacement}")
         return Buffer(self.exporter, self.memory, displacement * self.extent, count, self.datatype)
 
+    def first_of(self, blocks: int) -> tuple[int, int]:
+        """The displacement and the count of the first of so many equal parts."""
+        start = 0 if self.displacements is None else integer_of(self.displacements)
+        if start * self.extent > len(self.memory):
+            raise ValueError(f"message: displacement {start} out of bounds")
+        if self.counts is not None:
+            return start, integer_of(self.counts)
+        count, rest = divmod(self.values_from(start), blocks or 1)
+        if rest != 0:
+            raise ValueError(
+                f"message: cannot infer count, number of entries {self.values_from(start)} is not "
+                f"a multiple of required number of blocks {blocks}"
+            )
+        return start, count
+
     def values_from(self, displacement: int) -> int:
+        if self.exporter is BOTTOM and not self.datatype.is_predefined:
+            raise ValueError("message: cannot infer count with BOTTOM")
         if not self.memory:
             return 0
         if self.extent <= 0 or len(self.memory) % self.extent != 0:
@@ -141,23 +159,14 @@ def is_in_place(given: object) -> bool:
 
 
 def buffer_of(given: object, is_written: bool = False) -> Buffer:
-    return blocks_of(given, 1, is_written)[0]
+    form = _Form(given, is_written, (list, tuple))
+    return form.part(*form.first_of(1))
 
 
 def blocks_of(given: object, blocks: int, is_written: bool = False) -> list[Buffer]:
     """Equal parts, one for each rank. A count is that of one part."""
     form = _Form(given, is_written, (list, tuple))
-    start, count = integer_of(form.displacements or 0), form.counts
-    if start != 0 and start * form.extent > len(form.memory):
-        raise ValueError(f"message: displacement {start} out of bounds")
-    if count is None:
-        count, rest = divmod(form.values_from(start), blocks or 1)
-        if rest != 0:
-            raise ValueError(
-                f"message: cannot infer count, number of entries {form.values_from(start)} is not "
-                f"a multiple of required number of blocks {blocks}"
-            )
-    count = integer_of(count)
+    start, count = form.first_of(blocks)
     return [form.part(start + block * count, count) for block in range(blocks)]
 
 
@@ -219,9 +228,10 @@ def _is_sequence(value: object) -> bool:
 
 
 def bytes_of(exporter: Any, is_written: bool = False) -> memoryview:
-    if exporter is None or exporter is BOTTOM:
-        return memoryview(bytearray())
-    view = _view_of(exporter)
+    return _flattened(exporter, _view_of(exporter), is_written)
+
+
+def _flattened(exporter: Any, view: memoryview, is_written: bool) -> memoryview:
     if is_written and view.readonly:
         raise LayoutError("the buffer is read-only")
     if not view.contiguous:
@@ -237,6 +247,8 @@ def bytes_of(exporter: Any, is_written: bool = False) -> memoryview:
 
 
 def _view_of(exporter: Any) -> memoryview:
+    if exporter is None or exporter is BOTTOM:
+        return memoryview(bytearray())
     if exporter is IN_PLACE:
         raise MpiError(ERR_BUFFER, "IN_PLACE is not allowed here")
     try:
@@ -259,10 +271,7 @@ def _view_of(exporter: Any) -> memoryview:
     return view
 
 
-def _inferred(exporter: object) -> Datatype:
-    if exporter is None or exporter is BOTTOM:
-        return BYTE
-    view = _view_of(exporter)
+def _inferred(view: memoryview) -> Datatype:
     datatype = BY_CODE.get(view.format.lstrip(_NATIVE_ORDER))
     if datatype is None or datatype.extent != view.itemsize:
         raise ValueError(f"message: cannot infer a datatype from the format {view.format!r}")

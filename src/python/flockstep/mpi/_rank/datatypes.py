@@ -45,7 +45,7 @@ _NAMES_BY_CODE = {
     "gi": "LONG_DOUBLE_INT",
 }
 # The optional datatypes of Fortran are null where an implementation lacks them.
-_NULL_NAMES = "DATATYPE_NULL INTEGER16 REAL2 REAL16 COMPLEX4 COMPLEX32"
+_NULL_NAMES = "DATATYPE_NULL INTEGER16 LOGICAL16 REAL2 REAL16 COMPLEX4 COMPLEX32"
 # `long` and `long long` are the same where they have the same size.
 _SAME_CODES = str.maketrans("lL", "qQ" if struct.calcsize("l") == 8 else "lL")
 
@@ -229,6 +229,7 @@ BYTE = DATATYPES["BYTE"]
 BY_CODE.update({f"Z{code.lower()}": BY_CODE[code] for code in "FDG"})
 BY_CODE.update(dict.fromkeys(("c", "s", "1s", "S", "S1"), DATATYPES["CHAR"]))
 BY_CODE.update(dict.fromkeys(("u", "w", "1w", "U", "U1"), DATATYPES["WCHAR"]))
+BY_CODE.update(dict.fromkeys("PN", BY_CODE["L"]))
 BY_CODE.update({"p": DATATYPES["AINT"], "n": DATATYPES["AINT"], "b1": BY_CODE["?"]})
 BY_CODE.update(
     {

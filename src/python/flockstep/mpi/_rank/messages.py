@@ -48,7 +48,13 @@ class Message(Refusing):
         return self._arrived is not None
 
     def __eq__(self, other: object) -> bool:
-        return isinstance(other, Message) and self._arrived is other._arrived
+        if not isinstance(other, Message):
+            return NotImplemented
+        return self._arrived is other._arrived
+
+    def free(self) -> None:
+        if self is not MESSAGE_NO_PROC:
+            self._arrived = None
 
     @staticmethod
     def Probe(comm: Messages, *wanted: Any, **named: Any) -> Message:

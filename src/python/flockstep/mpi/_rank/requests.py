@@ -42,7 +42,7 @@ class Request(Refusing):
 
     def __eq__(self, other: object) -> bool:
         if not isinstance(other, Request):
-            return False
+            return NotImplemented
         return (self._start or self._operation) is (other._start or other._operation)
 
     def Cancel(self) -> None:
