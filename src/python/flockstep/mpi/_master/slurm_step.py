@@ -21,9 +21,11 @@ from collections.abc import Sequence
 
 from ..._flockstep_error import FlockstepError
 from .._shell import MPIEXEC
-from .allocation import count_in, short_name, slurm_slots, text_or_empty
+from .allocation import short_name, slurm_slots
+from .children import WARNING_SIGNALS
 from .options import Options, usage_error
 from .placement import is_part_of_other_work
+from .supervisor import STOP_SIGNALS
 
 # It tells `mpiexec` that it is a task of this step.
 _STEP_VARIABLE = "FLOCKSTEP_MPI_STEP"
@@ -32,7 +34,6 @@ _OF_RANKS = (
     "SLURM_CPUS_PER_TASK", "SRUN_CPUS_PER_TASK", "SLURM_TRES_PER_TASK", "SLURM_GPUS_PER_TASK",
     "SLURM_NTASKS_PER_", "SLURM_DISTRIBUTION", "SLURM_CPU_BIND", "SLURM_EXACT", "SLURM_EXCLUSIVE",
 )
-_STOP_SIGNALS = (signal.SIGHUP, signal.SIGINT, signal.SIGTERM)
 
 
 def take_step(options: Options) -> None:
@@ -108,12 +109,12 @@ class _Step:
                 print(f"flockstep: srun has failed: {error.strerror}", file=sys.stderr)
             finally:
                 os._exit(0)
-        wanted = (*_STOP_SIGNALS, signal.SIGUSR1, signal.SIGUSR2)
-        numbers = [number for number in wanted if signal.getsignal(number) != signal.SIG_IGN]
-        signal.pthread_sigmask(signal.SIG_BLOCK, numbers)
+        # Slurm's own signals are passed on too, because `scancel --full` reaches only this node.
+        for number in (*STOP_SIGNALS, *WARNING_SIGNALS):
+            if signal.getsignal(number) != signal.SIG_IGN:
+                signal.signal(number, lambda received, _: os.write(signals_out, bytes([received])))
         os.close(status_out)
         os.wait()
-        threading.Thread(target=_collect_signals, args=(numbers, signals_out), daemon=True).start()
         return (os.read(status_in, 1) or b"\1")[0]
 
     def _supervise(self, command: list[str], signals: int) -> int:
@@ -140,7 +141,7 @@ class _Step:
             if name == self._name:
                 subprocess.run(["scancel", f"--signal={number:d}", step], env=_without_defaults())
                 return
-        if number in _STOP_SIGNALS:
+        if number in STOP_SIGNALS:
             self._stopped_by = number
         srun.send_signal(number)
 
@@ -156,13 +157,3 @@ def _without_defaults() -> dict[str, str]:
     """The user's defaults for these commands could hide the step, or ask for a confirmation."""
     prefixes = ("SQUEUE_", "SCANCEL_")
     return {name: value for name, value in os.environ.items() if not name.startswith(prefixes)}
-
-
-def _collect_signals(numbers: Sequence[int], signals: int) -> None:
-    """What Slurm sends to a child of the batch script, it also sends to the step."""
-    has_replaced_script = count_in("SLURM_TASK_PID") == os.getpid()
-    while True:
-        received = signal.sigwaitinfo(numbers)
-        is_from_slurm = text_or_empty(f"/proc/{received.si_pid}/comm") == "slurmstepd\n"
-        if has_replaced_script or not is_from_slurm:
-            os.write(signals, bytes([received.si_signo]))
