@@ -22,11 +22,14 @@ const parse = (text: string): Module => ({
   code: text.replace(DOCSTRING, '').replaceAll(IMPORT, '').trim(),
 });
 
+/** For example `../a/b` for `..a.b`. */
+const pathOf = (module: string): string => module.replaceAll(/\b\./g, '/').replace(/^\.+/, '$&/');
+
 /** Adds a module after those that it imports. */
 const collect = (path: string, modules: Map<string, Module>): Module => {
   const module = modules.get(path) ?? parse(readFileSync(`${path}.py`, 'utf8'));
   for (const { from } of module.imports)
-    if (from.startsWith('.')) collect(join(dirname(path), from.replace(/^\.+/, '$&/')), modules);
+    if (from.startsWith('.')) collect(join(dirname(path), pathOf(from)), modules);
   modules.set(path, module);
   return module;
 };

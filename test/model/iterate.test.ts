@@ -201,6 +201,34 @@ test('with an interval, survivors lose no round, and the last state is stored', 
     trial.assertWhole([outcome, await trial.run(await restart(trial))]);
   }));
 
+test('a member that is alone writes a state only when it is due, or when another joins', () =>
+  withTrial({ masters: 1, bytes: FILE, options: { storeIntervalMs: 1e6 } }, async (trial) => {
+    let late: Promise<Outcome> | undefined;
+    trial.onStep = async (_member, round) => {
+      if (round !== 3 || late !== undefined) return;
+      assert.deepEqual(trial.files('.value'), []);
+      const joined = trial.cluster.add();
+      late = joined.then((member) => trial.run(member));
+      await joined;
+    };
+    trial.assertWhole([...(await trial.runAll()), await (late ?? assert.fail())]);
+    const longer = await trial.run(await restart(trial), upTo(7));
+    trial.assertWhole([longer, await trial.run(await restart(trial), upTo(7))], 7);
+  }));
+
+test('a member that joins and begins a collective learns that the others are in iterate', () =>
+  withTrial({ masters: 1 }, async (trial) => {
+    let refused: Promise<unknown> | undefined;
+    trial.onStep = async (_member, round) => {
+      if (round !== 2 || refused !== undefined) return;
+      const late = await trial.cluster.add();
+      const expected = { code: 'E_EXCHANGE', message: /already in iterate/ };
+      refused = assert.rejects(late.broadcast(null), expected).finally(() => late.kill());
+    };
+    trial.assertWhole(await trial.runAll());
+    await refused;
+  }));
+
 for (const suffix of ['.json', '.value'] as const) {
   test(`after damage to the newest ${suffix} file, the state before is taken with a notice`, () =>
     withTrial({ masters: 1, bytes: FILE }, async (trial) => {
@@ -208,7 +236,10 @@ for (const suffix of ['.json', '.value'] as const) {
       damage(trial, trial.files(suffix).at(-1));
       trial.assertWhole([await trial.run(await restart(trial))]);
       assert.deepEqual(trial.begun.map(({ length }) => length + 1).join(''), '12344');
-      assert.match(trial.notices.join(), /is damaged/);
+      assert.match(
+        trial.notices.join(),
+        suffix === '.json' ? /is damaged/ : /round 4 is damaged.* the state of round 3$/,
+      );
     }));
 
   test(`damage to all ${suffix} files is an error`, () =>

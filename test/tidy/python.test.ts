@@ -16,8 +16,8 @@ test('the single file agrees with the package’s master (npm run generate:docs)
   assert.equal(readFileSync(join(projectRoot, SINGLE), 'utf8'), joined);
 });
 
-test('the member and the inference import no other subpackage, and the executor no member', () => {
-  const allowed = { _member: [], _inference: [], _executor: ['_inference'] };
+test('the member and the executor import only the inference, which imports no subpackage', () => {
+  const allowed = { _member: ['_inference'], _inference: [], _executor: ['_inference'] };
   for (const [name, others] of Object.entries(allowed)) {
     const folder = join(projectRoot, PACKAGE, name);
     const imported = readdirSync(folder)

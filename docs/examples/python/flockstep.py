@@ -16,22 +16,31 @@ import array
 import atexit
 import base64
 import builtins
+import collections
 import contextlib
 import copy
+import copyreg
 import decimal
 import dis
+import enum
 import errno
 import functools
 import glob
 import hashlib
 import importlib
+import importlib.util
+import inspect
 import io
 import itertools
 import json
+import logging
 import math
+import numbers
 import operator
 import os
+import pickle
 import queue
+import random
 import re
 import subprocess
 import sys
@@ -39,6 +48,7 @@ import threading
 import time
 import traceback
 import types
+import typing
 import warnings
 from typing import (
     Any, Callable, Dict, Iterable, Iterator, Mapping, NamedTuple, NoReturn, Sequence, TypeVar, Union
@@ -162,6 +172,9 @@ class Parts:
             kind = {"class": "bytearray"} if isinstance(value, bytearray) else {}
             self._mark_bytes(len(value), type="bytes", **kind)
             self._arrays.append(memoryview(value))
+        elif isinstance(value, pickle.PickleBuffer):
+            self._mark_bytes(value.raw().nbytes, type="bytes", **{"class": "bytearray"})
+            self._arrays.append(value.raw())
         elif isinstance(value, array.array):
             self._visit_array(value)
         elif self._numpy and isinstance(value, (self._numpy.ndarray, self._numpy.generic)):
@@ -778,17 +791,22 @@ class Transfer:
         wrapper: str | None = None,
     ) -> Json:
         """The fields of a request that carry a value. It may write a file."""
+        return self.fields_of_parts(name, Parts(value, wrapper), bytes_max)
+
+    def fields_of_parts(self, name: str, parts: Parts, bytes_max: int = _INLINE_BYTES_MAX) -> Json:
         self._lines.check_process()
-        parts = Parts(value, wrapper)
         needs_object = name in ("arguments", "result")
-        if parts.is_exact_json(bytes_max) and (isinstance(value, dict) or not needs_object):
+        if parts.is_exact_json(bytes_max) and (isinstance(parts.json, dict) or not needs_object):
             return {name: parts.json}
-        chunks = parts.packed()
+        return {name: {} if needs_object else None, "packed": self.carry(parts.packed(), bytes_max)}
+
+    def carry(
+        self, chunks: Sequence[bytes | memoryview], bytes_max: int = _INLINE_BYTES_MAX
+    ) -> Json:
+        """The field `packed` of a request."""
         if sum(map(len, chunks)) <= bytes_max:
-            packed = {"base64": base64.b64encode(b"".join(chunks)).decode()}
-        else:
-            packed = self._write(chunks)
-        return {name: {} if needs_object else None, "packed": packed}
+            return {"base64": base64.b64encode(b"".join(chunks)).decode()}
+        return self._write(chunks)
 
     def shares(self, values: Sequence[object]) -> list[Json]:
         shares: list[Json] = []
@@ -1121,6 +1139,69 @@ def base64_of(content: bytes | str) -> str:
     return base64.b64encode(data).decode()
 
 
+# --- The lines on standard error by which an executor says that a result may be wrong.
+
+CAUSES_SHOWN = 3
+# An executor may stay open for hours, so the count is also printed once it has stopped growing.
+QUIET_SECONDS = 3
+
+
+def print_notice(text: str) -> None:
+    shown = "".join(each if each.isprintable() else ascii(each)[1:-1] for each in text)
+    with contextlib.suppress(OSError, ValueError):
+        print(f"flockstep: {shown}", file=sys.stderr, flush=True)
+
+
+class Notices:
+    def __init__(self) -> None:
+        self._lock = threading.RLock()
+        self._said: set[str] = set()
+        self._outdated = 0
+        self._causes: dict[str, None] = {}
+        self._timer: threading.Timer | None = None
+
+    def say(self, text: str, once_for: str = "") -> None:
+        if (key := once_for or text) not in self._said:
+            self._said.add(key)
+            print_notice(text)
+
+    def count_outdated(self, causes: list[str]) -> None:
+        with self._lock:
+            self._outdated += 1
+            self._causes.update(dict.fromkeys(causes))
+            if self._timer is None:
+                self._flush_when_quiet()
+
+    def _flush_when_quiet(self, counted: int = 0) -> None:
+        with self._lock:
+            if self._outdated in (0, counted):
+                return self.flush()
+            self._timer = threading.Timer(QUIET_SECONDS, self._flush_when_quiet, [self._outdated])
+            self._timer.daemon = True
+            # Python starts no thread while it exits. The executor's end prints the line then.
+            with contextlib.suppress(RuntimeError):
+                self._timer.start()
+
+    def flush(self) -> None:
+        with self._lock:
+            if self._timer is not None:
+                self._timer.cancel()
+                print_notice(outdated_text(self._outdated, list(self._causes)))
+            self._outdated, self._causes, self._timer = 0, {}, None
+
+
+def outdated_text(count: int, causes: list[str]) -> str:
+    if len(causes) > CAUSES_SHOWN:
+        causes = [*causes[:CAUSES_SHOWN], f"{len(causes) - CAUSES_SHOWN} more"]
+    *others, last = causes
+    changed = f"{', '.join(others)} and {last} have" if others else f"{last} has"
+    results, calls = ("result is", "that call") if count == 1 else ("results are", "those calls")
+    return (
+        f"{count} {results} outdated, because {changed} changed; "
+        f'rerun="changed" runs {calls} again'
+    )
+
+
 # --- Messages from one member to another.
 
 _BASE64_BYTES_MAX = 24 * 1024
@@ -1201,10 +1282,1091 @@ class Communicator(Messages):
         self.rank, self.size, self.members = place.rank, place.size, place.members
 
 
-# --- The client's side of `Master.iterate`. The agent has the rules, and gives instructions.
+# --- Tells the user's code from that of Python, of installed packages and of this package.
+
+# In the single file, which lies among the user's own, this is the path of that file.
+PACKAGE_FOLDER = __file__.removesuffix("_user_code.py")
+STANDARD_FOLDER = os.path.dirname(os.__file__) + os.sep
+# Code that mentions one of these may use any module.
+IMPORTING = frozenset({"import_module", "__import__"})
+
+
+def is_installed(path: str) -> bool:
+    return "/site-packages/" in path or "/dist-packages/" in path
+
+
+def is_library(path: str) -> bool:
+    return is_installed(path) or path.startswith((STANDARD_FOLDER, PACKAGE_FOLDER, "<frozen "))
+
+
+def variables_of(module: object) -> dict[str, object]:
+    """Unlike `vars`, this does not make a lazily loaded module load itself."""
+    if not issubclass(type(module), types.ModuleType):
+        return {}
+    variables: dict[str, object] = object.__getattribute__(module, "__dict__")
+    return variables
+
+
+def file_of(module: str) -> str | None:
+    path = variables_of(sys.modules.get(module)).get("__file__")
+    return path if isinstance(path, str) else None
+
+
+def is_own_module(module: str) -> bool:
+    path = file_of(module)
+    return module == "__main__" or (path is not None and not is_library(path))
+
+
+def calling_frames() -> list[types.FrameType]:
+    """The frames between the code of this package that asks, and that which has called them."""
+    frames = []
+    frame: types.FrameType | None = sys._getframe()
+    while frame is not None:
+        if not frame.f_code.co_filename.startswith(PACKAGE_FOLDER):
+            frames.append(frame)
+        elif frames:
+            break
+        frame = frame.f_back
+    return frames
+
+
+def imports_library(frames: list[types.FrameType]) -> bool:
+    """Whether the innermost module that is being imported is not the user's."""
+    modules = (frame.f_code for frame in frames if frame.f_code.co_name == "<module>")
+    return next((is_library(code.co_filename) for code in modules), False)
+
+
+def absolute(module: str, package: str | None) -> str:
+    try:
+        return importlib.util.resolve_name(module, package)
+    except ImportError:
+        return ""
+
+
+# --- Finds the names under which pickles and fingerprints refer to values.
+
+CachedFunction: Any = type(functools.lru_cache(len))
+DEFINITIONS = (type, types.FunctionType, CachedFunction)
+METHODS = (types.MethodType, types.BuiltinMethodType)
+# Their functions are methods of one generator. A copy of it would repeat in every worker.
+RANDOM_MODULES = ("random", "numpy.random")
+# Those generators, which objects such as the distributions of scipy hold too.
+GLOBAL_GENERATORS = {"Random": ("random", "_inst"), "RandomState": ("numpy.random.mtrand", "_rand")}
+
+
+def look_up(module: str, name: str) -> Any:
+    __import__(module)
+    return functools.reduce(getattr, name.split("."), sys.modules[module])
+
+
+def module_of(definition: Any) -> str | None:
+    """The module in which a function or class is found under its own name, if there is one."""
+    module: str = definition.__module__
+    try:
+        is_found = module in sys.modules and look_up(module, definition.__qualname__) is definition
+    except AttributeError:
+        return None
+    return module if is_found else None
+
+
+def random_module_of(method: Any) -> str | None:
+    for module in RANDOM_MODULES:
+        if getattr(sys.modules.get(module), getattr(method, "__name__", ""), None) is method:
+            return module
+    return None
+
+
+def global_generator_of(value: object) -> tuple[str, str] | None:
+    place = GLOBAL_GENERATORS.get(type(value).__name__)
+    return place if place and getattr(sys.modules.get(place[0]), place[1], None) is value else None
+
+
+def is_own_generator(value: object) -> bool:
+    kind = type(value)
+    is_numpy = kind.__name__ in ("Generator", "RandomState") and kind.__module__.startswith("numpy")
+    return (is_numpy or kind is random.Random) and global_generator_of(value) is None
+
+
+def has_identity(value: object) -> bool:
+    """False if a copy is as good as the value, or if pickle names the value anyway."""
+    kind = type(value)
+    if value is None or issubclass(kind, (*DEFINITIONS, types.ModuleType, logging.Logger)):
+        return False
+    return kind.__hash__ in (None, object.__hash__) and not hasattr(kind, "__get__")
+
+
+def exporter_of(name: str, value: object) -> str | None:
+    """The first module from which the script can have imported the value under this name."""
+    for key, module in list(sys.modules.items()):
+        variables = variables_of(module)
+        if variables.get(name) is value and variables.get("__spec__") is not None:
+            if key not in ("__main__", "__mp_main__", "builtins"):
+                return key
+    return None
+
+
+def replaces_namesake(value: Any) -> bool:
+    """Whether a function of the script has the name of a module's, as after `functools.wraps`."""
+    is_of_script = isinstance(value, types.FunctionType) and value.__globals__ is main_variables()
+    return is_of_script and module_of(value) not in (None, "__main__")
+
+
+def main_variables() -> dict[str, Any]:
+    return vars(sys.modules["__main__"])
+
+
+def with_cache(function: Any, parameters: dict[str, Any]) -> Any:
+    return functools.lru_cache(**parameters)(function)
+
+
+# --- Digests that recognise a call in a later run.
+
+ENVIRONMENT_NAMES = frozenset({"environ", "getenv"})
+ATOMS = frozenset({type(None), bool, float, complex})
+# Python fills these in by itself, some only on first use, or with addresses and line numbers.
+INCIDENTAL = frozenset(
+    {
+        "__annotate_func__", "__annotations__", "__annotations_cache__", "__dict__", "__doc__",
+        "__firstlineno__", "__slotnames__", "__static_attributes__", "__weakref__", "_abc_impl",
+        "_value2member_map_",
+    }
+)
+CODE_FIELDS = (
+    "co_code", "co_consts", "co_names", "co_varnames", "co_freevars", "co_cellvars", "co_flags",
+    "co_argcount", "co_posonlyargcount", "co_kwonlyargcount", "co_exceptiontable",
+)
+
+
+def combine(kind: str, parts: Iterable[bytes]) -> bytes:
+    """Each part ends itself, so no two lists of parts give the same bytes."""
+    return b"#" + hashlib.sha256(kind.encode() + b"\0" + b"".join(parts)).digest()
+
+
+@functools.lru_cache(maxsize=4096)
+def names_in(code: types.CodeType) -> tuple[frozenset[str], frozenset[str]]:
+    """The globals that the code or its nested functions use, and the modules that they import."""
+    variables: set[str] = set()
+    modules: set[str] = set()
+    steps = [each for each in dis.get_instructions(code) if each.opname != "EXTENDED_ARG"]
+    for at, step in enumerate(steps):
+        if step.opname in ("LOAD_GLOBAL", "LOAD_NAME", "STORE_GLOBAL"):
+            variables.add(step.argval)
+        elif step.opname == "IMPORT_NAME":
+            level, members = steps[at - 2].argval, steps[at - 1].argval
+            prefix = "." * level + (f"{step.argval}." if step.argval else "")
+            modules.update(prefix + member for member in members or ["*"])
+    for constant in code.co_consts:
+        if isinstance(constant, types.CodeType):
+            variables.update(names_in(constant)[0])
+            modules.update(names_in(constant)[1])
+    return frozenset(variables), frozenset(modules)
+
+
+@functools.lru_cache(maxsize=4096)
+def mentioned_in(code: types.CodeType) -> frozenset[str]:
+    """The globals, attributes and texts by which the code can reach a variable of a module."""
+    names = set(code.co_names)
+    for constant in code.co_consts:
+        if isinstance(constant, types.CodeType):
+            names |= mentioned_in(constant)
+        elif isinstance(constant, str) and constant.isidentifier():
+            names.add(constant)
+    return frozenset(names)
+
+
+def is_copied(module: str | None) -> bool:
+    """Whether cloudpickle sends the module's definitions, instead of their names."""
+    cloudpickle = sys.modules.get("cloudpickle")
+    copied = ["__main__", *(cloudpickle.list_registry_pickle_by_value() if cloudpickle else ())]
+    return module is None or any(f"{module}.".startswith(f"{name}.") for name in copied)
+
+
+def copied_variables(module: types.ModuleType) -> list[tuple[str, object]]:
+    """cloudpickle also copies a module that was loaded from a path without an import."""
+    name = module.__name__
+    if name == "__main__" or (name in sys.modules and not is_copied(name)):
+        return []
+    return sorted(item for item in vars(module).items() if not item[0].startswith("__"))
+
+
+def stable_parts(value: Any) -> tuple[object, ...] | None:
+    """Replaces the pickled state of a library's object that has a random id or an address in it."""
+    module = str(type(value).__module__)
+    if module.startswith("numba.core.types."):
+        return module, str(value)
+    if module.startswith("numba.") and hasattr(value, "_reduce_states"):
+        return module, {**value._reduce_states(), "uuid": None}
+    if module.startswith("torch") and type(value).__name__ in ("Tensor", "Parameter"):
+        with contextlib.suppress(TypeError, RuntimeError):  # numpy lacks some kinds of tensor.
+            return module, str(value.device), value.requires_grad, value.detach().cpu().numpy()
+    return global_generator_of(value)
+
+
+class Global(NamedTuple):
+    name: str
+    value: object
+
+
+class Fingerprint:
+    """Digests values, and collects the definitions and modules that they depend on."""
+
+    def __init__(self, by_code: frozenset[int] = frozenset()) -> None:
+        """The definitions with the ids `by_code` enter digests as lambdas do."""
+        self._by_code = by_code
+        self._namesakes: frozenset[int] = frozenset()
+        self._accessors: set[int] = set()
+        self.definitions: dict[int, Any] = {}
+        self.modules: set[str] = set()
+        self.names: set[str] = set()
+        # The globals that are random generators of the script.
+        self.generators: set[str] = set()
+        # These two let a notice name what has changed.
+        self.code_digests: dict[str, bytes] = {}
+        self.variable_digests: dict[str, bytes] = {}
+        # Holds each value too, because the id of a freed object is used again.
+        self._known: dict[int, tuple[bytes, object]] = {}
+
+    def of(self, value: Any) -> bytes:
+        kind = type(value)
+        if kind is int:
+            return b"i%x;" % value
+        if kind in ATOMS:
+            return b"a%r;" % value
+        if kind is str:
+            text = value.encode("utf-8", "surrogatepass")
+            return b"s%d:%b" % (len(text), text)
+        if kind is bytes or kind is bytearray:
+            return combine(kind.__name__, [hashlib.sha256(value).digest()])
+        if kind is tuple:
+            return combine("tuple", map(self.of, value))
+        if kind is Global:
+            return self._of_global(*value)
+        if id(value) not in self._known:
+            # A cycle that leads back to the value finds this number.
+            self._known[id(value)] = (b"^%d;" % len(self._known), value)
+            self._known[id(value)] = (self._of_object(value), value)
+        return self._known[id(value)][0]
+
+    def version(self) -> bytes:
+        """Digests the definitions that were met, and those that they use."""
+        digests: dict[int, bytes] = {}
+        while len(digests) < len(self.definitions):
+            for key, definition in list(self.definitions.items()):
+                if key not in digests:
+                    digests[key] = self.of((definition.__qualname__, self._body(definition)))
+                    if isinstance(definition, types.FunctionType):
+                        label = f"the function {definition.__qualname__}"
+                        self.code_digests[label] = self.of(definition.__code__)
+        self._namesakes = self._find_namesakes(digests)
+        return combine("version", sorted(set(digests.values())))
+
+    def include(self, other: Fingerprint) -> None:
+        self.definitions.update(other.definitions)
+        self.modules |= other.modules
+        self.names |= other.names
+        self.generators |= other.generators
+
+    def with_namesakes(self, version: bytes, value: object) -> bytes:
+        """Adds the places of same-named functions in `value` to its version. Follows `version`."""
+        if not self._namesakes:
+            return version
+        exact = Fingerprint(self._namesakes)
+        return combine("version", [version, exact.of(value), exact.version()])
+
+    def _find_namesakes(self, bodies: dict[int, bytes]) -> frozenset[int]:
+        """The ids of the definitions that have the digest of another, but not its body."""
+        groups = collections.defaultdict(list)
+        for key in bodies:
+            definition = self.definitions[key]
+            # Same-named functions of properties, dataclasses and singledispatch have fixed places.
+            is_fixed = "__create_fn__" in definition.__qualname__ or definition.__name__ == "_"
+            if not is_fixed and key not in self._accessors:
+                groups[self.of(definition)].append(key)
+        mixed = [keys for keys in groups.values() if len({bodies[key] for key in keys}) > 1]
+        return frozenset(key for keys in mixed for key in keys)
+
+    def _of_global(self, name: str, value: object) -> bytes:
+        """An imported generator, `environ` and an object without a pickle count by their module."""
+        is_of_process = is_own_generator(value) or value is os.environ
+        exporter = exporter_of(name, value) if is_of_process else None
+        if exporter is None:
+            try:
+                digest = self.variable_digests[f"the variable {name}"] = self.of((name, value))
+            except Exception:
+                if (exporter := exporter_of(name, value)) is None:
+                    raise
+            else:
+                if is_own_generator(value):
+                    self.generators.add(name)
+                return digest
+        self.modules.add(exporter)
+        return self.of(("imported", exporter, name))
+
+    def _of_object(self, value: Any) -> bytes:
+        kind = type(value)
+        if kind is list:
+            return combine("list", map(self.of, value))
+        if kind is dict:
+            return combine("dict", map(self.of, value.items()))
+        if isinstance(value, (set, frozenset)):
+            head = self.of((kind, getattr(value, "__dict__", None)))
+            return combine("set", [head, *sorted(map(self.of, value))])
+        return combine("object", map(self.of, self._parts(value)))
+
+    def _parts(self, value: Any) -> tuple[object, ...]:
+        if isinstance(value, DEFINITIONS):
+            return self._name(value)
+        if isinstance(value, types.ModuleType):
+            self.modules.add(value.__name__)
+            return "module", value.__name__, copied_variables(value)
+        if isinstance(value, types.CodeType):
+            return ("code", *(getattr(value, field, None) for field in CODE_FIELDS))
+        if isinstance(value, METHODS) and random_module_of(value) is not None:
+            return "random", random_module_of(value), value.__name__
+        if isinstance(value, functools.cached_property):
+            return "cached property", value.func
+        if type(value) is typing.TypeVar:
+            return "type variable", repr(value)
+        if isinstance(value, property):
+            self._accessors.update(map(id, (value.fget, value.fset, value.fdel)))
+        if parts := stable_parts(value):
+            return "stable", parts
+        reducer = self._reducers().get(type(value))
+        reduced = reducer(value) if reducer else value.__reduce_ex__(4)
+        if isinstance(reduced, str):
+            module = getattr(value, "__module__", None) or ""
+            self.modules.add(module)
+            self.names.add(reduced)
+            return "global", module, reduced, getattr(value, "__wrapped__", None)
+        return (*reduced[:3], *(list(items or ()) for items in reduced[3:5]))
+
+    def _reducers(self) -> Any:
+        """`iterate` uses this module without cloudpickle, so the import waits until here."""
+        return importlib.import_module("cloudpickle").CloudPickler.dispatch_table
+
+    def _name(self, value: Any) -> tuple[object, ...]:
+        module = module_of(value)
+        name = ("definition", value.__module__, value.__qualname__)
+        if not is_copied(module) or (isinstance(value, type) and value.__module__ == "builtins"):
+            self.modules.add(value.__module__)
+            self.names.add(value.__qualname__.partition(".")[0])
+            return name
+        if value.__name__ == "<lambda>" or id(value) in self._by_code:
+            return (*name, self._body(value))
+        self.definitions[id(value)] = value
+        if module is not None:
+            return name
+        if isinstance(value, enum.EnumMeta):
+            members: dict[str, enum.Enum] = dict(value.__members__)
+            return (*name, [(key, member.value) for key, member in members.items()])
+        if isinstance(value, type):
+            return (*name, self._body(value))
+        return (*name, value.__wrapped__ if type(value) is CachedFunction else captured(value))
+
+    def _body(self, value: Any) -> object:
+        if type(value) is CachedFunction:
+            return value.__wrapped__
+        attributes = sorted(item for item in vars(value).items() if item[0] not in INCIDENTAL)
+        if isinstance(value, type):
+            return type(value), value.__bases__, attributes
+        variables, modules = names_in(value.__code__)
+        scope = value.__globals__
+        self.modules.update(absolute(name, scope.get("__package__")) for name in modules)
+        self.names |= mentioned_in(value.__code__)
+        used = [Global(name, scope[name]) for name in sorted(variables) if name in scope]
+        for _, each in used:
+            if isinstance(each, types.ModuleType):
+                self._add_submodules(each.__name__, value.__code__)
+        return value.__code__, used, captured(value), attributes
+
+    def _add_submodules(self, package: str, code: types.CodeType) -> None:
+        """After `import a.b`, a function that calls `a.b.f` has only `a` among its globals."""
+        for name in code.co_names:
+            if f"{package}.{name}" in sys.modules:
+                self.modules.add(f"{package}.{name}")
+                self._add_submodules(f"{package}.{name}", code)
+        for constant in code.co_consts:
+            if isinstance(constant, types.CodeType):
+                self._add_submodules(package, constant)
+
+
+def captured(function: types.FunctionType) -> object:
+    return function.__closure__, function.__defaults__, function.__kwdefaults__
+
+
+def sharing_in(value: object) -> str:
+    """Tells `[[0]] * 2` from `[[0], [0]]`, whose fingerprints are equal. Empty without sharing."""
+    mutable = {list, dict, set, bytearray, getattr(sys.modules.get("numpy"), "ndarray", list)}
+    kinds = mutable | {tuple}
+    containers: list[Any] = [value]
+    places: dict[int, int] = {}
+    repeats = []
+    for place, each in enumerate(containers):
+        kind = type(each)
+        if kind in mutable and places.setdefault(id(each), place) != place:
+            repeats.append((place, places[id(each)]))
+        elif kind in (list, tuple, dict):
+            parts = each.values() if kind is dict else each
+            containers.extend(part for part in parts if type(part) in kinds)
+    return hashlib.sha256(repr(repeats).encode()).hexdigest()[:16] if repeats else ""
+
+
+# --- Reads from a function's byte code what it does, and how it uses its dictionaries.
+
+def _instructions(code: types.CodeType) -> list[dis.Instruction]:
+    return [each for each in dis.get_instructions(code) if each.opname != "EXTENDED_ARG"]
+
+
+def without_docstring(code: types.CodeType) -> tuple[object, ...]:
+    """A docstring shifts the indexes of the constants, so each index is replaced by its value."""
+    steps = _instructions(code)
+    described = []
+    for step, following in zip(steps, [*steps[1:], steps[-1]]):
+        operand = code.co_consts[step.arg or 0] if step.opcode in dis.hasconst else step.arg
+        # The body of a class assigns its docstring, and since Python 3.13 its line number.
+        if following.opname == "STORE_NAME" and following.argval in ("__doc__", "__firstlineno__"):
+            continue
+        described.append((step.opname, operand))
+    return tuple(described), code.co_names, code.co_freevars
+
+
+def _is_text(step: dis.Instruction) -> bool:
+    return step.opname == "LOAD_CONST" and isinstance(step.argval, str)
+
+
+def _is_subscript(step: dis.Instruction) -> bool:
+    return step.opname == "BINARY_SUBSCR" or (step.opname, step.argrepr) == ("BINARY_OP", "[]")
+
+
+def loads_in(code: types.CodeType) -> Iterator[tuple[str, str | None]]:
+    """Yields each variable, attribute or key that is read, with the constant key that follows.
+
+    `a["b"]` and `a.get("b")` yield `("a", "b")`, and any other use of `a` yields `("a", None)`.
+    """
+    steps = _instructions(code)
+    steps += steps[-1:] * 3
+    for at, step in enumerate(steps):
+        if "LOAD_" not in step.opname or step.opname == "LOAD_CLOSURE":
+            continue
+        if isinstance(step.argval, types.CodeType):
+            yield from loads_in(step.argval)
+        end = at + 1 if _is_text(step) and _is_subscript(steps[at + 1]) else at
+        first, second = steps[end + 1:end + 3]
+        key = None
+        if _is_text(first) and _is_subscript(second):
+            key = first.argval
+        elif first.argval == "get" and _is_text(second):
+            key = second.argval
+        if isinstance(step.argval, str):
+            yield step.argval, key
+        elif isinstance(step.argval, tuple):
+            yield from ((name, None) for name in step.argval if isinstance(name, str))
+
+
+# --- Splits small dictionaries and plain objects into parts, and digests one part.
+
+KEYS_MAX = 200
+PARTS_MAX = 500
+# Code that mentions one of these can reach a variable without naming it.
+INDIRECT = frozenset({"getattr", "vars", "globals", "eval", "exec", "__dict__", "__subclasses__"})
+
+
+class PartFingerprint(Fingerprint):
+    """Digests a module's functions without its globals, which have places of their own."""
+
+    def __init__(self, value: object) -> None:
+        super().__init__()
+        self.value = value
+        self.weight = 0
+        self.is_reused = False
+        self.digest: bytes | None = None
+        # Pickling runs the user's code, which may raise anything.
+        with contextlib.suppress(Exception):
+            self.digest = combine("part", [self.of(value), self.version()])
+        self._known.clear()
+
+    def of(self, value: Any) -> bytes:
+        self.weight += 1 + (len(value) // 1000 if type(value) in (bytes, bytearray, str) else 0)
+        return super().of(value)
+
+    def _parts(self, value: Any) -> tuple[object, ...]:
+        numpy = sys.modules.get("numpy")
+        if isinstance(value, io.IOBase):
+            raise TypeError("an open file belongs to its process")
+        if value is os.environ:
+            return "os", "environ"
+        if numpy and isinstance(value, numpy.memmap) and value.filename:
+            return value.filename, value.offset, value.shape, value.dtype
+        if numpy and type(value) is numpy.ndarray and value.dtype.kind in "biufc":
+            # Unlike pickling, this makes no copy of a contiguous array.
+            self.weight += value.nbytes // 1000
+            return value.shape, value.dtype, hashlib.sha256(value.ravel()).digest()
+        return super()._parts(value)
+
+    def _name(self, value: Any) -> tuple[object, ...]:
+        if isinstance(value, enum.EnumMeta):
+            for part in vars(value).values():
+                if isinstance(part, (types.FunctionType, property, classmethod, staticmethod)):
+                    self.of(part)
+        if type(value) is CachedFunction:
+            self.of(value.__wrapped__)
+        if not isinstance(value, types.FunctionType):
+            return super()._name(value)
+        if replaces_namesake(value):
+            return "replacement", self._body(value)
+        module = value.__globals__.get("__name__")
+        if module not in sys.modules or is_copied(module):
+            return super()._name(value)
+        if is_own_module(module):
+            self.modules.add(module)
+            self.names |= mentioned_in(value.__code__)
+        if module_of(value) is None:
+            return module, value.__code__, captured(value)
+        self.of(getattr(value, "__wrapped__", None))
+        return super()._name(value)
+
+
+def is_at_home(place: tuple[Any, ...], value: Any) -> bool:
+    """Whether the value is a function or class where its module's source defines it."""
+    if not isinstance(value, DEFINITIONS) or replaces_namesake(value):
+        return False
+    return place == (value.__module__, *value.__qualname__.split("."))
+
+
+def parts_of(place: tuple[Any, ...], value: Any) -> Mapping[Any, object] | None:
+    """None for a value that is compared and assigned as a whole."""
+    kind = type(value)
+    if kind is dict:
+        is_small = len(value) <= KEYS_MAX and all(type(key) in (str, int) for key in value)
+        return dict(value) if is_small else None
+    if issubclass(kind, DEFINITIONS):
+        if kind is CachedFunction or kind is enum.EnumMeta or not is_at_home(place, value):
+            return None
+        parts = {
+            name: part for name, part in vars(value).items()
+            if not name.startswith(("__", "_abc_")) or isinstance(part, types.FunctionType)
+        }
+        for name in ("__defaults__", "__kwdefaults__"):
+            if getattr(value, name, None):
+                parts[name] = getattr(value, name)
+        return parts
+    is_plain = kind.__name__ in ("Namespace", "SimpleNamespace") or all(
+        is_own_module(base.__module__) and "__slots__" not in vars(base)
+        for base in kind.__mro__[:-1]
+    )
+    return dict(vars(value)) if is_plain and hasattr(value, "__dict__") else None
+
+
+# --- A fingerprint that is the same with and without cloudpickle, and ignores docstrings.
+
+_VIEW_TYPES: tuple[type, ...] = (type({}.keys()), type({}.values()), type({}.items()))
+
+
+def is_users(definition: Any) -> bool:
+    """Whether the user has written the function or class."""
+    if isinstance(definition, types.FunctionType):
+        path = definition.__code__.co_filename
+        # A name such as <string> is that of typed code, or of code that a library has generated.
+        return is_own_module(definition.__module__) if path[:1] == "<" else not is_library(path)
+    return isinstance(definition, type) and is_own_module(definition.__module__)
+
+
+def contents_of(cell: Any) -> object:
+    with contextlib.suppress(ValueError):  # The variable has no value yet.
+        return cell.cell_contents
+    return None
+
+
+class PortableFingerprint(PartFingerprint):
+    """The user's functions and classes count by their names, and are collected in `definitions`."""
+
+    def __init__(self, value: object, arrays: dict[int, Any] | None = None) -> None:
+        """Fingerprints that share `arrays` read each NumPy array once."""
+        self._arrays = {} if arrays is None else arrays
+        super().__init__(value)
+
+    def version(self) -> bytes:
+        return b""
+
+    def _name(self, value: Any) -> tuple[object, ...]:
+        name = (value.__module__, value.__qualname__)
+        if is_users(value):
+            self.definitions[id(value)] = value
+            return name
+        if isinstance(value, type):
+            return name
+        # A library's decorator leads to a function of the user.
+        if type(value) is CachedFunction or hasattr(value, "__wrapped__"):
+            return (*name, value.__wrapped__)
+        return name if module_of(value) else (*name, captured(value))
+
+    def _parts(self, value: Any) -> tuple[object, ...]:
+        kind = type(value)
+        # These belong to their process, like a `Master`.
+        if issubclass(kind, logging.Logger) or kind.__module__.partition(".")[0] == "flockstep":
+            return (kind.__name__,)
+        if isinstance(value, types.CodeType):
+            return without_docstring(value)
+        if isinstance(value, types.CellType):
+            return (contents_of(value),)
+        if kind is property:
+            return value.fget, value.fset, value.fdel
+        if kind in (classmethod, staticmethod):
+            return (value.__func__,)
+        if kind is functools.partial:
+            return value.func, value.args, value.keywords
+        if isinstance(value, types.MappingProxyType):
+            return (dict(value),)
+        if kind in _VIEW_TYPES:
+            return tuple(value)
+        if kind is memoryview:
+            return (value.tobytes(),)
+        if kind is not getattr(sys.modules.get("numpy"), "ndarray", None):
+            return super()._parts(value)
+        if id(value) not in self._arrays:
+            # Holds the array too, because the id of a freed object is used again.
+            self._arrays[id(value)] = super()._parts(value), value
+        return tuple(self._arrays[id(value)][0])
+
+    def _reducers(self) -> Any:
+        return copyreg.dispatch_table
+
+
+# --- Lists the values and functions that a step of `iterate` uses, each under its name in the code.
+
+_READS_ALL_ATTRIBUTES = INDIRECT | {"asdict", "astuple", "_asdict"}
+_SHOWN_CHARACTERS_MAX = 40
+
+
+class UsedValue(NamedTuple):
+    digest: bytes
+    # None unless the value is short enough for a warning.
+    text: str | None
+
+
+class _Owner(NamedTuple):
+    """A module, class, object or dictionary, with the parts that do not count so far."""
+
+    label: str
+    name: object
+    value: Any
+    unread: dict[Any, object]
+
+
+def _short_text(value: Any) -> str | None:
+    elements = value if type(value) in (list, tuple) else [value]
+    kinds = (type(None), numbers.Number, str, os.PathLike)
+    if len(elements) > _SHOWN_CHARACTERS_MAX or not all(isinstance(it, kinds) for it in elements):
+        return None
+    with contextlib.suppress(ValueError):  # Python refuses the digits of a very long integer.
+        if len(text := repr(value)) <= _SHOWN_CHARACTERS_MAX:
+            return text
+    return None
+
+
+def _separate_parts(value: Any) -> Mapping[Any, object] | None:
+    """None for a value that counts as a whole."""
+    kind = type(value)
+    if issubclass(kind, types.ModuleType):
+        variables = variables_of(value)
+        if not is_own_module(str(variables.get("__name__"))):
+            return None
+        return {name: part for name, part in variables.items() if not name.startswith("__")}
+    if hasattr(kind, "__dataclass_fields__") and not hasattr(value, "__dict__") and is_users(kind):
+        return {name: getattr(value, name, None) for name in kind.__dataclass_fields__}
+    return None if issubclass(kind, (type, types.FunctionType)) else parts_of((), value)
+
+
+class StepValues:
+    def __init__(self, step: Any, step_functions: list[Any], state_definitions: list[Any]) -> None:
+        """The code of `step_functions` is left out, because it identifies the computation."""
+        self.values: dict[str, UsedValue] = {}
+        self._step_functions = step_functions
+        self._mentioned: set[str] = set()
+        # By the name of a dictionary: the keys that are read. None stands for any key.
+        self._keys: dict[object, set[str | None]] = collections.defaultdict(set)
+        self._arrays: dict[int, Any] = {}
+        self._owners: list[_Owner] = []
+        self._definitions: list[Any] = [it for it in step_functions if inspect.isfunction(it)]
+        self._definitions += state_definitions
+        # Holds each value too, because the id of a freed object is used again.
+        self._seen: dict[tuple[object, int], object] = {}
+        self._add_bound_values(step)
+        self._follow()
+        self._add_process_values()
+
+    def _follow(self) -> None:
+        """Each function may mention further parts, and each part may lead to further functions."""
+        count = -1
+        while count < len(self._seen):
+            count = len(self._seen)
+            while self._definitions:
+                self._add_definition(self._definitions.pop(0))
+            for owner in list(self._owners):
+                for key in [key for key in owner.unread if self._is_read(owner, key)]:
+                    suffix = f"[{key!r}]" if type(owner.value) is dict else f".{key}"
+                    self._add(owner.label + suffix, key, owner.unread.pop(key))
+        for owner in self._owners:
+            if type(owner.value) is dict:
+                keys = sorted(repr(key) for key in owner.value if key not in owner.unread)
+                self._record(f"the set of keys of `{owner.label}`", keys)
+
+    def _is_read(self, owner: _Owner, key: Any) -> bool:
+        if type(owner.value) is dict:
+            keys = self._keys[owner.name]
+            return not keys or None in keys or key in keys
+        if key in self._mentioned or not _READS_ALL_ATTRIBUTES.isdisjoint(self._mentioned):
+            return True
+        if not isinstance(owner.value, type) or not inspect.isfunction(owner.unread[key]):
+            return False
+        if key in ("__init__", "__post_init__"):
+            return owner.value.__name__ in self._mentioned
+        # Python calls special methods, and a library's class those that override its own.
+        bases = [base for base in owner.value.__mro__ if not is_users(base)]
+        return key.startswith("__") or any(key in vars(base) for base in bases)
+
+    def _is_new(self, name: object, value: object) -> bool:
+        is_new = (name, id(value)) not in self._seen
+        self._seen[name, id(value)] = value
+        return is_new
+
+    def _record(self, label: str, value: object, text: str | None = None) -> None:
+        """A value that cannot be pickled, such as an open file, belongs to its process."""
+        part = PortableFingerprint(value, self._arrays)
+        self._definitions += part.definitions.values()
+        if part.digest is None:
+            return
+        # Different scopes may have variables of one name.
+        earlier = self.values.setdefault(label, UsedValue(part.digest, text))
+        if part.digest not in earlier.digest:
+            self.values[label] = UsedValue(earlier.digest + part.digest, None)
+
+    def _add(self, label: str, name: object, value: Any) -> None:
+        if not self._is_new(label, value):
+            return
+        if inspect.ismethod(value) and is_users(value.__func__):
+            self._add(f"{label}.__self__", None, value.__self__)
+            value = value.__func__
+        parts = _separate_parts(value) if len(self._seen) < PARTS_MAX else None
+        if parts is None:
+            self._record(f"`{label}`", value, _short_text(value))
+            return
+        self._record(f"`{label}`", type(value))
+        if not any(owner.value is value and owner.name == name for owner in self._owners):
+            self._owners.append(_Owner(label, name, value, dict(parts)))
+
+    def _add_bound_values(self, step: Any) -> None:
+        while isinstance(step, functools.partial):
+            code = getattr(step.func, "__code__", None)
+            skipped = int(isinstance(step.func, types.MethodType))
+            names = code.co_varnames[skipped:code.co_argcount] if code else ()
+            for index, value in enumerate(step.args):
+                name = names[index] if index < len(names) else f"step.args[{index}]"
+                self._add(name, name, value)
+            for name, value in step.keywords.items():
+                self._add(name, name, value)
+            step = step.func
+        if not isinstance(step, types.FunctionType):
+            self._add("self", "self", getattr(step, "__self__", step))
+
+    def _add_definition(self, definition: Any) -> None:
+        if not self._is_new(None, definition):
+            return
+        if isinstance(definition, type):
+            self._add_class(definition)
+        # The step itself may be in an installed package.
+        elif is_users(definition) or definition in self._step_functions[:1]:
+            self._add_function(definition)
+
+    def _add_class(self, kind: type) -> None:
+        self._definitions += filter(is_users, kind.__bases__)
+        is_dataclass = hasattr(kind, "__dataclass_fields__")
+        parts = {}
+        for name, part in vars(kind).items():
+            if not inspect.isfunction(part):
+                is_generated = name.startswith(("__", "_abc_"))
+            else:
+                # The methods that Python adds to a dataclass mention all its fields.
+                code = getattr(getattr(part, "__wrapped__", part), "__code__", part.__code__)
+                is_generated = is_dataclass and name[:2] == "__" and code.co_filename == "<string>"
+            if not is_generated:
+                parts[name] = part
+        self._owners.append(_Owner(kind.__name__, None, kind, parts))
+
+    def _add_function(self, function: types.FunctionType) -> None:
+        code, scope = function.__code__, function.__globals__
+        if function not in self._step_functions:
+            name = function.__qualname__.rpartition("<locals>.")[2]
+            self._record(f"the function `{name}`", code)
+        self._mentioned |= mentioned_in(code) | set(code.co_freevars)
+        for name, key in loads_in(code):
+            self._keys[name].add(key)
+        variables, imports = names_in(code)
+        used = {name: scope[name] for name in variables if name in scope and name[:2] != "__"}
+        used.update(zip(code.co_freevars, map(contents_of, function.__closure__ or ())))
+        parameters = code.co_varnames[:code.co_argcount]
+        used.update(zip(reversed(parameters), reversed(function.__defaults__ or ())))
+        used.update(function.__kwdefaults__ or {})
+        for imported in imports:
+            module = absolute(imported, scope.get("__package__")).rpartition(".")[0]
+            if module in sys.modules and is_own_module(module):
+                used.setdefault(module, sys.modules[module])
+        for name in sorted(used):
+            self._add(name, name, used[name])
+
+    def _add_process_values(self) -> None:
+        if "argv" in self._mentioned:
+            self._record("`sys.argv[1:]`", sys.argv[1:], _short_text(sys.argv[1:]))
+        if not ENVIRONMENT_NAMES.isdisjoint(self._mentioned):
+            for name in sorted(self._mentioned):
+                if name.isupper() or name in os.environ:
+                    self._record(f"`${name}`", os.environ.get(name))
+
+
+# --- Turns a state of `iterate` into a value that can be packed, and back.
+
+# The only key of a pickled state. Its value is a list of the pickle and the arrays.
+_PICKLE_KEY = "flockstep-pickle-v1"
+_SCALAR_TYPES = frozenset({type(None), bool, int, float, str, bytes})
+# Shorter bytes cost less inside the pickle than their mark in the packed form.
+_SEPARATE_BYTES_MIN = 1024
+
+
+def _is_plain_array(value: Any) -> bool:
+    kind = type(value)
+    if kind is array.array:
+        return element_type_of(value.typecode) is not None
+    if kind is not getattr(sys.modules.get("numpy"), "ndarray", None):
+        return kind is bytearray
+    dtype = value.dtype
+    is_plain = dtype.name in ELEMENTS and dtype.isnative and not (dtype.names or dtype.metadata)
+    # pickle keeps Fortran order, and gives C order to every other array.
+    return bool(is_plain and not value.flags.fnc)
+
+
+def _is_plain_numpy_scalar(value: Any) -> bool:
+    """A `float64` is a subclass of `float`, and is packed as one."""
+    is_numpy = isinstance(value, getattr(sys.modules.get("numpy"), "generic", ()))
+    return is_numpy and type(value).__name__.rstrip("_") in ELEMENTS.keys() - {"float64"}
+
+
+def _is_pickled(value: object) -> bool:
+    return type(value) is dict and value.keys() == {_PICKLE_KEY}
+
+
+def _is_plain(state: object) -> bool:
+    """Whether the state has only the types of the packed form, and each mutable object once."""
+    seen: set[int] = set()
+    waiting: list[Any] = [state]
+    while waiting:
+        value = waiting.pop()
+        kind = type(value)
+        if kind in _SCALAR_TYPES:
+            continue
+        if kind is list or kind is tuple:
+            waiting.extend(value)
+        elif kind is dict and _SCALAR_TYPES.issuperset(map(type, value)):
+            waiting.extend(value.values())
+        elif _is_plain_numpy_scalar(value):
+            continue
+        elif not _is_plain_array(value):
+            return False
+        if kind is not tuple and id(value) in seen:
+            return False
+        seen.add(id(value))
+    return not _is_pickled(state)
+
+
+class _StatePickler(pickle.Pickler):
+    def __init__(self, file: io.BytesIO) -> None:
+        super().__init__(file, protocol=5)
+        self.arrays: list[object] = []
+        self._indexes: dict[int, int] = {}
+
+    def persistent_id(self, value: Any) -> int | None:
+        is_long = type(value) is bytes and len(value) >= _SEPARATE_BYTES_MIN
+        if not (is_long or type(value) is pickle.PickleBuffer or _is_plain_array(value)):
+            return None
+        if id(value) not in self._indexes:
+            self._indexes[id(value)] = len(self.arrays)
+            self.arrays.append(value)
+        return self._indexes[id(value)]
+
+
+class _StateUnpickler(pickle.Unpickler):
+    def __init__(self, content: bytes, *arrays: object) -> None:
+        super().__init__(io.BytesIO(content))
+        self._arrays = arrays
+
+    def persistent_load(self, index: int) -> object:
+        return self._arrays[index]
+
+
+def parts_unless_refused(value: object) -> Parts | None:
+    try:
+        return Parts(value)
+    except FlockstepError as error:
+        if error.code != "E_USAGE":
+            raise
+        return None
+
+
+def exact_parts(state: object) -> Parts | None:
+    """None for a state that must be pickled."""
+    return parts_unless_refused(state) if _is_plain(state) else None
+
+
+def encode_state(state: object, warn: Callable[[str], None]) -> Parts:
+    if (parts := exact_parts(state)) is not None:
+        return parts
+    file = io.BytesIO()
+    pickler = _StatePickler(file)
+    try:
+        pickler.dump(state)
+    except Exception as error:  # Pickling runs the user's code, which may raise anything.
+        text = f"the state cannot be pickled ({type(error).__name__}: {error})"
+        # Release 0.2.0 takes any subclass of a plain type, such as a defaultdict with a lambda.
+        with contextlib.suppress(FlockstepError):
+            parts = Parts(state)
+        if parts is None:
+            raise FlockstepError("E_USAGE", text) from error
+        warn(
+            f"warning: {text}, so its subclasses of dict, list and tuple become plain ones, and "
+            "shared objects become copies; define its classes and functions at the top level"
+        )
+        return parts
+    return Parts({_PICKLE_KEY: [file.getvalue(), *pickler.arrays]})
+
+
+def decode_state(value: Any) -> Any:
+    """The error is not E_RECORD, because a state that counts as damaged is given up."""
+    if not _is_pickled(value):
+        return value
+    try:
+        return _StateUnpickler(*value[_PICKLE_KEY]).load()
+    except Exception as error:
+        raise FlockstepError(
+            "E_USAGE",
+            f"the state cannot be loaded ({type(error).__name__}: {error}); what is stored stays, "
+            "so make its classes available again, or give another `version` to begin anew",
+        ) from error
+
+
+# --- Describes a call of `iterate`, so that the agent can compare it with other calls.
 
 _LITERALS = int, float, complex, str, bytes, slice
+# The limits of a request.
+_NAME_CHARACTERS_MAX = 128
+_USED_VALUES_MAX = 1024
 
+_CodeFields = Callable[[types.CodeType], object]
+
+
+def describe_program(first: object, step: object, version: object) -> Json:
+    """The fields of the first request."""
+    functions = _functions_of(step)
+    definitions = []
+    if (parts := exact_parts(first)) is not None:
+        of_first = legacy_first = _digest(parts.packed())
+    else:
+        fingerprint = PortableFingerprint((first, sharing_in(first)))
+        definitions = list(fingerprint.definitions.values())
+        of_first = _digest_of_fingerprint("the first state", fingerprint)
+        parts = parts_unless_refused(first)
+        legacy_first = of_first if parts is None else _digest(parts.packed())
+    return {
+        "program": {
+            "first": of_first,
+            "step": _digest_of_code(functions, _code_fingerprint),
+            "version": _digest_of_version(version),
+        },
+        "legacy": {"first": legacy_first, "step": _digest_of_code(functions, _legacy_fields)},
+        "used": _used_fields(StepValues(step, functions, definitions).values),
+    }
+
+
+def _used_fields(values: dict[str, UsedValue]) -> list[Json]:
+    listed = list(values.items())
+    if rest := listed[_USED_VALUES_MAX - 1:]:
+        together = UsedValue(b"".join(value.digest for _, value in rest), None)
+        listed[_USED_VALUES_MAX - 1:] = [("a further value", together)]
+    return [
+        {
+            "name": without_middle(name, _NAME_CHARACTERS_MAX),
+            "digest": _digest([digest])[:16],
+            **({} if text is None else {"text": text}),
+        }
+        for name, (digest, text) in listed
+    ]
+
+
+def _digest(chunks: Iterable[bytes | memoryview]) -> str:
+    digest = hashlib.sha256()
+    for chunk in chunks:
+        digest.update(chunk)
+    return digest.hexdigest()
+
+
+def _digest_of_fingerprint(name: str, fingerprint: PortableFingerprint) -> str:
+    if fingerprint.digest is None:
+        text = f"{name} cannot be compared, because it is nested too deeply or cannot be pickled"
+        raise FlockstepError("E_USAGE", text)
+    return _digest([fingerprint.digest])
+
+
+def _digest_of_version(version: object) -> str:
+    """A function counts with its code here, because the warning advises to put it there."""
+    if (parts := parts_unless_refused(version)) is not None:
+        return _digest(parts.packed())
+    fingerprint = PortableFingerprint(version)
+    bodies = [
+        PortableFingerprint((each.__code__, captured(each)))
+        for each in fingerprint.definitions.values() if isinstance(each, types.FunctionType)
+    ]
+    digests = [_digest_of_fingerprint("`version`", each) for each in [fingerprint, *bodies]]
+    return _digest(map(str.encode, digests))
+
+
+def _functions_of(step: Any) -> list[types.FunctionType]:
+    """The function that a step runs, followed by the wrappers of its decorators."""
+    while isinstance(step, functools.partial):
+        step = step.func
+    wrapped = _functions_of(step.__wrapped__) if hasattr(step, "__wrapped__") else []
+    if not hasattr(step, "__code__"):
+        step = type(step).__call__
+    return [*wrapped, getattr(step, "__func__", step)] if hasattr(step, "__code__") else wrapped
+
+
+def _digest_of_code(functions: list[types.FunctionType], fields: _CodeFields) -> str:
+    """Describes the code that runs. Its source file may have changed since Python has read it."""
+    texts = []
+    for function in functions:
+        defaults = function.__defaults__, tuple((function.__kwdefaults__ or {}).items())
+        texts.append(_text_of_constant((function.__code__, defaults), fields))
+    return _digest([" ".join(texts).encode(errors="backslashreplace")])
+
+
+def _code_fingerprint(code: types.CodeType) -> object:
+    return _digest_of_fingerprint("`step`", PortableFingerprint(code))
+
+
+def _legacy_fields(code: types.CodeType) -> object:
+    """What release 0.2.0 compares. The docstring is among the constants."""
+    return code.co_code, code.co_names, code.co_freevars, code.co_consts
+
+
+def _text_of_constant(value: object, fields: _CodeFields) -> str:
+    if isinstance(value, types.CodeType):
+        value = fields(value)
+    if isinstance(value, tuple):
+        return repr([_text_of_constant(each, fields) for each in value])
+    if isinstance(value, frozenset):
+        return repr(sorted(_text_of_constant(each, fields) for each in value))
+    # The text of another object may hold its address.
+    return repr(value) if isinstance(value, _LITERALS) else type(value).__name__
+
+
+# --- The client's side of `Master.iterate`. The agent has the rules, and gives instructions.
 
 class IterationError(Exception):
     """`step` or `until` has raised an exception on `rank`. There, it is the `__cause__`.
@@ -1225,22 +2387,25 @@ class Iterations:
         self._lines, self._transfer, self._collectives = lines, transfer, collectives
         # The members of the round whose step is running.
         self.round: Place | None = None
+        self._notices = Notices()
 
     def run(
         self, first: object, step: Callable[[Any, int, int], object],
-        until: Callable[[Any], object], version: object, store_interval: float,
+        until: Callable[[Any], object], version: object, store_interval: float, compare_code: bool,
     ) -> Any:
         if not callable(step) or not callable(until):
             raise FlockstepError("E_USAGE", "iterate: `step` and `until` are functions")
         if not isinstance(store_interval, (int, float)) or not 0 <= store_interval < 1e9:
             raise FlockstepError("E_USAGE", "iterate: `store_interval` is a number of seconds")
-        packed = b"".join(_packed("the first state", first))
-        program = {
-            "first": _digest([packed]),
-            "step": _digest([_text_of(step).encode(errors="backslashreplace")]),
-            "version": _digest(_packed("version", version)),
-        }
-        report = {"program": program, "storeIntervalMs": int(1000 * store_interval)}
+        if not isinstance(compare_code, bool):
+            raise FlockstepError("E_USAGE", "iterate: `compare_code` is True or False")
+        try:
+            packed = b"".join(self._encode(first).packed())
+            report = describe_program(first, step, version)
+        except FlockstepError as error:
+            raise FlockstepError(error.code, f"iterate: {error.text}") from error.__cause__
+        interval = int(1000 * store_interval)
+        report.update(compareCode=compare_code, canHold=True, storeIntervalMs=interval)
         try:
             return self._follow(report, packed, step, until)
         except (FlockstepError, IterationError):
@@ -1255,6 +2420,8 @@ class Iterations:
     ) -> Any:
         """Each attempt at a round reads its state anew, so a step may change the one it gets."""
         state: Any = None
+        # What a step has returned becomes the held state only once the agent accepts its round.
+        held = returned = first
         raised: dict[int, Exception] = {}
         while True:
             instruction = self._transfer.ask(None, type="iterate", **report)["instruction"]
@@ -1267,13 +2434,14 @@ class Iterations:
             is_reading, raised = action == "until", {}
             try:
                 if action == "step":
-                    report = self._run_step(instruction, functools.partial(step, state))
+                    report, returned = self._run_step(instruction, functools.partial(step, state))
                     continue
-                given = instruction.get("state")
-                if given is None:
-                    state = unpack(io.BytesIO(first), len(first))
-                else:
-                    state = value_of(given["payload"], given.get("packed"))
+                if action == "send":
+                    report = {"payload": None, "packed": self._transfer.carry([held])}
+                    continue
+                # The former state is freed before the next one is read.
+                state, held = None, returned if instruction.get("isHeld") else first
+                state = _read_state(instruction.get("state"), held)
                 is_reading = False
                 report = {"isLast": bool(until(state))}
             except Exception as error:
@@ -1281,7 +2449,10 @@ class Iterations:
                 is_damaged = isinstance(error, FlockstepError) and error.code == "E_RECORD"
                 report = {"error": _fields_of(error), "isUnreadable": is_reading and is_damaged}
 
-    def _run_step(self, instruction: Json, step: Callable[[int, int], object]) -> Json:
+    def _run_step(
+        self, instruction: Json, step: Callable[[int, int], object]
+    ) -> tuple[Json, bytes]:
+        """Returns the report, and the packed state if this client is to hold it."""
         rank, members = instruction["rank"], tuple(instruction["members"])
         self._collectives.note_recovery(instruction["recovery"])
         self.round = Place(rank, len(members), instruction["view"], members)
@@ -1289,49 +2460,23 @@ class Iterations:
             following = step(rank, len(members))
         finally:
             self.round = None
-        if rank == 0 and following is None:
+        if rank != 0:
+            return {}, b""
+        if following is None:
             raise FlockstepError("E_USAGE", "the step of rank 0 must return the next state")
-        return self._transfer.fields("payload", following) if rank == 0 else {}
+        parts = self._encode(following)
+        if instruction.get("hold"):
+            return {}, b"".join(parts.packed())
+        return self._transfer.fields_of_parts("payload", parts), b""
+
+    def _encode(self, state: object) -> Parts:
+        return encode_state(state, functools.partial(self._notices.say, once_for="pickle"))
 
 
-def _packed(name: str, value: object) -> list[bytes | memoryview]:
-    try:
-        return Parts(value).packed()
-    except FlockstepError as error:
-        raise FlockstepError(error.code, f"iterate: {name}: {error.text}") from None
-
-
-def _digest(chunks: Iterable[bytes | memoryview]) -> str:
-    digest = hashlib.sha256()
-    for chunk in chunks:
-        digest.update(chunk)
-    return digest.hexdigest()
-
-
-def _text_of(function: Any) -> str:
-    """Describes the code that runs. Its source file may have changed since Python has read it."""
-    while isinstance(function, functools.partial):
-        function = function.func
-    texts = []
-    if hasattr(function, "__wrapped__"):
-        texts.append(_text_of(function.__wrapped__))
-    if not hasattr(function, "__code__"):
-        function = type(function).__call__
-    if hasattr(function, "__code__"):
-        defaults = function.__defaults__, tuple((function.__kwdefaults__ or {}).items())
-        texts.append(_text_of_constant((function.__code__, defaults)))
-    return " ".join(texts)
-
-
-def _text_of_constant(value: object) -> str:
-    if isinstance(value, types.CodeType):
-        value = value.co_code, value.co_names, value.co_freevars, value.co_consts
-    if isinstance(value, tuple):
-        return repr([_text_of_constant(each) for each in value])
-    if isinstance(value, frozenset):
-        return repr(sorted(map(_text_of_constant, value)))
-    # The text of another object may hold its address.
-    return repr(value) if isinstance(value, _LITERALS) else type(value).__name__
+def _read_state(given: Json | None, held: bytes) -> Any:
+    if given is None:
+        return decode_state(unpack(io.BytesIO(held), len(held)))
+    return decode_state(value_of(given["payload"], given.get("packed")))
 
 
 def _fields_of(error: Exception) -> Json:
@@ -1666,19 +2811,20 @@ class Master(Messages):
 
     def iterate(
         self, first: _T, step: Callable[[_T, int, int], _T], *, until: Callable[[_T], object],
-        version: object = None, store_interval: float = 0,
+        version: object = None, store_interval: float = 0, compare_code: bool = True,
     ) -> _T:
         """Computes in rounds, and returns the first state of which `until` is true.
 
         In each round, all members call `step(state, rank, size)`, and what rank 0 returns is the
         next state. If members join or are gone, the new ones repeat the round. Each state is
         stored, or one in `store_interval` seconds, and the same program again goes on from it.
-        It is the same if `first`, the text of `step` and `version` are, so put the data and
-        whatever else `step` uses into `version`.
+        It is the same if `first`, the code of `step` and `version` are. With `compare_code=False`,
+        the code does not count. Other values that `step` uses only give a warning if they differ,
+        so put the data and the parameters into `version`. A state is anything that pickle takes.
 
         If `step` or `until` raises an exception, every member gets an IterationError.
         """
-        last: _T = self._iterations.run(first, step, until, version, store_interval)
+        last: _T = self._iterations.run(first, step, until, version, store_interval, compare_code)
         return last
 
     def communicator(self) -> Communicator:

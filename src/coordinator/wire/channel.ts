@@ -24,8 +24,17 @@ export interface AgentChannel {
   warn?(text: string): void;
   /** Prints a line for the user that is no warning. */
   tell?(text: string): void;
+  /** Absent for a member of a test cluster, which is no program of its own. */
+  mainProgram?(): MainProgram;
   /** Closes the connection, which makes the agent end. */
   close(): void;
+}
+
+export interface MainProgram {
+  /** The arguments. */
+  readonly words: readonly string[];
+  /** The text of the main file. Null if there is none, as under `node -e`. */
+  readonly source: string | null;
 }
 
 /**

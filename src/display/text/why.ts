@@ -119,9 +119,16 @@ const proofRemedy = ({ hosts, lock, evidence }: FailedProof, said: string, dir: 
 
 /** The cause and the remedy of a run that a failure has ended; null if it only has to be resumed. */
 const failureOf = (
-  { code, said, failedProof }: Of<'nobody-works'>,
+  { code, said, failedProof, exception }: Of<'nobody-works'>,
   { dir }: JobArguments,
 ): CauseText | null => {
+  if (failedProof === undefined && exception !== undefined)
+    return {
+      text: `In iterate, ${exception}.`,
+      remedy:
+        'Mend the cause, and run the program again. To keep the rounds after an edit of the step, ' +
+        'give compareCode: false (in Python, compare_code=False).',
+    };
   if (failedProof === undefined && !isFatal(code)) return null;
   const { exitCode, remedy } = ERRORS[knownCode(code)];
   if (failedProof === undefined)
@@ -223,7 +230,10 @@ const SENTENCES: {
         left === 0 ? 'Nobody works on it.' : `Nobody works on it; ${plural(left, 'item')} left.`,
         ...(storedRound === undefined
           ? []
-          : [`Its computation has not finished, and goes on with round ${storedRound + 1}.`]),
+          : [
+              `Its computation has not finished, and goes on with round ${storedRound + 1}, ` +
+                `from the state of round ${storedRound}.`,
+            ]),
         ...(isCutShort ? ['It was still looking for inputs: new ones are not taken.'] : []),
         ...(gone.length === 0 ? [] : [goneText(gone)]),
         ...(isSaidMoot || failure !== null ? [] : [lastMessage(said, code)]),

@@ -28,6 +28,7 @@ import { exactEnvironment } from '../../host/process/raw-bytes.ts';
 import { tightestTaskLimit, withTaskLimit } from '../../host/process/task-limits.ts';
 import { agentPoolVariables, requireRoomForAgent } from '../../jobs/site/agent-threads.ts';
 import { toArguments, type JobFlags, type JobSpec } from '../options/job-spec.ts';
+import { readMainProgram } from './main-program.ts';
 
 /** This much of the agent's standard error is kept, as the cause if it exits without a message. */
 const STDERR_CHARACTERS_MAX = 2000;
@@ -132,6 +133,8 @@ class ProcessChannel implements AgentChannel {
     process.on('beforeExit', look);
     void this.child.ended.then(() => process.off('beforeExit', look));
   }
+
+  readonly mainProgram = readMainProgram;
 
   tell(text: string): void {
     console.error(`flockstep: ${text}`);

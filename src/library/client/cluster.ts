@@ -160,7 +160,7 @@ export class Cluster<P = any> {
     this.transfer = new Transfer(files);
     this.group = new GroupClient(this.lines, this.transfer, this.place);
     this.maps = new Maps(this.lines, files, this.claimsEnded.promise);
-    this.iterations = new IterationClient(this.group, this.transfer, this.maps.history);
+    this.iterations = new IterationClient(this.group, this.transfer, this.maps.history, channel);
     this.ended.then(this.claimsEnded.resolve, this.claimsEnded.reject);
     channel.onProgramExit?.((failure, status) => this.abandon(failure, status));
   }

@@ -8,13 +8,15 @@ import {
   refuseUsage,
 } from '../../base/errors/errors.ts';
 import type { GroupClient } from './group-client.ts';
+import { describeMainProgram } from './main-program.ts';
 import type { MapHistory } from './map/identity.ts';
+import type { AgentChannel } from '../../coordinator/wire/channel.ts';
 import type { AgentMessageOf, AgentRequestOf } from '../../coordinator/wire/messages.ts';
 import { warnOfIgnored } from './operands.ts';
 import type { Ranks } from './place.ts';
 import { REASON_CHARACTERS_MAX, withoutMiddle } from '../../coordinator/wire/reasons.ts';
 import { pack, unpack } from '../../coordinator/wire/values/pack.ts';
-import type { Transfer } from '../../coordinator/wire/values/transfer.ts';
+import type { Outgoing, Transfer } from '../../coordinator/wire/values/transfer.ts';
 import { handled } from './round-communicator.ts';
 
 /** This member's place in one round of `Cluster.iterate`. */
@@ -29,6 +31,8 @@ export interface IterateOptions<State> {
   readonly until: (state: State) => boolean | Promise<boolean>;
   /** Any value that members can exchange, such as the data. Another version begins anew. */
   readonly version?: unknown;
+  /** With false, the computation goes on from its stored state after an edit of `step`. Default: true. */
+  readonly compareCode?: boolean;
   /** The least time between two stored states. The last state is always stored. Default: 0. */
   readonly storeIntervalMs?: number;
 }
@@ -50,7 +54,7 @@ type InstructionOf<Action> = Extract<Instruction, { action: Action }>;
 type Report = Omit<AgentRequestOf<'iterate'>, 'type' | 'id'>;
 type Thrown = NonNullable<Report['error']>;
 
-const OPTIONS = new Set(['until', 'version', 'storeIntervalMs']);
+const OPTIONS = new Set(['until', 'version', 'compareCode', 'storeIntervalMs']);
 
 const sourceOf = (step: unknown): string => Function.prototype.toString.call(step);
 
@@ -58,7 +62,10 @@ const checkArguments = (step: unknown, options?: Partial<IterateOptions<never>>)
   if (typeof step !== 'function') refuseUsage('iterate: the second argument is a function');
   if (typeof options?.until !== 'function')
     refuseUsage('iterate: the option `until` is a function that says whether a state is the last');
-  if (options?.version === undefined && sourceOf(step).endsWith('{ [native code] }'))
+  const { compareCode = true } = options ?? {};
+  if (typeof compareCode !== 'boolean')
+    refuseUsage('iterate: the option `compareCode` is true or false');
+  if (compareCode && options?.version === undefined && sourceOf(step).endsWith('{ [native code] }'))
     refuseUsage(
       'iterate: a bound or built-in step has no text to compare, so it needs a `version`',
     );
@@ -96,6 +103,11 @@ const errorOf = ({ rank, host, error }: InstructionOf<'throw'>, cause: unknown):
   return Object.assign(made, { rank, host });
 };
 
+const reportOf = async (state: Outgoing): Promise<Report> => {
+  const { json, packed } = await state();
+  return { payload: json, ...(packed && { packed }) } as Report;
+};
+
 export class IterationClient {
   isRunning = false;
   /** The members of the round whose step is running. */
@@ -103,11 +115,13 @@ export class IterationClient {
   private readonly group: GroupClient;
   private readonly transfer: Transfer;
   private readonly history: MapHistory;
+  private readonly channel: AgentChannel;
 
-  constructor(group: GroupClient, transfer: Transfer, history: MapHistory) {
+  constructor(group: GroupClient, transfer: Transfer, history: MapHistory, channel: AgentChannel) {
     this.group = group;
     this.transfer = transfer;
     this.history = history;
+    this.channel = channel;
   }
 
   /** Returns the operation, whose rejection is no unhandled one if a step has begun it. */
@@ -134,7 +148,7 @@ export class IterationClient {
   private async follow<State>(
     first: Uint8Array,
     step: Step<State>,
-    { until, version = null, storeIntervalMs = 0 }: IterateOptions<State>,
+    { until, version = null, compareCode = true, storeIntervalMs = 0 }: IterateOptions<State>,
   ): Promise<State> {
     const program = {
       first: digestOf([first]),
@@ -142,8 +156,18 @@ export class IterationClient {
       version: digestOf(packAs('version', version)),
       earlier: this.history.digest,
     };
-    let report: Report = { program, storeIntervalMs: Math.ceil(storeIntervalMs) };
+    const main = this.channel.mainProgram?.();
+    let report: Report = {
+      program,
+      compareCode,
+      used: main === undefined ? [] : describeMainProgram(main, sourceOf(step)),
+      canHold: true,
+      storeIntervalMs: Math.ceil(storeIntervalMs),
+    };
     let state: unknown;
+    // What a step has returned becomes the held state only once the agent has accepted its round.
+    let returned = first;
+    let held = first;
     let own: { readonly rank: number; readonly thrown: unknown } | null = null;
     for (;;) {
       const instruction = await this.group.iterate(report);
@@ -157,11 +181,19 @@ export class IterationClient {
       own = null;
       try {
         if (instruction.action === 'step') {
-          report = await this.runStep(instruction, (place) => step(state as State, place));
+          const next = await this.runStep(instruction, (place) => step(state as State, place));
+          report = {};
+          if (instruction.hold === true) returned = Buffer.concat(pack(next));
+          else if (instruction.rank === 0) report = await reportOf(this.transfer.prepare(next));
           continue;
         }
+        if (instruction.action === 'send') {
+          report = await reportOf(this.transfer.prepare(unpack(held)));
+          continue;
+        }
+        held = instruction.isHeld === true ? returned : first;
         const { payload: json, packed } = instruction.state ?? {};
-        state = instruction.state ? await this.transfer.read({ json, packed }) : unpack(first);
+        state = instruction.state ? await this.transfer.read({ json, packed }) : unpack(held);
         isReading = false;
         const answer: unknown = await until(state as State);
         report = { isLast: Boolean(answer) };
@@ -175,16 +207,15 @@ export class IterationClient {
   private async runStep(
     { rank, members, view, recovery }: InstructionOf<'step'>,
     step: (place: RoundPlace) => unknown,
-  ): Promise<Report> {
+  ): Promise<unknown> {
     const size = members.length;
     this.group.noteRecovery(recovery, view);
     this.round = { view, rank, size, members };
     try {
       const next = await step({ rank, size });
-      if (rank !== 0) return {};
-      if (next === undefined) refuseUsage('iterate: the step of rank 0 must return the next state');
-      const { json, packed } = await this.transfer.prepare(next)();
-      return { payload: json, ...(packed && { packed }) } as Report;
+      if (rank === 0 && next === undefined)
+        refuseUsage('iterate: the step of rank 0 must return the next state');
+      return next;
     } finally {
       this.round = null;
     }

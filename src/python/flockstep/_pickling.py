@@ -1,25 +1,18 @@
-"""Pickles values so that the script and its workers agree on what `__main__` defines.
+"""Finds the names under which pickles and fingerprints refer to values.
 
-cloudpickle copies a class of `__main__` into each pickle, under a random id. A result of an
-earlier run would then be an instance of another class than the script's, and loading a result
-would replace the methods of the script's class. So only the record of a function holds copies.
-Arguments and results name the definitions, and each side looks them up in its own `__main__`.
+Stored pickles name functions of this module. It needs only the standard library.
 """
 from __future__ import annotations
 
 import functools
-import io
 import logging
 import random
 import sys
 import types
 from typing import Any
 
-import cloudpickle  # type: ignore[import]
-
 from ._user_code import variables_of
 
-PROTOCOL = 5
 CachedFunction: Any = type(functools.lru_cache(len))
 DEFINITIONS = (type, types.FunctionType, CachedFunction)
 METHODS = (types.MethodType, types.BuiltinMethodType)
@@ -92,48 +85,3 @@ def main_variables() -> dict[str, Any]:
 
 def with_cache(function: Any, parameters: dict[str, Any]) -> Any:
     return functools.lru_cache(**parameters)(function)
-
-
-class MainVariables:
-    def __reduce__(self) -> Any:
-        return main_variables, ()
-
-
-class Pickler(cloudpickle.CloudPickler):  # type: ignore[misc]
-    def __init__(self, file: io.BytesIO, scope: MainVariables | dict[str, Any]) -> None:
-        super().__init__(file, PROTOCOL)
-        self.copies_main = isinstance(scope, MainVariables)
-        # The copied functions of `__main__` get what this is unpickled to as their globals.
-        self.globals_ref[id(main_variables())] = scope
-
-    def reducer_override(self, value: Any) -> Any:
-        if isinstance(value, METHODS) and random_module_of(value) is not None:
-            return look_up, (random_module_of(value), value.__name__)
-        if isinstance(value, DEFINITIONS):
-            return self.reduce_definition(value)
-        if generator := global_generator_of(value):
-            return look_up, generator
-        if type(value).__module__ == "dataclasses":
-            # That module compares its markers by identity, and cloudpickle copies some of them.
-            for name, marker in vars(sys.modules["dataclasses"]).items():
-                if marker is value:
-                    return look_up, ("dataclasses", name)
-        if isinstance(value, functools.cached_property):
-            return functools.cached_property, (value.func,), {"attrname": value.attrname}
-        return super().reducer_override(value)
-
-    def reduce_definition(self, value: Any) -> Any:
-        module = module_of(value)
-        if module == "__main__" and not self.copies_main:
-            return look_up, (module, value.__qualname__)
-        if self.copies_main and replaces_namesake(value):
-            return self._dynamic_function_reduce(value)
-        if type(value) is CachedFunction and module in ("__main__", None):
-            return with_cache, (value.__wrapped__, value.cache_parameters())
-        return super().reducer_override(value)
-
-
-def dumps(value: object) -> bytes:
-    file = io.BytesIO()
-    Pickler(file, {}).dump(value)
-    return file.getvalue()

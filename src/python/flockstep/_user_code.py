@@ -1,11 +1,13 @@
 """Tells the user's code from that of Python, of installed packages and of this package."""
 from __future__ import annotations
 
+import importlib.util
 import os
 import sys
 import types
 
-PACKAGE_FOLDER = os.path.dirname(__file__) + os.sep
+# In the single file, which lies among the user's own, this is the path of that file.
+PACKAGE_FOLDER = __file__.removesuffix("_user_code.py")
 STANDARD_FOLDER = os.path.dirname(os.__file__) + os.sep
 # Code that mentions one of these may use any module.
 IMPORTING = frozenset({"import_module", "__import__"})
@@ -54,3 +56,10 @@ def imports_library(frames: list[types.FrameType]) -> bool:
     """Whether the innermost module that is being imported is not the user's."""
     modules = (frame.f_code for frame in frames if frame.f_code.co_name == "<module>")
     return next((is_library(code.co_filename) for code in modules), False)
+
+
+def absolute(module: str, package: str | None) -> str:
+    try:
+        return importlib.util.resolve_name(module, package)
+    except ImportError:
+        return ""

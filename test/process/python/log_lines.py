@@ -49,6 +49,30 @@ HELPER = """
         logging.info("root %d", n)
 """
 
+FILTERED = """
+    import logging, threading, time, warnings, flockstep
+    def hide(record):
+        record.msg, record.args = record.getMessage().replace("hunter2", "***"), ()
+        return True
+    class Loud(logging.Formatter):
+        def format(self, record): return super().format(record).upper().split(": ")[-1]
+    logging.Formatter.converter = time.gmtime
+    handler = logging.StreamHandler()
+    handler.setFormatter(Loud("%(asctime)s %(message)s", "%z"))
+    handler.addFilter(hide)
+    logging.basicConfig(handlers=[logging.FileHandler("run.log"), handler])
+    logging.captureWarnings(True)
+    logging.getLogger("locked").addFilter(lambda record, lock=threading.Lock(): hide(record))
+
+    def work(n):
+        logging.warning("word hunter%d", n)
+        logging.getLogger("locked").warning("unfiltered")
+        warnings.warn_explicit("careful", UserWarning, "nowhere", 1)
+
+    with flockstep.Executor("job", 1) as pool:
+        pool.submit(work, 2).result()
+"""
+
 
 def logged(job: str, call: str) -> list[str]:
     words = [find_command(), "logs", job, call]
@@ -71,3 +95,7 @@ class LogLines(unittest.TestCase):
         self.assertEqual(logged("job", "work(1)"), ["helper 1", "INFO:root:root 1"])
         self.assertEqual(logged("other", "work(2)"), ["helper 2"])
         self.assertEqual(lines("worker.log"), ["root 2"])
+
+    def test_filters_formatters_and_captured_warnings_reach_the_worker(self) -> None:
+        self.assertIn("the workers omit the lines", python(FILTERED, TZ="JST-9").stderr)
+        self.assertEqual(logged("job", "work(2)"), ["+0000 WORD ***", "CAREFUL"])

@@ -26,6 +26,7 @@ const SUITES = [
   'identity.Identity',
   'stored.Stored',
   'log_lines.LogLines',
+  'checkpoints.Checkpoints',
   'interrupted.Interrupted',
 ];
 const TABLE = 'plain_loop.PlainLoop.test_scripts_give_the_results_of_a_plain_loop';

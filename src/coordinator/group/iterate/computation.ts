@@ -8,6 +8,8 @@
  *   └─ step
  *
  * After any failure a member goes back to the meeting, where its recovery fails the others' operations.
+ *
+ * A member that is alone has nobody to share a state with, so its client holds the states that are not stored.
  */
 import {
   FlockstepError,
@@ -21,7 +23,16 @@ import { isIterationMessage } from '../../../base/records/generated/iteration-me
 import type { IterationMessage } from '../../../base/records/generated/iteration-message.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { HEARTBEAT_MS, VISIBILITY_TIMEOUT_MS } from '../../../base/records/limits.ts';
-import { keyOf, newestRecords, type Program, type State } from './records.ts';
+import { withRetry } from '../../../base/async/retry-policy.ts';
+import { continuedRecord } from './identity.ts';
+import {
+  keyOf,
+  listIterations,
+  newestRecords,
+  type Iteration,
+  type Program,
+  type State,
+} from './records.ts';
 import { fileOf } from './state-store.ts';
 import { RECOVER, type Collectives } from '../collectives.ts';
 import type { GroupContext } from '../context.ts';
@@ -72,6 +83,9 @@ const failureOf = (error: unknown): Failure => {
   return { message, code: error.code, isConsequence: isConsequence(error) };
 };
 
+/** Whether only the client has the value. */
+const isHeld = ({ round, value }: State): boolean => round > 0 && value === undefined;
+
 export class Computation {
   /** The wait of the client's open request. */
   wait: Wait;
@@ -79,7 +93,9 @@ export class Computation {
   state: State = { round: 0 };
   readonly leader: Leader;
   private readonly context: ComputationContext;
-  private readonly program: Program;
+  private readonly begun: Begun;
+  /** The program that has begun the computation, which names its files. */
+  private program: Program;
   /** The open operations that steps have begun. */
   private readonly operations = new Set<Wait>();
   /** Whether one of them has failed because of another member, since the last meeting. */
@@ -88,6 +104,7 @@ export class Computation {
 
   constructor(context: ComputationContext, begun: Begun, wait: Wait) {
     this.context = context;
+    this.begun = begun;
     this.program = begun.program;
     this.wait = wait;
     this.leader = new Leader(context, begun);
@@ -98,6 +115,7 @@ export class Computation {
     const { link, rosters, isFounder } = this.context;
     const { directory, epoch } = link;
     await directory.makeDirectory(layout.iterations(epoch));
+    this.program = await withRetry(directory, () => this.continuedProgram());
     let setback: Setback | null = null;
     // Members that were started together meet, so that the answer of rank 0 to `until` counts.
     const isOnItsOwn = !isFounder || rosters.first.ids.length === 1;
@@ -105,12 +123,14 @@ export class Computation {
     while (!isOver) {
       const { roster, standings, verdict } = await this.meet(setback);
       setback = null;
-      if (verdict.kind === 'failed') return this.failWith(verdict, roster);
+      if (verdict.kind === 'failed') return await this.failWith(verdict, roster);
       if (verdict.kind === 'refused') this.refuse(verdict.difference);
       if (verdict.kind === 'behind') {
         isOver = yield* this.takeFinished(VISIBILITY_TIMEOUT_MS);
         if (!isOver) this.refuse('not finished a computation that they have left behind');
       } else if (verdict.kind === 'compute') {
+        this.program = verdict.program;
+        this.compareMembers(roster, standings);
         const damaged = standings.flatMap((each) => each.damaged ?? []);
         setback = yield* this.compute(roster, damaged);
         if (setback !== null) this.cancelOperations();
@@ -137,6 +157,27 @@ export class Computation {
     for (const wait of this.operations) wait.cancel();
   }
 
+  private continuedProgram(): Program {
+    const { directory, epoch } = this.context.link;
+    const { program, caller } = this.begun;
+    const records = newestRecords(directory, epoch, program.position, { fallsBack: true });
+    const continued = continuedRecord(this.begun, records);
+    if (continued !== undefined || caller?.legacy === undefined)
+      return continued?.program ?? program;
+    // If 0.2.0 has stored the computation and all its records are damaged, rank 0 must report that.
+    const legacy = { ...program, ...caller.legacy };
+    const isReadable = records.some((record) => keyOf(record.program) === keyOf(legacy));
+    return !isReadable && listIterations(directory, epoch).has(keyOf(legacy)) ? legacy : program;
+  }
+
+  /** Members that were started together share their output, so rank 0 warns for them. */
+  private compareMembers(roster: Roster, standings: readonly Standing[]): void {
+    const { rosters, isFounder } = this.context;
+    if (isFounder && roster.ids[0] !== rosters.ownId) return;
+    for (const [rank, id] of roster.ids.entries())
+      this.begun.used.compareWithMember(nameIn(roster, id), standings[rank]?.used);
+  }
+
   /**
    * A member that finds the computation finished needs no other one, and holds up none. `until` is asked
    * again, because the program may want more rounds than before.
@@ -144,26 +185,28 @@ export class Computation {
   private async *takeFinished(patienceMs: number): Dialogue<boolean> {
     const { clock, notify } = this.context;
     for (const untilMs = clock.now() + patienceMs; ; await clock.sleep(HEARTBEAT_MS)) {
-      const state = this.finishedState();
-      if (state === null && clock.now() < untilMs) continue;
-      if (state === null || (yield* this.offer(state)).isLast !== true) return false;
-      notify(finishedNotice(state.round));
+      const record = this.finishedRecord();
+      if (record === null && clock.now() < untilMs) continue;
+      if (record === null) return false;
+      if ((yield* this.offer(record.state)).isLast !== true) return false;
+      notify(finishedNotice(record.state.round));
+      this.begun.used.compareWithStored(record);
       return true;
     }
   }
 
   /** A member that joins once the last state is stored takes that state, and comes to no meeting. */
   private holdsLastState({ isAfterLast = false }: Setback): boolean {
-    return isAfterLast && this.finishedState()?.round === this.state.round;
+    return isAfterLast && this.finishedRecord()?.state.round === this.state.round;
   }
 
-  private finishedState(): State | null {
+  private finishedRecord(): Iteration | null {
     const { directory, epoch } = this.context.link;
     // Rank 0 reads the records again after the meeting, and reports what is wrong with them.
     const [newest] =
       unlessFailing(() => newestRecords(directory, epoch, this.program.position)) ?? [];
     const isOwn = newest !== undefined && keyOf(newest.program) === keyOf(this.program);
-    return isOwn && newest.isLast ? newest.state : null;
+    return isOwn && newest.isLast ? newest : null;
   }
 
   private async meet(
@@ -171,6 +214,7 @@ export class Computation {
   ): Promise<{ roster: Roster; standings: Standing[]; verdict: Verdict }> {
     const { collectives } = this.context;
     const { failure, damaged } = setback ?? {};
+    const { caller, used } = this.begun;
     for (;;) {
       this.wait.signal.throwIfAborted();
       try {
@@ -184,6 +228,7 @@ export class Computation {
       const own: Standing = {
         type: 'standing',
         program: this.program,
+        ...(caller && { caller, used: used.values }),
         ...(failure !== undefined && roster === setback?.roster && { failure }),
         ...(damaged !== undefined && { damaged }),
       };
@@ -200,13 +245,16 @@ export class Computation {
 
   /** Runs rounds with these members. Returns null after the last one. */
   private async *compute(roster: Roster, damaged: readonly string[]): Dialogue<Setback | null> {
-    const { rosters, store } = this.context;
+    const { rosters } = this.context;
     const rank = roster.ids.indexOf(rosters.ownId);
     const leader = rank === 0 ? this.leader : null;
     const place = { rank, members: [...roster.ids], view: roster.view, recovery: this.recovery };
+    const mayHold = this.begun.canHold && roster.ids.length === 1;
     let isAfterLast = false;
     try {
-      let next = await leader?.resume(roster, this.state, damaged);
+      const unshared = yield* this.fetchHeldState();
+      if (unshared !== undefined) return this.thrown(roster, unshared);
+      let next = await leader?.resume(this.program, roster, this.state, damaged);
       for (let isResumed = true; ; isResumed = false) {
         const shared = next === undefined ? null : ({ type: 'state', state: next } as const);
         const { state } = checked((await this.exchange('end-of-step', shared, roster))[0], 'state');
@@ -218,17 +266,22 @@ export class Computation {
 
         const verdict = { type: 'verdict', isLast: judged.isLast === true } as const;
         isAfterLast = verdict.isLast;
-        await leader?.storeIfDue(state, verdict.isLast);
+        if (leader?.judge(state, verdict.isLast) === true) {
+          const unstored = yield* this.fetchHeldState();
+          if (unstored !== undefined) return this.thrown(roster, unstored);
+          await leader.save(this.state, verdict.isLast);
+        }
         const verdicts = await this.exchange('end-of-until', leader && verdict, roster);
-        await leader?.sweep(state);
+        await leader?.sweep(this.state);
         if (checked(verdicts[0], 'verdict').isLast) return null;
         isAfterLast = false;
 
-        const { error, payload, packed } = yield { action: 'step', ...place };
-        if (error !== undefined) return this.thrown(roster, error);
+        const hold = mayHold && !this.leader.hasIntervalPassed;
+        const report = yield { action: 'step', ...place, ...(hold && { hold }) };
+        if (report.error !== undefined) return this.thrown(roster, report.error);
         if (leader === null) continue;
-        const value = await store.carry({ json: payload, packed }, INLINE_BYTES_MAX);
-        next = await leader.adopt({ round: state.round + 1, value });
+        const round = state.round + 1;
+        next = hold ? { round } : await this.reportedState(round, report);
       }
     } catch (error) {
       this.wait.signal.throwIfAborted();
@@ -240,6 +293,19 @@ export class Computation {
     }
   }
 
+  private async reportedState(round: number, { payload, packed }: Report): Promise<State> {
+    const value = await this.context.store.carry({ json: payload, packed }, INLINE_BYTES_MAX);
+    return this.leader.adopt({ round, value });
+  }
+
+  /** Gives the current state its value, if the client holds that. Returns the client's error. */
+  private async *fetchHeldState(): Dialogue<Report['error']> {
+    if (!isHeld(this.state)) return undefined;
+    const report = yield { action: 'send', rank: 0 };
+    if (report.error === undefined) this.state = await this.reportedState(this.state.round, report);
+    return report.error;
+  }
+
   /** Lets the client read a state, and pass it to `until`. */
   private async *offer(state: State): Dialogue<Pick<Report, 'isLast' | 'error' | 'isUnreadable'>> {
     const { link, store, rosters } = this.context;
@@ -247,6 +313,7 @@ export class Computation {
     const pathOf = (file: string): string =>
       layout.iterationValue(link.epoch, keyOf(this.program), file);
     this.state = state;
+    if (isHeld(state)) return yield { ...until, isHeld: true };
     if (state.value === undefined) return yield until;
     let instruction: Instruction;
     try {
@@ -276,13 +343,17 @@ export class Computation {
   }
 
   /** A failure without a name is the agent's own, and no exception of the program. */
-  private failWith({ rank, failure }: Verdict & { kind: 'failed' }, roster: Roster): Instruction {
+  private async failWith(
+    { rank, failure }: Verdict & { kind: 'failed' },
+    roster: Roster,
+  ): Promise<Instruction> {
     const { name, code } = failure;
     // A step must not follow the advice of a failed collective.
     const message = failure.message.replace(`; ${RECOVER}`, '');
     const who = nameIn(roster, roster.ids[rank] ?? '');
     if (name === undefined)
       throw new FlockstepError(knownCode(code ?? ''), `iterate has failed on ${who}: ${message}`);
+    await this.leader.saveFailure(boundedText(`${who} has thrown ${name}: ${message}`));
     const error = { name, message, ...(code !== undefined && { code }) };
     return { action: 'throw', rank, host: roster.hosts[rank] ?? '', error };
   }

@@ -1,12 +1,15 @@
 /** Passes a client's `iterate` requests to its computation, and keeps other operations out of its way. */
 import { contentDigest } from '../../../base/records/content.ts';
-import { refuseUsage } from '../../../base/errors/errors.ts';
+import { FlockstepError, isFlockstepError, refuseUsage } from '../../../base/errors/errors.ts';
+import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 import type { MemberState } from '../../../base/records/generated/member-state.ts';
 import type { GroupOperation } from '../activity.ts';
 import type { AgentMessageOf } from '../../wire/messages.ts';
 import type { Wait } from '../../wire/wait.ts';
 import { Computation } from './computation.ts';
 import type { ComputationContext, Instruction, Report } from './computation.ts';
+import { newestRecords } from './records.ts';
+import { UsedValueCheck } from './used-values.ts';
 
 interface Running {
   readonly computation: Computation;
@@ -36,8 +39,8 @@ export class Iterations {
   }
 
   async answer(request: Report, wait: Wait): Promise<AgentMessageOf<'iterated'>> {
-    const { program, storeIntervalMs = 0 } = request;
-    const running = program ? this.begin(program, storeIntervalMs, wait) : this.running;
+    const { program } = request;
+    const running = program ? this.begin(program, request, wait) : this.running;
     if (running === null || (program === undefined && running.action === null))
       return refuseUsage('iterate: a request without a program must answer an instruction');
     running.action = null;
@@ -64,6 +67,8 @@ export class Iterations {
   /** Runs an operation between members. Throws E_USAGE for one that would disturb the rounds. */
   async beside<T>({ type }: GroupOperation, wait: Wait, perform: () => Promise<T>): Promise<T> {
     const { running } = this;
+    if (running === null && type === 'exchange' && !this.context.isFounder)
+      return perform().catch((error: unknown) => this.explainFailedCollective(error));
     if (running === null || type === 'iterate') return perform();
     if (type === 'recover') refuseUsage('recover: iterate recovers by itself; let the step throw');
     if (running.action !== 'step')
@@ -73,9 +78,25 @@ export class Iterations {
     return running.computation.inStep(wait, perform);
   }
 
+  /** The usual advice to recover does not help a member that has joined a running computation. */
+  private explainFailedCollective(error: unknown): never {
+    if (!isFlockstepError(error) || error.code !== 'E_EXCHANGE') throw error;
+    const { link, rosters } = this.context;
+    const [newest] = unlessFailing(() => newestRecords(link.directory, link.epoch)) ?? [];
+    const isRunning =
+      newest?.isLast === false && newest.failure === undefined && rosters.has(newest.incarnation);
+    if (!isRunning || this.calls > this.finished.count) throw error;
+    throw new FlockstepError(
+      error.code,
+      'this member has begun a collective before iterate, but the members that it has joined are ' +
+        'already in iterate; let each member load its data itself, or move the collective into the step',
+      { details: error.details },
+    );
+  }
+
   private begin(
     given: NonNullable<Report['program']>,
-    storeIntervalMs: number,
+    { storeIntervalMs = 0, canHold = false, compareCode, legacy, used }: Report,
     wait: Wait,
   ): Running {
     if (this.running !== null) refuseUsage('iterate: this member is in another call of iterate');
@@ -84,7 +105,19 @@ export class Iterations {
     const { first, step, version } = given;
     const program = { position: count + 1, first, step, version, earlier };
     this.calls += 1;
-    const begun = { program, storeIntervalMs, call: this.calls };
+    // A client of 0.2.0 gives none of these.
+    const caller =
+      (compareCode ?? legacy ?? used) === undefined
+        ? undefined
+        : { first, step, compareCode: compareCode ?? true, ...(legacy && { legacy }) };
+    const begun = {
+      program,
+      ...(caller && { caller }),
+      used: new UsedValueCheck(caller, used ?? [], this.context.notify),
+      canHold,
+      storeIntervalMs,
+      call: this.calls,
+    };
     const computation = new Computation(this.context, begun, wait);
     this.running = { computation, dialogue: computation.run(), action: null };
     return this.running;

@@ -1,12 +1,17 @@
 /** What rank 0 does for a computation: it chooses the state to go on from, and stores the new ones. */
-import { differenceOf, newestRecords, type Program, type State } from './records.ts';
+import { beginsAnewNotice, type Identity } from './identity.ts';
+import type { UsedValueCheck } from './used-values.ts';
+import { newestRecords, type Program, type State } from './records.ts';
 import { fileOf, StateStore, type Stored } from './state-store.ts';
 import { invariant } from '../../../base/errors/assert.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import type { GroupContext } from '../context.ts';
 import type { Roster } from '../rosters.ts';
 
-export interface Begun {
-  readonly program: Program;
+export interface Begun extends Identity {
+  readonly used: UsedValueCheck;
+  /** Whether the client can keep a state until the agent asks for it. */
+  readonly canHold: boolean;
   readonly storeIntervalMs: number;
   /** Counts this member's calls of `iterate`. */
   readonly call: number;
@@ -49,10 +54,15 @@ export class Leader {
    * Resolves to the state of the next round. `held` is this member's own, which may be newer than the
    * stored one. No other member has a newer one, because rank 0 is the oldest.
    */
-  async resume(roster: Roster, held: State, damaged: readonly string[]): Promise<State> {
+  async resume(
+    program: Program,
+    roster: Roster,
+    held: State,
+    damaged: readonly string[],
+  ): Promise<State> {
     const { notify } = this.context;
     this.members = roster.ids.length;
-    if (this.opened === null) await this.open(roster, held);
+    if (this.opened === null) await this.open(program, roster, held);
     for (const file of damaged) this.store.forget(file);
     const isHeldWhole = !damaged.includes(fileOf(held) ?? '');
     const stored = this.newest?.state;
@@ -62,7 +72,8 @@ export class Leader {
     this.isNoticeDue &&= damaged.length === 0;
     if (damaged.length > 0)
       notify(
-        `a state is damaged or missing, so the computation goes back to round ${state.round + 1}`,
+        `the state of round ${held.round} is damaged or missing, ` +
+          `so the computation goes back to the state of round ${state.round}`,
       );
     return state;
   }
@@ -72,15 +83,27 @@ export class Leader {
     return state;
   }
 
-  async storeIfDue(state: State, isLast: boolean): Promise<void> {
-    const { clock, notify } = this.context;
-    const { newest, members } = this;
-    if (this.isNoticeDue) notify((isLast ? finishedNotice : resumedNotice)(state.round));
+  get hasIntervalPassed(): boolean {
+    return this.context.clock.now() - this.storedAtMs >= this.begun.storeIntervalMs;
+  }
+
+  /** Takes the answer of `until`, and says whether the state must be stored. */
+  judge({ round }: State, isLast: boolean): boolean {
+    const { newest } = this;
+    if (this.isNoticeDue) this.context.notify((isLast ? finishedNotice : resumedNotice)(round));
     this.isNoticeDue = false;
-    if (newest?.state.round === state.round && newest.isLast === isLast) return;
-    if (!isLast && clock.now() - this.storedAtMs < this.begun.storeIntervalMs) return;
+    if (newest?.state.round === round && newest.isLast === isLast) return false;
+    return isLast || this.hasIntervalPassed;
+  }
+
+  async save(state: State, isLast: boolean): Promise<void> {
+    const { clock } = this.context;
+    const { newest, members } = this;
+    // A state that is stored once more keeps the values with which it was made.
+    const used = newest?.state.round === state.round ? (newest.used ?? []) : this.begun.used.values;
+    const at = Math.round(clock.wall());
     try {
-      await this.store.save({ state, isLast, members, at: Math.round(clock.wall()) });
+      await this.store.save({ state, isLast, members, at, ...(used.length > 0 && { used }) });
     } catch (error) {
       this.opened = null;
       throw error;
@@ -88,25 +111,39 @@ export class Leader {
     this.storedAtMs = clock.now();
   }
 
+  /** The text is for `why`. The program must get its exception even if the text cannot be stored. */
+  async saveFailure(text: string): Promise<void> {
+    await this.opened?.saveFailure(text).catch(ignoreFailure);
+  }
+
   sweep(current: State): Promise<void> {
     return this.store.sweep(current);
   }
 
-  private async open({ view }: Roster, held: State): Promise<void> {
+  private async open(program: Program, { view }: Roster, held: State): Promise<void> {
     const { link, clock, notify } = this.context;
     const { directory, epoch, id } = link;
-    const { program, call } = this.begun;
-    const [before] = newestRecords(directory, epoch, program.position);
-    const context = { directory, clock, epoch, id, view, call, program, notify };
+    const { caller, call, used } = this.begun;
+    const records = newestRecords(directory, epoch, program.position);
+    const context = {
+      directory,
+      clock,
+      epoch,
+      id,
+      view,
+      call,
+      program,
+      notify,
+      ...(caller && { caller }),
+    };
     this.opened = await StateStore.open(context);
     const round = this.newest?.state.round ?? 0;
     // If each new rank 0 waited a whole interval, short batch jobs would never store a state.
     this.storedAtMs = held.round > round ? -Infinity : clock.now();
-    const difference = before === undefined ? '' : differenceOf(program, before.program);
-    if (this.newest?.isLast === true) this.isNoticeDue = true;
-    else if (held.round > 0) return;
-    else if (round > 0) notify(resumedNotice(round));
-    else if (difference !== '')
-      notify(`the computation begins anew, because it has ${difference} than the stored one`);
+    this.isNoticeDue = this.newest?.isLast === true;
+    if (held.round > 0 && !this.isNoticeDue) return;
+    const notice = round > 0 ? resumedNotice(round) : beginsAnewNotice(this.begun, records);
+    if (notice !== null && !this.isNoticeDue) notify(notice);
+    if (this.newest !== undefined) used.compareWithStored(this.newest);
   }
 }

@@ -1,13 +1,14 @@
 /** What a member does after the members of `iterate` have told each other where they are [P-310]. */
 import type { IterationMessage } from '../../../base/records/generated/iteration-message.ts';
-import { differenceOf, keyOf } from './records.ts';
+import { differenceOf } from './identity.ts';
+import type { Program } from './records.ts';
 
 export type Standing = Extract<IterationMessage, { type: 'standing' }>;
 export type Failure = NonNullable<Standing['failure']>;
 
 export type Verdict =
   /** All run the same program, and compute the next round. */
-  | { readonly kind: 'compute' }
+  | { readonly kind: 'compute'; readonly program: Program }
   /** Another member must leave or catch up first. */
   | { readonly kind: 'meet-again' }
   /** The others are in a later call of `iterate`, so this one is over if it is theirs. */
@@ -26,9 +27,8 @@ export const verdictOf = (standings: readonly Standing[], own: Standing): Verdic
   const latest = Math.max(...standings.map(({ program }) => program.position));
   if (own.program.position < latest) return { kind: 'behind' };
   const leading = standings.find(({ program }) => program.position === latest) ?? own;
-  const difference = differenceOf(own.program, leading.program);
+  const difference = differenceOf(own, leading);
   if (difference !== '') return { kind: 'refused', difference };
-  const key = keyOf(own.program);
-  const areAlike = standings.every(({ program }) => keyOf(program) === key);
-  return { kind: areAlike ? 'compute' : 'meet-again' };
+  const areAlike = standings.every((each) => differenceOf(each, leading) === '');
+  return areAlike ? { kind: 'compute', program: leading.program } : { kind: 'meet-again' };
 };

@@ -23,6 +23,9 @@ export interface ListedFiles {
   readonly values: readonly string[];
 }
 
+/** The newest one, and one to fall back to. */
+export const STATES_KEPT = 2;
+
 const NAME = /^([1-9][0-9]*-[0-9a-f]{32})\.(?:([1-9][0-9]*)\.json|(.*\.value))$/;
 
 export const keyOf = ({ position, first, step, version, earlier }: Program): string => {
@@ -50,34 +53,22 @@ export const listIterations = (
 
 /**
  * The newest record of each computation, or of those at one position. The one that has run last comes
- * first. It waits for nothing, and leaves out a computation whose newest record it cannot read.
+ * first. It waits for nothing, and leaves out a computation whose newest record it cannot read,
+ * unless `fallsBack` lets an older record stand in.
  */
 export const newestRecords = (
   directory: SharedDirectory,
   epoch: string,
   position?: number,
+  { fallsBack = false } = {},
 ): Iteration[] =>
   [...listIterations(directory, epoch)]
     .filter(([key]) => position === undefined || key.startsWith(`${position}-`))
     .flatMap(([key, { numbers }]) => {
-      const [number] = numbers;
-      if (number === undefined) return [];
-      const opened = readRecordOnce(directory, layout.iteration(epoch, key, number), ITERATION);
-      return opened.ok && keyOf(opened.value.program) === key ? [opened.value] : [];
+      for (const number of fallsBack ? numbers : numbers.slice(0, 1)) {
+        const opened = readRecordOnce(directory, layout.iteration(epoch, key, number), ITERATION);
+        if (opened.ok && keyOf(opened.value.program) === key) return [opened.value];
+      }
+      return [];
     })
     .toSorted((a, b) => b.view - a.view || b.call - a.call);
-
-const DIFFERENCES = {
-  position: 'number of earlier calls of iterate',
-  first: 'first state',
-  step: 'step function',
-  version: 'version',
-  earlier: 'result of an earlier map or iterate',
-} as const;
-
-/** For example "another first state and another version". Empty for the same program. */
-export const differenceOf = (one: Program, other: Program): string =>
-  (Object.keys(DIFFERENCES) as (keyof Program)[])
-    .filter((part) => one[part] !== other[part])
-    .map((part) => `another ${DIFFERENCES[part]}`)
-    .join(' and ');

@@ -9,21 +9,21 @@ import type { Clock } from '../../../base/ports/clock.ts';
 import type { SharedDirectory } from '../../../base/ports/directory.ts';
 import { readRecord } from '../../../base/async/record-reader.ts';
 import { withRetry } from '../../../base/async/retry-policy.ts';
+import { capabilityMark } from '../../../base/records/capabilities.ts';
 import { sealRecord, UNKNOWN_VERSION } from '../../../base/records/envelope.ts';
 import { FlockstepError, isFlockstepError } from '../../../base/errors/errors.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import { ITERATION } from '../../../base/records/generated/iteration.ts';
 import { layout } from '../../../base/records/layout.ts';
-import { keyOf, listIterations, type Iteration, type Program, type State } from './records.ts';
+import type { Identity } from './identity.ts';
+import { keyOf, listIterations, STATES_KEPT, type Iteration, type State } from './records.ts';
 
 /** More than the states, so that a listing which is some rounds old still leads to the newest record. */
 const RECORDS_KEPT = 8;
-/** The newest one, and one to fall back to. */
-const STATES_KEPT = 2;
 
-export type Stored = Pick<Iteration, 'state' | 'isLast' | 'members' | 'at'>;
+export type Stored = Pick<Iteration, 'state' | 'isLast' | 'members' | 'at' | 'used'>;
 
-export interface StoreContext {
+export interface StoreContext extends Identity {
   readonly directory: SharedDirectory;
   readonly clock: Clock;
   readonly epoch: string;
@@ -31,7 +31,6 @@ export interface StoreContext {
   /** A view in which this member is rank 0. */
   readonly view: number;
   readonly call: number;
-  readonly program: Program;
   readonly notify: (text: string) => void;
 }
 
@@ -48,6 +47,7 @@ export class StateStore {
   private readonly key: string;
   private readonly values = new Set<string>();
   private number = 0;
+  private hasMarkedCapability = false;
 
   private constructor(context: StoreContext) {
     this.context = context;
@@ -81,6 +81,12 @@ export class StateStore {
     this.stored = [stored, ...earlier].slice(0, STATES_KEPT);
   }
 
+  /** Repeats the newest record with the exception that has ended the computation. */
+  async saveFailure(failure: string): Promise<void> {
+    const [newest] = this.stored;
+    if (newest !== undefined) await this.append(newest, failure);
+  }
+
   /** Moves the file of a new state out of `payloads/`, which `gc` empties. */
   async adopt(state: State): Promise<void> {
     const file = fileOf(state);
@@ -104,10 +110,17 @@ export class StateStore {
   }
 
   /** Tries the next number. Resolves to false if another member has used it, or a higher one. */
-  private async append({ state, isLast, members, at }: Stored): Promise<boolean> {
-    const { directory, id, view, call, program } = this.context;
+  private async append(stored: Stored, failure?: string): Promise<boolean> {
+    const { directory, id, view, call, program, caller } = this.context;
+    const { state, isLast, members, at, used } = stored;
     const head = { schema: 'flockstep-iteration-v1', program, incarnation: id, view, call };
-    const bytes = sealRecord({ ...head, state, isLast, members, at });
+    const isDescribed = (caller ?? used ?? failure) !== undefined;
+    if (isDescribed && !this.hasMarkedCapability) {
+      await directory.makeDirectory(capabilityMark('described-states'));
+      this.hasMarkedCapability = true;
+    }
+    const description = isDescribed && { requires: ['described-states'], caller, used, failure };
+    const bytes = sealRecord({ ...head, ...description, state, isLast, members, at });
     this.number += 1;
     const path = this.recordPath(this.number);
     const { outcome } = await directory.createOnce(path, bytes);

@@ -11,6 +11,7 @@ import { BINARY, TEXT } from '../../../base/records/items/snapshot-forms.ts';
 import { STORED_LISTING } from '../../../base/records/generated/stored-listing.ts';
 import { isLogIndex } from '../../../base/records/generated/log-index.ts';
 import { isLogRecord, type LogRecord } from '../../../base/records/generated/log-record.ts';
+import { isMpiRanks } from '../../../base/records/generated/mpi-ranks.ts';
 import { isMemberState } from '../../../base/records/generated/member-state.ts';
 import { isNote, type Note } from '../../../base/records/generated/note.ts';
 import {
@@ -41,6 +42,17 @@ export const describeMemberState = (bytes: Uint8Array): Description | string => 
   return {
     headline: `state of a member's program: ${state.program}`,
     facts: [waits !== '' && fact('waits in', waits)],
+  };
+};
+
+export const describeMpiRanks = (bytes: Uint8Array): Description | string => {
+  const ranks = parseJson(textOf(bytes));
+  if (!isMpiRanks(ranks)) return 'it does not fit its schema';
+  return {
+    headline: `one of ${plural(ranks.masters, 'master')}`,
+    facts: ranks.lines.map((line, index) =>
+      fact(ranks.hasFailed && index === 0 ? 'failure' : 'ranks', line),
+    ),
   };
 };
 

@@ -290,10 +290,17 @@ export const describeProofDelays = ({ view, generation, delays }: ProofDelays): 
     ),
   );
 
-export const describeIteration = ({ program, state, isLast, members }: Iteration): Description =>
+export const describeIteration = ({
+  program,
+  state,
+  isLast,
+  members,
+  failure,
+}: Iteration): Description =>
   description(`after round ${state.round} of computation ${program.position}`, [
     fact('finished', isLast ? 'yes' : 'no'),
     fact('group', plural(members, 'member')),
+    failure !== undefined && fact('failure', failure),
   ]);
 
 const endOf = ({ exitStatus, signal, timedOut }: Result): string => {

@@ -21,6 +21,7 @@ import type { Parsed } from '../../../library/options/parse.ts';
 import { namedPlace } from '../place.ts';
 import { printMessage, printRecord } from '../../terminal/output.ts';
 import { auditContents, auditRetired } from '../../../jobs/reader/states/content-audit.ts';
+import { auditIterations } from '../../../jobs/reader/states/iteration-audit.ts';
 import { ContentIndex } from '../../../jobs/store/content-index.ts';
 import { judgeLosses } from './verify-losses.ts';
 import type { RealDirectory } from '../../../host/fs/directory.ts';
@@ -118,12 +119,20 @@ export const verify = async (parsed: Parsed): Promise<number> => {
   const retired = contents && output !== null && job === null ? await auditRetired(output) : null;
   const audit = retired ?? auditDirectory({ directory, output: measured });
   const isRead = contents && output !== null;
-  const checked = isRead ? await withContents(audit, directory, output) : audit;
+  const checked: Audit & Pick<Verification, 'contents'> = isRead
+    ? await withContents(audit, directory, output)
+    : audit;
   const ofKept = isRead
     ? await (retired ? auditRetiredCopies(output) : auditKeptFiles(output, audit.kept ?? new Map()))
     : [];
   const { findings, advice } = await judgeLosses(checked, job, output);
-  const record = recordOf({ ...checked, findings: [...findings, ...inOutput(ofKept)] });
+  const states = await auditIterations(directory, audit.epoch, contents);
+  const ofStates = states.findings.map((finding) => ({ root: 'dir' as const, ...finding }));
+  const record = recordOf({
+    ...checked,
+    ...(checked.contents !== undefined && { contents: checked.contents + states.files }),
+    findings: [...findings, ...inOutput(ofKept), ...ofStates],
+  });
   const roots = { dir: directory.root, output: output?.root ?? '' };
   const status = await printRecord(record, parsed.values, () => textOf(record, roots));
   for (const line of contents ? advice : []) await printMessage(`flockstep: ${line}\n`);

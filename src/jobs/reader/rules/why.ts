@@ -110,6 +110,8 @@ export interface JobDiagnosis {
   readonly group?: Group;
   /** The last stored round of a computation that has not finished. */
   readonly storedRound?: number;
+  /** Says which member has ended that computation, and with which exception. */
+  readonly exception?: string;
   /** Newest first. */
   readonly absent?: readonly AbsentHost[];
   /** Null if the masters have not created the ledger yet. */
@@ -183,6 +185,7 @@ export type Cause =
       /** The ledger has no item at all, as that of a group whose programs only communicate. */
       readonly hasNoItems?: boolean;
       readonly storedRound?: number;
+      readonly exception?: string;
       /** Present if this proof has ended the run. */
       readonly failedProof?: FailedProof;
     }
@@ -328,14 +331,16 @@ const noLiveMaster = (job: JobDiagnosis, left: number): Cause => {
   const failed = job.masters.find(({ failure }) => failure !== null)?.failure;
   const { code = '', text = '' } = job.abort ?? failed ?? ended ?? {};
   const gone = job.masters.filter((master) => master.process === 'absent' && !hasEnded(master));
-  const { isCutShort, failedProof, group, storedRound } = job;
-  if (group?.interrupted === true && left === 0) return { kind: 'interrupted-group', group, gone };
+  const { isCutShort, failedProof, group, storedRound, exception } = job;
+  if (group?.interrupted === true && left === 0 && exception === undefined)
+    return { kind: 'interrupted-group', group, gone };
   const isOfProof = failedProof !== undefined && PROOF_CODES.has(code);
   const known = { left, code, said: text, gone, isCutShort, hasNoItems: job.items?.items === 0 };
   const cause = {
     kind: 'nobody-works',
     ...known,
     ...(storedRound !== undefined && { storedRound }),
+    ...(exception !== undefined && { exception }),
   } as const;
   return isOfProof ? { ...cause, failedProof } : cause;
 };
@@ -495,7 +500,8 @@ export const causesOf = (facts: WhyFacts): readonly Cause[] => {
   if (masters.some(({ isAlive }) => isAlive)) return [...first, ...causesWhileRunning(facts, job)];
   const isAborted = hasRunFailed(job.abort, items);
   const isOver = items !== null && openCount(items) === 0 && !job.isCutShort && !isAborted;
-  const isInterrupted = job.group?.interrupted === true || job.storedRound !== undefined;
+  const isInterrupted =
+    job.group?.interrupted === true || (job.storedRound ?? job.exception) !== undefined;
   if (isOver && !isInterrupted && arrivals(facts).length === 0)
     return [{ kind: 'finished', done: items.done - (items.earlier ?? 0), failed: items.failed }];
   const asleep = silentMasters(job).filter(({ kind }) => kind !== 'dead-master');

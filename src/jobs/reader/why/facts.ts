@@ -174,6 +174,9 @@ const jobFacts = async (job: JobReader, onStep: OnStep): Promise<JobDiagnosis> =
     masters,
     ...(group && { group }),
     ...(state.iteration?.isLast === false && { storedRound: state.iteration.state.round }),
+    ...(state.iteration?.failure !== undefined && {
+      exception: printable(state.iteration.failure),
+    }),
     absent: state.absent.map((it) => ({
       ...it,
       host: printable(it.host),

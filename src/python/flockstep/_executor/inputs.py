@@ -14,9 +14,11 @@ from collections.abc import Mapping
 from typing import Any
 
 from .._inference.fingerprint import names_in
-from .._inference.module_variables import PartFingerprint, Place, value_at
+from .._inference.module_variables import Place, value_at
 from .._inference.notices import print_notice
-from .._pickling import PROTOCOL, MainVariables, Pickler, dumps, exporter_of, has_identity, look_up
+from .._inference.value_parts import PartFingerprint
+from .._pickler import PROTOCOL, MainVariables, Pickler, dumps
+from .._pickling import exporter_of, has_identity, look_up
 from .._store import Store
 from .._user_code import file_of, is_installed, is_own_module
 

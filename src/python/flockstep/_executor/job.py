@@ -11,6 +11,7 @@ from typing import Any
 
 from .._flags import flags_of
 from .._flockstep_error import FlockstepError
+from .._newest_state import newest_state
 from .._runtime_command import error_in, find_command
 from .._store import Store
 from .stored_values import StoredValues
@@ -59,6 +60,14 @@ class Job:
             if row.get("python-function") is not None:
                 convert_call(row, stored if unpickle else None)
         return rows
+
+    def state(self) -> Any:
+        """The newest stored state of `iterate`, or None. The computation may be running.
+
+        A state may be a pickle, which can run code that the directory holds.
+        """
+        epoch = self.status()["epoch"]
+        return newest_state(self.directory, epoch) if epoch else None
 
     def _read(self, command: str, *flags: str) -> list[dict[str, Any]]:
         words = [find_command(), command, *flags, self.directory]

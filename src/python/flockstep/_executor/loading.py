@@ -98,7 +98,11 @@ class Loaded:
             self._undo.callback(exchange, os.environ, name, exchange(os.environ, name, value))
         apply_settings(self._settings, self._undo)
         if self._logging is not None:
+            # Loading a filter replaces the attributes of the classes that it shares with the call.
+            variables = list(self.variables())
             apply_logging(self._logging, "basicConfig" in self.reach.names, self._undo)
+            for variable in variables:
+                self.assign(*variable)
 
 
 def digest_of_data(value: object) -> bytes | None:

@@ -15,7 +15,7 @@ import traceback
 from typing import Any
 
 from .._errors import CallFailed, RemoteTraceback
-from .._pickling import dumps
+from .._pickler import dumps
 from .._store import PLAIN_VALUES_MAX, Store, plain_json
 from .calls import brief
 

@@ -25,9 +25,10 @@ from .._runtime_command import WORKER
 from .._user_code import is_library
 from .command_line import WatchedArgv
 from .fingerprint import mentioned_in
-from .module_variables import ModuleVariables, Place, State, is_at_home
+from .module_variables import ModuleVariables, Place, State
 from .notices import Notices
 from .sources import drop_stale_bytecode
+from .value_parts import is_at_home
 
 FRESH_IMPORT = "--fresh-import"
 

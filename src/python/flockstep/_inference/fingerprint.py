@@ -17,21 +17,18 @@ import dis
 import enum
 import functools
 import hashlib
+import importlib
 import os
 import sys
 import types
 import typing
-from collections.abc import Iterable
-from typing import Any, NamedTuple
+from typing import Any, Iterable, NamedTuple
 
-import cloudpickle  # type: ignore[import]
+from .._pickling import DEFINITIONS, METHODS, CachedFunction, exporter_of, global_generator_of
+from .._pickling import is_own_generator, module_of, random_module_of
+from .._user_code import absolute
 
-from .._pickling import (
-    DEFINITIONS, METHODS, CachedFunction, exporter_of, global_generator_of, is_own_generator,
-    module_of, random_module_of,
-)
-from .sources import absolute
-
+ENVIRONMENT_NAMES = frozenset({"environ", "getenv"})
 ATOMS = frozenset({type(None), bool, float, complex})
 # Python fills these in by itself, some only on first use, or with addresses and line numbers.
 INCIDENTAL = frozenset(
@@ -86,7 +83,8 @@ def mentioned_in(code: types.CodeType) -> frozenset[str]:
 
 def is_copied(module: str | None) -> bool:
     """Whether cloudpickle sends the module's definitions, instead of their names."""
-    copied = ["__main__", *cloudpickle.list_registry_pickle_by_value()]
+    cloudpickle = sys.modules.get("cloudpickle")
+    copied = ["__main__", *(cloudpickle.list_registry_pickle_by_value() if cloudpickle else ())]
     return module is None or any(f"{module}.".startswith(f"{name}.") for name in copied)
 
 
@@ -240,7 +238,7 @@ class Fingerprint:
             self._accessors.update(map(id, (value.fget, value.fset, value.fdel)))
         if parts := stable_parts(value):
             return "stable", parts
-        reducer = cloudpickle.CloudPickler.dispatch_table.get(type(value))
+        reducer = self._reducers().get(type(value))
         reduced = reducer(value) if reducer else value.__reduce_ex__(4)
         if isinstance(reduced, str):
             module = getattr(value, "__module__", None) or ""
@@ -248,6 +246,10 @@ class Fingerprint:
             self.names.add(reduced)
             return "global", module, reduced, getattr(value, "__wrapped__", None)
         return (*reduced[:3], *(list(items or ()) for items in reduced[3:5]))
+
+    def _reducers(self) -> Any:
+        """`iterate` uses this module without cloudpickle, so the import waits until here."""
+        return importlib.import_module("cloudpickle").CloudPickler.dispatch_table
 
     def _name(self, value: Any) -> tuple[object, ...]:
         module = module_of(value)

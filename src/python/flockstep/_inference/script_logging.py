@@ -1,4 +1,4 @@
-"""Gives a worker the levels and formats of the script's logging.
+"""Gives a worker the levels, filters and formats of the script's logging.
 
 A handler cannot leave its process, and appending to one file from several hosts loses lines. So
 each handler's lines go to the call's standard error. The description holds only built-in types,
@@ -9,48 +9,80 @@ from __future__ import annotations
 import contextlib
 import logging
 import sys
+import time
+import warnings
 import weakref
 from typing import Any
+
+from .logging_objects import ScriptFilter, belongs_to_library, copy_filters, copy_of, load_copy
+from .notices import Notices
 
 STYLES: dict[type, str] = {logging.StrFormatStyle: "{", logging.StringTemplateStyle: "$"}
 STANDARD_LEVELS = (0, 10, 20, 30, 40, 50)
 ROOT = ""
+# A script may set these for all formatters.
+FORMATTER_DEFAULTS = {
+    "converter": time.localtime,
+    "default_time_format": "%Y-%m-%d %H:%M:%S",
+    "default_msec_format": "%s,%03d",
+}
+WITHOUT_IT = "the workers log without it"
 
 Description = dict[str, Any]
 
 
-def describe_handler(handler: logging.Handler) -> Description:
+def describe_handler(
+    handler: logging.Handler, logger: logging.Logger, notices: Notices
+) -> Description:
     formatter = handler.formatter
     text = getattr(formatter, "_fmt", None)
+    is_copied = formatter is not None and not belongs_to_library(formatter, logger)
     return {
         "level": handler.level,
+        "filters": copy_filters(handler, logger, notices),
+        "formatter": copy_of(formatter, notices, WITHOUT_IT) if is_copied else None,
         "format": text if isinstance(text, str) else None,
         "date_format": getattr(formatter, "datefmt", None),
         "style": STYLES.get(type(getattr(formatter, "_style", None)), "%"),
     }
 
 
-def describe_logger(logger: logging.Logger) -> Description | None:
-    """None if the logger is like a new one. Of its handlers, the one that takes most counts."""
+def may_rewrite(handler: logging.Handler) -> bool:
+    return bool(handler.filters) or type(handler.formatter) not in (logging.Formatter, type(None))
+
+
+def describe_logger(logger: logging.Logger, notices: Notices) -> Description | None:
+    """None if the logger is like a new one."""
     handlers = [each for each in logger.handlers if not isinstance(each, logging.NullHandler)]
     first_level = logging.WARNING if logger is logging.root else logging.NOTSET
-    if not handlers and logger.level == first_level and logger.propagate and not logger.disabled:
+    filters = copy_filters(logger, logger, notices)
+    is_unchanged = logger.level == first_level and logger.propagate and not logger.disabled
+    if is_unchanged and not handlers and not filters:
         return None
-    handler = min(handlers, key=lambda each: each.level, default=None)
+    # The first handler that takes a line writes it, so those that may hide secrets come first.
+    handlers.sort(key=lambda each: (not may_rewrite(each), each.level))
+    described = [describe_handler(each, logger, notices) for each in handlers]
     return {
         "level": int(logger.level),
         "propagate": bool(logger.propagate),
         "disabled": bool(logger.disabled),
         "has_own_class": type(logger) not in (logging.Logger, logging.RootLogger),
-        "handler": None if handler is None else describe_handler(handler),
+        "filters": filters,
+        "handlers": described,
+        # Workers of 0.2.0 read only this one.
+        "handler": min(described, key=lambda each: int(each["level"]), default=None),
     }
 
 
-def describe_logging() -> Description:
+def captures_warnings() -> bool:
+    return getattr(warnings.showwarning, "__module__", None) == "logging"
+
+
+def describe_logging(notices: Notices) -> Description:
     manager = logging.root.manager
     loggers = [*manager.loggerDict.copy().items(), (ROOT, logging.root)]
     described = {
-        name: describe_logger(logger)
+        name: describe_logger(logger, notices)
         for name, logger in loggers
         if isinstance(logger, logging.Logger)
     }
@@ -59,11 +91,17 @@ def describe_logging() -> Description:
         "loggers": {name: it for name, it in described.items() if it is not None},
         "disabled_up_to": int(manager.disable),
         "level_names": {int(level): name for level, name in names if level not in STANDARD_LEVELS},
+        "captures_warnings": captures_warnings(),
+        "record_factory": copy_of(logging.getLogRecordFactory(), notices, WITHOUT_IT),
+        "formatter_defaults": {
+            name: copy_of(vars(logging.Formatter)[name], notices, WITHOUT_IT)
+            for name, first in FORMATTER_DEFAULTS.items() if vars(logging.Formatter)[name] != first
+        },
     }
 
 
 class ScriptHandler(logging.Handler):
-    """Stands for the handlers that one logger has in the script."""
+    """Stands for a handler that a logger has in the script."""
 
     # A record passes the handlers of several loggers, which all write to the same stream here.
     written: weakref.WeakSet[logging.LogRecord] = weakref.WeakSet()
@@ -71,9 +109,11 @@ class ScriptHandler(logging.Handler):
     def __init__(self, logger: logging.Logger, described: Description) -> None:
         super().__init__(described["level"])
         self._logger = logger
+        for copy in described.get("filters", ()):
+            self.addFilter(ScriptFilter(self, copy))
         # A subclass of Formatter may have a format that only it understands.
         with contextlib.suppress(ValueError):
-            self.formatter = logging.Formatter(
+            self.formatter = load_copy(described.get("formatter")) or logging.Formatter(
                 described["format"], described["date_format"], described["style"]
             )
 
@@ -89,7 +129,7 @@ class ScriptHandler(logging.Handler):
         try:
             return super().format(record)
         except (KeyError, ValueError):
-            # The format has a field that one of the script's filters adds.
+            # The format has a field that this record lacks.
             return logging.Formatter(logging.BASIC_FORMAT).format(record)
 
     def emit(self, record: logging.LogRecord) -> None:
@@ -115,10 +155,36 @@ def apply_to_logger(
     for earlier in [each for each in logger.handlers if isinstance(each, ScriptHandler)]:
         undo.callback(logger.addHandler, earlier)
         logger.removeHandler(earlier)
-    if described["handler"] is not None:
-        handler = ScriptHandler(logger, described["handler"])
+    for stale in [each for each in logger.filters if isinstance(each, ScriptFilter)]:
+        undo.callback(logger.addFilter, stale)
+        logger.removeFilter(stale)
+    for copy in described.get("filters", ()):
+        added = ScriptFilter(logger, copy)
+        undo.callback(logger.removeFilter, added)
+        logger.addFilter(added)
+    # A record of 0.2.0 has only `handler`.
+    single = [] if described["handler"] is None else [described["handler"]]
+    for of_handler in described.get("handlers", single):
+        handler = ScriptHandler(logger, of_handler)
         undo.callback(logger.removeHandler, handler)
         logger.addHandler(handler)
+
+
+def apply_to_module(described: Description, undo: contextlib.ExitStack) -> None:
+    """A record of 0.2.0 has none of these settings."""
+    if described.get("captures_warnings") and not captures_warnings():
+        undo.callback(logging.captureWarnings, False)
+        logging.captureWarnings(True)
+    factory = load_copy(described.get("record_factory"))
+    if factory not in (None, logging.LogRecord):
+        undo.callback(logging.setLogRecordFactory, logging.getLogRecordFactory())
+        logging.setLogRecordFactory(factory)
+    for name, copy in described.get("formatter_defaults", {}).items():
+        value = load_copy(copy)
+        # None also stands for a failed copy, and is valid only as the format of milliseconds.
+        if value is not None or name == "default_msec_format":
+            undo.callback(setattr, logging.Formatter, name, vars(logging.Formatter)[name])
+            setattr(logging.Formatter, name, value)
 
 
 def apply_logging(
@@ -130,9 +196,10 @@ def apply_logging(
         logging.addLevelName(level, name)
     undo.callback(logging.disable, manager.disable)
     logging.disable(described["disabled_up_to"])
+    apply_to_module(described, undo)
     for name, of_logger in described["loggers"].items():
         if name == ROOT and calls_basic_config:
-            of_logger = {**of_logger, "handler": None}
+            of_logger = {**of_logger, "handlers": []}
         # A library that has a class for its logger must be the one that creates it.
         exists = name == ROOT or isinstance(manager.loggerDict.get(name), logging.Logger)
         if exists or not of_logger["has_own_class"]:

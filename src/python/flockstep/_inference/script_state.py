@@ -13,14 +13,13 @@ from .._runtime_command import given_environment
 from .._user_code import IMPORTING, is_own_module
 from .assignments import Assignments, Comparison, import_order, is_within, running_script
 from .command_line import options_digest
-from .fingerprint import Fingerprint, combine
-from .module_variables import UNSET, ModuleVariables, PartFingerprint, Place, label_of
+from .fingerprint import ENVIRONMENT_NAMES, Fingerprint, combine
+from .module_variables import UNSET, ModuleVariables, Place, label_of
 from .notices import Notices
 from .script_logging import Description, describe_logging
 from .settings import SETTINGS, changed_settings
 from .sources import source_digests
-
-ENVIRONMENT_NAMES = frozenset({"environ", "getenv"})
+from .value_parts import PartFingerprint
 
 
 @dataclasses.dataclass
@@ -92,7 +91,7 @@ class StateReader:
             self.initial.names = now.names
         self._add_assignments(state, now, compared)
         self._add_settings(state)
-        if (logging := describe_logging()) != self.initial.logging:
+        if (logging := describe_logging(self._notices)) != self.initial.logging:
             state.logging = logging
         self._add_environment(state, compared)
         if compared.reads_argv:

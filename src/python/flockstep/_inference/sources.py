@@ -17,7 +17,7 @@ import warnings
 from collections.abc import Iterable
 
 from .._file_stamp import fresh_status, is_made_after, version_key
-from .._user_code import is_library
+from .._user_code import absolute, is_library
 
 
 def find(module: str) -> importlib.machinery.ModuleSpec | None:
@@ -89,10 +89,3 @@ def remove_if_stale(bytecode: str, source: str) -> None:
     with contextlib.suppress(OSError):
         if not is_made_after(bytecode, source):
             os.unlink(bytecode)
-
-
-def absolute(module: str, package: str | None) -> str:
-    try:
-        return importlib.util.resolve_name(module, package)
-    except ImportError:
-        return ""

@@ -2,20 +2,19 @@
 from __future__ import annotations
 
 import functools
-import hashlib
 import io
-import types
-from typing import Any, Callable, Iterable
+from typing import Any, Callable
 
 from .._flockstep_error import REASON_CHARACTERS_MAX, FlockstepError, without_middle
+from .._inference.notices import Notices
 from .collectives import Collectives
 from .lines import Lines
 from .messages import Place
 from .pack import Json, Parts
+from .program import describe_program
+from .states import decode_state, encode_state
 from .transfer import Transfer, value_of
 from .unpack import unpack
-
-_LITERALS = int, float, complex, str, bytes, slice
 
 
 class IterationError(Exception):
@@ -37,22 +36,25 @@ class Iterations:
         self._lines, self._transfer, self._collectives = lines, transfer, collectives
         # The members of the round whose step is running.
         self.round: Place | None = None
+        self._notices = Notices()
 
     def run(
         self, first: object, step: Callable[[Any, int, int], object],
-        until: Callable[[Any], object], version: object, store_interval: float,
+        until: Callable[[Any], object], version: object, store_interval: float, compare_code: bool,
     ) -> Any:
         if not callable(step) or not callable(until):
             raise FlockstepError("E_USAGE", "iterate: `step` and `until` are functions")
         if not isinstance(store_interval, (int, float)) or not 0 <= store_interval < 1e9:
             raise FlockstepError("E_USAGE", "iterate: `store_interval` is a number of seconds")
-        packed = b"".join(_packed("the first state", first))
-        program = {
-            "first": _digest([packed]),
-            "step": _digest([_text_of(step).encode(errors="backslashreplace")]),
-            "version": _digest(_packed("version", version)),
-        }
-        report = {"program": program, "storeIntervalMs": int(1000 * store_interval)}
+        if not isinstance(compare_code, bool):
+            raise FlockstepError("E_USAGE", "iterate: `compare_code` is True or False")
+        try:
+            packed = b"".join(self._encode(first).packed())
+            report = describe_program(first, step, version)
+        except FlockstepError as error:
+            raise FlockstepError(error.code, f"iterate: {error.text}") from error.__cause__
+        interval = int(1000 * store_interval)
+        report.update(compareCode=compare_code, canHold=True, storeIntervalMs=interval)
         try:
             return self._follow(report, packed, step, until)
         except (FlockstepError, IterationError):
@@ -67,6 +69,8 @@ class Iterations:
     ) -> Any:
         """Each attempt at a round reads its state anew, so a step may change the one it gets."""
         state: Any = None
+        # What a step has returned becomes the held state only once the agent accepts its round.
+        held = returned = first
         raised: dict[int, Exception] = {}
         while True:
             instruction = self._transfer.ask(None, type="iterate", **report)["instruction"]
@@ -79,13 +83,14 @@ class Iterations:
             is_reading, raised = action == "until", {}
             try:
                 if action == "step":
-                    report = self._run_step(instruction, functools.partial(step, state))
+                    report, returned = self._run_step(instruction, functools.partial(step, state))
                     continue
-                given = instruction.get("state")
-                if given is None:
-                    state = unpack(io.BytesIO(first), len(first))
-                else:
-                    state = value_of(given["payload"], given.get("packed"))
+                if action == "send":
+                    report = {"payload": None, "packed": self._transfer.carry([held])}
+                    continue
+                # The former state is freed before the next one is read.
+                state, held = None, returned if instruction.get("isHeld") else first
+                state = _read_state(instruction.get("state"), held)
                 is_reading = False
                 report = {"isLast": bool(until(state))}
             except Exception as error:
@@ -93,7 +98,10 @@ class Iterations:
                 is_damaged = isinstance(error, FlockstepError) and error.code == "E_RECORD"
                 report = {"error": _fields_of(error), "isUnreadable": is_reading and is_damaged}
 
-    def _run_step(self, instruction: Json, step: Callable[[int, int], object]) -> Json:
+    def _run_step(
+        self, instruction: Json, step: Callable[[int, int], object]
+    ) -> tuple[Json, bytes]:
+        """Returns the report, and the packed state if this client is to hold it."""
         rank, members = instruction["rank"], tuple(instruction["members"])
         self._collectives.note_recovery(instruction["recovery"])
         self.round = Place(rank, len(members), instruction["view"], members)
@@ -101,49 +109,23 @@ class Iterations:
             following = step(rank, len(members))
         finally:
             self.round = None
-        if rank == 0 and following is None:
+        if rank != 0:
+            return {}, b""
+        if following is None:
             raise FlockstepError("E_USAGE", "the step of rank 0 must return the next state")
-        return self._transfer.fields("payload", following) if rank == 0 else {}
+        parts = self._encode(following)
+        if instruction.get("hold"):
+            return {}, b"".join(parts.packed())
+        return self._transfer.fields_of_parts("payload", parts), b""
+
+    def _encode(self, state: object) -> Parts:
+        return encode_state(state, functools.partial(self._notices.say, once_for="pickle"))
 
 
-def _packed(name: str, value: object) -> list[bytes | memoryview]:
-    try:
-        return Parts(value).packed()
-    except FlockstepError as error:
-        raise FlockstepError(error.code, f"iterate: {name}: {error.text}") from None
-
-
-def _digest(chunks: Iterable[bytes | memoryview]) -> str:
-    digest = hashlib.sha256()
-    for chunk in chunks:
-        digest.update(chunk)
-    return digest.hexdigest()
-
-
-def _text_of(function: Any) -> str:
-    """Describes the code that runs. Its source file may have changed since Python has read it."""
-    while isinstance(function, functools.partial):
-        function = function.func
-    texts = []
-    if hasattr(function, "__wrapped__"):
-        texts.append(_text_of(function.__wrapped__))
-    if not hasattr(function, "__code__"):
-        function = type(function).__call__
-    if hasattr(function, "__code__"):
-        defaults = function.__defaults__, tuple((function.__kwdefaults__ or {}).items())
-        texts.append(_text_of_constant((function.__code__, defaults)))
-    return " ".join(texts)
-
-
-def _text_of_constant(value: object) -> str:
-    if isinstance(value, types.CodeType):
-        value = value.co_code, value.co_names, value.co_freevars, value.co_consts
-    if isinstance(value, tuple):
-        return repr([_text_of_constant(each) for each in value])
-    if isinstance(value, frozenset):
-        return repr(sorted(map(_text_of_constant, value)))
-    # The text of another object may hold its address.
-    return repr(value) if isinstance(value, _LITERALS) else type(value).__name__
+def _read_state(given: Json | None, held: bytes) -> Any:
+    if given is None:
+        return decode_state(unpack(io.BytesIO(held), len(held)))
+    return decode_state(value_of(given["payload"], given.get("packed")))
 
 
 def _fields_of(error: Exception) -> Json:

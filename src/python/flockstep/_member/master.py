@@ -278,19 +278,20 @@ class Master(Messages):
 
     def iterate(
         self, first: _T, step: Callable[[_T, int, int], _T], *, until: Callable[[_T], object],
-        version: object = None, store_interval: float = 0,
+        version: object = None, store_interval: float = 0, compare_code: bool = True,
     ) -> _T:
         """Computes in rounds, and returns the first state of which `until` is true.
 
         In each round, all members call `step(state, rank, size)`, and what rank 0 returns is the
         next state. If members join or are gone, the new ones repeat the round. Each state is
         stored, or one in `store_interval` seconds, and the same program again goes on from it.
-        It is the same if `first`, the text of `step` and `version` are, so put the data and
-        whatever else `step` uses into `version`.
+        It is the same if `first`, the code of `step` and `version` are. With `compare_code=False`,
+        the code does not count. Other values that `step` uses only give a warning if they differ,
+        so put the data and the parameters into `version`. A state is anything that pickle takes.
 
         If `step` or `until` raises an exception, every member gets an IterationError.
         """
-        last: _T = self._iterations.run(first, step, until, version, store_interval)
+        last: _T = self._iterations.run(first, step, until, version, store_interval, compare_code)
         return last
 
     def communicator(self) -> Communicator:

@@ -9,6 +9,7 @@ import array
 import decimal
 import json
 import math
+import pickle
 import re
 import sys
 from typing import Any, Dict, NoReturn
@@ -84,6 +85,9 @@ class Parts:
             kind = {"class": "bytearray"} if isinstance(value, bytearray) else {}
             self._mark_bytes(len(value), type="bytes", **kind)
             self._arrays.append(memoryview(value))
+        elif isinstance(value, pickle.PickleBuffer):
+            self._mark_bytes(value.raw().nbytes, type="bytes", **{"class": "bytearray"})
+            self._arrays.append(value.raw())
         elif isinstance(value, array.array):
             self._visit_array(value)
         elif self._numpy and isinstance(value, (self._numpy.ndarray, self._numpy.generic)):

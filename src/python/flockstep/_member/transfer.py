@@ -30,17 +30,22 @@ class Transfer:
         wrapper: str | None = None,
     ) -> Json:
         """The fields of a request that carry a value. It may write a file."""
+        return self.fields_of_parts(name, Parts(value, wrapper), bytes_max)
+
+    def fields_of_parts(self, name: str, parts: Parts, bytes_max: int = _INLINE_BYTES_MAX) -> Json:
         self._lines.check_process()
-        parts = Parts(value, wrapper)
         needs_object = name in ("arguments", "result")
-        if parts.is_exact_json(bytes_max) and (isinstance(value, dict) or not needs_object):
+        if parts.is_exact_json(bytes_max) and (isinstance(parts.json, dict) or not needs_object):
             return {name: parts.json}
-        chunks = parts.packed()
+        return {name: {} if needs_object else None, "packed": self.carry(parts.packed(), bytes_max)}
+
+    def carry(
+        self, chunks: Sequence[bytes | memoryview], bytes_max: int = _INLINE_BYTES_MAX
+    ) -> Json:
+        """The field `packed` of a request."""
         if sum(map(len, chunks)) <= bytes_max:
-            packed = {"base64": base64.b64encode(b"".join(chunks)).decode()}
-        else:
-            packed = self._write(chunks)
-        return {name: {} if needs_object else None, "packed": packed}
+            return {"base64": base64.b64encode(b"".join(chunks)).decode()}
+        return self._write(chunks)
 
     def shares(self, values: Sequence[object]) -> list[Json]:
         shares: list[Json] = []

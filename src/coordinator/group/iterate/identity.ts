@@ -1,0 +1,67 @@
+/**
+ * Decides which calls of `iterate` are the same computation.
+ *
+ * A computation keeps the `program` with which it began, because its files are named after that.
+ * `caller` describes the program that runs it now. Release 0.2.0 and its clients give no `caller`.
+ */
+import type { Iteration } from './records.ts';
+
+export type Identity = Pick<Iteration, 'program' | 'caller'>;
+
+const PART_NAMES = {
+  position: 'number of earlier calls of iterate',
+  first: 'first state',
+  step: 'step function',
+  version: 'version',
+  earlier: 'result of an earlier map or iterate',
+} as const;
+type Part = keyof typeof PART_NAMES;
+
+const hasSame = (part: Part, { program, caller }: Identity, other: Identity): boolean => {
+  if (caller === undefined || (part !== 'first' && part !== 'step'))
+    return program[part] === other.program[part];
+  if (part === 'step' && !caller.compareCode) return true;
+  if (caller[part] === other.program[part]) return true;
+  return other.caller === undefined
+    ? caller.legacy?.[part] === other.program[part]
+    : caller[part] === other.caller[part];
+};
+
+const differingParts = (own: Identity, other: Identity): Part[] =>
+  (Object.keys(PART_NAMES) as Part[]).filter((part) => !hasSame(part, own, other));
+
+/** For example "another first state and another version". Empty if `own` may continue `other`. */
+export const differenceOf = (own: Identity, other: Identity): string =>
+  differingParts(own, other)
+    .map((part) => `another ${PART_NAMES[part]}`)
+    .join(' and ');
+
+/** The stored computation that `own` continues. In `records`, the one that has run last comes first. */
+export const continuedRecord = (
+  own: Identity,
+  records: readonly Iteration[],
+): Iteration | undefined => {
+  const [last, before] = records.filter(
+    (record) => record.state.round > 0 && differenceOf(own, record) === '',
+  );
+  if (last === undefined || before === undefined || own.caller?.compareCode !== false) return last;
+  // A user learns of the option from a run that has begun anew, and then wants the rounds before it.
+  const hasBegunAnew = last.caller?.compareCode === true && last.program.step === own.caller.step;
+  return hasBegunAnew && before.state.round > last.state.round ? before : last;
+};
+
+/** The line for a computation that continues none of `records`. Null if there is nothing to say. */
+export const beginsAnewNotice = (own: Identity, records: readonly Iteration[]): string | null => {
+  const edited = records.find(
+    (record) => record.state.round > 0 && differingParts(own, record).join() === 'step',
+  );
+  const closest = edited ?? records[0];
+  const difference = closest === undefined ? '' : differenceOf(own, closest);
+  if (difference === '') return null;
+  const notice = `the computation begins anew, because it has ${difference} than the stored one`;
+  if (edited === undefined || own.caller === undefined) return notice;
+  return (
+    `${notice}; to go on from the state of round ${edited.state.round} instead, ` +
+    'give compareCode: false (in Python, compare_code=False)'
+  );
+};

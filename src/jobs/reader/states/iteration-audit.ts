@@ -1,0 +1,69 @@
+/** The part of `verify` that checks the stored states of `iterate`. */
+import { statSync } from 'node:fs';
+import { openAt } from '../../../base/async/record-reader.ts';
+import { ITERATION } from '../../../base/records/generated/iteration.ts';
+import type { Finding } from '../../../base/records/inspection.ts';
+import { layout } from '../../../base/records/layout.ts';
+import {
+  listIterations,
+  STATES_KEPT,
+  type State,
+} from '../../../coordinator/group/iterate/records.ts';
+import type { RealDirectory } from '../../../host/fs/directory.ts';
+import { hashFile } from '../../../host/fs/content.ts';
+import { IS_MISSING } from '../../store/damage.ts';
+
+interface StateFile {
+  readonly path: string;
+  readonly round: number;
+  readonly bytes: number;
+  readonly sha256: string;
+}
+
+/** The damaged records, and the files of the states from which a computation could go on. */
+const readRecords = (directory: RealDirectory, epoch: string) => {
+  const findings: Finding[] = [];
+  const files: StateFile[] = [];
+  for (const [key, { numbers }] of listIterations(directory, epoch)) {
+    const states: State[] = [];
+    for (const number of numbers) {
+      const path = layout.iteration(epoch, key, number);
+      const record = openAt(directory, path, ITERATION);
+      if (typeof record === 'string') findings.push({ path, text: record });
+      else if (record !== null && record.state.round < (states.at(-1)?.round ?? Infinity))
+        states.push(record.state);
+    }
+    for (const { round, value } of states.slice(0, STATES_KEPT))
+      if (value !== undefined && 'file' in value)
+        files.push({ ...value, round, path: layout.iterationValue(epoch, key, value.file) });
+  }
+  return { findings, files };
+};
+
+const faultOf = async (path: string, file: StateFile, isRead: boolean): Promise<string | null> => {
+  const size = statSync(path, { throwIfNoEntry: false })?.size;
+  if (size === undefined) return IS_MISSING;
+  if (size !== file.bytes) return `has ${size} bytes instead of ${file.bytes}`;
+  if (!isRead) return null;
+  const found = await hashFile(path, { maxBytes: size, follow: true });
+  if (found.kind === 'absent') return IS_MISSING;
+  if (found.kind !== 'content') return found.text;
+  return found.sha256 === file.sha256 ? null : 'is damaged';
+};
+
+/** Without `isRead`, only the sizes of the files are checked. */
+export const auditIterations = async (
+  directory: RealDirectory,
+  epoch: string,
+  isRead: boolean,
+): Promise<{ readonly files: number; readonly findings: Finding[] }> => {
+  const { files, findings } = readRecords(directory, epoch);
+  for (const file of files) {
+    const { path, round } = file;
+    const fault = await faultOf(directory.hostPath(path), file, isRead);
+    // A running computation removes a state once it has stored newer ones.
+    if (fault !== null && readRecords(directory, epoch).files.some((kept) => kept.path === path))
+      findings.push({ path, text: `the state of round ${round} ${fault}` });
+  }
+  return { files: files.length, findings };
+};

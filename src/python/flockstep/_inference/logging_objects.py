@@ -1,0 +1,76 @@
+"""Copies the filters and formatters of the script's logging into a worker.
+
+Each is a pickle of its own, with the globals that it uses. So it enters no function's version, and
+one that cannot be copied does not affect the others.
+"""
+from __future__ import annotations
+
+import logging
+import pickle
+from typing import Any
+
+import cloudpickle  # type: ignore[import]
+
+from .._user_code import file_of, is_library
+from .notices import Notices, print_notice
+
+# The name of an object, and its pickle if it has one.
+Copy = tuple[str, "bytes | None"]
+
+
+def name_of_object(value: object) -> str:
+    return str(getattr(value, "__qualname__", type(value).__qualname__))
+
+
+def library_of(value: object) -> str | None:
+    """The installed package that defines the object."""
+    module = str(getattr(value, "__module__", ""))
+    return module.partition(".")[0] if is_library(file_of(module) or "") else None
+
+
+def belongs_to_library(value: object, logger: logging.Logger) -> bool:
+    """A library sets up its own logger when a worker imports it, and a copy would force that."""
+    return library_of(value) == logger.name.partition(".")[0]
+
+
+def copy_of(value: object, notices: Notices, effect: str) -> Copy:
+    name = name_of_object(value)
+    try:
+        return name, cloudpickle.dumps(value)
+    except Exception:  # Pickling runs the user's code, which may raise anything.
+        # Test runners and notebooks install formatters that hold their terminal.
+        if not isinstance(value, logging.Formatter) or library_of(value) is None:
+            notices.say(f"{name} of the script's logging cannot be pickled, so {effect}")
+        return name, None
+
+
+def copy_filters(owner: logging.Filterer, logger: logging.Logger, notices: Notices) -> list[Copy]:
+    return [
+        copy_of(each, notices, "the workers omit the lines that it would filter")
+        for each in owner.filters if not belongs_to_library(each, logger)
+    ]
+
+
+def load_copy(copy: Copy | None) -> Any:
+    """None if there is no usable copy."""
+    name, content = copy or ("", None)
+    try:
+        return None if content is None else pickle.loads(content)
+    except Exception as error:
+        print_notice(f"{name} of the script's logging cannot be loaded here: {error!r}")
+        return None
+
+
+class ScriptFilter(logging.Filter):
+    """Passes no line if the script's filter is missing, because that one may hide secrets."""
+
+    def __init__(self, owner: logging.Filterer, copy: Copy) -> None:
+        super().__init__(copy[0])
+        self._owner = owner
+        self._filter = load_copy(copy)
+
+    def filter(self, record: logging.LogRecord) -> Any:
+        # A module that the worker imports may add the filter here as it did in the script.
+        if self.name != "<lambda>" and self.name in map(name_of_object, self._owner.filters):
+            return True
+        return self._filter is not None and getattr(self._filter, "filter", self._filter)(record)

@@ -1,0 +1,125 @@
+"""Describes a call of `iterate`, so that the agent can compare it with other calls."""
+from __future__ import annotations
+
+import functools
+import hashlib
+import types
+from typing import Any, Callable, Iterable
+
+from .._flockstep_error import FlockstepError, without_middle
+from .._inference.fingerprint import captured, sharing_in
+from .._inference.portable_fingerprint import PortableFingerprint
+from .._inference.step_values import StepValues, UsedValue
+from .pack import Json
+from .states import exact_parts, parts_unless_refused
+
+_LITERALS = int, float, complex, str, bytes, slice
+# The limits of a request.
+_NAME_CHARACTERS_MAX = 128
+_USED_VALUES_MAX = 1024
+
+_CodeFields = Callable[[types.CodeType], object]
+
+
+def describe_program(first: object, step: object, version: object) -> Json:
+    """The fields of the first request."""
+    functions = _functions_of(step)
+    definitions = []
+    if (parts := exact_parts(first)) is not None:
+        of_first = legacy_first = _digest(parts.packed())
+    else:
+        fingerprint = PortableFingerprint((first, sharing_in(first)))
+        definitions = list(fingerprint.definitions.values())
+        of_first = _digest_of_fingerprint("the first state", fingerprint)
+        parts = parts_unless_refused(first)
+        legacy_first = of_first if parts is None else _digest(parts.packed())
+    return {
+        "program": {
+            "first": of_first,
+            "step": _digest_of_code(functions, _code_fingerprint),
+            "version": _digest_of_version(version),
+        },
+        "legacy": {"first": legacy_first, "step": _digest_of_code(functions, _legacy_fields)},
+        "used": _used_fields(StepValues(step, functions, definitions).values),
+    }
+
+
+def _used_fields(values: dict[str, UsedValue]) -> list[Json]:
+    listed = list(values.items())
+    if rest := listed[_USED_VALUES_MAX - 1:]:
+        together = UsedValue(b"".join(value.digest for _, value in rest), None)
+        listed[_USED_VALUES_MAX - 1:] = [("a further value", together)]
+    return [
+        {
+            "name": without_middle(name, _NAME_CHARACTERS_MAX),
+            "digest": _digest([digest])[:16],
+            **({} if text is None else {"text": text}),
+        }
+        for name, (digest, text) in listed
+    ]
+
+
+def _digest(chunks: Iterable[bytes | memoryview]) -> str:
+    digest = hashlib.sha256()
+    for chunk in chunks:
+        digest.update(chunk)
+    return digest.hexdigest()
+
+
+def _digest_of_fingerprint(name: str, fingerprint: PortableFingerprint) -> str:
+    if fingerprint.digest is None:
+        text = f"{name} cannot be compared, because it is nested too deeply or cannot be pickled"
+        raise FlockstepError("E_USAGE", text)
+    return _digest([fingerprint.digest])
+
+
+def _digest_of_version(version: object) -> str:
+    """A function counts with its code here, because the warning advises to put it there."""
+    if (parts := parts_unless_refused(version)) is not None:
+        return _digest(parts.packed())
+    fingerprint = PortableFingerprint(version)
+    bodies = [
+        PortableFingerprint((each.__code__, captured(each)))
+        for each in fingerprint.definitions.values() if isinstance(each, types.FunctionType)
+    ]
+    digests = [_digest_of_fingerprint("`version`", each) for each in [fingerprint, *bodies]]
+    return _digest(map(str.encode, digests))
+
+
+def _functions_of(step: Any) -> list[types.FunctionType]:
+    """The function that a step runs, followed by the wrappers of its decorators."""
+    while isinstance(step, functools.partial):
+        step = step.func
+    wrapped = _functions_of(step.__wrapped__) if hasattr(step, "__wrapped__") else []
+    if not hasattr(step, "__code__"):
+        step = type(step).__call__
+    return [*wrapped, getattr(step, "__func__", step)] if hasattr(step, "__code__") else wrapped
+
+
+def _digest_of_code(functions: list[types.FunctionType], fields: _CodeFields) -> str:
+    """Describes the code that runs. Its source file may have changed since Python has read it."""
+    texts = []
+    for function in functions:
+        defaults = function.__defaults__, tuple((function.__kwdefaults__ or {}).items())
+        texts.append(_text_of_constant((function.__code__, defaults), fields))
+    return _digest([" ".join(texts).encode(errors="backslashreplace")])
+
+
+def _code_fingerprint(code: types.CodeType) -> object:
+    return _digest_of_fingerprint("`step`", PortableFingerprint(code))
+
+
+def _legacy_fields(code: types.CodeType) -> object:
+    """What release 0.2.0 compares. The docstring is among the constants."""
+    return code.co_code, code.co_names, code.co_freevars, code.co_consts
+
+
+def _text_of_constant(value: object, fields: _CodeFields) -> str:
+    if isinstance(value, types.CodeType):
+        value = fields(value)
+    if isinstance(value, tuple):
+        return repr([_text_of_constant(each, fields) for each in value])
+    if isinstance(value, frozenset):
+        return repr(sorted(_text_of_constant(each, fields) for each in value))
+    # The text of another object may hold its address.
+    return repr(value) if isinstance(value, _LITERALS) else type(value).__name__

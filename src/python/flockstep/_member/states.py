@@ -1,0 +1,142 @@
+"""Turns a state of `iterate` into a value that can be packed, and back.
+
+A state that the packed form would change is pickled. Its arrays stay outside the pickle, so that
+they are written from their own memory and read into it, like those of any other value.
+"""
+from __future__ import annotations
+
+import array
+import contextlib
+import io
+import pickle
+import sys
+from typing import Any, Callable
+
+from .._flockstep_error import FlockstepError
+from .pack import ELEMENTS, Parts, element_type_of
+
+# The only key of a pickled state. Its value is a list of the pickle and the arrays.
+_PICKLE_KEY = "flockstep-pickle-v1"
+_SCALAR_TYPES = frozenset({type(None), bool, int, float, str, bytes})
+# Shorter bytes cost less inside the pickle than their mark in the packed form.
+_SEPARATE_BYTES_MIN = 1024
+
+
+def _is_plain_array(value: Any) -> bool:
+    kind = type(value)
+    if kind is array.array:
+        return element_type_of(value.typecode) is not None
+    if kind is not getattr(sys.modules.get("numpy"), "ndarray", None):
+        return kind is bytearray
+    dtype = value.dtype
+    is_plain = dtype.name in ELEMENTS and dtype.isnative and not (dtype.names or dtype.metadata)
+    # pickle keeps Fortran order, and gives C order to every other array.
+    return bool(is_plain and not value.flags.fnc)
+
+
+def _is_plain_numpy_scalar(value: Any) -> bool:
+    """A `float64` is a subclass of `float`, and is packed as one."""
+    is_numpy = isinstance(value, getattr(sys.modules.get("numpy"), "generic", ()))
+    return is_numpy and type(value).__name__.rstrip("_") in ELEMENTS.keys() - {"float64"}
+
+
+def _is_pickled(value: object) -> bool:
+    return type(value) is dict and value.keys() == {_PICKLE_KEY}
+
+
+def _is_plain(state: object) -> bool:
+    """Whether the state has only the types of the packed form, and each mutable object once."""
+    seen: set[int] = set()
+    waiting: list[Any] = [state]
+    while waiting:
+        value = waiting.pop()
+        kind = type(value)
+        if kind in _SCALAR_TYPES:
+            continue
+        if kind is list or kind is tuple:
+            waiting.extend(value)
+        elif kind is dict and _SCALAR_TYPES.issuperset(map(type, value)):
+            waiting.extend(value.values())
+        elif _is_plain_numpy_scalar(value):
+            continue
+        elif not _is_plain_array(value):
+            return False
+        if kind is not tuple and id(value) in seen:
+            return False
+        seen.add(id(value))
+    return not _is_pickled(state)
+
+
+class _StatePickler(pickle.Pickler):
+    def __init__(self, file: io.BytesIO) -> None:
+        super().__init__(file, protocol=5)
+        self.arrays: list[object] = []
+        self._indexes: dict[int, int] = {}
+
+    def persistent_id(self, value: Any) -> int | None:
+        is_long = type(value) is bytes and len(value) >= _SEPARATE_BYTES_MIN
+        if not (is_long or type(value) is pickle.PickleBuffer or _is_plain_array(value)):
+            return None
+        if id(value) not in self._indexes:
+            self._indexes[id(value)] = len(self.arrays)
+            self.arrays.append(value)
+        return self._indexes[id(value)]
+
+
+class _StateUnpickler(pickle.Unpickler):
+    def __init__(self, content: bytes, *arrays: object) -> None:
+        super().__init__(io.BytesIO(content))
+        self._arrays = arrays
+
+    def persistent_load(self, index: int) -> object:
+        return self._arrays[index]
+
+
+def parts_unless_refused(value: object) -> Parts | None:
+    try:
+        return Parts(value)
+    except FlockstepError as error:
+        if error.code != "E_USAGE":
+            raise
+        return None
+
+
+def exact_parts(state: object) -> Parts | None:
+    """None for a state that must be pickled."""
+    return parts_unless_refused(state) if _is_plain(state) else None
+
+
+def encode_state(state: object, warn: Callable[[str], None]) -> Parts:
+    if (parts := exact_parts(state)) is not None:
+        return parts
+    file = io.BytesIO()
+    pickler = _StatePickler(file)
+    try:
+        pickler.dump(state)
+    except Exception as error:  # Pickling runs the user's code, which may raise anything.
+        text = f"the state cannot be pickled ({type(error).__name__}: {error})"
+        # Release 0.2.0 takes any subclass of a plain type, such as a defaultdict with a lambda.
+        with contextlib.suppress(FlockstepError):
+            parts = Parts(state)
+        if parts is None:
+            raise FlockstepError("E_USAGE", text) from error
+        warn(
+            f"warning: {text}, so its subclasses of dict, list and tuple become plain ones, and "
+            "shared objects become copies; define its classes and functions at the top level"
+        )
+        return parts
+    return Parts({_PICKLE_KEY: [file.getvalue(), *pickler.arrays]})
+
+
+def decode_state(value: Any) -> Any:
+    """The error is not E_RECORD, because a state that counts as damaged is given up."""
+    if not _is_pickled(value):
+        return value
+    try:
+        return _StateUnpickler(*value[_PICKLE_KEY]).load()
+    except Exception as error:
+        raise FlockstepError(
+            "E_USAGE",
+            f"the state cannot be loaded ({type(error).__name__}: {error}); what is stored stays, "
+            "so make its classes available again, or give another `version` to begin anew",
+        ) from error

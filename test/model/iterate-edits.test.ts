@@ -1,0 +1,90 @@
+/** What `iterate` keeps, and what it says, when a program changes between two runs. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { UsedValueCheck } from '../../src/coordinator/group/iterate/used-values.ts';
+import type { Cluster, Step } from '../../src/group.ts';
+import { withTrial, type Trial } from './iterate/program.ts';
+
+const addA: Step<string> = (state) => `${state}a`;
+const addB: Step<string> = (state) => `${state}b`;
+const addC: Step<string> = (state) => `${state}c`;
+
+/** Gives a simulated member the arguments and the main file that a real one has. */
+const startedWith = (member: Cluster, words: string[], source = ''): Cluster => {
+  member['channel'].mainProgram = () => ({ words, source });
+  return member;
+};
+
+const rerun = async (
+  { cluster }: Trial,
+  step: Step<string>,
+  rounds: number,
+  { compareCode = true, words = [] as string[], helper = '' } = {},
+) => {
+  for (const member of cluster.members) member.kill();
+  const member = startedWith(await cluster.add(), words, helper + String(step));
+  return member.iterate('', step, { until: ({ length }) => length >= rounds, compareCode });
+};
+
+const warningsOf = ({ notices }: Trial): string[] =>
+  notices.splice(0).filter((text) => text.startsWith('warning'));
+
+test('`compareCode: false` keeps the rounds, also after a run that has begun anew', () =>
+  withTrial({ masters: 1 }, async (trial) => {
+    assert.equal(await rerun(trial, addA, 3), 'aaa');
+    assert.equal(await rerun(trial, addB, 1), 'b');
+    assert.match(trial.notices.join(), /another step function.*round 3.*compareCode: false/);
+    assert.equal(await rerun(trial, addB, 4, { compareCode: false }), 'aaab');
+    assert.equal(await rerun(trial, addB, 5), 'aaabb');
+    assert.deepEqual(warningsOf(trial), []);
+    assert.equal(await rerun(trial, addA, 5), 'aaabb');
+    assert.match(warningsOf(trial).join(), /the step function has changed/);
+  }));
+
+test('`compareCode: false` continues the last computation, and not a longer one before it', () =>
+  withTrial({ masters: 1 }, async (trial) => {
+    await rerun(trial, addA, 3);
+    await rerun(trial, addB, 1);
+    assert.equal(await rerun(trial, addC, 2, { compareCode: false }), 'bc');
+    assert.equal(await rerun(trial, addC, 3, { compareCode: false }), 'bcc');
+  }));
+
+test('other arguments and an edited main file give one warning, until a state is stored with them', () =>
+  withTrial({ masters: 1 }, async (trial) => {
+    await rerun(trial, addA, 1);
+    const changed = { words: ['--rate=2'], helper: 'edited' };
+    for (const rounds of [1, 2]) {
+      await rerun(trial, addA, rounds, changed);
+      assert.match(
+        warningsOf(trial).join('\n'),
+        /^warning: .* is `--rate=2` here, and was empty .*; the main file has changed .*$/,
+      );
+    }
+    await rerun(trial, addA, 3, changed);
+    assert.deepEqual(warningsOf(trial), []);
+  }));
+
+test('running members with other arguments compute together, with a warning', () =>
+  withTrial({ masters: 1 }, async (trial) => {
+    const late = startedWith(await trial.cluster.add(), ['--rate=2']);
+    const early = trial.run(startedWith(trial.cluster.members[0] ?? assert.fail(), []));
+    trial.assertWhole(await Promise.all([early, trial.run(late)]));
+    assert.match(
+      warningsOf(trial).toSorted().join('\n'),
+      /^.*empty on member 0.*\n.*2` on member 1.*$/,
+    );
+  }));
+
+test('used values are stored without secrets, and one beyond the limit still counts', () => {
+  const said: string[] = [];
+  const many = Array.from({ length: 900 }, (_, at) => ({ name: `v${at}`, digest: '0' }));
+  const secret = { name: '`API_KEY`', digest: '0', text: 'hunter2' };
+  const checkOf = (digest: string) =>
+    new UsedValueCheck(undefined, [secret, ...many, { name: 'last', digest }], (text) =>
+      said.push(text),
+    );
+  const { values } = checkOf('1');
+  assert.doesNotMatch(JSON.stringify(values), /hunter2/);
+  checkOf('2').compareWithMember('member 1', values);
+  assert.match(said.join(), /a further value .* differs on member 1/);
+});

@@ -1,0 +1,55 @@
+"""A pickled state of `iterate` with a real agent, and the commands that read it."""
+import pathlib
+import subprocess
+import sys
+import unittest
+
+import flockstep
+from flockstep._runtime_command import find_command
+from support import python, write
+
+SCRIPT = """
+    import collections, sys, flockstep
+    rate, interval = int(sys.argv[1]), int(sys.argv[2])
+
+    def step(state, rank, size):
+        state["counts"].update(rounds=1, total=rate)
+        if state["counts"]["rounds"] == 3: print(state["typo"])
+        return state
+
+    with flockstep.Master("job", "out", create=True, quiet=True) as master:
+        master.iterate(
+            {"counts": collections.Counter(), "padding": bytes(40_000)}, step, compare_code=True,
+            until=lambda state: state["counts"]["rounds"] == 5, store_interval=interval,
+        )
+"""
+
+
+def command(*words):
+    return subprocess.run([find_command(), *words], capture_output=True, text=True)
+
+
+class Checkpoints(unittest.TestCase):
+    def test_a_mended_step_keeps_its_rounds_and_damage_to_them_is_found(self):
+        write("script.py", SCRIPT)
+        subprocess.run([sys.executable, "script.py", "1", "0"], capture_output=True)
+        self.assertRegex(command("why", "out").stdout, r"KeyError:\s+'typo'")
+        mended = SCRIPT.replace("typo", "counts").replace("code=True", "code=False")
+        said = python(mended, "100", "3600").stderr
+        self.assertIn(": `rate` is 100 here, and was 1 when this state was stored; put", said)
+        job = flockstep.open("out")
+        self.assertEqual(job.state()["counts"].most_common(), [("total", 302), ("rounds", 5)])
+
+        [folder] = pathlib.Path("job").glob("epochs/*/iterations")
+        self.assertEqual(command("inspect", *folder.glob("*.json")).returncode, 0)
+        self.assertEqual(command("verify", "out", "--contents").returncode, 0)
+        for file in folder.glob("*.value"):
+            file.write_bytes(file.read_bytes()[:-1] + b"x")
+        verified = command("verify", "out", "--contents")
+        self.assertEqual((verified.returncode, verified.stdout.count("is damaged")), (1, 2))
+        self.assertRaisesRegex(flockstep.FlockstepError, "damaged", job.state)
+
+    def test_inspect_shows_the_ranks_of_an_mpi_program(self):
+        fields = '"masters": 2, "hasFailed": false, "lines": ["rank 0 computes"]'
+        write("0.json", f'{{"schema": "flockstep-mpi-ranks-v1", {fields}}}')
+        self.assertIn("rank 0 computes", command("inspect", "0.json").stdout)

@@ -1,0 +1,164 @@
+"""The rules for the states and programs of `iterate` that need no agent."""
+import array
+import collections
+import dataclasses
+import enum
+import io
+import pickle
+import random
+import re
+import sys
+import threading
+import tracemalloc
+import types
+import unittest
+import unittest.mock
+
+from flockstep import FlockstepError
+from flockstep._member.pack import Parts
+from flockstep._member.program import describe_program
+from flockstep._member.states import decode_state, encode_state
+from flockstep._member.unpack import unpack
+
+Point = collections.namedtuple("Point", "x y")
+Mode = enum.IntEnum("Mode", "FAST SLOW")
+
+
+@dataclasses.dataclass
+class Box:
+    content: object
+
+
+def stored(state, warn=sys.exit):
+    return b"".join(encode_state(state, warn).packed())
+
+
+def loaded(data):
+    return decode_state(unpack(io.BytesIO(data), len(data)))
+
+
+class Plain(unittest.TestCase):
+    def test_a_state_keeps_its_classes(self):
+        for value in [
+            collections.Counter("aab"), collections.defaultdict(list), Point(1, 2), Mode.FAST, {1},
+            {Mode.SLOW: 1}, {(1, 2): 3}, {1: 1, "1": 2}, {b"a": 1}, 1j, Box(b"x" * 2000),
+            {"flockstep-pickle-v1": [b""]},
+        ]:
+            for state in value, {"inner": [value]}:
+                self.assertEqual(repr(loaded(stored(state))), repr(state))
+        self.assertEqual(loaded(stored(random.Random(1))).random(), random.Random(1).random())
+
+    def test_one_object_in_two_places_stays_one(self):
+        for shared in [], {}, bytearray(3), array.array("d", [1]):
+            one, (other,) = loaded(stored([shared, (shared,)]))
+            self.assertIs(one, other)
+
+    def test_a_plain_state_is_no_pickle(self):
+        pair = (1, "a")
+        state = {"a": [pair, pair, None, 0.5], 2: bytearray(2)}
+        self.assertEqual(stored(state), b"".join(Parts(state).packed()))
+
+    def test_a_missing_class_is_named_and_is_no_damage(self):
+        with self.assertRaisesRegex(FlockstepError, r"cannot be loaded.*Fox.*\[E_USAGE"):
+            loaded(stored(Box(1)).replace(b"Box", b"Fox"))
+
+    def test_a_state_without_a_pickle_is_refused_unless_it_can_be_packed(self):
+        with self.assertRaisesRegex(FlockstepError, "cannot be pickled.*lock"):
+            stored([threading.Lock()])
+        warnings = []
+        state = collections.defaultdict(lambda: 0, a=1)
+        self.assertEqual(loaded(stored(state, warnings.append)), {"a": 1})
+        self.assertEqual(len(warnings), 1)
+
+
+class WithNumpy(unittest.TestCase):
+    def test_arrays_are_like_those_of_pickle(self):
+        import numpy as np
+
+        def traits(value):
+            return type(value), repr(value), value.flags.fnc, value.flags.writeable
+
+        grid = np.arange(600.0).reshape(20, 30)
+        for value in [
+            grid, grid.T, grid[::2], np.frombuffer(bytes(8)), np.float64(1), np.float32(1),
+            np.array(["a"]), np.array([{}]), np.ma.array([1], mask=[1]), np.zeros(2, "i4,f4"),
+            np.zeros(200, "M8[s]"), np.zeros((0, 2)), np.zeros(0, "U1"), np.array(1),
+        ]:
+            expected = traits(pickle.loads(pickle.dumps(value, 4)))
+            self.assertEqual(traits(loaded(stored(value))), expected)
+            self.assertEqual(traits(loaded(stored(Box(value))).content), expected)
+        self.assertIs(*loaded(stored([grid, grid])))
+
+    def test_a_large_array_in_a_pickled_state_is_not_copied(self):
+        import numpy as np
+
+        for order in "CF":
+            state = Box(np.ones((1000, 1000), order=order))
+            data = stored(state)
+            tracemalloc.start()
+            encode_state(state, self.fail).packed()
+            self.assertLess(tracemalloc.get_traced_memory()[1], 0.1 * len(data))
+            loaded(data)
+            self.assertLess(tracemalloc.get_traced_memory()[1], 1.1 * len(data))
+            tracemalloc.stop()
+
+
+PRELUDE = """
+import argparse, collections, dataclasses, functools, logging, os, sys, threading, types
+first = version = 0
+"""
+CLASS = "@dataclasses.dataclass\nclass C:\n rate: int = 0\n rank: int = 0\n"
+METHODS = CLASS + " def f(self): return <1|2>\n def plot(self): return <1|2>\n"
+
+# Each program runs twice: `<a|b>` is first a, then b. The list has all that must differ.
+PROGRAMS = {
+    "def step():\n <|'Text.'>\n print(1, None)": [],
+    "def f():\n <'One.'|'Two.'>\n return 1\ndef step(): f()": [],
+    "def step(): return <1|2>": ["step"],
+    "def step(): return lambda: <1|2>": ["step"],
+    "rate = other = <1|2>\ndef step(): return rate": ["`rate`"],
+    "step = (lambda rate: lambda: rate)(<1|2>)": ["`rate`"],
+    "step = functools.partial(lambda a, b: 0, <1|2>, b=<1|2>)": ["`a`", "`b`"],
+    "def step(flag=<True|None>, rates=[<1|2>]): pass": ["step", "`flag`", "`rates`"],
+    "def g(): return <1|2>\ndef f(): g(f)\ndef step(): f()": ["the function `g`"],
+    "@functools.cache\ndef f(): return <1|2>\ndef step(): f()": ["the function `f`"],
+    "loss = <min|max>\ndef step(): loss()": ["`loss`"],
+    "a = argparse.Namespace(rate=<1|2>, rank=<1|2>)\ndef step(): return a.rate": ["`a.rate`"],
+    "a = argparse.Namespace(rate=<1|2>)\ndef step(): print(vars(a))": ["`a.rate`"],
+    "c = dict(a=<1|2>, b=<1|2>, d=0)\ndef step(): return c['a'], c.get('d')": ["`c['a']`"],
+    "c = dict(a=1, b=<1|2>)\ndef step(): print(c['a'], **c)": ["`c['b']`"],
+    "c = dict(a=dict(b=1, d=<1|2>))\ndef step(): return c['a']['b']": [],
+    "c = dict(<|a=1>)\ndef step(): return c.get('a')": ["the set of keys of `c`"],
+    "c = dict(a=threading.Lock(), b=<1|2>)\nc['c'] = c\ndef step(): print(c)": ["`c['b']`"],
+    CLASS + "c = C(<1|2>, <1|2>)\ndef step(): return c.rate": ["`c.rate`"],
+    CLASS + " def f(self): return self.rate\nstep = C(<1|2>, <1|2>).f": ["`self.rate`"],
+    CLASS + " def __call__(self): return self.rate\nstep = C(<1|2>, <1|2>)": ["`self.rate`"],
+    METHODS + "first = C()\ndef step(state): state.f()": ["the function `C.f`"],
+    "m = sys.modules['m'] = types.ModuleType('m')\nm.__file__ = 'm.py'\nm.a = m.b = <1|2>\n"
+    "def step(): return m.a": ["`m.a`"],
+    "os.environ['RATE'] = '<1|2>'\ndef step(): os.getenv('RATE')": ["`$RATE`"],
+    "log, out = logging.getLogger('<a|b>'), sys.<stdout|stderr>\ndef step(): log.info(out)": [],
+    CLASS + "first, step = C(<1|2>), print": ["first"],
+    "first, step = <{0, 8}|{8, 0}>, print": [],
+    "first, step = <dict|collections.Counter>(), print": ["first"],
+    "version, step = argparse.Namespace(a=<1|2>), print": ["version"],
+    "def version(): return <1|2>\nstep = print": ["version"],
+}
+
+
+def digests_of(program):
+    main = types.ModuleType("__main__")
+    with unittest.mock.patch.dict(sys.modules, __main__=main):
+        exec(PRELUDE + program, vars(main))
+        fields = describe_program(main.first, main.step, main.version)
+    return {**fields["program"], **{each["name"]: each["digest"] for each in fields["used"]}}
+
+
+class Programs(unittest.TestCase):
+    def test_exactly_what_the_step_uses_is_compared(self):
+        for text, expected in PROGRAMS.items():
+            with self.subTest(text):
+                texts = [re.sub(r"<(.*?)\|(.*?)>", choice, text) for choice in (r"\1", r"\2")]
+                one, other = map(digests_of, texts)
+                differing = [name for name in one if other.get(name, one[name]) != one[name]]
+                self.assertEqual(differing, expected)
