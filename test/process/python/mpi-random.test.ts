@@ -25,7 +25,8 @@ const underOpenMpi = async (context: TestContext, ranks: number, program: string
     TMPDIR,
     OMPI_MCA_btl_vader_backing_directory: TMPDIR,
     OMPI_MCA_osc_sm_backing_directory: TMPDIR,
-    OMPI_MCA_osc_rdma_backing_directory: TMPDIR,
+    // Its default component for windows can abort on split communicators.
+    OMPI_MCA_osc: 'sm',
   };
   const { status, stdout, stderr } = await start(context, words, variables).ended;
   assert.equal(status, 0, stderr);

@@ -19,8 +19,8 @@ _addressed: dict[int, int] = {}
 
 
 def Get_address(location: object) -> int:
-    if location is None or location is BOTTOM:
-        return 0
+    if not bytes_of(location):
+        return int(getattr(location, "address", 0))
     whole = _allocation_of(location)
     start = address_of(whole)
     _addressed[start] = start + len(whole)
