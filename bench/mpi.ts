@@ -10,6 +10,7 @@ import { environment } from './product.ts';
 import { packageVariables } from './python.ts';
 
 const STEPS = fileURLToPath(new URL('../../bench/mpi_steps.py', import.meta.url));
+const MEMORY = fileURLToPath(new URL('../../bench/mpi_memory.py', import.meta.url));
 const RANKS = '4';
 const NAMES = {
   start: 'start and end',
@@ -35,8 +36,12 @@ const LAUNCHES = {
     [0, 1].map(() => [...ours(python), '--masters', '2', '--dir', join(place, 'masters')]),
 } satisfies Record<string, Launch>;
 
+type Peaks = Readonly<Record<'receiver' | 'master' | 'agent', number>>;
+
 export interface MpiPart {
   readonly rows: readonly ({ readonly name: string } & Record<keyof typeof LAUNCHES, number>)[];
+  /** Peak resident memory in MB. */
+  readonly memory?: readonly { readonly name: string; readonly oneMaster: Peaks; readonly twoMasters: Peaks }[];
   readonly skipped: readonly string[];
 }
 
@@ -59,6 +64,20 @@ const measure = async (launch: Launch, python: string, seconds: number): Promise
   const start = performance.now() - beganMs;
   const steps = JSON.parse(await outputOf(launch, python, [STEPS, `${seconds}`])) as Figures;
   return { ...steps, start };
+};
+
+const measureMemory = async (python: string, megabytes: number): Promise<NonNullable<MpiPart['memory']>> => {
+  const rows = [];
+  for (const [name, ...words] of [
+    [`${megabytes} MB wait, in messages of 10 MB`, 'flood', `${megabytes}`, '10000000'],
+    [`${megabytes} MB wait, in messages of 4 kB`, 'flood', `${megabytes}`, '4000'],
+    [`\`Bcast\` of ${megabytes / 2} MB`, 'broadcast', `${megabytes / 2}`],
+  ] as const) {
+    const peaks = async (launch: Launch): Promise<Peaks> =>
+      JSON.parse(await outputOf(launch, python, [MEMORY, ...words])) as Peaks;
+    rows.push({ name, oneMaster: await peaks(LAUNCHES.oneMaster), twoMasters: await peaks(LAUNCHES.twoMasters) });
+  }
+  return rows;
 };
 
 const median = (values: readonly number[]): number =>
@@ -85,5 +104,5 @@ export const benchMpi = async ({ short }: { readonly short: boolean }): Promise<
     const { openMpi, oneMaster, twoMasters } = runs;
     return { name, openMpi: of(openMpi), oneMaster: of(oneMaster), twoMasters: of(twoMasters) };
   });
-  return { rows, skipped: [] };
+  return { rows, memory: await measureMemory(python, short ? 20 : 600), skipped: [] };
 };

@@ -13,7 +13,7 @@ const run = (context: TestContext, masters: number, ranks: number, ...words: str
 
 /** In the script, `"$@"` runs the programs' file. */
 const wrapped = (context: TestContext, ranks: number, script: string) => {
-  const shell = ['sh', '-c', `export MASTER=$PPID; ${script}`, 'sh', PYTHON, '-B', ENDINGS];
+  const shell = ['sh', '-c', `export MASTER=$PPID; ${script}`, 'sh', PYTHON, ENDINGS];
   return launch(context, 1, ['-n', `${ranks}`, ...shell]).ended;
 };
 

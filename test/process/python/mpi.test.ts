@@ -61,10 +61,10 @@ describe('flockstep.mpi', { skip: missingCloudpickle, concurrency: 2 }, () => {
 
   test('refuses what is outside the subset by its name', async (context) => {
     const { statuses, stdout } = await launch(context, 1, [PROGRAMS, 'refusals']).ended;
-    const names = /Spawn.*py2f.*GPU.*Open_port.*h5py/s;
+    const names = /Spawn.*Psend_init.*py2f.*GPU.*Open_port.*h5py/s;
     assert.deepEqual(statuses, [0]);
     assert.match(stdout, names);
-    assert.match(stdout, /^(.*flockstep\.mpi does not provide .*\n){6}$/);
+    assert.match(stdout, /^(.*flockstep\.mpi does not provide .*\n){7}$/);
   });
 
   test('refuses a wrong command line in one line', async (context) => {

@@ -40,7 +40,7 @@ def head_of(kind: int, ranks: Sequence[int], body_bytes: int) -> bytes:
 
 
 class Parser:
-    """Finds the frames in a stream of bytes."""
+    """Finds the frames in a stream of bytes. It cuts a long PIECE, and so never holds much."""
 
     def __init__(self) -> None:
         self._rest = bytearray()
@@ -52,10 +52,17 @@ class Parser:
             while len(rest) - at >= _HEADER.size:
                 kind, count, length = _HEADER.unpack_from(rest, at)
                 start = at + _HEADER.size + 4 * count
-                if start + length > len(rest):
+                taken = min(length, MESSAGE_ID.size + PIECE_BYTES) if kind == PIECE else length
+                if start + taken > len(rest):
                     break
                 ranks = struct.unpack_from(f"<{count}I", rest, at + _HEADER.size)
-                at = start + length
-                frames.append(Frame(kind, ranks, bytes(view[start:at])))
+                at = start + taken
+                body = bytes(view[start:at])
+                frames.append(Frame(kind, ranks, body))
+                if taken < length:
+                    # The remainder gets a head of its own, in the place of bytes that were taken.
+                    head = head_of(PIECE, ranks, length - PIECE_BYTES) + body[:MESSAGE_ID.size]
+                    view[at - len(head):at] = head
+                    at -= len(head)
         del rest[:at]
         return frames

@@ -87,6 +87,8 @@ def collectives():
     table = bytearray().join(block(10 * rank + each, 300_000) for each in range(size))
     comm.Ialltoall(MPI.IN_PLACE, table).Wait()
     assert table == b"".join(block(10 * each + rank, 300_000) for each in range(size))
+    comm.Allgather(memoryview(table)[:300_000], table)
+    assert table == b"".join(block(each, 300_000) for each in range(size))
     numbers = array.array("q", [rank]) * 40_000
     comm.Allreduce(MPI.IN_PLACE, numbers)
     assert set(numbers) == {sum(range(size))}

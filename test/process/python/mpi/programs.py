@@ -103,7 +103,6 @@ def semantics():
         (comm.bcast, (0, -1), MPI.ERR_ROOT),
         (MPI.COMM_NULL.Get_size, (), MPI.ERR_COMM),
         (MPI.COMM_NULL.Get_attr, (MPI.TAG_UB,), MPI.ERR_COMM),
-        (MPI.Cartcomm.__new__, (MPI.Cartcomm, comm), MPI.ERR_UNSUPPORTED_OPERATION),
         (comm.Allreduce, (MPI.IN_PLACE, array.array("d", [1]), MPI.BOR), MPI.ERR_OP),
     ):
         assert raised(function, *arguments).Get_error_class() == expected
@@ -157,6 +156,7 @@ def refusals():
 
     for attempt in (
         lambda: comm.Spawn("x"),
+        lambda: comm.Psend_init(b"", 1, 0),
         lambda: comm.py2f(),
         lambda: comm.Send(OnGpu(), 0),
         lambda: MPI.Open_port(),

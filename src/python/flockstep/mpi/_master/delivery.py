@@ -41,8 +41,8 @@ class Delivery:
 
     def write(self) -> bool:
         """Writes what the pipe takes. Returns whether more is queued."""
-        while self._unwritten or self._outbox:
-            data = self._unwritten = self._unwritten or self._outbox.take(READ_BYTES)
+        while data := self._unwritten or self._outbox.take(READ_BYTES):
+            self._unwritten = data
             try:
                 written = os.write(self.descriptor, data)
                 self._unwritten = memoryview(data)[written:] if written < len(data) else b""

@@ -30,13 +30,15 @@ class Outbox:
 
     def take(self, enough_bytes: int) -> bytes:
         """The oldest frames, each of them whole."""
-        parts: list[bytes | bytearray] = []
+        if not self._keys:
+            frames = bytes(self._tail)
+            self._tail.clear()
+            return frames
+        self._store_tail()
+        parts = []
         while self._keys and enough_bytes > 0:
             parts.append(self._store.take(self._keys.popleft()))
             enough_bytes -= len(parts[-1])
-        if self._tail and not self._keys:
-            parts.append(self._tail)
-            self._tail = bytearray()
         return b"".join(parts)
 
     def clear(self) -> None:

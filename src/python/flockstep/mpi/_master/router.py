@@ -103,7 +103,8 @@ class Router:
             self._write(self._unwritten.pop())
         ready = [descriptor for descriptor, _ in self._poll.poll(timeout)]
         # A rank's output comes before that of the ranks which its next message wakes.
-        for descriptor in sorted(ready, key=lambda each: each not in self._outputs):
+        ready.sort(key=self._outputs.__contains__, reverse=True)
+        for descriptor in ready:
             if descriptor in self._full:
                 self._write(self._full[descriptor])
             else:

@@ -51,7 +51,8 @@ class Engine:
         self.pipe, self.rank = pipe, rank
         # It is done when all ranks have finalized.
         self.finalization = Operation()
-        self._changed = threading.Condition(threading.RLock())
+        self._lock = threading.RLock()
+        self._changed = threading.Condition(self._lock)
         self._store = Store(_MEMORY_BYTES)
         self._matcher = Matcher(self._store)
         # Pieces that an earlier program of this rank has sent may still be under way.
@@ -76,7 +77,7 @@ class Engine:
         fields, program = (context, tag, source, self.rank, token, len(data)), self.pipe.program
         if self.rank in ranks:
             ranks = [rank for rank in ranks if rank != self.rank]
-            with self._changed:
+            with self._lock:
                 self._arrive(ENVELOPE.pack(*fields, 0, program) + data)
                 self._notify()
         if ranks and len(data) <= PIECE_BYTES:
@@ -101,7 +102,7 @@ class Engine:
         self._waits.servers.add(threading.current_thread())
 
     def post(self, receive: Receive) -> Receive:
-        with self._changed:
+        with self._lock:
             message = self._find(receive, takes=True)
             if message is None:
                 self._matcher.post(receive)
@@ -124,19 +125,19 @@ class Engine:
             self.send([message.origin], _MATCHED, 0, 0, b"", message.token)
 
     def cancel(self, receive: Receive) -> None:
-        with self._changed:
+        with self._lock:
             self._read_all()
             self._withdraw(receive)
 
     def _withdraw(self, receive: Receive) -> None:
-        with self._changed:
+        with self._lock:
             if not receive.is_done and receive.message is None:
                 self._matcher.withdraw(receive)
                 receive.is_cancelled = receive.is_done = True
                 self._notify()
 
     def _abandon(self, receive: Receive) -> None:
-        with self._changed:
+        with self._lock:
             self._withdraw(receive)
             if not receive.is_done and receive.message is not None:
                 receive.discard_pieces()
@@ -144,7 +145,7 @@ class Engine:
 
     def start(self, steps: Iterator[Receive]) -> Task:
         task = Task(steps)
-        with self._changed:
+        with self._lock:
             task.advance()
             if not task.is_done:
                 self._tasks.append(task)
@@ -163,7 +164,7 @@ class Engine:
 
     def test(self, is_done: Callable[[], bool], operations: Sequence[Operation] = ()) -> bool:
         """Takes what has arrived, and waits for nothing."""
-        with self._changed:
+        with self._lock:
             self._read_all()
             if is_done():
                 self._waits.end_polls()
@@ -187,38 +188,40 @@ class Engine:
 
     def wait_until(self, is_done: Callable[[], bool], operations: Sequence[Operation]) -> None:
         thread = threading.get_ident()
-        with self._changed:
+        with self._lock:
             interrupted = self._waits.begin(thread, operations)
             try:
                 while not is_done():
                     # A signal handler may call MPI while its own thread is the sleeper.
                     if self._sleeper not in (None, thread):
                         self._changed.wait()
-                    elif not self._read():
-                        self._sleep(thread)
+                    elif self._is_reading or self.pipe.has_early_frames() or self._sleep(thread):
+                        self._read()
             finally:
                 self._waits.end(thread, interrupted)
                 if interrupted is not None:
                     self._notify()
 
-    def _sleep(self, thread: int) -> None:
+    def _sleep(self, thread: int) -> bool:
+        """Returns whether the pipe is readable."""
         # A signal handler runs within `poll`, and cannot use the same object.
         poll = select.poll()
         for descriptor in (self.pipe.incoming, self._woken):
             poll.register(descriptor, select.POLLIN)
         former, self._sleeper = self._sleeper, thread
-        self._changed.release()
+        self._lock.release()
         try:
-            ready = poll.poll(SAMPLE_MS)
+            ready = dict(poll.poll(SAMPLE_MS))
         finally:
-            self._changed.acquire()
+            self._lock.acquire()
             self._sleeper = former
             self._changed.notify_all()
         if not ready:
             self._waits.sample()
-        elif any(descriptor == self._woken for descriptor, _ in ready):
+        elif self._woken in ready:
             with contextlib.suppress(BlockingIOError):
                 os.read(self._woken, 4096)
+        return self.pipe.incoming in ready
 
     def _notify(self) -> None:
         self._changed.notify_all()
@@ -228,19 +231,17 @@ class Engine:
 
     def _read_all(self) -> None:
         for _ in range(_READS_MAX):
-            if not self._read():
+            if not (self._is_reading or self.pipe.is_readable()):
                 return
+            self._read()
 
-    def _read(self) -> bool:
+    def _read(self) -> None:
         if self._is_reading:
             raise Unsupported("receiving after a signal handler has interrupted an arrival")
-        if not self.pipe.is_readable():
-            return False
         # After an exception it stays set, because messages may be lost.
         self._is_reading = True
         self._take(self.pipe.read())
         self._is_reading = False
-        return True
 
     def _take(self, frames: Sequence[Frame]) -> None:
         if not frames:

@@ -5,11 +5,9 @@ import os
 import select
 import signal
 import threading
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 
-from .._frames import (
-    MESSAGE, NOTICE, OFFER, PIECE, PIECE_BYTES, READ_BYTES, Bytes, Frame, Parser, head_of,
-)
+from .._frames import MESSAGE, NOTICE, OFFER, PIECE, READ_BYTES, Bytes, Frame, Parser, head_of
 from .._notices import START_MARK, Attached, FromRank, Proceed, Start, Waiting, frame_of, notice_in
 
 # The signals that programs handle.
@@ -74,6 +72,9 @@ class Pipe:
         self.bytes_read += len(data)
         return data
 
+    def has_early_frames(self) -> bool:
+        return bool(self._early)
+
     def is_readable(self) -> bool:
         return bool(self._early or select.select([self.incoming], [], [], 0)[0])
 
@@ -94,33 +95,25 @@ class Pipe:
     def send_large(
         self, ranks: Sequence[int], message_id: bytes, envelope: bytes, data: Bytes
     ) -> None:
-        view = memoryview(data)
-        parts: list[tuple[int, Bytes]] = [(OFFER, envelope)]
-        parts += ((PIECE, view[at:at + PIECE_BYTES]) for at in range(0, len(view), PIECE_BYTES))
-        self._write_uninterrupted(
-            (head_of(kind, ranks, len(message_id) + len(part)) + message_id, part)
-            for kind, part in parts
-        )
+        """The master cuts the pieces. Between several writes, a signal handler could run."""
+        offer = head_of(OFFER, ranks, len(message_id) + len(envelope)) + message_id + envelope
+        self._write(offer + head_of(PIECE, ranks, len(message_id) + len(data)) + message_id, data)
 
     def tell(self, notice: FromRank) -> None:
         self._write(frame_of(notice))
 
     def _write(self, head: bytes, data: Bytes = b"") -> None:
-        if len(head) + len(data) > select.PIPE_BUF:
-            return self._write_uninterrupted([(head, data)])
+        """A signal handler that sends or raises must not do so within a frame."""
         with self._writing:
-            os.write(self._outgoing, head + data)
-
-    def _write_uninterrupted(self, frames: Iterable[tuple[bytes, Bytes]]) -> None:
-        """A signal handler that sends or raises must not do so within a message."""
-        with self._writing:
+            if len(head) + len(data) <= select.PIPE_BUF:
+                os.write(self._outgoing, head + data)
+                return
             blocked = signal.pthread_sigmask(signal.SIG_BLOCK, ())
             try:
                 signal.pthread_sigmask(signal.SIG_BLOCK, _SIGNALS)
-                for head, data in frames:
-                    written = os.writev(self._outgoing, [head, data])
-                    while written < len(head) + len(data):
-                        rest = memoryview(data)[max(0, written - len(head)):]
-                        written += os.writev(self._outgoing, [head[written:], rest])
+                written = os.writev(self._outgoing, [head, data])
+                while written < len(head) + len(data):
+                    rest = memoryview(data)[max(0, written - len(head)):]
+                    written += os.writev(self._outgoing, [head[written:], rest])
             finally:
                 signal.pthread_sigmask(signal.SIG_SETMASK, blocked)

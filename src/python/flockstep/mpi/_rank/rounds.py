@@ -15,7 +15,7 @@ from typing import Any, Optional, TypeVar
 
 from .._frames import PIECE_BYTES, Bytes
 from .context import WORLD_CONTEXT, Context
-from .matching import Receive
+from .matching import Receive, fill
 from .world import world
 
 _T = TypeVar("_T")
@@ -53,6 +53,14 @@ def _unpack(data: Bytes) -> list[Bytes]:
         pieces.append(view[at:at + length])
         at += length
     return pieces
+
+
+def _secured(own: Bytes, target: memoryview | None) -> Bytes:
+    """A program may send from memory that the part of another rank is about to overwrite."""
+    if target is None or len(own) > len(target):
+        return bytes(own)
+    fill(target, memoryview(own))
+    return target[:len(own)]
 
 
 class Round:
@@ -218,6 +226,8 @@ class Round:
     def _unwrap_each(
         self, parts: Sequence[Bytes], own: Bytes, targets: Targets
     ) -> Steps[list[Bytes]]:
+        if targets and parts[self._rank] == _DIRECT:
+            own = _secured(own, targets[self._rank])
         values = []
         for source, part in enumerate(parts):
             target = targets[source] if targets else None

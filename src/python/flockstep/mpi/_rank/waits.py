@@ -7,6 +7,7 @@ import sys
 import threading
 import time
 import types
+import weakref
 from collections.abc import Iterable, Sequence
 
 from .._notices import IN_VAIN_SECONDS, GivesUp, Running, Waiting
@@ -34,7 +35,7 @@ class Waits:
 
     def __init__(self, pipe: Pipe) -> None:
         self._pipe = pipe
-        self.servers: set[threading.Thread] = set()
+        self.servers: weakref.WeakSet[threading.Thread] = weakref.WeakSet()
         self._operations: dict[int, Sequence[Operation]] = {}
         # The ranks that have exited with a status other than 0.
         self.exited: set[int] = set()
