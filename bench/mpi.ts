@@ -41,7 +41,11 @@ type Peaks = Readonly<Record<'receiver' | 'master' | 'agent', number>>;
 export interface MpiPart {
   readonly rows: readonly ({ readonly name: string } & Record<keyof typeof LAUNCHES, number>)[];
   /** Peak resident memory in MB. */
-  readonly memory?: readonly { readonly name: string; readonly oneMaster: Peaks; readonly twoMasters: Peaks }[];
+  readonly memory?: readonly {
+    readonly name: string;
+    readonly oneMaster: Peaks;
+    readonly twoMasters: Peaks;
+  }[];
   readonly skipped: readonly string[];
 }
 
@@ -66,7 +70,10 @@ const measure = async (launch: Launch, python: string, seconds: number): Promise
   return { ...steps, start };
 };
 
-const measureMemory = async (python: string, megabytes: number): Promise<NonNullable<MpiPart['memory']>> => {
+const measureMemory = async (
+  python: string,
+  megabytes: number,
+): Promise<NonNullable<MpiPart['memory']>> => {
   const rows = [];
   for (const [name, ...words] of [
     [`${megabytes} MB wait, in messages of 10 MB`, 'flood', `${megabytes}`, '10000000'],
@@ -75,7 +82,11 @@ const measureMemory = async (python: string, megabytes: number): Promise<NonNull
   ] as const) {
     const peaks = async (launch: Launch): Promise<Peaks> =>
       JSON.parse(await outputOf(launch, python, [MEMORY, ...words])) as Peaks;
-    rows.push({ name, oneMaster: await peaks(LAUNCHES.oneMaster), twoMasters: await peaks(LAUNCHES.twoMasters) });
+    rows.push({
+      name,
+      oneMaster: await peaks(LAUNCHES.oneMaster),
+      twoMasters: await peaks(LAUNCHES.twoMasters),
+    });
   }
   return rows;
 };

@@ -198,7 +198,14 @@ export const mpiText = (part: MpiPart & Where): string => {
   const ours = ['one master', 'two masters'].flatMap((name) => [`${name}: ms`, '× Open MPI']);
   const tables = rows.length === 0 ? [] : [table(['4 ranks', 'Open MPI: ms', ...ours], rows)];
   if (part.memory !== undefined) {
-    const head = ['peak memory: MB', 'one master: receiver', 'master', 'two masters: receiver', 'master', 'agent'];
+    const head = [
+      'peak memory: MB',
+      'one master: receiver',
+      'master',
+      'two masters: receiver',
+      'master',
+      'agent',
+    ];
     const peaks = part.memory.map(({ name, oneMaster: one, twoMasters: two }) => [
       name,
       ...[one.receiver, one.master, two.receiver, two.master, two.agent].map(figure),

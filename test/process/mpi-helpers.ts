@@ -13,13 +13,23 @@ export const programNamed = (name: string): string =>
 export const MPI = [PYTHON, '-m', 'flockstep.mpi'];
 
 /** Compiling the package would be most of a short run, and the source tree must stay clean. */
-const BYTECODE = ['PYTHONDONTWRITEBYTECODE=', `PYTHONPYCACHEPREFIX=${join(repository, 'dist/pycache')}`];
+const BYTECODE = [
+  'PYTHONDONTWRITEBYTECODE=',
+  `PYTHONPYCACHEPREFIX=${join(repository, 'dist/pycache')}`,
+];
 
 /** The words before a command that runs in `directory`, and finds the package and its runtime. */
 export const inDirectory = (directory: string): string[] => {
   const command = join(directory, 'command');
   writeFileSync(command, `#!/bin/sh\nexec '${process.execPath}' '${CLI}' "$@"\n`, { mode: 0o755 });
-  return ['env', '-C', directory, ...BYTECODE, `PYTHONPATH=${PACKAGE_PATH}`, `FLOCKSTEP=${command}`];
+  return [
+    'env',
+    '-C',
+    directory,
+    ...BYTECODE,
+    `PYTHONPATH=${PACKAGE_PATH}`,
+    `FLOCKSTEP=${command}`,
+  ];
 };
 
 /** Starts the masters by hand. Their outputs are joined, because any of them may get rank 0. */

@@ -74,11 +74,28 @@ describe('the end of ranks', { concurrency: true, timeout: 240_000 }, () => {
   });
 });
 
+const outputOf = (code: string): string =>
+  spawnSync(PYTHON, ['-B', '-c', code], { env: { PYTHONPATH: PACKAGE_PATH }, encoding: 'utf8' })
+    .stdout;
+
 test('a progress bar shows its latest state, and an ordinary line waits for its end', () => {
   const code = String.raw`from flockstep.mpi._master.output import Output
 output = Output(1)
 for rank, data in [(1, b"\rdone\nheld"), (0, b"\r1%"), (0, b"\r"), (0, b"2%")]:
     output.take(rank, data)`;
-  const options = { env: { PYTHONPATH: PACKAGE_PATH }, encoding: 'utf8' } as const;
-  assert.equal(spawnSync(PYTHON, ['-B', '-c', code], options).stdout, '\rdone\n\r1%\r2%');
+  assert.equal(outputOf(code), '\rdone\n\r1%\r2%');
+});
+
+test('a master passes on only the signals that have not reached its children', () => {
+  const code = `import os, signal
+from flockstep.mpi._master.signals import PendingSignals
+signals = PendingSignals()
+child = int(open("/proc/thread-self/children").read())
+for number in (signal.SIGHUP, signal.SIGTERM, signal.SIGTERM):
+    signals.add(int(number))
+os.kill(child, signal.SIGTERM)
+os.waitid(os.P_PID, child, os.WEXITED | os.WNOWAIT)
+print([signals.take_due() for _ in range(3)])
+signals.close()`;
+  assert.equal(outputOf(code), '[1, None, 15]\n');
 });

@@ -19,16 +19,17 @@ from .._notices import (
     notice_in,
 )
 from .._store import STORE_FAILED_STATUS, Store
+from .children import WARNING_SIGNALS
 from .decisions import Decisions
 from .endpoint import Endpoint
 from .link import Link
 from .meeting import Meeting
 from .router import Router
+from .signals import PendingSignals
 from .waits import activity_lines, printable, ranks_text
 
 STOP_SIGNALS = (signal.SIGHUP, signal.SIGINT, signal.SIGTERM)
-_FORWARDED_SIGNALS = (signal.SIGUSR1, signal.SIGUSR2)
-_PASSED_SIGNALS = (*STOP_SIGNALS, *_FORWARDED_SIGNALS)
+_PASSED_SIGNALS = (*STOP_SIGNALS, *WARNING_SIGNALS)
 # How long a rank of a failed run may take for its own end, or for handling a stop signal.
 _GRACE_SECONDS = 3
 # How long a master that has failed waits for the word of master 0, and for its killed ranks.
@@ -62,6 +63,7 @@ class Supervisor:
         # How often this master has got TERM and HUP, and the last of each that its ranks have got.
         self._signals_got: collections.Counter[int] = collections.Counter()
         self._signals_passed: dict[int, Signalled] = {}
+        self._pending_signals = PendingSignals()
         self._is_decided = False
         self._kill_at = self._give_up_at = math.inf
 
@@ -76,10 +78,14 @@ class Supervisor:
         self._check_children()
         tick_at = time.monotonic()
         while not self._is_over():
-            if time.monotonic() >= tick_at:
-                tick_at = time.monotonic() + _TICK_SECONDS
+            now = time.monotonic()
+            if now >= tick_at:
+                tick_at = now + _TICK_SECONDS
                 self._tick()
-            self._router.turn(max(0, tick_at - time.monotonic()))
+            elif now >= self._pending_signals.due_at:
+                self._pass_due_signal()
+            else:
+                self._router.turn(min(tick_at, self._pending_signals.due_at) - now)
             if self._store.error is not None:
                 summary = f"the master on {os.uname().nodename} {self._store.error}"
                 self._fail(Failure(STORE_FAILED_STATUS, summary))
@@ -139,6 +145,7 @@ class Supervisor:
             self._failure = self._failure or _lost_output(error)
         for endpoint in self._endpoints:
             endpoint.child.release()
+        self._pending_signals.close()
         if self._link is not None and self._meeting is not None:
             if self._failure is None:
                 self._meeting.publish(activity_lines(self._activities()))
@@ -194,10 +201,10 @@ class Supervisor:
                 signalled = Signalled(number, self._signals_got[number], stopped_by(number).summary)
                 self._pass_on(signalled)
                 self._report(signalled)
-            elif number in _FORWARDED_SIGNALS:
-                for endpoint in self._endpoints:
-                    endpoint.warn(number)
+            elif number in WARNING_SIGNALS:
+                self._pending_signals.add(number)
             elif number == signal.SIGCHLD:
+                self._pending_signals.check_sentinel()
                 self._check_children()
         if self._link is not None:
             try:
@@ -210,7 +217,16 @@ class Supervisor:
         last = self._signals_passed.get(signalled.signal)
         if last is None or signalled.times > last.times:
             self._signals_passed[signalled.signal] = signalled
-            self._signal_ranks(signalled.signal)
+            self._pending_signals.add(signalled.signal)
+
+    def _pass_due_signal(self) -> None:
+        number = self._pending_signals.take_due()
+        if number is None:
+            return
+        if number not in WARNING_SIGNALS:
+            return self._signal_ranks(number)
+        for endpoint in self._endpoints:
+            endpoint.warn(number)
 
     # --- The ends of ranks ---
 
@@ -236,7 +252,7 @@ class Supervisor:
         passed = self._signals_passed.get(failure.status - 128)
         if passed is not None:
             failure = Failure(failure.status, passed.summary, signal=passed.signal)
-        # A rank may get such a signal twice, and Python removes its handlers just before it ends.
+        # The program has ended in order, and the signal has hit its wrapper or its last moment.
         is_late_signal = -status in _PASSED_SIGNALS and endpoint.collectives is not None
         if is_late_signal or (status > 0 and not endpoint.is_in_program):
             self._note_exit(endpoint, failure)
