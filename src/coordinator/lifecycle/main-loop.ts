@@ -34,8 +34,8 @@ const LISTING_MS = 1_500;
  */
 const CALL_TURN_MS_MIN = 5;
 /**
- * How long root waits for the votes of the last ballot. The first masters of format 5 never vote in
- * a stop.
+ * How long root waits for the votes of the last ballot. Masters of release eefef21 and earlier never
+ * vote in a stop.
  */
 const LAST_BALLOT_MS = 2_000;
 
