@@ -78,7 +78,8 @@ const startInMemory = async (options: ClusterOptions): Promise<TestCluster> => {
       // A test may kill all members, and add new ones that resume their work.
       let mayRestart = false;
       const start = async (rank: number): Promise<TestMember> => {
-        const master = world.createMaster({ client: rank % clients });
+        const kind = world.files.pristineNames('input')?.length === 0 ? 'none' : 'directory';
+        const master = world.createMaster({ client: rank % clients, inputs: { kind } });
         const onKilled = (): void => {
           mayRestart = options.join === true;
           channel.end('killed');

@@ -9,6 +9,7 @@ const CAPABILITIES = [
   'announced-stops',
   'compared-paths',
   'declared-paths',
+  'deferred-ledger',
   'described-states',
   'file-values',
   'freed-results',

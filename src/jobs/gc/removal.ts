@@ -75,7 +75,10 @@ export const checkIdle = async (ports: StorePorts, found: Survey): Promise<LogEn
     found.registers.filter(({ frame }) => hasEnded(frame)).map(({ incarnation }) => incarnation),
   );
   const latest = found.views.at(-1)?.view ?? 0;
-  const oldest = Math.min(latest, ...states.map(({ view }) => view));
+  // The log of requests fences the unwritten shards of a deferred ledger [P-321].
+  const log = found.ledger?.isDeferred === true ? found.requests : null;
+  const ofUnwritten = log?.ledgerSince ?? log?.view ?? 0;
+  const oldest = Math.min(latest, ...states.map(({ view }) => view || ofUnwritten));
   const silent = found.views
     .filter(({ epoch, view }) => epoch === found.job?.view.epoch && view >= oldest)
     .flatMap(({ members }) => members)

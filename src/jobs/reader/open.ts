@@ -27,6 +27,7 @@ import { newestEvidence } from '../../coordinator/proof/evidence.ts';
 import { surveyLeases, type LeaseSurvey } from '../../runner/ledger/leases.ts';
 import { readItem } from '../../runner/ledger/reader.ts';
 import type { ItemState } from '../../base/records/items/item.ts';
+import { isLedgerDeferred } from '../../runner/ledger/deferred.ts';
 import { readJob } from '../../runner/ledger/selection/job-record.ts';
 import type { LedgerPorts } from '../../runner/ledger/types.ts';
 import { readLogEnd } from '../../runner/steering/log.ts';
@@ -39,6 +40,8 @@ import { purgeError, purgeSeenIn } from '../store/purge.ts';
 
 export interface JobLedger extends LeaseSurvey {
   readonly shards: number;
+  /** The job began without items, so its runs need not have written to any shard. */
+  readonly isDeferred: boolean;
 }
 
 type Member = View['members'][number];
@@ -85,8 +88,9 @@ export const portsOf = (directory: RealDirectory): JobPorts => ({
 
 /** Reads the whole ledger of an epoch, which need not be that of the latest view. */
 export const readJobLedger = async (ports: LedgerPorts, epoch: string): Promise<JobLedger> => {
-  const { shards } = await readJob(ports, epoch);
-  return { ...(await surveyLeases({ epoch, shards, deltasUntil: Infinity }, ports)), shards };
+  const job = await readJob(ports, epoch);
+  const survey = await surveyLeases({ epoch, shards: job.shards, deltasUntil: Infinity }, ports);
+  return { ...survey, shards: job.shards, isDeferred: isLedgerDeferred(job) };
 };
 
 /** Reads only the shard of the item. */

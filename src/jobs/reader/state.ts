@@ -219,7 +219,8 @@ const readProgress = async (job: JobReader, isDiagnosis: boolean): Promise<JobSt
   const isIncomplete =
     hasWaitingRequests || (await lastSelection(job.directory, view.epoch)).isIncomplete;
   const phase = phaseOf({ masters, items, abort });
-  const wasNeverOpened = ledger?.states.every((state) => state.view === 0) === true;
+  const wasNeverOpened =
+    ledger?.isDeferred === false && ledger.states.every(({ view }) => view === 0);
   const mayGrow =
     isIncomplete || wasNeverOpened || diedWhileListing(root) || isUnfinishedExploration(job, root);
   return {

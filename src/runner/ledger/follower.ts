@@ -21,6 +21,7 @@ import type { ShardState } from './rules/ledger.ts';
 import { lastSelection } from './selection/selections.ts';
 import { ShardFollower, START, type ItemChange, type ShardPosition } from './shard/follower.ts';
 import type { LedgerPorts } from './types.ts';
+import { lacksLedger } from './deferred.ts';
 
 /** Plain JSON, which another process can continue from. */
 export interface FollowPosition {
@@ -118,7 +119,9 @@ export class LedgerFollower {
     try {
       yield* this.#report();
       const { selection, isIncomplete } = await lastSelection(this.#ports.directory, job.epoch);
-      for (const shard of this.#shards) {
+      const hasRead = this.#shards.some(({ position }) => position.number > 0);
+      const isAbsent = !hasRead && (await lacksLedger(this.#ports.directory, job));
+      for (const shard of isAbsent ? [] : this.#shards) {
         await shard.read(job.incarnation);
         this.#isListing ||= isIncomplete || shard.state.selection > selection;
         onRead(shard);

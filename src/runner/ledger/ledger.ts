@@ -51,6 +51,8 @@ import {
 import { identityRuleOf } from '../../base/records/legacy/identity-rule.ts';
 import { LOCK_TIMEOUT_MS } from './shard/lock.ts';
 import { hasRetained } from './rules/retained.ts';
+import type { Job } from '../../base/records/record-kinds.ts';
+import { isLedgerDeferred, lacksLedger } from './deferred.ts';
 
 export type { AttemptResult, Lease, Moved };
 
@@ -72,6 +74,10 @@ export class Ledger {
   #view: number;
   /** The last view in which this master fenced its own shards. */
   #fenced = 0;
+  /** The job, while its ledger is not open for this master. Requests wait meanwhile. */
+  #unopened: Job | null = null;
+  /** The last view in which this master has tried to open the ledger. */
+  #openingView = 0;
   /** The reasons for which the ledger is frozen. */
   readonly #freezes = new Set<'ballot' | 'view'>();
   readonly lost: LostLeases;
@@ -109,7 +115,7 @@ export class Ledger {
       deltasUntil: Infinity,
       batchDelay: (queued) =>
         queued.every(({ request }) => isBatchable(request, options)) ? this.batch.wait() : null,
-      halted: () => this.#freezes.size > 0 || this.#end !== null,
+      halted: () => this.#freezes.size > 0 || this.#unopened !== null || this.#end !== null,
       mayPublish: options.mayPublish ?? (() => true),
       ended: () => this.#end,
       fail: (error) => this.#fail(error),
@@ -159,10 +165,13 @@ export class Ledger {
       const job = this.#options.origin === undefined ? await readJob(this.#ports, epoch) : null;
       const origin = this.#options.origin ?? job?.incarnation ?? '';
       if (job !== null) this.selector.identity = identityRuleOf(job);
-      const isNew = this.#members.has(origin) && this.isFounder;
+      if (job !== null && isLedgerDeferred(job)) this.#unopened = job;
+      this.#openIfNeeded();
+      const isEmpty = this.#unopened !== null;
+      const isNew = isEmpty || (this.#members.has(origin) && this.isFounder);
       const isDeferred = isNew || isFollower(this.#rank);
       for (const log of this.#logs)
-        await log.recover(origin, isDeferred && !this.owners.isOwn(log.state.shard));
+        await log.recover(origin, isEmpty || (isDeferred && !this.owners.isOwn(log.state.shard)));
       for (const { state } of this.#logs) this.claims.waits.noteSnapshot(state);
       if (isNew || !isDeferred)
         this.addedInputs.begin(this.#members.has(origin) ? 0 : this.selector.count);
@@ -172,6 +181,29 @@ export class Ledger {
     }
     await this.fence();
     await this.#restoreRetained();
+  }
+
+  /** Notes that the ledger is open, or opens it if a request waits. */
+  #openIfNeeded(): void {
+    const { opener } = this.#options;
+    if (this.#unopened === null) return;
+    invariant(opener !== undefined, 'a deferred ledger can be opened');
+    if (opener.isOpenIn(this.#view)) {
+      this.#unopened = null;
+      this.wake();
+    } else if (!this.isIdle && this.#openingView !== this.#view) {
+      this.#openingView = this.#view;
+      opener.open(this.#unopened, this.#view).then(
+        () => this.#openIfNeeded(),
+        (error: unknown) => this.#fail(error),
+      );
+    }
+  }
+
+  /** True if there is a ledger, and this master has not fenced its shards in this view. */
+  get needsFence(): boolean {
+    if (this.#fenced === this.#view) return false;
+    return this.#unopened === null || this.owners.knownPositions().some((number) => number > 0);
   }
 
   /** This master must judge the retained results of all shards, even if their owners are late. */
@@ -207,6 +239,7 @@ export class Ledger {
     this.selector.selection = view.selection ?? 0;
     this.owners.enterView({ rank: this.#rank, size: this.#size });
     for (const log of this.#logs) log.enterView({ incarnation, ...view });
+    this.#openIfNeeded();
   }
 
   /**
@@ -223,7 +256,8 @@ export class Ledger {
    */
   async fence(): Promise<void> {
     const view = this.#view;
-    if (this.#fenced === view) return;
+    // Without a ledger, root's entry in the log of requests has fenced the earlier views [P-321].
+    if (!this.needsFence) return this.owners.fenced();
     await Promise.all(this.owners.own.map((log) => this.#submit(log, { kind: 'fence' })));
     if (view !== this.#view) return;
     this.#fenced = view;
@@ -252,6 +286,7 @@ export class Ledger {
    */
   async refresh(): Promise<void> {
     this.#checkAlive();
+    if (this.#unopened && (await lacksLedger(this.#ports.directory, this.#unopened))) return;
     for (const log of this.#logs) await log.refresh();
   }
 
@@ -492,7 +527,9 @@ export class Ledger {
   #submit(log: ShardLog, request: Request): Promise<Outcome> {
     this.#checkAlive();
     if (!isBatchable(request, this.#options)) this.batch.flush();
-    return log.submit(request);
+    const outcome = log.submit(request);
+    this.#openIfNeeded();
+    return outcome;
   }
 
   #log(shard: number): ShardLog {

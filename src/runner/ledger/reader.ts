@@ -13,6 +13,7 @@ import type { Transaction } from '../../base/records/record-kinds.ts';
 import { readJob } from './selection/job-record.ts';
 import { ShardReader } from './shard/reader.ts';
 import { freshCounters, type LedgerPorts, type ReaderContext } from './types.ts';
+import { lacksLedger } from './deferred.ts';
 
 export interface LedgerReaderOptions {
   readonly epoch: string;
@@ -51,8 +52,9 @@ export const recoverShards = async (
   ports: LedgerPorts,
 ): Promise<void> => {
   if (!hasShards(ports, epoch)) return;
-  const creator = origin ?? (await readJob(ports, epoch)).incarnation;
-  for (const shard of shards) await shard.recover(creator);
+  const job = origin === undefined ? await readJob(ports, epoch) : null;
+  const isAbsent = job !== null && (await lacksLedger(ports.directory, job));
+  for (const shard of shards) await shard.recover(origin ?? job?.incarnation ?? '', isAbsent);
 };
 
 export const readItem = async (

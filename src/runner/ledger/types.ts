@@ -9,7 +9,7 @@ import type { Phase, LeaseRefusal } from '../../base/records/items/item.ts';
 import type { ShardState } from './rules/ledger.ts';
 import type { HeldCancel, Outcome, Request } from './rules/requests.ts';
 import type { Verdicts } from './rules/verdict.ts';
-import type { Transaction } from '../../base/records/record-kinds.ts';
+import type { Transaction, Job } from '../../base/records/record-kinds.ts';
 
 export interface LedgerPorts {
   /** What this process has read of the ledger. A reader begins with a copy, and reads only the rest. */
@@ -27,6 +27,13 @@ export interface LedgerView {
   readonly members: readonly string[];
   /** See `Writer.selection`. */
   readonly selection?: number;
+}
+
+/** Decides from which view on the masters of a job that began without shards may write [P-321]. */
+export interface LedgerOpener {
+  isOpenIn(view: number): boolean;
+  /** Leaves the ledger closed in `view` if a later view has begun. */
+  open(job: Job, view: number): Promise<void>;
 }
 
 export interface LedgerOptions extends LedgerView {
@@ -47,6 +54,8 @@ export interface LedgerOptions extends LedgerView {
    * read yet.
    */
   readonly isFirstView?: boolean;
+  /** Needed for a job that began without shards. */
+  readonly opener?: LedgerOpener;
   /** Whether an input is identified by name and content. The default is content alone. */
   readonly isNamed?: boolean;
   /** The job's current round, and the rounds whose finished items run again. */

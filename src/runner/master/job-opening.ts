@@ -13,6 +13,9 @@ import { openRound } from '../ledger/selection/rounds.ts';
 import { beginSelection, checkContinued, lastSelection } from '../ledger/selection/selections.ts';
 import { commandIdentity } from '../../base/template/template.ts';
 import { declarationsOf } from '../../base/template/declared-paths.ts';
+import { withRetry } from '../../base/async/retry-policy.ts';
+import { isLedgerDeferred, listShards } from '../ledger/deferred.ts';
+import { ledgerOpener } from '../steering/ledger-opener.ts';
 
 type Run = Required<Pick<RootValues, 'round' | 'selection'>>;
 
@@ -62,6 +65,8 @@ export const openAsRoot = async (
   if (options.explore !== undefined)
     await ports.directory.makeDirectory(layout.coverage(view.epoch));
   const mayGrow = options.join !== undefined && membership.control.feeder === undefined;
+  const defersLedger =
+    membership.control.member !== undefined && ports.corpus(view.epoch).namesInputs?.() === false;
   const { job } = await ensureJobRecord(ports.directory, {
     epoch: view.epoch,
     shards: options.shards,
@@ -69,9 +74,14 @@ export const openAsRoot = async (
     configuration: configurationDigest(options),
     incarnation,
     items: options.oncePerContent === true ? 'content' : 'named',
+    defersLedger,
   });
   if (running === null) warnOfUnusedIdentity(job, options.oncePerContent, ports.log);
   const { round, selection } = running ?? (await beginRun(membership));
   await steering.openAsRoot({ creator: job.incarnation, selection });
+  // Shards without their entry remain if the opener has died, or if the log of requests was lost.
+  const hasShards = (): boolean => listShards(ports.directory, job).length > 0;
+  if (isLedgerDeferred(job) && (!defersLedger || (await withRetry(ports.directory, hasShards))))
+    await ledgerOpener(ports, membership.requests).open(job, view.view);
   return { shards: job.shards, round, selection };
 };

@@ -42,7 +42,8 @@ import { locksOfKind } from '../../base/ports/locks.ts';
 import { handledElsewhere } from '../../base/errors/expected-failures.ts';
 import type { Share } from '../../base/records/items/input-share.ts';
 import type { MasterLifecycle } from '../../coordinator/lifecycle/lifecycle.ts';
-import { stopOf } from '../../coordinator/lifecycle/rules/lifecycle.ts';
+import { isLeaving, stopOf } from '../../coordinator/lifecycle/rules/lifecycle.ts';
+import { ledgerOpener } from '../steering/ledger-opener.ts';
 
 type Bring = NonNullable<WorkerEvents['bring']>;
 
@@ -203,6 +204,7 @@ export class JobWork {
         retriesFailed: options.retryFailed === true,
         ...(options.feedback ? { filesOf: (...result) => corpus.resultFiles(...result) } : {}),
         ...this.heldCancels(corpus),
+        opener: ledgerOpener(ports, membership.requests),
         isFirstView: view.cause.kind === 'founded',
         mayPublish: this.hooks.hasValidProof,
         batchDelayMs: () => this.opened?.work.batchDelayMs ?? 0,
@@ -366,6 +368,14 @@ export class JobWork {
       await awaitRequests();
       if (members[0] === this.firstMembership.incarnation) await this.selectAdditions();
     });
+  }
+
+  /** Fences the own shards of a ledger that some member has opened during this view. */
+  fenceIfNeeded(): void {
+    const { ledger } = this.parts;
+    // The next view fences the shards of a master that leaves.
+    if (this.isBusy || isLeaving(this.lifecycle.state)) return;
+    if (ledger.needsFence) this.queueBackgroundTask(() => ledger.fence());
   }
 
   /** Each master does this when it first is root, because its predecessor may not have [P-246]. */

@@ -181,6 +181,7 @@ export class JobInView implements ViewWork {
     // A renewal that ends late makes an expired proof valid again, without a change of state.
     this.ledger.wake();
     if (this.catchingUp || !job.isReady) return;
+    job.fenceIfNeeded();
     const { ledger, work } = this;
     const known = ledger.positions();
     const isKnown = (position: number, shard: number): boolean => position === known[shard];

@@ -176,7 +176,7 @@ export interface Appending {
   /** Null if no job is known, as for a stop of masters that have not met yet. */
   readonly epoch: string | null;
   /** Gets the state at the end of the log. It may be called again, and may throw to give up. */
-  readonly entry: (state: RequestState) => Entry;
+  readonly entry: (state: RequestState, position: number) => Entry;
   /** A failure that may have stored the record becomes E_OUTCOME_UNKNOWN. No other error does. */
   readonly isForUser?: boolean;
   /**
@@ -199,7 +199,10 @@ export const appendRequest = async (
     const { state: before } = epoch === null ? end : await inJob(ports, end, epoch);
     const position = end.position + 1;
     const isFiller = position <= applied;
-    const { request, facts }: Entry = isFiller ? { request: { kind: 'open' } } : entry(before);
+    const { request, facts }: Entry = isFiller
+      ? { request: { kind: 'open' } }
+      : entry(before, end.position);
+    const state = { ...nextState(before, request, position), ...facts };
     const body = {
       schema: 'flockstep-request-v1' as const,
       position,
@@ -207,7 +210,8 @@ export const appendRequest = async (
       nonce: random.hex(16),
       at: Math.max(0, Math.round(clock.wall())),
       request,
-      state: { ...nextState(before, request, position), ...facts },
+      state,
+      ...(state.ledgerSince !== undefined && { requires: ['deferred-ledger' as const] }),
     };
     const bytes = sealRecord(body);
     const record = { ...body, digest: sealedDigest(bytes) };

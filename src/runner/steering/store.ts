@@ -10,20 +10,14 @@ import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import type { NewItem } from '../ledger/rules/requests.ts';
 import { lastListedSelection, lastSelection } from '../ledger/selection/selections.ts';
 import { storeAddition } from './additions.ts';
-import {
-  appendRequest,
-  type Appended,
-  type Appending,
-  type Entry,
-  type WritingPorts,
-} from './log.ts';
+import { appendRequest, type Appended, type Entry, type WritingPorts } from './log.ts';
 import type { KeptSet } from './rules/kept.ts';
 import type { RequestState } from './rules/state.ts';
 
 const store = (
   ports: WritingPorts,
   epoch: string | null,
-  entry: Appending['entry'],
+  entry: (state: RequestState) => Entry,
   applied?: number,
 ): Promise<Appended> => {
   const unlessRetired = (state: RequestState): Entry => {

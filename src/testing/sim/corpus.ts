@@ -30,9 +30,10 @@ export const INPUT_ROOT = 'input';
 /** The output directory in `world.files`. */
 export const OUTPUT_ROOT = 'output';
 
-/** The source of the inputs: the files below `input/`, or a list that rank 0 stores. */
+/** The source of the inputs: the files below `input/`, a list that rank 0 stores, or none. */
 export type SimulatedInputs =
   | { readonly kind: 'directory' }
+  | { readonly kind: 'none' }
   | { readonly kind: 'list'; readonly files: Readonly<Record<string, Uint8Array | string>> };
 
 export interface CorpusBudgets {
@@ -96,6 +97,7 @@ export class SimulatedCorpus extends ResultStore implements CorpusPort {
 
   async *scan(share: ScanShare): AsyncIterable<ScanEntry> {
     const { only, rank, size } = share;
+    if (this.inputs.kind === 'none') return;
     if (this.inputs.kind === 'list') {
       if (rank !== 0 || only !== undefined) return;
       for (const [name, content] of Object.entries(this.inputs.files))
@@ -124,6 +126,10 @@ export class SimulatedCorpus extends ResultStore implements CorpusPort {
       else if (entry !== null) yield entry;
       else share.listed?.(name);
     }
+  }
+
+  namesInputs(): boolean {
+    return this.inputs.kind !== 'none';
   }
 
   sources(): string | null {

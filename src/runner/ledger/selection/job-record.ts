@@ -13,6 +13,7 @@ import { RECORD_BYTES_MAX } from '../../../base/records/limits.ts';
 import { JOB, type Job } from '../../../base/records/record-kinds.ts';
 import { withRetry } from '../../../base/async/retry-policy.ts';
 import { damagedRecord, readRecord } from '../../../base/async/record-reader.ts';
+import { capabilityMark } from '../../../base/records/capabilities.ts';
 
 export interface JobOptions {
   readonly epoch: string;
@@ -26,6 +27,8 @@ export interface JobOptions {
    * Whether a new job identifies an input by name and content (the default), or by content alone.
    */
   readonly items?: 'named' | 'content';
+  /** A new job gets its shards only with its first item. */
+  readonly defersLedger?: boolean;
 }
 
 export interface OpenedJob {
@@ -75,7 +78,9 @@ export const ensureJobRecord = async (
   await directory.makeDirectory(layout.state(epoch));
   const names = await withRetry(directory, () => directory.listFresh(layout.state(epoch)));
   const isThere = names?.includes('job.json') === true;
-  if (!isThere)
+  const isDeferred = options.defersLedger === true;
+  if (!isThere && isDeferred) await directory.makeDirectory(capabilityMark('deferred-ledger'));
+  else if (!isThere)
     await makeLedger(directory, { epoch, shards: shards ?? shardsOfNew, origin: incarnation });
   const bytes = sealRecord({
     schema: JOB.schema,
@@ -84,6 +89,7 @@ export const ensureJobRecord = async (
     configuration,
     incarnation,
     items,
+    ...(isDeferred && { requires: ['deferred-ledger'] }),
   });
   const outcome = await directory.createOnce(path, bytes, { maxBytes: RECORD_BYTES_MAX });
   const created = outcome.outcome === 'created';

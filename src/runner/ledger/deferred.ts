@@ -1,0 +1,52 @@
+/** The shards of a job that began without items, and so without a ledger [P-320]. */
+import type { Job } from '../../base/records/record-kinds.ts';
+import type { SharedDirectory } from '../../base/ports/directory.ts';
+import { layout } from '../../base/records/layout.ts';
+import { segmentName } from '../../base/records/segment.ts';
+import { withRetry } from '../../base/async/retry-policy.ts';
+import type { LedgerPorts } from './types.ts';
+
+export const isLedgerDeferred = (job: Job): boolean =>
+  job.requires?.includes('deferred-ledger') === true;
+
+export const listShards = (directory: SharedDirectory, { epoch, shards }: Job): number[] =>
+  (directory.listFresh(layout.ledger(epoch)) ?? []).map(Number).filter((shard) => shard < shards);
+
+/**
+ * True if the shards are not all there yet. They precede the first transaction, so a shard that is
+ * missing beside a written one is late or lost, and a reader must not take it for empty.
+ */
+export const lacksLedger = async (directory: SharedDirectory, job: Job): Promise<boolean> => {
+  if (!isLedgerDeferred(job)) return false;
+  const segment = segmentName(1, job.incarnation);
+  const isEmpty = (shard: number): boolean =>
+    directory.listFresh(layout.segment(job.epoch, shard, segment))?.length === 0;
+  return withRetry(directory, () => {
+    const shards = listShards(directory, job);
+    return shards.length < job.shards && shards.every(isEmpty);
+  });
+};
+
+/**
+ * Creates the missing shards. Each is renamed into place with its first segment, which fails if
+ * the shard exists. With mkdir, a stalled master could bring back a retired segment [P-132].
+ */
+export const createShards = async (
+  { directory, random }: Pick<LedgerPorts, 'directory' | 'random'>,
+  job: Job,
+): Promise<void> => {
+  // Members that get here together begin at different shards, and so share the work.
+  const first = Number.parseInt(random.hex(1), 16) % job.shards;
+  for (let count = 0; count < job.shards; count++) {
+    const shard = (first + count) % job.shards;
+    if ((await withRetry(directory, () => listShards(directory, job))).includes(shard)) continue;
+    const draft = `${layout.state(job.epoch)}/shard-${random.hex(16)}`;
+    const segment = `${draft}/${segmentName(1, job.incarnation)}`;
+    await directory.makeDirectory(segment);
+    if ((await directory.retire(draft, layout.shard(job.epoch, shard))) !== 'taken') continue;
+    await directory.removeDirectory(segment);
+    await directory.removeDirectory(draft);
+  }
+  // This syncs the names of all shards, also those of a master that died just after its rename.
+  await directory.makeDirectory(layout.shard(job.epoch, first));
+};

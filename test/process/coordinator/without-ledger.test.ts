@@ -1,0 +1,56 @@
+/** What a real group without items leaves, and what commands and later members make of it. */
+import assert from 'node:assert/strict';
+import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { test, type TestContext } from 'node:test';
+import { join, type Cluster } from 'flockstep';
+import type { Status } from '../../../src/base/records/generated/status.ts';
+import { command } from '../../support/command.ts';
+import { temporaryDirectory } from '../../support/fs.ts';
+
+const afterOneAllreduce = async (context: TestContext) => {
+  const root = temporaryDirectory(context);
+  const paths = { dir: `${root}/job`, output: `${root}/out`, create: true };
+  const member = await join(paths);
+  try {
+    assert.equal(await member.allreduce(7, (a, b) => a + b), 7);
+  } finally {
+    await member.leave();
+  }
+  const entries = readdirSync(root, { recursive: true });
+  const input = `${root}/in`;
+  mkdirSync(input);
+  writeFileSync(`${input}/a`, 'a');
+  const run = async (...words: string[]): Promise<string> => {
+    const { status, stdout, stderr } = await command([...words, '--output', paths.output]);
+    assert.equal(status, 0, `${words.join(' ')}: ${stderr}`);
+    return stdout;
+  };
+  const doneCount = async (): Promise<number> =>
+    (JSON.parse(await run('status', '--json')) as Status).items.done;
+  return { paths, entries, input, run, doneCount };
+};
+
+const completeAll = async (member: Cluster): Promise<void> => {
+  for await (const item of member.work()) await item.complete({ stdout: 'done' });
+  await member.ended;
+};
+
+test('P-320: a group of one leaves at most 40 entries, and a member with inputs joins it later', async (context) => {
+  const { paths, entries, input, run, doneCount } = await afterOneAllreduce(context);
+  assert.ok(entries.length <= 40, entries.join('\n'));
+  assert.equal(await doneCount(), 0);
+  await run('verify');
+  await run('results');
+  await run('gc', '--yes');
+  await completeAll(await join({ ...paths, input }));
+  assert.equal(await doneCount(), 1);
+  await run('verify');
+});
+
+test('P-320: the next run of a group without a ledger runs what `add` has stored', async (context) => {
+  const { paths, input, run, doneCount } = await afterOneAllreduce(context);
+  await run('add', '--input', input);
+  await completeAll(await join(paths));
+  assert.equal(await doneCount(), 1);
+  await run('verify');
+});
