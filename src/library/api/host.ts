@@ -1,5 +1,5 @@
 /**
- * Builds the real ports of one master: opens its directories and connects files, locks and workers.
+ * Builds the real ports of one master: opens its directories and connects files and locks.
  * An agent needs no more than this. master.ts adds values, earlier steps and exploration.
  */
 import { hash } from 'node:crypto';
@@ -37,38 +37,20 @@ import {
 import type { JournalFiles } from '../../base/ports/journal.ts';
 import type { RootObserver } from '../../base/ports/locks.ts';
 import { silentLog, type Log, FOR_PEOPLE, PROGRESS } from '../../base/ports/log.ts';
-import { graceWithin } from '../../runner/master/rules/deadline.ts';
-import { timeText } from '../../base/strings/error-text.ts';
 import type { MasterOptions } from '../../runner/master/options.ts';
 import type { ControlPorts, MasterPorts } from '../../base/ports/master.ts';
 import { sourceCatalog } from '../../runner/ledger/selection/source-catalog.ts';
 import type { WorkerPool } from '../../base/ports/workers.ts';
-import { checkCommand } from '../../host/workers/command/check.ts';
-import { SpareHost } from '../../host/workers/host-process.ts';
-import { isFromSetup } from '../../runner/ledger/rules/programs.ts';
-import { programFiles, setupAsProgram } from '../../host/workers/command/programs.ts';
-import { realDependencies } from '../../host/inputs/paths/dependencies.ts';
-import { presentPrograms } from '../../runner/changes/attempt-dependencies.ts';
-import { HostedWorkerPool, type PoolOptions } from '../../host/workers/pool.ts';
-import {
-  exactEnvironment,
-  requireUtf8,
-  requireUtf8Path,
-  requireUtf8RealPath,
-} from '../../host/process/raw-bytes.ts';
+import { requireUtf8, requireUtf8Path, requireUtf8RealPath } from '../../host/process/raw-bytes.ts';
 import type { HostOptions, StepHostOptions } from '../options/host-options.ts';
 import { realStore } from '../../jobs/store/store-port.ts';
 import { declaredOutputsOf } from './declared-outputs.ts';
-import { fileWordsOf } from '../../base/template/file-words.ts';
 import { refusePurged } from '../../jobs/store/purge.ts';
 import { ContentIndex } from '../../jobs/store/content-index.ts';
 import type { Result } from '../../base/records/result.ts';
-import { besideScripts } from '../../host/workers/command/neighbours.ts';
-import { companionsOf } from '../../jobs/pipelines/shared/files.ts';
 import { forgetRenewedNames, renewDirectoryAsync } from '../../host/fs/name-cache.ts';
 import { declarationsOf } from '../../base/template/declared-paths.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
-import { deferred } from '../../base/async/queues.ts';
 
 export const directoriesOf = ({
   output,
@@ -77,10 +59,6 @@ export const directoriesOf = ({
   directory: resolve(dir ?? join(output, COORDINATION_DIRECTORY)),
   output: resolve(output),
 });
-
-/** For `checkCommand`. With a setup, each pool looks for the program afterwards. */
-export const searchPathOf = ({ equipment }: HostOptions): null | undefined =>
-  equipment?.setup === undefined ? undefined : null;
 
 const rootObserver = (label: string, path: string): RootObserver => ({
   label,
@@ -251,53 +229,6 @@ export const fileCorpusOptions = async (
   };
 };
 
-const killGraceOf = (
-  { killGraceMs, maxTime }: MasterOptions,
-  log: Log,
-): { killGraceMs?: number } => {
-  if (killGraceMs === undefined) return {};
-  const fittingMs = maxTime === undefined ? killGraceMs : graceWithin(maxTime.ms, killGraceMs);
-  if (fittingMs < killGraceMs)
-    log.warn(
-      {},
-      `--shutdown-grace is too long for the time limit: commands get ${timeText(fittingMs)} after TERM`,
-    );
-  return { killGraceMs: fittingMs };
-};
-
-const dependencyPorts = (
-  options: MasterOptions,
-  { equipment: { setup } = {} }: HostOptions,
-): Pick<MasterPorts, 'programs' | 'versions'> & Required<Pick<PoolOptions, 'onSetUp'>> => {
-  let changed: Readonly<NodeJS.ProcessEnv> | undefined;
-  const { promise: setUp, resolve: markSetUp } = deferred();
-  const companions = Object.values(options.shared ?? {}).flatMap(companionsOf);
-  const findPrograms = (): Promise<Map<string, string>> =>
-    programFiles(options.command, changed, options.workdir);
-  const found = realDependencies(findPrograms, {
-    constants: setupAsProgram(setup),
-    fileWords: (isPath) =>
-      fileWordsOf(
-        options,
-        { environment: { ...exactEnvironment() }, here: process.cwd() },
-        isPath,
-        companions,
-      ),
-  });
-  const named = [...Object.values(options.shared ?? {}), ...companions, ...process.argv];
-  const port = { ...found, besideScripts: async () => besideScripts(await findPrograms(), named) };
-  return {
-    versions: setup === undefined ? port : { ...port, setUp },
-    // The setup may end before or after the round is recorded, so only attempts record its programs.
-    programs: async () => (await presentPrograms(port)).filter((each) => !isFromSetup(each)),
-    onSetUp: (environment) => {
-      changed = environment;
-      port.forget();
-      markSetUp();
-    },
-  };
-};
-
 /** Opens the inputs and results for each incarnation. Only the first to open them reads pipes. */
 const corpusPorts = (
   options: Omit<CorpusOptions, 'epoch'>,
@@ -349,28 +280,14 @@ const callFiles = (directory: RealDirectory, journals: string | null) => {
   return { journal, outbox };
 };
 
-/** True if the run is certain to need its workers, which then start while the lock is proved. */
-const expectsWork = (
-  host: HostOptions,
-  options: MasterOptions,
-  directory: RealDirectory,
-): boolean =>
-  host.watch === true ||
-  options.explore !== undefined ||
-  // The setup may rebuild the program, so its end decides which items run.
-  (options.rerun === 'changed' && host.equipment?.setup !== undefined) ||
-  (directory.listFresh(layout.views) ?? []).length === 0;
-
-/** The ports of a master that does not explore. `pool` does the work instead of commands. */
-export const openPorts = async (
+/** The ports of a master, except for its workers. */
+export const openJobPorts = async (
   host: HostOptions,
   options: MasterOptions,
   corpus: Omit<CorpusOptions, 'epoch'>,
-  pool: WorkerPool | null,
-): Promise<MasterPorts> => {
-  const { create = false, log = silentLog } = host;
+): Promise<Omit<MasterPorts, 'workers'>> => {
+  const { create = false } = host;
   loadFlock();
-  if (pool === null) checkCommand(options, searchPathOf(host));
   if (host.clusterKey) requireUtf8Path('--cluster-key', host.clusterKey);
   const clusterKey = host.clusterKey ? readClusterKey(resolve(host.clusterKey)) : null;
   const { callJournal = 'state' } = host;
@@ -385,45 +302,26 @@ export const openPorts = async (
     directory,
     options,
   );
-  // A program that takes the items itself is given their digests.
-  const needsDigest = pool !== null || corpus.needsDigest;
-  const { corpusOf, nextIncarnation } = corpusPorts({ ...corpus, needsDigest }, ports, draw);
-  const spare = new SpareHost();
-  const startsOnDemand = !expectsWork(host, options, directory);
-  const { onSetUp, ...dependencies } = dependencyPorts(options, host);
+  const { corpusOf, nextIncarnation } = corpusPorts(corpus, ports, draw);
   return {
     ...ports,
-    probes: (kind) => {
-      if (pool === null && !startsOnDemand) spare.launch();
-      return ports.probes(kind);
-    },
-    close: () => {
-      spare.close();
-      corpus.step?.close();
-    },
+    close: () => corpus.step?.close(),
     calls: { clusterKey, ...callFiles(directory, journals) },
-    workers: (epoch, incarnation) =>
-      pool ??
-      new HostedWorkerPool({
-        spare,
-        startsOnDemand,
-        onSetUp,
-        size: options.workers,
-        ...killGraceOf(options, log),
-        outputBytesMax: options.outputBytesMax,
-        logPath: directory.hostPath(layout.log(epoch, incarnation)),
-        onNotice: (kind, text) => log.warn({ kind }, text),
-        equipment: {
-          job: epoch,
-          command: options.command,
-          placeholder: options.placeholder,
-          workdir: options.workdir,
-          ...host.equipment,
-        },
-      }),
     corpus: corpusOf,
     store: realStore(ports, output, { extendsIndex: true, streamBytesMax: options.outputBytesMax }),
-    // A program's own pool cannot be started again, so its master ends instead of rejoining.
-    ...(pool === null ? { ...dependencies, nextIncarnation } : {}),
+    nextIncarnation,
   };
+};
+
+/** The ports of a master whose items a program takes from `pool`, with their digests. */
+export const openPorts = async (
+  host: HostOptions,
+  options: MasterOptions,
+  corpus: Omit<CorpusOptions, 'epoch'>,
+  pool: WorkerPool,
+): Promise<MasterPorts> => {
+  const opened = await openJobPorts(host, options, { ...corpus, needsDigest: true });
+  // A program's own pool cannot be started again, so its master ends instead of rejoining.
+  const { nextIncarnation: _, ...ports } = opened;
+  return { ...ports, workers: () => pool };
 };

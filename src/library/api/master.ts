@@ -7,6 +7,7 @@ import {
   type GivenMasterOptions,
   type GivenQualificationOptions,
 } from './defaults.ts';
+import { openCommandPorts } from './command-ports.ts';
 import { directoriesOf, fileCorpusOptions, openPorts } from './host.ts';
 import type { CorpusOptions } from '../../host/inputs/corpus.ts';
 import { requireLinux } from '../../host/process/platform.ts';
@@ -128,8 +129,11 @@ export const openHost = async (
 ): Promise<MasterPorts> => {
   requireLinux();
   const options = masterOptionsOf(given);
+  const corpus = await corpusOptions(host, options);
   return {
-    ...(await openPorts(host, options, await corpusOptions(host, options), pool)),
+    ...(await (pool === null
+      ? openCommandPorts(host, options, corpus)
+      : openPorts(host, options, corpus, pool))),
     ...childrenPort(host, options),
     ...(await hybridPort(options)),
   };

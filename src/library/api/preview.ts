@@ -15,7 +15,7 @@ import {
   type Preview,
   type PreviewOptions,
 } from '../../host/inputs/preview.ts';
-import { searchPathOf } from './host.ts';
+import { searchPathOf } from './command-ports.ts';
 import { corpusOptions } from './master.ts';
 import type { HostOptions } from '../options/host-options.ts';
 import type { FoundInput, InputPort, ListedValues, TimeMarks } from '../../base/ports/inputs.ts';

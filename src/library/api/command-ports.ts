@@ -1,0 +1,129 @@
+/** The ports of a master that runs commands. An agent runs none, and does not load this. */
+import type { CorpusOptions } from '../../host/inputs/corpus.ts';
+import { layout } from '../../base/records/layout.ts';
+import type { Log } from '../../base/ports/log.ts';
+import { graceWithin } from '../../runner/master/rules/deadline.ts';
+import { timeText } from '../../base/strings/error-text.ts';
+import type { MasterOptions } from '../../runner/master/options.ts';
+import type { MasterPorts } from '../../base/ports/master.ts';
+import { checkCommand } from '../../host/workers/command/check.ts';
+import { SpareHost } from '../../host/workers/host-process.ts';
+import { isFromSetup } from '../../runner/ledger/rules/programs.ts';
+import { programFiles, setupAsProgram } from '../../host/workers/command/programs.ts';
+import { realDependencies } from '../../host/inputs/paths/dependencies.ts';
+import { presentPrograms } from '../../runner/changes/attempt-dependencies.ts';
+import { HostedWorkerPool, type PoolOptions } from '../../host/workers/pool.ts';
+import { exactEnvironment } from '../../host/process/raw-bytes.ts';
+import type { HostOptions } from '../options/host-options.ts';
+import { fileWordsOf } from '../../base/template/file-words.ts';
+import { besideScripts } from '../../host/workers/command/neighbours.ts';
+import { companionsOf } from '../../jobs/pipelines/shared/files.ts';
+import { deferred } from '../../base/async/queues.ts';
+import { openJobPorts } from './host.ts';
+import type { SharedDirectory } from '../../base/ports/directory.ts';
+
+/** For `checkCommand`. With a setup, each pool looks for the program afterwards. */
+export const searchPathOf = ({ equipment }: HostOptions): null | undefined =>
+  equipment?.setup === undefined ? undefined : null;
+
+const killGraceOf = (
+  { killGraceMs, maxTime }: MasterOptions,
+  log: Log,
+): { killGraceMs?: number } => {
+  if (killGraceMs === undefined) return {};
+  const fittingMs = maxTime === undefined ? killGraceMs : graceWithin(maxTime.ms, killGraceMs);
+  if (fittingMs < killGraceMs)
+    log.warn(
+      {},
+      `--shutdown-grace is too long for the time limit: commands get ${timeText(fittingMs)} after TERM`,
+    );
+  return { killGraceMs: fittingMs };
+};
+
+const dependencyPorts = (
+  options: MasterOptions,
+  { equipment: { setup } = {} }: HostOptions,
+): Pick<MasterPorts, 'programs' | 'versions'> & Required<Pick<PoolOptions, 'onSetUp'>> => {
+  let changed: Readonly<NodeJS.ProcessEnv> | undefined;
+  const { promise: setUp, resolve: markSetUp } = deferred();
+  const companions = Object.values(options.shared ?? {}).flatMap(companionsOf);
+  const findPrograms = (): Promise<Map<string, string>> =>
+    programFiles(options.command, changed, options.workdir);
+  const found = realDependencies(findPrograms, {
+    constants: setupAsProgram(setup),
+    fileWords: (isPath) =>
+      fileWordsOf(
+        options,
+        { environment: { ...exactEnvironment() }, here: process.cwd() },
+        isPath,
+        companions,
+      ),
+  });
+  const named = [...Object.values(options.shared ?? {}), ...companions, ...process.argv];
+  const port = { ...found, besideScripts: async () => besideScripts(await findPrograms(), named) };
+  return {
+    versions: setup === undefined ? port : { ...port, setUp },
+    // The setup may end before or after the round is recorded, so only attempts record its programs.
+    programs: async () => (await presentPrograms(port)).filter((each) => !isFromSetup(each)),
+    onSetUp: (environment) => {
+      changed = environment;
+      port.forget();
+      markSetUp();
+    },
+  };
+};
+
+/** True if the run is certain to need its workers, which then start while the lock is proved. */
+const expectsWork = (
+  host: HostOptions,
+  options: MasterOptions,
+  directory: SharedDirectory,
+): boolean =>
+  host.watch === true ||
+  options.explore !== undefined ||
+  // The setup may rebuild the program, so its end decides which items run.
+  (options.rerun === 'changed' && host.equipment?.setup !== undefined) ||
+  (directory.listFresh(layout.views) ?? []).length === 0;
+
+export const openCommandPorts = async (
+  host: HostOptions,
+  options: MasterOptions,
+  corpus: Omit<CorpusOptions, 'epoch'>,
+): Promise<MasterPorts> => {
+  checkCommand(options, searchPathOf(host));
+  const ports = await openJobPorts(host, options, corpus);
+  const { directory, log } = ports;
+  const spare = new SpareHost();
+  const startsOnDemand = !expectsWork(host, options, directory);
+  const { onSetUp, ...dependencies } = dependencyPorts(options, host);
+  return {
+    ...ports,
+    probes: (kind) => {
+      if (!startsOnDemand) spare.launch();
+      return ports.probes(kind);
+    },
+    close: () => {
+      spare.close();
+      ports.close?.();
+    },
+    workers: (epoch, incarnation) =>
+      new HostedWorkerPool({
+        spare,
+        startsOnDemand,
+        onSetUp,
+        size: options.workers,
+        ...killGraceOf(options, log),
+        outputBytesMax: options.outputBytesMax,
+        logPath: directory.hostPath(layout.log(epoch, incarnation)),
+        onNotice: (kind, text) => log.warn({ kind }, text),
+        equipment: {
+          job: epoch,
+          command: options.command,
+          placeholder: options.placeholder,
+          workdir: options.workdir,
+          ...host.equipment,
+        },
+      }),
+    ...dependencies,
+  };
+};
