@@ -17,6 +17,8 @@ import {
 } from '../../src/testing/index.ts';
 import { NO_FAULTS, simulate, type SimulatedWorld } from '../../src/testing/sim/index.ts';
 import { amount } from '../support/long.ts';
+import { RequestFollower } from '../../src/runner/steering/follower.ts';
+import { ledgerOpener } from '../../src/runner/steering/ledger-opener.ts';
 
 const STRIDE = amount('FLOCKSTEP_SWEEP_STRIDE', 7, 1);
 const TTL_MS = 4_000;
@@ -126,13 +128,27 @@ test('P-320: a stale listing brings back no retired segment, and a lost shard is
     assert.equal(await lacksLedger(directory, job), false);
   }));
 
+test('P-321: a ledger that a later view has opened stays closed for an earlier one', () =>
+  withGroup({}, async (cluster, world) => {
+    await withRank(cluster, 0).publish({ content: 'a' });
+    await cluster.sleep(1_000);
+    const { ports } = world.createMaster({ client: 2 });
+    const log = new RequestFollower();
+    await log.begin(ports);
+    const opener = ledgerOpener(ports, log);
+    assert.deepEqual(
+      [1, 2, 3].map((view) => opener.isOpenIn(view)),
+      [false, true, true],
+    );
+  }));
+
 interface Fault {
   readonly strike: (victim: TestMember, cluster: TestCluster) => void;
   /** The survivor publishes its item before the victim can wake. */
   readonly isOvertaken?: boolean;
 }
 
-/** The victim does not see the view that drops it, so only the fences can stop it. */
+/** The victim does not see the view that drops it, so it goes on opening the ledger when it wakes. */
 const stall: Fault['strike'] = (victim, { world, members }) => {
   const { directory } = world?.masters[members.indexOf(victim)]?.ports ?? assert.fail();
   const list = directory.listFresh.bind(directory);
@@ -181,10 +197,11 @@ const strikeAt = async (
     assert.equal(survivor.size, 1);
     if (isOvertaken === true) await survivor.publish({ content: 'second' });
     await cluster.sleep(TTL_MS / 2);
-    const transactions = () => ledgerPaths(world).filter((path) => path.endsWith('.json'));
-    const before = transactions();
+    const records = (): string[] =>
+      world.files.paths().filter((path) => /\/(ledger|requests)\/.*\.json$/.test(path));
+    const before = records();
     await cluster.sleep(2 * TTL_MS);
-    assert.deepEqual(transactions(), before, 'a dropped member writes nothing');
+    assert.deepEqual(records(), before, 'a dropped member writes nothing');
     await survivor.publish({ content: 'second' });
     const { directory } = world.createMaster({ client: 2 }).ports;
     await cluster.sleep(1_000);
