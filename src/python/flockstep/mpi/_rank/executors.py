@@ -9,6 +9,7 @@ from collections.abc import Callable, Iterable, Iterator
 from concurrent.futures import Executor, Future
 from typing import Any
 
+from .._master.processors import processors_here
 from .communicators import COMM_WORLD, Comm
 from .errors import Unsupported
 from .pickling import dumped
@@ -47,10 +48,11 @@ class MPIPoolExecutor(Executor):
         self._python = os.fspath(options.pop("python_exe", sys.executable))
         self._python_args = list(options.pop("python_args", ()))
         self._mpi_info = dict(options.pop("mpi_info", ()))
+        self._env = dict(options.pop("env", ()))
         variables = dict(options.pop("globals", ()))
         setup = Setup(
             path=[os.fspath(entry) for entry in options.pop("path", ())],
-            env=dict(options.pop("env", ())),
+            env=self._env,
             wdir=options.pop("wdir", None if self._given_pool else self._mpi_info.get("wdir")),
             imports_main=options.pop("main", True),
             variables={name: dumped(value) for name, value in variables.items()},
@@ -130,7 +132,7 @@ class MPIPoolExecutor(Executor):
                 advice = "for workers on several hosts, run the program with -m mpi4py.futures"
                 raise Unsupported(f"the key {key} of mpi_info", advice)
         count = self._wanted_workers or _default_workers()
-        pool = Pool(SpawnedChannel(count, self._python, self._python_args))
+        pool = Pool(SpawnedChannel(count, self._python, self._python_args, self._env))
         weakref.finalize(self, pool.close, wait=False).atexit = False
         return pool
 
@@ -141,7 +143,7 @@ def _default_workers() -> int:
         return workers
     if universe := _count_in("MPIEXEC_UNIVERSE_SIZE"):
         return max(1, universe - COMM_WORLD.Get_size())
-    return max(1, len(os.sched_getaffinity(0)) - 1)
+    return max(1, processors_here() - 1)
 
 
 def _count_in(variable: str) -> int | None:

@@ -14,11 +14,12 @@ import socket
 import subprocess
 import sys
 import weakref
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from concurrent.futures import BrokenExecutor
 from multiprocessing.connection import Connection, Pipe, wait
 from typing import Any
 
+from .._shell import MPIEXEC
 from .communicators import COMM_WORLD
 from .pool_channels import Channel
 from .pool_worker import Main, Worker
@@ -33,7 +34,9 @@ _private_files: weakref.WeakSet[Any] = weakref.WeakSet()
 
 
 class SpawnedChannel(Channel):
-    def __init__(self, count: int, python: str, python_args: Sequence[str]) -> None:
+    def __init__(
+        self, count: int, python: str, python_args: Sequence[str], env: Mapping[str, str]
+    ) -> None:
         self.workers = range(count)
         self._connections: list[Connection] = []
         self._readable: list[Any] = []
@@ -45,7 +48,7 @@ class SpawnedChannel(Channel):
             with their_greetings, open(their_lifeline, "rb"):
                 greetings.setblocking(True)
                 descriptors = (their_greetings.fileno(), their_lifeline)
-                self._master = _start_master(count, python, python_args, descriptors)
+                self._master = _start_master(count, python, python_args, env, descriptors)
             try:
                 # Another interpreter has its own libraries.
                 self._connect(greetings, sys.path if python == sys.executable else sys.path[:1])
@@ -97,14 +100,17 @@ class SpawnedChannel(Channel):
 
 
 def _start_master(
-    count: int, python: str, python_args: Sequence[str], descriptors: tuple[int, int]
+    count: int, python: str, python_args: Sequence[str], env: Mapping[str, str],
+    descriptors: tuple[int, int],
 ) -> subprocess.Popen[bytes]:
     # `multiprocessing` passes on options such as -O and -W with this function too.
     flags = vars(subprocess)["_args_from_interpreter_flags"]()
     code = f"import {__name__}; {__name__}.work{descriptors}"
-    run = ["-m", "flockstep.mpi", "--masters", "1", "-n", str(count), "-c", code]
+    run = [MPIEXEC, "-host", "localhost", "-n", str(count), "-c", code]
     command = [python, *flags, *python_args, *run]
-    return subprocess.Popen(command, stdin=subprocess.DEVNULL, pass_fds=descriptors)
+    # The master sets counts of threads unless it sees that the user has chosen some.
+    env = {**os.environ, **env}
+    return subprocess.Popen(command, env=env, stdin=subprocess.DEVNULL, pass_fds=descriptors)
 
 
 def _own_main() -> Main:

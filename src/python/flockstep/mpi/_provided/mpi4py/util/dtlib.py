@@ -48,6 +48,16 @@ def from_numpy_dtype(dtype: Any) -> Any:
 def to_numpy_dtype(datatype: Any) -> Any:
     if datatype == MPI.DATATYPE_NULL:
         raise ValueError("DATATYPE_NULL has no dtype")
+    # A dtype begins at offset 0, so data beyond the extent makes it larger than that.
+    itemsize = datatype.extent if datatype.true_ub <= datatype.extent else datatype.ub
+    dtype = _converted(datatype, itemsize)
+    if dtype.itemsize != itemsize:
+        raise ValueError(f"the dtype {dtype} cannot have an extent of {itemsize}")
+    return dtype
+
+
+def _converted(datatype: Any, itemsize: int) -> Any:
+    """Only a record can be padded to `itemsize`."""
     if datatype.is_predefined:
         for name, code in _PAIRS.items():
             if datatype == getattr(MPI, name, None):
@@ -57,12 +67,10 @@ def to_numpy_dtype(datatype: Any) -> Any:
     if combiner == "STRUCT":
         blocks = zip(map(to_numpy_dtype, given["datatypes"]), given["blocklengths"])
         formats = [dtype if length == 1 else (dtype, (length,)) for dtype, length in blocks]
-        return _record(formats, given["displacements"], datatype.ub)
+        return _record(formats, given["displacements"], itemsize)
+    if combiner == "DUP" or (combiner == "RESIZED" and given["lb"] == 0):
+        return _converted(base, itemsize)
     element = to_numpy_dtype(base)
-    if combiner == "DUP":
-        return element
-    if combiner == "RESIZED" and given["lb"] == 0:
-        return _resized(element, given["extent"])
     if combiner == "CONTIGUOUS":
         return _dtype((element, (given["count"],)))
     if combiner == "SUBARRAY" and list(given["sizes"]) == list(given["subsizes"]):
@@ -77,16 +85,7 @@ def to_numpy_dtype(datatype: Any) -> Any:
     unit = 1 if combiner.startswith("H") else base.extent
     lengths = given.get("blocklengths") or [given["blocklength"] for _ in starts]
     formats = [(element, (length,)) for length in lengths]
-    return _record(formats, [start * unit for start in starts], datatype.ub)
-
-
-def _resized(dtype: Any, itemsize: int) -> Any:
-    if dtype.itemsize == itemsize:
-        return dtype
-    if dtype.names is None:
-        raise ValueError(f"the dtype {dtype} cannot have an extent of {itemsize}")
-    fields = [dtype.fields[name] for name in dtype.names]
-    return _record([field[0] for field in fields], [field[1] for field in fields], itemsize)
+    return _record(formats, [start * unit for start in starts], itemsize)
 
 
 def _record(formats: list[Any], offsets: list[int], itemsize: int) -> Any:

@@ -1,13 +1,12 @@
 """The interface of `multiprocessing.pool`, on an executor."""
 from __future__ import annotations
 
-import concurrent.futures
 import importlib
 import math
 import threading
 import warnings
 from collections.abc import Callable, Iterable, Iterator, Mapping
-from concurrent.futures import Future
+from concurrent.futures import CancelledError, Future, ThreadPoolExecutor
 from typing import Any, Optional
 
 from flockstep.mpi._rank.pool_map import Rows, results_of, submit_chunks
@@ -44,6 +43,8 @@ class AsyncResult:
     def get(self, timeout: float | None = None) -> Any:
         if not self._ready.wait(timeout):
             raise TimeoutError(f"the result is not ready after {timeout} s")
+        if isinstance(_error_of(self.future), CancelledError):
+            raise TimeoutError("the pool was terminated before the result was ready")
         return self.future.result()
 
     def wait(self, timeout: float | None = None) -> None:
@@ -151,11 +152,11 @@ class Pool:
 
 
 class ThreadPool(Pool):
-    Executor = concurrent.futures.ThreadPoolExecutor
+    Executor = ThreadPoolExecutor
 
 
 def _error_of(done: Future[Any]) -> BaseException | None:
-    return concurrent.futures.CancelledError() if done.cancelled() else done.exception()
+    return CancelledError() if done.cancelled() else done.exception()
 
 
 def _joined(chunks: list[Future[list[Any]]]) -> Future[list[Any]]:
