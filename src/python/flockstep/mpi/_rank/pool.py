@@ -10,7 +10,6 @@ from concurrent.futures import BrokenExecutor, Future
 from dataclasses import dataclass, field
 from typing import Any
 
-from .._frames import Bytes
 from .pickling import dumped, loaded
 from .pool_channels import Channel
 from .pool_worker import Task
@@ -199,7 +198,7 @@ class Pool:
             self._changed.wait_for(lambda: self._running or self._is_over())
             return not self._is_over()
 
-    def _take_answer(self, worker: int, answer: Bytes) -> None:
+    def _take_answer(self, worker: int, answer: bytes) -> None:
         result, error = _outcome_of(answer)
         with self._changed:
             call = self._running.pop(worker)
@@ -237,7 +236,8 @@ class Pool:
                     call.client.unprepared_workers -= 1
                 else:
                     call.client.unfinished_calls -= 1
-                self._changed.notify_all()
+                if call.future is None or not call.client.unfinished_calls:
+                    self._changed.notify_all()
 
     def _fail(self, failure: BaseException) -> None:
         with self._changed:
@@ -266,7 +266,7 @@ class Pool:
         return removed
 
 
-def _outcome_of(answer: Bytes) -> tuple[Any, BaseException | None]:
+def _outcome_of(answer: bytes) -> tuple[Any, BaseException | None]:
     try:
         value, remote_traceback = loaded(answer)
         if remote_traceback is None:

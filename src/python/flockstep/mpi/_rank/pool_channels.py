@@ -5,9 +5,7 @@ import abc
 import queue
 from collections.abc import Sequence
 
-from .._frames import Bytes
 from .communicators import Comm
-from .constants import ANY_SOURCE
 from .pool_worker import Main, Worker
 from .status import Status
 
@@ -20,7 +18,7 @@ class Channel(abc.ABC):
         """Sends a request to an idle worker."""
 
     @abc.abstractmethod
-    def receive(self) -> tuple[int, Bytes]:
+    def receive(self) -> tuple[int, bytes]:
         """Waits for the next answer of any worker."""
 
     def dismiss(self) -> None:
@@ -41,10 +39,12 @@ class _RankChannel(Channel):
         self.workers = [rank for rank in range(comm.size) if rank != comm.rank]
 
     def send(self, worker: int, request: bytes) -> None:
-        self._comm.Send(request, worker)
+        self._comm.send(request, worker)
 
-    def receive(self) -> tuple[int, Bytes]:
-        return _receive(self._comm, ANY_SOURCE)
+    def receive(self) -> tuple[int, bytes]:
+        status = Status()
+        answer = self._comm.recv(status=status)
+        return status.source, answer
 
 
 class _ThreadChannel(Channel):
@@ -59,7 +59,7 @@ class _ThreadChannel(Channel):
     def send(self, worker: int, request: bytes) -> None:
         self._requests.put(request)
 
-    def receive(self) -> tuple[int, Bytes]:
+    def receive(self) -> tuple[int, bytes]:
         return 0, self._worker.answer(self._requests.get())
 
 
@@ -70,13 +70,5 @@ def channel_to(comm: Comm) -> Channel:
 
 def serve(comm: Comm, root: int, main: Main | None = None) -> None:
     worker = Worker(comm.Create_group(comm.group.Excl([root])), main)
-    while request := _receive(comm, root)[1]:
-        comm.Send(worker.answer(request), root)
-
-
-def _receive(comm: Comm, source: int) -> tuple[int, Bytes]:
-    status = Status()
-    message = comm.Mprobe(source, status=status)
-    data = bytearray(status.Get_count())
-    message.Recv(data)
-    return status.source, data
+    while request := comm.recv(source=root):
+        comm.send(worker.answer(request), root)

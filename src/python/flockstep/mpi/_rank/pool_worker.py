@@ -11,7 +11,6 @@ import types
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any, NamedTuple
 
-from .._frames import Bytes
 from .communicators import Comm
 from .pickling import dumped, loaded
 
@@ -52,7 +51,7 @@ class Worker:
         """`comm` holds all workers. `main` is None if this process has the program already."""
         self.comm, self.main = comm, main
 
-    def answer(self, request: Bytes) -> bytes:
+    def answer(self, request: bytes) -> bytes:
         """The pickle of the result with None, or of the exception with its traceback."""
         outer, _current.worker = _current.worker, self
         try:
