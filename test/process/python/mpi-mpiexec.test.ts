@@ -1,0 +1,204 @@
+/**
+ * Runs the same shell lines with Open MPI and after `--env`, and compares the exit status and the
+ * files that are left. Ranks write their variables to files. The manual lists every difference.
+ */
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, describe, test, type TestContext } from 'node:test';
+import { ISOLATED } from '../../../bench/items.ts';
+import { temporaryDirectory } from '../../support/fs.ts';
+import { missingNumpy, PYTHON } from '../../support/python.ts';
+import { inDirectory, programNamed } from '../mpi-helpers.ts';
+import { repository, start } from '../targets/support.ts';
+
+type Variables = Readonly<Record<string, string>>;
+type Outcome = { readonly status: number | null; readonly files: Variables };
+type Expected = Outcome & { readonly variables?: Variables };
+type Difference = { readonly line: string; readonly openMpi: Expected; readonly ours: Expected };
+
+const PROGRAM = '"$PYTHON" "$PROGRAM"';
+const TWO_RANKS = `mpiexec -n 2 ${PROGRAM}`;
+const SIGNALLED = `LAUNCHER_PID=$$ exec ${TWO_RANKS} signalled`;
+
+/** The status and the number of files show that a line has not failed on both sides alike. */
+const ALIKE: Record<string, readonly [line: string, status: number, files: number]> = {
+  'variables, arguments, input and exit handlers': [
+    `echo typed | mpirun -np 2 -x GIVEN=1 --bind-to none ${PROGRAM} surroundings -n 'a b' ''`,
+    0,
+    10,
+  ],
+  'a shell around the program, in another directory': [
+    `mkdir in && mpiexec -n 2 -wdir in sh -c '${PROGRAM} surroundings; true' </dev/null`,
+    0,
+    11,
+  ],
+  'a program without a launcher': [`${PROGRAM} surroundings </dev/null`, 0, 5],
+  'a failing command without MPI': [
+    `mpiexec -n 2 sh -c 'exit $((OMPI_COMM_WORLD_RANK * 4))'`,
+    4,
+    0,
+  ],
+  'sys.exit while a rank computes': [`WORK_SECONDS=1 ${TWO_RANKS} fails 'sys.exit(3)'`, 3, 1],
+  'an exception under -m mpi4py': [
+    `mpiexec -n 2 "$PYTHON" -m mpi4py "$PROGRAM" fails 'leave("last"); 1 / 0'`,
+    1,
+    1,
+  ],
+  Abort: [`${TWO_RANKS} fails 'comm.Abort(7)'`, 7, 0],
+  'a killed rank': [`${TWO_RANKS} fails 'signal.raise_signal(9)'`, 137, 0],
+  'USR2 that the ranks handle': [`WORK_SECONDS=0 ${SIGNALLED} SIGUSR2 handles`, 0, 2],
+  'an executor that starts its workers': [`mpiexec -n 1 ${PROGRAM} pool`, 0, 1],
+  'an executor without a launcher': [`${PROGRAM} pool`, 0, 1],
+  'mpi4py.util': [`${TWO_RANKS} utilities`, 0, 8],
+  'mpi4py.bench': ['mpiexec -n 2 "$PYTHON" -m mpi4py.bench helloworld | sort | grep . >out', 0, 1],
+};
+
+const oneRankWrites = (words: string): string => `mpiexec -n 1 sh -c 'printf %s "${words}" >out'`;
+const ends = (status: number, files: Variables = {}): Outcome => ({ status, files });
+const WORK_ENDS = { WORK_SECONDS: '1' };
+
+/** The keys are the first column of the manual's table. */
+const DIFFERENT: Record<string, Difference> = {
+  '`PMI_RANK` and `PMI_SIZE`': {
+    line: oneRankWrites('$PMI_RANK/$PMI_SIZE'),
+    openMpi: ends(0, { out: '/' }),
+    ours: ends(0, { out: '0/1' }),
+  },
+  '`OMP_NUM_THREADS` and its like': {
+    line: `env -u OMP_NUM_THREADS ${oneRankWrites('$((OMP_NUM_THREADS > 0))')}`,
+    openMpi: ends(0, { out: '0' }),
+    ours: ends(0, { out: '1' }),
+  },
+  'The standard output of a rank': {
+    line: `mpiexec -n 1 sh -c 'test -t 1 && touch terminal || touch pipe'`,
+    openMpi: ends(0, { terminal: '' }),
+    ours: ends(0, { pipe: '' }),
+  },
+  'Several programs, separated by `:`': {
+    line: 'mpiexec -n 1 touch first : -n 1 touch second',
+    openMpi: ends(0, { first: '', second: '' }),
+    ours: ends(2),
+  },
+  'An exception, without `-m mpi4py`': {
+    line: `${TWO_RANKS} fails '1 / 0'`,
+    openMpi: { ...ends(1, { 'result.0': '' }), variables: WORK_ENDS },
+    ours: ends(1),
+  },
+  'A rank ends by `os._exit(0)`': {
+    line: `${TWO_RANKS} fails 'os._exit(0)'`,
+    openMpi: ends(1),
+    ours: { ...ends(0, { 'result.0': '' }), variables: WORK_ENDS },
+  },
+  'No rank can go on': {
+    line: `timeout --foreground -s KILL "$LIMIT" ${TWO_RANKS} deadlock`,
+    openMpi: { ...ends(137), variables: { LIMIT: '2' } },
+    ours: { ...ends(1), variables: { LIMIT: '1h' } },
+  },
+  'TERM kills the ranks': {
+    line: `${SIGNALLED} SIGTERM dies`,
+    openMpi: ends(1),
+    ours: ends(143),
+  },
+  'The ranks handle TERM': {
+    line: `${SIGNALLED} SIGTERM handles`,
+    openMpi: ends(1),
+    ours: { ...ends(143, { 'result.0': '', 'result.1': '' }), variables: { WORK_SECONDS: '5' } },
+  },
+  'A worker that an executor has started dies': {
+    line: `mpiexec -n 1 ${PROGRAM} worker_dies`,
+    openMpi: ends(5),
+    ours: ends(0, { 'error.0': 'BrokenExecutor' }),
+  },
+};
+
+const OPEN_MPI_SETTINGS = {
+  OMPI_ALLOW_RUN_AS_ROOT: '1',
+  OMPI_ALLOW_RUN_AS_ROOT_CONFIRM: '1',
+  // Spawned workers are reached by TCP, and the namespace has no other interface.
+  OMPI_MCA_btl_tcp_if_include: 'lo',
+  OMPI_MCA_mpi_yield_when_idle: '1',
+  OMPI_MCA_pml: 'ob1',
+  OMPI_MCA_rmaps_base_oversubscribe: '1',
+};
+
+/** Compiling the package for each process would cost more than the programs do. */
+const bytecode = mkdtempSync(join(tmpdir(), 'flockstep-bytecode-'));
+after(() => rmSync(bytecode, { recursive: true, force: true }));
+
+const filesIn = (directory: string): Variables =>
+  Object.fromEntries(
+    readdirSync(directory, { recursive: true, encoding: 'utf8' }).map((name) => {
+      const path = join(directory, name);
+      return [name, statSync(path).isFile() ? readFileSync(path, 'utf8') : 'a directory'];
+    }),
+  );
+
+const run = async (context: TestContext, script: string, variables: Variables) => {
+  const TMPDIR = temporaryDirectory(context);
+  mkdirSync(join(TMPDIR, 'work'));
+  const shell = ['unshare', ...ISOLATED, 'bash', '-c', `cd work && ${script}`];
+  const { status, stderr } = await start(context, [...inDirectory(TMPDIR), ...shell], {
+    // Open MPI names shared memory by process ids, which repeat in each namespace.
+    OMPI_MCA_btl_vader_backing_directory: TMPDIR,
+    PROGRAM: programNamed('launched.py'),
+    PYTHON,
+    PYTHONDONTWRITEBYTECODE: '',
+    PYTHONPYCACHEPREFIX: bytecode,
+    TMPDIR,
+    ...variables,
+  }).ended;
+  return { outcome: { status, files: filesIn(join(TMPDIR, 'work')) }, stderr };
+};
+
+const underOpenMpi = (context: TestContext, line: string, variables: Variables = {}) =>
+  run(context, line, { ...OPEN_MPI_SETTINGS, ...variables });
+
+const underOurs = (context: TestContext, line: string, variables: Variables = {}) =>
+  run(context, `lines=$("$PYTHON" -m flockstep.mpi --env) && eval "$lines" && ${line}`, variables);
+
+const assertOutcome = (ran: { outcome: Outcome; stderr: string }, expected: Outcome): void => {
+  assert.equal(ran.outcome.status, expected.status, `status ${ran.outcome.status}: ${ran.stderr}`);
+  assert.deepEqual(ran.outcome.files, expected.files);
+};
+
+const skip =
+  missingNumpy() ||
+  (spawnSync('unshare', [...ISOLATED, PYTHON, '-c', 'import mpi4py']).status !== 0 &&
+    'needs the package python3-mpi4py, and a network namespace');
+const options = { timeout: 120_000 };
+
+describe("our mpiexec beside Open MPI's", { skip, concurrency: 2 }, () => {
+  for (const [name, [line, status, files]] of Object.entries(ALIKE))
+    test(`alike: ${name}`, options, async (context) => {
+      const { outcome, stderr } = await underOpenMpi(context, line);
+      assert.deepEqual(
+        [outcome.status, Object.keys(outcome.files).length],
+        [status, files],
+        stderr,
+      );
+      assertOutcome(await underOurs(context, line), outcome);
+    });
+
+  for (const [name, { line, openMpi, ours }] of Object.entries(DIFFERENT))
+    test(`different: ${name}`, options, async (context) => {
+      assertOutcome(await underOpenMpi(context, line, openMpi.variables), openMpi);
+      assertOutcome(await underOurs(context, line, ours.variables), ours);
+    });
+});
+
+test('the manual lists exactly these differences, with their statuses', () => {
+  const manual = readFileSync(join(repository, 'docs/how-to/mpi4py.md'), 'utf8');
+  const section = manual.split('\n## ').find((text) => text.startsWith('Differences from mpiexec'));
+  const lines = section?.match(/^\|.*/gm)?.slice(2) ?? [];
+  const rows = lines.map((line) => line.split(/\s*\|\s*/).slice(1));
+  const situations = rows.map(([situation]) => situation);
+  assert.deepEqual(situations, Object.keys(DIFFERENT));
+  for (const [situation = '', ...cells] of rows)
+    for (const [column, side] of (['openMpi', 'ours'] as const).entries()) {
+      const stated = cells[column]?.match(/status (\d+)/)?.[1];
+      if (stated) assert.equal(Number(stated), DIFFERENT[situation]?.[side].status, situation);
+    }
+});
