@@ -60,6 +60,14 @@ const MECHANISMS: Readonly<Record<string, Entry>> = {
     /keeps the semantics/,
     /tasks of a launcher/,
   ],
+  'the start of a rank': ['process/python/mpi-start'],
+  'the end of a run of ranks': ['process/python/mpi-ending', /to all|wrapper|in vain/],
+  'ranks beside those of Open MPI': ['process/python/mpi-mpiexec'],
+  'mpiexec under Slurm': ['process/host/mpi-commands', /mpiexec of --env/],
+  "an executor's own workers": ['process/python/mpi-executor', /starts its own/],
+  'grids and datatypes': ['process/python/mpi-interface'],
+  'windows and files': ['process/python/mpi-windows-files'],
+  'a pickled state': ['process/python/python-executor', /checkpoints/],
   'the interface to jobs': ['process/library/job-interface', /the programs of the how-to/],
 
   // The job runner
