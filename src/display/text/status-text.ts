@@ -215,7 +215,7 @@ export const statusText = (status: Status, columns: number): string => {
   const hasOverview = state === 'running' && masters.some(({ workers }) => workers !== undefined);
   const silent = masters.filter(({ alive, lifecycle }) => !alive && lifecycle !== 'left');
   const group = state === 'running' ? status.group : undefined;
-  const hasItems = !isGroupWithoutItems(status);
+  const hasItems = !isGroupWithoutItems(status) && abort?.code !== 'E_RANKS';
   return [
     headline(status),
     ...(group === undefined ? [] : [`  group  ${groupHeadline(group)}`]),

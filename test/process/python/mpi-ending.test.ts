@@ -68,6 +68,12 @@ describe('the end of ranks', { concurrency: true, timeout: 240_000 }, () => {
       assert.deepEqual(statuses, Array(masters).fill(3), stderr);
     });
 
+  test('a wrapper does not hide that its program was killed', async (context) => {
+    const { statuses, stderr } = await wrapped(context, 1, '"$@" killed; true');
+    assert.deepEqual(statuses, [1]);
+    assert.match(stderr, /the program of rank 0 on \S+ has crashed or was killed/);
+  });
+
   test('a wrapper runs programs in turn, whose messages stay apart', async (context) => {
     const ended = await wrapped(context, 2, '"$@" step a && "$@" step b && "$@" step c');
     assert.deepEqual(ended, { statuses: [0], stdout: 'a\nb\nc\n', stderr: '' });

@@ -75,6 +75,10 @@ def in_vain(how):
         time.sleep(0.05)
 
 
+def killed():
+    os.kill(os.getpid(), signal.SIGKILL)
+
+
 def step(name):
     """It leaves messages behind, which the wrapper's next program must not get."""
     other = 1 - rank

@@ -40,6 +40,10 @@ class Endpoint:
         return self._is_attached and self.collectives is None
 
     @property
+    def has_finalized(self) -> bool:
+        return self.stage == 2 * self.program + 1
+
+    @property
     def lingers(self) -> bool:
         """A thread or an exit handler may keep a rank alive for ever after `sys.exit`."""
         return self.exited_at is not None and time.monotonic() >= self.exited_at + IN_VAIN_SECONDS

@@ -241,9 +241,12 @@ class Supervisor:
                 continue
             self._router.drain(endpoint)
             self._router.close(endpoint)
+            is_unfinished = endpoint.is_in_program and not endpoint.has_finalized
             endpoint.stage = ENDED
             if status != 0 and endpoint.exited_at is None:
                 self._judge_bad_end(endpoint, status)
+            elif status == 0 and endpoint.wrapped and is_unfinished:
+                self._fail(Failure(1, f"the program of {endpoint.name} has crashed or was killed"))
         self._check_stage()
 
     def _judge_bad_end(self, endpoint: Endpoint, status: int) -> None:
