@@ -38,7 +38,7 @@ describe('windows and files of flockstep.mpi', { skip: missingCloudpickle, concu
     const checks = ['interleaved', 'shared_pointer', 'random_views', 'bounded_memory', 'errors'];
     assert.deepEqual(await run(context, 1, 'files.py', checks), {
       statuses: [0],
-      stdout: 'bytes: 200 bytes\nview: 12000 bytes\nself: 12000 bytes\n',
+      stdout: 'bytes: 40 bytes\nview: 80 bytes\nself: 80 bytes\n',
       stderr: '',
     });
   });

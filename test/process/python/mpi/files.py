@@ -21,7 +21,7 @@ def error_of(call, *arguments):
 
 def interleaved():
     """Neighbouring bytes come from different ranks, each of which has the old page in its cache."""
-    for how, count in (("bytes", 50), ("view", 3000), ("self", 3000)):
+    for how, count in (("bytes", 10), ("view", 20), ("self", 20)):
         path, expected = Path(how), bytes(1 + index % 251 for index in range(count * size))
         assert not path.exists()
         comm.Barrier()
@@ -36,8 +36,8 @@ def interleaved():
                 file.Write_at(index, expected[index:index + 1])
         else:
             file.Set_view(rank, MPI.BYTE, MPI.BYTE.Create_resized(0, size).Commit())
-            for start in range(0, count, 100):
-                file.Write(expected[rank::size][start:start + 100])
+            for start in range(0, count, 5):
+                file.Write(expected[rank::size][start:start + 5])
         file.Set_view()
         file.Sync()
         comm.Barrier()

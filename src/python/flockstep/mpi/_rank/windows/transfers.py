@@ -58,7 +58,8 @@ class Transfers(WindowHandle):
         self, origin: object, result: object, target_rank: int, target_disp: int = 0, op: Op = SUM
     ) -> None:
         if target_rank != PROC_NULL:
-            _check_single(buffer_of(result), *([] if op == NO_OP else [buffer_of(origin)]))
+            is_read = op == NO_OP and origin is None
+            _check_single(buffer_of(result), buffer_of(result if is_read else origin))
             Transfers.Get_accumulate(self, origin, result, target_rank, target_disp, op)
 
     def Compare_and_swap(
