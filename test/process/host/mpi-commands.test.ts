@@ -1,12 +1,13 @@
-/** Commands that are linked with a real Open MPI, under masters that `mpirun` and a real Slurm start. */
+/** MPI programs with a real Open MPI and a real Slurm: as commands of masters, and under flockstep.mpi. */
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
+import { cpSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { temporaryDirectory } from '../../support/fs.ts';
 import { cleanEnvironment, CLI } from '../../support/processes.ts';
+import { PACKAGE_PATH, PYTHON } from '../../support/python.ts';
 import { isRoot } from '../batch/ordinary-user.ts';
 import { missingSlurm } from '../slurm-cluster.ts';
 import { Site } from '../slurm-site.ts';
@@ -61,6 +62,17 @@ describe('with Open MPI', { skip: isRoot ? missingMpi : 'needs root' }, () => {
     assert.equal(printedBy(cwd, lines), '1 10\n1 10 200\n');
   });
 
+  test('a rank of flockstep.mpi may call a real MPI program, mpirun and flockstep', (t) => {
+    const cwd = temporaryDirectory(t);
+    compile(cwd);
+    const rank = `[ $PMI_RANK = 1 ] || exit 0; ./sum 3; mpirun --oversubscribe -n 2 ./sum 3
+      flockstep run ${ONCE} --output out --print -- ./sum {} ::: 4`;
+    const lines = `export PYTHONPATH=${PACKAGE_PATH}
+      ${PYTHON} -B -m flockstep.mpi -n 2 sh -c '${rank}'
+      ${PYTHON} -B -m flockstep.mpi -n 2 ./sum 1 || echo refused with $?`;
+    assert.equal(printedBy(cwd, lines), '3\n6\n4\nrefused with 2\n');
+  });
+
   const skip = availableParallelism() < 2 && 'needs two processors';
   test("mpirun's default binding does not reach a command, and the user's does", { skip }, (t) => {
     const run = (options: string, output: string): string =>
@@ -87,5 +99,32 @@ test(
       salloc --account lab --nodes 2 --ntasks-per-node 1 srun flockstep master --create --output tasks ${items} >&2
       ${lastLines('tasks')}`);
     assert.equal(stdout, '1 10 100\n1 10 100\n');
+  },
+);
+
+const CHECKPOINTS = `import os, signal
+from mpi4py.MPI import COMM_WORLD as comm
+signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGUSR2, signal.SIGTERM])
+for number in (signal.SIGUSR2, signal.SIGTERM):
+    comm.barrier()
+    if comm.rank == 0:
+        os.kill(int(os.environ["MPIEXEC_PID"]), number)
+    signal.sigwait([number])
+nodes = comm.gather(os.environ["SLURM_NODEID"])
+if nodes:
+    print(*nodes)
+`;
+
+test(
+  'on Slurm, the mpiexec of --env uses both nodes, whose ranks outlive USR2 and TERM',
+  { skip: missingSlurm() },
+  async (t) => {
+    const site = await Site.open(t, { nodes: 2, items: 0 });
+    cpSync(PACKAGE_PATH, join(site.cluster.root, 'python'), { recursive: true });
+    writeFileSync(join(site.cluster.root, 'program.py'), CHECKPOINTS);
+    const { stdout } = await site.run(`eval "$(PYTHONPATH=python ${PYTHON} -m flockstep.mpi --env)"
+      salloc --account lab --nodes 2 --ntasks-per-node 1 \
+        sh -c 'MPIEXEC_PID=$$ exec mpiexec -n 4 ${PYTHON} program.py' || true`);
+    assert.equal(stdout, '0 0 1 1\n');
   },
 );

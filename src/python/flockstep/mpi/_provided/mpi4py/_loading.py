@@ -38,6 +38,7 @@ def _shadowing_files() -> dict[str, str]:
 
 
 def _import_flockstep(is_whole: bool) -> None:
+    """With `is_whole`, no module is left to import a user's file later."""
     import importlib.machinery
     import importlib.util
 
@@ -47,9 +48,11 @@ def _import_flockstep(is_whole: bool) -> None:
         sys.modules["flockstep"] = importlib.util.module_from_spec(spec)
         spec.loader.exec_module(sys.modules["flockstep"])
     if is_whole:
-        for name in sorted(_names_in(os.path.join(_ROOT, "flockstep/mpi/_rank"))):
-            if name[:1].isalpha():
-                importlib.import_module(f"flockstep.mpi._rank.{name}")
+        import pkgutil
+
+        folder = os.path.join(_ROOT, "flockstep/mpi/_rank")
+        for module in pkgutil.walk_packages([folder], "flockstep.mpi._rank."):
+            importlib.import_module(module.name)
 
 
 def _load() -> None:
