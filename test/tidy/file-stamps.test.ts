@@ -16,6 +16,8 @@ const ALLOWED = [
   // Looks a file up in /proc/locks, and lies below `fs`.
   'src/host/process/process-facts.ts',
   'src/python/flockstep/_file_stamp.py',
+  // Recognizes an inherited pipe, which lies on no shared file system.
+  'src/python/flockstep/mpi/_rank/handover.py',
 ];
 
 const takesStamps = (text: string): boolean => FIELD.test(text) || TIME_AS_STAMP.test(text);

@@ -99,7 +99,11 @@ print(*map(tuple, processors.places_of(2, blocks, sites)))`;
     const lines = await printed(context, script, {
       'bin/twice': '#!/bin/sh\n"$PY" sum.py\n"$PY" -m mpi4py -rc threads=False sum.py\n',
       'closing.py': 'import subprocess, sys; subprocess.run([sys.executable, "sum.py"])',
-      'nested.py': `${IMPORT}subprocess.run(["mpiexec", "-n", "4", "sum.py"])
+      'nested.py': `import multiprocessing
+early = multiprocessing.get_context("fork").Process(target=__import__, args=["mpi4py.MPI"])
+early.start()
+early.join()
+${IMPORT}subprocess.run(["mpiexec", "-n", "4", "sum.py"])
 child = subprocess.run([sys.executable, "sum.py"], capture_output=True, text=True)
 print("a child of a rank cannot communicate" in child.stderr)`,
     });

@@ -8,7 +8,7 @@ from collections.abc import Sequence
 
 from ..._flockstep_error import FlockstepError
 from .._blocks import Blocks
-from .._rank.start import run_rank
+from .._rank.start import import_for_forks, run_rank
 from .._rank.variables import restore_inherited
 from .allocation import host_count, slurm_slots
 from .children import WARNING_SIGNALS, Child, Pipes, fork_ranks
@@ -51,6 +51,8 @@ def main(arguments: Sequence[str], is_mpiexec: bool = False) -> int:
         launch = launch_of(options)
         blocks = _blocks_of(options, placement)
         _note_unused_hosts(options, placement)
+        if launch.program is not None:
+            import_for_forks()
         # The share of this master is known only in the group, whose threads forbid a later fork.
         forked = fork_ranks(max(len(blocks.ranks_of(each)) for each in range(blocks.masters)))
     except FlockstepError as error:

@@ -14,11 +14,13 @@ from .world import world
 
 
 def join() -> None:
-    if world.is_rank:
+    if world.is_rank or world.is_fork_of_rank:
         return
     if RANK_VARIABLE not in os.environ and not world.has_master:
         _require_single_task()
         world.begin_alone()
+        return
+    if _is_child_of_multiprocessing():
         return
     try:
         pipe = handover.take()
@@ -30,6 +32,12 @@ def join() -> None:
         streams.buffer_by_line()
         failures.watch_for_exception()
     world.begin(pipe)
+
+
+def _is_child_of_multiprocessing() -> bool:
+    """Such a child may import MPI before its parent does."""
+    module = sys.modules.get("multiprocessing.process")
+    return module is not None and module.parent_process() is not None
 
 
 def _require_single_task() -> None:

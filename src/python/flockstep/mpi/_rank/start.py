@@ -21,6 +21,12 @@ from .variables import Place, rank_variables
 from .world import world
 
 
+def import_for_forks() -> None:
+    """Each rank would import these itself. `communicators` cannot be here: it needs the rank."""
+    for name in ("buffer_collectives", "groups", "messages", "object_collectives", "refused"):
+        importlib.import_module(f"{__package__}.{name}")
+
+
 def run_rank(launch: Launch, exports: dict[str, str], blocks: Blocks, pipes: Pipes) -> int:
     place = _wait_for_place(pipes.to_rank)
     for number in WARNING_SIGNALS:

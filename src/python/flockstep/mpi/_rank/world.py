@@ -23,6 +23,7 @@ class World:
         self.rank = int(os.environ.get(RANK_VARIABLE, 0))
         self.blocks = Blocks(int(os.environ.get(SIZE_VARIABLE, 1)), 1)
         self.is_initialized = self.is_finalized = self.has_failed = False
+        self.is_fork_of_rank = False
         # A checksum of the kinds and roots of this rank's collectives on COMM_WORLD.
         self.collectives = 0
         # It runs after the program's exit handlers, unless the rank has failed.
@@ -94,6 +95,7 @@ class World:
 
     def leave_to_parent(self) -> None:
         """After a fork. The child of a process without a master is a world of one too."""
+        self.is_fork_of_rank |= self.has_master
         was_alone = self.is_rank and not self.has_master
         self._engine = self._to_master = self.before_exit = None
         if was_alone:
