@@ -694,8 +694,8 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'client-loads-readers',
     file: 'group.ts',
-    text: 'export { join,',
-    replacement: "export { openJob } from './library/api/job/open.ts';\nexport { join,",
+    text: 'export { join }',
+    replacement: "export { openJob } from './library/api/job/open.ts';\nexport { join }",
     tests: ['tidy/loaded-code'],
     pattern: /only the client/,
   },
