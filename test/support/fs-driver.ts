@@ -91,7 +91,8 @@ const perform = async (call: DriverCall): Promise<unknown> => {
       return anchor.prepareLock(call.name, Buffer.from('record\n'));
     }
     case 'probe':
-      return (await probe(call)).operations;
+      await probe(call);
+      return null;
   }
 };
 

@@ -6,7 +6,6 @@ import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { isFlockstepError, type ErrorCode } from '../../src/base/errors/errors.ts';
 import { LockProcess } from '../../src/host/fs/locks/lock-process.ts';
-import type { CapabilitySnapshot } from '../../src/host/fs/mount/capability.ts';
 import { probeCapabilities, type ProbeOptions } from '../../src/host/fs/mount/probes.ts';
 import { removeTree } from './remove-tree.ts';
 
@@ -31,10 +30,10 @@ export const sha256 = (bytes: Uint8Array | string): string =>
   createHash('sha256').update(bytes).digest('hex');
 
 /** As a master does it: its lock process is the other one that tries the lock. */
-export const probe = async (options: Omit<ProbeOptions, 'locks'>): Promise<CapabilitySnapshot> => {
+export const probe = async (options: Omit<ProbeOptions, 'locks'>): Promise<void> => {
   const locks = new LockProcess({ root: options.stateRoot, callTimeoutMs: 30_000 });
   try {
-    return await probeCapabilities({ ...options, locks });
+    await probeCapabilities({ ...options, locks });
   } finally {
     locks.close();
   }

@@ -23,7 +23,7 @@ import {
 import { inodeOf } from '../fs/file-stamp.ts';
 import { errnoOf, messageOf } from '../../base/errors/errors.ts';
 import type { Diagnosis } from '../../base/mounts/diagnoses.ts';
-import { collectFacts, type SpaceFacts } from '../fs/mount/facts.ts';
+import { linkCountOf, mtimeStepOf, type SpaceFacts } from '../fs/mount/facts.ts';
 import { STEPS, type ProbeContext } from '../fs/mount/probes.ts';
 import {
   found,
@@ -293,9 +293,9 @@ const watching = async ({ left }: LocalContext): Promise<Measured> => {
   }
 };
 
-const times = ({ lockFile, directory }: LocalContext): Measured => {
-  const facts = collectFacts({ stateRoot: directory, publicationRoot: directory, file: lockFile });
-  const { mtimeStepNs: stepNs, linkCount } = facts;
+const times = ({ lockFile }: LocalContext): Measured => {
+  const linkCount = linkCountOf(lockFile);
+  const stepNs = mtimeStepOf(lockFile);
   const step =
     stepNs === null ? 'cannot be set' : stepNs >= 1e6 ? `${stepNs / 1e6} ms` : '1 µs or finer';
   return {

@@ -32,7 +32,6 @@ import { closeQuietly } from '../fs/read.ts';
 import { found, ProbeFailure, milliseconds, type Measured } from './examination.ts';
 import type { LocalContext, Probe } from './local.ts';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
-import { lockOutcomeText } from '../fs/mount/facts.ts';
 
 /** Classifies a failed lock call by its message. */
 export const lockDiagnosis = (text: string): Diagnosis => {
@@ -118,6 +117,11 @@ const mayWrite = (descriptor: number): boolean =>
     fsyncSync(descriptor);
     return true;
   }) ?? false;
+
+const lockOutcomeText = (descriptor: number): string => {
+  const outcome = tryFlock(descriptor);
+  return outcome.kind === 'failed' ? outcome.errno : outcome.kind;
+};
 
 /**
  * Locks a read-write descriptor twice. Returns both outcomes, and whether the lock is still held

@@ -5,7 +5,6 @@
 import { hash } from 'node:crypto';
 import { basename, dirname, join, resolve } from 'node:path';
 import { qualificationOptionsOf, type GivenQualificationOptions } from './defaults.ts';
-import { directoryIdentity } from '../../host/fs/mount/capability.ts';
 import { RealClock } from '../../host/process/clock.ts';
 import { readClusterKey } from '../../host/fs/cluster-key.ts';
 import { RealCorpus, type CorpusOptions } from '../../host/inputs/corpus.ts';
@@ -14,13 +13,13 @@ import { loadFlock } from '../../host/fs/locks/flock.ts';
 import { inputSources } from '../../host/inputs/files/source.ts';
 import { linkJobDirectories } from '../../host/fs/job-links.ts';
 import type { RealDirectory } from '../../host/fs/directory.ts';
-import { isMissingHere, RealIdentity } from '../../host/fs/mount/identity.ts';
+import { directoryIdentity, isMissingHere, RealIdentity } from '../../host/fs/mount/identity.ts';
 import { DirectoryJournalFiles } from '../../host/fs/journal.ts';
 import { COORDINATION_DIRECTORY } from '../../host/inputs/files/job-places.ts';
 import { LockProcess } from '../../host/fs/locks/lock-process.ts';
 import { mountOf } from '../../host/fs/mount/mount.ts';
 import { openCoordinationDirectory, openOutputDirectory } from '../../host/fs/open.ts';
-import { LocalProbes } from '../../host/fs/mount/probes.ts';
+import { probeFailure } from '../../host/fs/mount/probes.ts';
 import { requireLinux } from '../../host/process/platform.ts';
 import { realRandom } from '../../host/process/random.ts';
 import { whyNoRoom } from '../../host/fs/mount/free-space.ts';
@@ -97,12 +96,6 @@ const controlPorts = (
     onLate: (what) =>
       log.info({ isLateCall: true }, `a lock call has not returned for some seconds: ${what}`),
   });
-  const probes = new LocalProbes({
-    stateRoot: dir,
-    publicationRoot: output,
-    locks,
-    timeoutMs: probeTimeoutMs,
-  });
   return {
     directory,
     locks,
@@ -125,10 +118,16 @@ const controlPorts = (
     isMissing: isMissingHere,
     random: realRandom,
     identity: new RealIdentity(dir),
-    probes: (kind) => {
+    probes: (kind = 'flock') => {
       // Starts the lock process now, so that it is ready when the probes end.
       locks.warmUp();
-      return probes.run(kind);
+      return probeFailure({
+        stateRoot: dir,
+        publicationRoot: output,
+        locks,
+        timeoutMs: probeTimeoutMs,
+        kind,
+      });
     },
     roots: [rootObserver('state root', dir), rootObserver('publication root', output)],
     log,

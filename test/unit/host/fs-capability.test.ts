@@ -1,36 +1,25 @@
 import assert from 'node:assert/strict';
-import { mkdirSync, readdirSync, rmSync, statSync, symlinkSync } from 'node:fs';
+import { mkdirSync, readdirSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { describe, it } from 'node:test';
 import { LockProcess } from '../../../src/host/fs/locks/lock-process.ts';
-import { directoryIdentity } from '../../../src/host/fs/mount/capability.ts';
-import { LocalProbes } from '../../../src/host/fs/mount/probes.ts';
+import { directoryIdentity } from '../../../src/host/fs/mount/identity.ts';
+import { probeFailure } from '../../../src/host/fs/mount/probes.ts';
 import { failsWith, probe, temporaryDirectory } from '../../support/fs.ts';
-import { LOCAL_OPERATIONS } from '../../../src/base/ports/identity.ts';
 import { golden, goldenError } from '../../support/golden.ts';
+import { linkCountOf, mtimeStepOf, spaceOf } from '../../../src/host/fs/mount/facts.ts';
 
 const PATIENT_MS = 60_000;
 
 describe('local probes', () => {
-  it('hold on an ordinary directory, tell the facts, and leave nothing', async (test) => {
+  it('hold on an ordinary directory, and leave nothing', async (test) => {
     const root = temporaryDirectory(test);
-    const snapshot = await probe({
+    await probe({
       stateRoot: `${root}/deep/state`,
       publicationRoot: `${root}/output`,
       timeoutMs: PATIENT_MS,
     });
-    assert.deepEqual(Object.keys(snapshot.operations), [...LOCAL_OPERATIONS]);
-    assert.ok(Object.values(snapshot.operations).every((held) => held));
     assert.deepEqual(readdirSync(`${root}/deep/state`), []);
     assert.deepEqual(readdirSync(`${root}/output`), []);
-    assert.equal(snapshot.stateRoot, `${root}/deep/state`);
-    const { facts } = snapshot;
-    assert.equal(facts.lockReadWriteDescriptor, 'acquired');
-    assert.equal(facts.lockAgainOnHolder, 'acquired');
-    assert.equal(facts.linkCount, 2);
-    assert.ok(facts.mtimeStepNs !== null && facts.mtimeStepNs >= 1000);
-    assert.ok(facts.stateSpace.bytesFree > 0);
-    assert.ok(facts.stateSpace.bytesFree <= facts.stateSpace.bytesTotal);
-    assert.notEqual(facts.stateMount.type, 'unknown');
   });
 
   it('run twice at once on the same roots', async (test) => {
@@ -50,27 +39,34 @@ describe('local probes', () => {
     );
   });
 
-  it('become text for the peers, and keep the last snapshot', async (test) => {
+  it('become text for the peers', async (test) => {
     const root = temporaryDirectory(test);
     const locks = new LockProcess({ root: `${root}/state`, callTimeoutMs: PATIENT_MS });
     test.after(() => locks.close());
-    const probes: LocalProbes = new LocalProbes({
+    const options = {
       stateRoot: `${root}/state`,
       publicationRoot: root,
       locks,
       timeoutMs: PATIENT_MS,
-    });
-    const before = probes.snapshot;
-    assert.equal(before, null);
-    assert.equal(await probes.run(), '');
-    assert.equal(probes.snapshot?.stateRoot, `${root}/state`);
+    };
+    assert.equal(await probeFailure(options), '');
     rmSync(`${root}/state`, { recursive: true });
     symlinkSync('.', `${root}/state`);
-    golden(test, await probes.run());
+    golden(test, await probeFailure(options));
   });
 });
 
 describe('a root', () => {
+  it('counts links, keeps times and has free space', (test) => {
+    const root = temporaryDirectory(test);
+    const file = `${root}/file`;
+    writeFileSync(file, '');
+    assert.equal(linkCountOf(file), 2);
+    assert.ok((mtimeStepOf(file) ?? 0) >= 1000);
+    const { bytesFree, bytesTotal } = spaceOf(root);
+    assert.ok(bytesFree > 0 && bytesFree <= bytesTotal);
+  });
+
   it('knows a directory by device and inode', async (test) => {
     const root = temporaryDirectory(test);
     const status = statSync(root, { bigint: true });

@@ -4,7 +4,6 @@ import { describe, it } from 'node:test';
 import { deviceText, RealIdentity } from '../../../src/host/fs/mount/identity.ts';
 import {
   deepestMount,
-  isDistributed,
   mountOf,
   parseMountInfo,
   UNKNOWN_MOUNT,
@@ -66,12 +65,6 @@ describe('mountinfo', () => {
     assert.ok(`${path}/`.startsWith(mount.mountPoint === '/' ? '/' : `${mount.mountPoint}/`));
     assert.equal(mountOf('/proc').type, 'proc');
     assert.deepEqual(mountOf(`${path}/absent`), UNKNOWN_MOUNT);
-  });
-
-  it('tells a shared file system by its name, for people', () => {
-    for (const type of ['nfs', 'beegfs', 'ceph', 'fuse.glusterfs', 'fuse.ceph-fuse'])
-      assert.equal(isDistributed(type), true, type);
-    for (const type of ['ext4', 'fuse.other']) assert.equal(isDistributed(type), false, type);
   });
 });
 

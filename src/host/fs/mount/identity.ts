@@ -6,15 +6,19 @@
  * mounts of a network file system with separate superblocks are two clients. No option, file or
  * environment variable overrides this, and an identity that a test injects is marked as synthetic.
  */
-import { existsSync, readFileSync, statSync } from 'node:fs';
+import { closeSync, constants, existsSync, fstatSync, readFileSync, statSync } from 'node:fs';
 import { hostname, release, type } from 'node:os';
 import { invariant } from '../../../base/errors/assert.ts';
 import { storeError } from '../../../base/errors/errors.ts';
 import type { ClientIdentity, IdentityPort } from '../../../base/ports/identity.ts';
 import { mountWithFuseOptions } from './mount-options.ts';
+import type { FileIdentity } from '../../../base/ports/locks.ts';
+import { identityOf } from '../file-stamp.ts';
+import { openFresh } from '../read.ts';
 
 const BOOT_ID = '/proc/sys/kernel/random/boot_id';
 const CLIENT_CHARACTERS_MAX = 255;
+const ROOT_FLAGS = constants.O_RDONLY | constants.O_DIRECTORY | constants.O_NOFOLLOW;
 
 export const deviceNumbers = (device: bigint): { major: bigint; minor: bigint } => ({
   major: ((device >> 8n) & 0xfffn) | ((device >> 32n) & ~0xfffn),
@@ -73,3 +77,17 @@ export class RealIdentity implements IdentityPort {
     };
   }
 }
+
+/** The (st_dev, st_ino) of the directory now at `path`. Comparable only on this client. */
+export const directoryIdentity = async (path: string): Promise<FileIdentity> => {
+  try {
+    const descriptor = openFresh(path, ROOT_FLAGS);
+    try {
+      return identityOf(fstatSync(descriptor, { bigint: true }));
+    } finally {
+      closeSync(descriptor);
+    }
+  } catch (error) {
+    throw storeError('open directory', path, error);
+  }
+};

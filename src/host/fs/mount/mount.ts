@@ -145,11 +145,3 @@ export const staysOnLocalMounts = (path: string, links = 0): boolean => {
 /** An NFS server sets the file times. On most other shared file systems, each writer's clock does. */
 export const hasServerTime = (directory: string): boolean =>
   /^nfs4?$/.test(mountOf(directory).type);
-
-/** The types of known shared file systems. They are used only for diagnosis. */
-const DISTRIBUTED_TYPES: ReadonlySet<string> = new Set(
-  '9p afs beegfs ceph cifs gfs2 glusterfs gpfs lustre nfs nfs4 ocfs2 smb2 smb3'.split(' '),
-);
-
-export const isDistributed = (type: string): boolean =>
-  DISTRIBUTED_TYPES.has(type) || /^fuse\.(ceph|glusterfs|mfs|moosefs|sshfs)/.test(type);

@@ -8,15 +8,7 @@
  * show nothing about other hosts.
  */
 import { randomBytes } from 'node:crypto';
-import {
-  closeSync,
-  constants,
-  existsSync,
-  linkSync,
-  openSync,
-  realpathSync,
-  statSync,
-} from 'node:fs';
+import { closeSync, constants, existsSync, linkSync, openSync, statSync } from 'node:fs';
 import {
   FlockstepError,
   NO_SPACE_ERRNOS,
@@ -26,7 +18,6 @@ import {
 } from '../../../base/errors/errors.ts';
 import { PROBE_TIMEOUT_MS_DEFAULT } from '../../../base/records/limits.ts';
 import { inodeOf } from '../file-stamp.ts';
-import { rootIdentity, type CapabilitySnapshot } from './capability.ts';
 import {
   fsyncDirectory,
   makeDirectoriesDurable,
@@ -35,7 +26,6 @@ import {
   unlinkIfPresent,
   writeNewFile,
 } from '../durable.ts';
-import { collectFacts, type LocalFacts } from './facts.ts';
 import { loadFlock, tryFlock } from '../locks/flock.ts';
 import type { LockProcess } from '../locks/lock-process.ts';
 import {
@@ -46,7 +36,6 @@ import {
   type LockWitness,
 } from '../locks/lock-witness.ts';
 import { removeGradually } from '../remove-gradually.ts';
-import { isDistributed } from './mount.ts';
 import { closeQuietly, readRegularFile } from '../read.ts';
 import { operationsFor, type LocalOperation } from '../../../base/ports/identity.ts';
 import type { LockKind } from '../../../base/records/lock-kinds.ts';
@@ -100,7 +89,7 @@ export interface ProbeContext {
   readonly kind?: LockKind;
 }
 
-type Stage = LocalOperation | 'setup' | 'facts';
+type Stage = LocalOperation | 'setup';
 
 const failure = (stage: Stage, error: unknown): FlockstepError => {
   ignoreFailure(error);
@@ -217,17 +206,14 @@ export const STEPS: Readonly<Record<LocalOperation, (context: ProbeContext) => P
   advisory_lock_release: checkRelease,
 };
 
-const runSteps = async (context: ProbeContext): Promise<Record<LocalOperation, true>> => {
-  const done: Partial<Record<LocalOperation, true>> = {};
+const runSteps = async (context: ProbeContext): Promise<void> => {
   for (const name of operationsFor(context.kind)) {
     try {
       await STEPS[name](context);
     } catch (error) {
       throw failure(name, error);
     }
-    done[name] = true;
   }
-  return done as Record<LocalOperation, true>;
 };
 
 /** A failed removal does not fail the probes: it leaves only a small hidden directory. */
@@ -238,16 +224,10 @@ const cleanUp = async (paths: readonly string[]): Promise<void> => {
 const clamp = (timeoutMs: number): number =>
   Math.min(TIMEOUT_MS_MAX, Math.max(TIMEOUT_MS_MIN, timeoutMs));
 
-interface Findings {
-  readonly operations: Record<LocalOperation, true>;
-  readonly facts: LocalFacts;
-}
-
 const probeIn = async (
-  roots: { readonly state: string; readonly publication: string },
   directories: { readonly state: string; readonly publication: string },
   locking: Required<Pick<ProbeContext, 'witness' | 'timeoutMs' | 'kind'>>,
-): Promise<Findings> => {
+): Promise<void> => {
   const lockFile = `${directories.state}/${LOCK_FILE}`;
   loadFlock();
   const left = `${directories.state}/left`;
@@ -258,29 +238,17 @@ const probeIn = async (
   } catch (error) {
     throw failure('setup', error);
   }
-  const operations = await runSteps({
+  await runSteps({
     left,
     right,
     publication: directories.publication,
     lockFile,
     ...locking,
   });
-  try {
-    const facts = collectFacts({
-      stateRoot: roots.state,
-      publicationRoot: roots.publication,
-      file: locking.kind === 'names' ? `${left}/current` : lockFile,
-      skipsFlock: locking.kind !== 'flock',
-    });
-    return { operations, facts };
-  } catch (error) {
-    throw failure('facts', error);
-  }
 };
 
-/** Runs all nine probes and collects the facts. Throws E_NOT_QUALIFIED, E_NO_SPACE, E_LIMIT or E_NATIVE. */
-export const probeCapabilities = async (options: ProbeOptions): Promise<CapabilitySnapshot> => {
-  const started = performance.now();
+/** Runs all nine probes. Throws E_NOT_QUALIFIED, E_NO_SPACE, E_LIMIT or E_NATIVE. */
+export const probeCapabilities = async (options: ProbeOptions): Promise<void> => {
   const roots = { state: options.stateRoot, publication: options.publicationRoot };
   try {
     for (const path of [roots.state, roots.publication]) await makeDirectoriesDurable(path);
@@ -292,58 +260,29 @@ export const probeCapabilities = async (options: ProbeOptions): Promise<Capabili
     state: `${roots.state}/${name}`,
     publication: `${roots.publication}/${name}-p`,
   };
-  let findings: Findings;
   try {
     const { kind = 'flock' } = options;
     const witness = witnessBy(options.locks, `${name}/${LOCK_FILE}`, kind);
     const timeoutMs = clamp(options.timeoutMs ?? PROBE_TIMEOUT_MS_DEFAULT);
-    findings = await probeIn(roots, directories, { witness, timeoutMs, kind });
+    await probeIn(directories, { witness, timeoutMs, kind });
   } finally {
     await cleanUp([directories.publication, directories.state]);
   }
-  const stateRoot = realpathSync(roots.state);
-  const publicationRoot = realpathSync(roots.publication);
-  return {
-    schema: 'flockstep-capabilities-v1',
-    stateRoot,
-    publicationRoot,
-    state: rootIdentity(stateRoot),
-    publication: rootIdentity(publicationRoot),
-    mount: findings.facts.stateMount,
-    distributed: isDistributed(findings.facts.stateMount.type),
-    probeScope: 'same-host-subprocess-v1',
-    operations: findings.operations,
-    facts: findings.facts,
-    elapsedMs: performance.now() - started,
-  };
 };
 
 /**
- * Runs the probes for a master. `run` returns '' if all pass, and otherwise a one-line failure for
+ * Runs the probes for a master. Returns '' if all pass, and otherwise a one-line failure for
  * the peers. A full file system is thrown instead, because it says nothing about the mount and has
- * its own exit status. The snapshot of the last success is kept for the evidence.
+ * its own exit status.
  */
-export class LocalProbes {
-  readonly #options: ProbeOptions;
-  #snapshot: CapabilitySnapshot | null = null;
-
-  constructor(options: ProbeOptions) {
-    this.#options = options;
+export const probeFailure = async (options: ProbeOptions): Promise<string> => {
+  try {
+    await probeCapabilities(options);
+    return '';
+  } catch (error) {
+    const isOrdinary =
+      isFlockstepError(error) && error.code !== 'E_INVARIANT' && error.code !== 'E_NO_SPACE';
+    if (!isOrdinary) throw error;
+    return messageOf(error);
   }
-
-  get snapshot(): CapabilitySnapshot | null {
-    return this.#snapshot;
-  }
-
-  async run(kind: LockKind = 'flock'): Promise<string> {
-    try {
-      this.#snapshot = await probeCapabilities({ ...this.#options, kind });
-      return '';
-    } catch (error) {
-      const isOrdinary =
-        isFlockstepError(error) && error.code !== 'E_INVARIANT' && error.code !== 'E_NO_SPACE';
-      if (!isOrdinary) throw error;
-      return messageOf(error);
-    }
-  }
-}
+};
