@@ -20,10 +20,10 @@ export const noteItem = (action: string, count: number, total?: number): void =>
   if (count % ITEMS_PER_NOTE === 0) readingProgress.listener?.onItems(action, count, total);
 };
 
-export function* withProgress<T>(action: string, items: Iterable<T>, total?: number): Generator<T> {
+export function* withProgress<T>(action: string, items: Iterable<T>): Generator<T> {
   let count = 0;
   for (const item of items) {
-    noteItem(action, ++count, total);
+    noteItem(action, ++count);
     yield item;
   }
 }

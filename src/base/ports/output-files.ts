@@ -44,7 +44,6 @@ export interface TreeEntry {
   readonly name: string;
   /** 'closed' is a directory that cannot be listed. */
   readonly kind: 'file' | 'link' | 'other' | 'closed';
-  readonly utf8: boolean;
   /** The exact name, if `name` has escapes. */
   readonly nameBytes?: Buffer;
   /** Why a directory cannot be listed. */

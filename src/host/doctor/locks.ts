@@ -52,11 +52,7 @@ export const lockProcessIn = (root: string, timeoutMs: number): LockProcess =>
  * Runs `act` under the lock, and always releases it. Throws a ProbeFailure if the lock cannot be
  * taken.
  */
-export const whileHeld = async <T>(
-  path: string,
-  act: () => Promise<T>,
-  ending: { readonly release: 'explicitly' | 'by-close' } = { release: 'explicitly' },
-): Promise<T> => {
+export const whileHeld = async <T>(path: string, act: () => Promise<T>): Promise<T> => {
   const descriptor = openSync(path, constants.O_RDWR | constants.O_NOFOLLOW);
   try {
     const own = tryFlock(descriptor);
@@ -65,7 +61,7 @@ export const whileHeld = async <T>(
     if (own.kind === 'failed') throw new ProbeFailure(own.errno, [lockDiagnosis(own.text)]);
     return await act();
   } finally {
-    if (ending.release === 'explicitly') releaseFlock(descriptor);
+    releaseFlock(descriptor);
     closeQuietly(descriptor);
   }
 };

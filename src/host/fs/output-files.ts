@@ -214,12 +214,12 @@ export class RealOutputFiles implements OutputFiles {
       entered.push({ folder, name });
       return true;
     };
-    const entries = await walkTree(root, { entriesMax, tolerant: true, enter }).catch(
+    const entries = await walkTree(root, { entriesMax, enter }).catch(
       (error: unknown): WalkEntry[] => {
         const errno = storeErrnoOf(error);
         ignoreFailure(error);
         if (errno === '' || isOfFileSystem(errno)) throw error;
-        return [{ name: '', kind: 'closed', utf8: true, errno }];
+        return [{ name: '', kind: 'closed', errno }];
       },
     );
     for (const entry of entries ?? []) checkFileSystem('list', `${root}/${entry.name}`, entry);

@@ -2,9 +2,8 @@
  * Lists a directory tree, sorted, without following symbolic links to directories.
  *
  * Names are compared by code units, so that all hosts get the same order whatever their locale. A
- * name that is not UTF-8 is flagged, and its invalid bytes are replaced or escaped.
+ * name that is not UTF-8 is escaped. An unreadable directory below the root becomes an entry.
  */
-import { isUtf8 } from 'node:buffer';
 import { errnoOf, storeError } from '../../base/errors/errors.ts';
 import { fileName, pathBelow } from './file-names.ts';
 import { listEntries, type Listed } from './listing.ts';
@@ -13,7 +12,7 @@ import type { TreeEntry } from '../../base/ports/output-files.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
 export interface WalkEntry extends TreeEntry {
-  /** The real path, if the name was escaped. Set only with `tolerant`. */
+  /** The real path, if the name was escaped. */
   readonly path?: Buffer;
 }
 
@@ -22,11 +21,6 @@ export interface WalkOptions {
   readonly admit?: (name: string, leaf: string, isDirectory: boolean) => boolean;
   /** With more entries than this, including directories, the walk stops and returns null. */
   readonly entriesMax?: number;
-  /**
-   * For a user's tree: escapes names that are not UTF-8, and reports unreadable directories as
-   * entries.
-   */
-  readonly tolerant?: boolean;
   /**
    * Called with the entries of every directory below the root. Returning false omits the directory.
    */
@@ -44,46 +38,40 @@ export const walkTree = async (
 ): Promise<WalkEntry[] | null> => {
   const entries: WalkEntry[] = [];
   const folders: Folder[] = [{ name: '', path: root }];
-  const { entriesMax = Infinity, tolerant = false } = options;
+  const { entriesMax = Infinity } = options;
   let visited = 0;
   for (let folder = folders.pop(); folder !== undefined; folder = folders.pop()) {
-    const listed = await listFolder(folder, tolerant && folder.name !== '');
+    const listed = await listFolder(folder);
     if (!Array.isArray(listed)) {
       entries.push(listed);
       continue;
     }
     if (folder.name !== '' && options.enter?.(folder.path, listed, folder.name) === false) continue;
     for (const { bytes, entry } of listed) {
-      const utf8 = isUtf8(bytes);
-      const { text: leaf, isExact } = tolerant
-        ? fileName(bytes)
-        : { text: bytes.toString('utf8'), isExact: true };
+      const { text: leaf, isExact } = fileName(bytes);
       const name = folder.name === '' ? leaf : `${folder.name}/${leaf}`;
       const isDirectory = entry.isDirectory();
       if (options.admit?.(name, leaf, isDirectory) === false) continue;
       if (++visited > entriesMax) return null;
       const path = pathBelow(folder.path, isExact ? leaf : bytes);
-      if (isDirectory && (utf8 || tolerant)) {
+      if (isDirectory) {
         folders.push({ name, path });
         continue;
       }
       const kind = entry.isFile() ? 'file' : entry.isSymbolicLink() ? 'link' : 'other';
-      entries.push({ name, kind, utf8, ...(typeof path === 'string' ? {} : { path }) });
+      entries.push({ name, kind, ...(typeof path === 'string' ? {} : { path }) });
     }
   }
   return entries.sort((a, b) => (a.name < b.name ? -1 : a.name > b.name ? 1 : 0));
 };
 
-const listFolder = async (
-  { name, path }: Folder,
-  tolerant: boolean,
-): Promise<Listed[] | WalkEntry> => {
+const listFolder = async ({ name, path }: Folder): Promise<Listed[] | WalkEntry> => {
   try {
     return await listEntries(path);
   } catch (error) {
     ignoreFailure(error);
-    if (!tolerant) throw storeError('list', String(path), error);
-    const place = { name, utf8: true, ...(typeof path === 'string' ? {} : { path }) };
+    if (name === '') throw storeError('list', String(path), error);
+    const place = { name, ...(typeof path === 'string' ? {} : { path }) };
     // The directory was removed or replaced. The caller finds out which when it opens the entry.
     return {
       ...place,

@@ -90,7 +90,7 @@ export class SimulatedOutputFiles implements OutputFiles {
         );
     const names = namesBelow('').toSorted();
     if (names.length > entriesMax) return null;
-    return names.map((name) => ({ name, kind: 'file', utf8: true }));
+    return names.map((name) => ({ name, kind: 'file' }));
   }
 
   async read(path: string, maxBytes: number): Promise<Uint8Array | null> {

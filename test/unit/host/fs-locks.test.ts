@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import {
-  closeSync,
   linkSync,
   mkdirSync,
   readFileSync,
@@ -14,7 +13,7 @@ import { ERRORS } from '../../../src/base/errors/errors.ts';
 import { loadFlock } from '../../../src/host/fs/locks/flock.ts';
 import { LockProcess } from '../../../src/host/fs/locks/lock-process.ts';
 import { witnessBy } from '../../../src/host/fs/locks/lock-witness.ts';
-import { FileLocks, LockFile } from '../../../src/host/fs/locks/locks.ts';
+import { FileLocks } from '../../../src/host/fs/locks/locks.ts';
 import { bytesOf, failsWith, temporaryDirectory } from '../../support/fs.ts';
 import { golden, goldenError } from '../../support/golden.ts';
 
@@ -54,27 +53,6 @@ describe('lock files', () => {
     assert.deepEqual(await second.tryExclusive(), { kind: 'acquired' });
     await second.close();
     await assert.rejects(second.tryExclusive(), goldenError(test, 'E_INVARIANT'));
-  });
-
-  it('are given up and taken again by the same descriptors', (test) => {
-    const path = `${temporaryDirectory(test)}/a.lock`;
-    const first = LockFile.open(path, 'a.lock', true);
-    const second = LockFile.open(path, 'a.lock');
-    for (const [holder, other] of [
-      [first, second],
-      [second, first],
-    ] as const) {
-      assert.deepEqual(holder.take(), { kind: 'acquired' });
-      assert.deepEqual(other.take(), { kind: 'contended' });
-      other.release();
-      assert.deepEqual(other.take(), { kind: 'contended' }, 'only its holder gives it up');
-      holder.release();
-      assert.equal(holder.isHeld, false);
-    }
-    first.take();
-    closeSync(first.descriptor);
-    assert.throws(() => first.release(), failsWith('E_STORE', /unlock a\.lock: EBADF/));
-    second.close();
   });
 
   it('exclude another process until they are closed', async (test) => {

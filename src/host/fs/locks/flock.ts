@@ -114,9 +114,6 @@ const tryOnce = (flock: FlockSync, descriptor: number): LockOutcome => {
   }
 };
 
-/** Releases a held lock. Throws the error of flock. */
-export const unlockFlock = (descriptor: number): void => loadFlock()(descriptor, 'un');
-
 /**
  * Releases a held lock before its file is closed, because a FUSE file system learns of a close only
  * some time after the call has returned. Ignores errors, since the close releases the lock in any
@@ -124,7 +121,7 @@ export const unlockFlock = (descriptor: number): void => loadFlock()(descriptor,
  */
 export const releaseFlock = (descriptor: number): void => {
   // The close that follows reports the error.
-  unlessFailing(() => unlockFlock(descriptor));
+  unlessFailing(() => loadFlock()(descriptor, 'un'));
 };
 
 /** The Linux values, on every architecture that Node supports. */

@@ -21,7 +21,7 @@ import type {
 } from '../../../base/ports/locks.ts';
 import { FILE_MODE, fsyncDescriptor, writeAllAt } from '../durable.ts';
 import { identityOf } from '../file-stamp.ts';
-import { releaseFlock, tryFlock, unlockFlock } from './flock.ts';
+import { releaseFlock, tryFlock } from './flock.ts';
 import { checkLeaf, hostPathOf } from '../paths.ts';
 import { closeQuietly, notRegular, openError, openFresh } from '../read.ts';
 import { LOCK_KINDS, type LockKind } from '../../../base/records/lock-kinds.ts';
@@ -37,11 +37,12 @@ const RECORD_BYTES_MAX = 4096;
 const scratch = Buffer.allocUnsafeSlow(RECORD_BYTES_MAX);
 
 /** An open lock file with synchronous operations. */
-export class LockFile {
+class LockFile {
   readonly identity: FileIdentity;
   /** For messages. */
   readonly name: string;
   #descriptor: number | null;
+  /** Whether the last attempt acquired the lock. The server may have dropped it since. */
   #isHeld = false;
 
   private constructor(descriptor: number, name: string) {
@@ -73,11 +74,6 @@ export class LockFile {
     return this.#descriptor;
   }
 
-  /** Whether the last attempt acquired the lock. The server may have dropped it since. */
-  get isHeld(): boolean {
-    return this.#isHeld;
-  }
-
   /** Makes one non-blocking attempt to take the lock. */
   take(): LockOutcome {
     const outcome = tryFlock(this.descriptor);
@@ -95,17 +91,6 @@ export class LockFile {
     }
   }
 
-  /** Releases the lock and keeps the file open for another attempt. */
-  release(): void {
-    if (!this.#isHeld) return;
-    try {
-      unlockFlock(this.descriptor);
-    } catch (error) {
-      throw storeError('unlock', this.name, error);
-    }
-    this.#isHeld = false;
-  }
-
   /** Releases the lock, if it is held. */
   close(): void {
     const descriptor = this.#descriptor;
@@ -117,40 +102,6 @@ export class LockFile {
     } catch (error) {
       throw storeError('close lock file', this.name, error);
     }
-  }
-}
-
-/** An open directory of lock files with synchronous operations. */
-export class LockDirectory {
-  readonly identity: FileIdentity;
-  readonly path: string;
-  #descriptor: number | null;
-
-  constructor(path: string) {
-    this.path = path;
-    try {
-      this.#descriptor = openFresh(path, ANCHOR_FLAGS);
-      this.identity = identityOf(fstatSync(this.#descriptor, { bigint: true }));
-    } catch (error) {
-      throw storeError('open directory', path, error);
-    }
-  }
-
-  get descriptor(): number {
-    invariant(this.#descriptor !== null, `anchor of ${this.path} is open`);
-    return this.#descriptor;
-  }
-
-  open(name: string, create = false): LockFile {
-    const shown = `${this.path}/${checkLeaf(name)}`;
-    return LockFile.open(`/proc/self/fd/${this.descriptor}/${name}`, shown, create);
-  }
-
-  close(): void {
-    const descriptor = this.#descriptor;
-    if (descriptor === null) return;
-    this.#descriptor = null;
-    closeQuietly(descriptor);
   }
 }
 
@@ -183,21 +134,31 @@ const lockOf = (file: LockFile, kind: LockKind): LockDescriptor => {
   return kind === 'fcntl' ? new FcntlLock(file) : new NameLock(file, file.name);
 };
 
+/** An open directory of lock files. */
 class OpenAnchor implements DirectoryAnchor {
-  readonly #directory: LockDirectory;
+  readonly identity: FileIdentity;
+  readonly #path: string;
   readonly #kind: LockKind;
+  #descriptor: number | null;
 
-  constructor(directory: LockDirectory, kind: LockKind) {
-    this.#directory = directory;
+  constructor(path: string, kind: LockKind) {
+    this.#path = path;
     this.#kind = kind;
+    try {
+      this.#descriptor = openFresh(path, ANCHOR_FLAGS);
+      this.identity = identityOf(fstatSync(this.#descriptor, { bigint: true }));
+    } catch (error) {
+      throw storeError('open directory', path, error);
+    }
   }
 
-  get identity(): FileIdentity {
-    return this.#directory.identity;
+  get descriptor(): number {
+    invariant(this.#descriptor !== null, `anchor of ${this.#path} is open`);
+    return this.#descriptor;
   }
 
   async openLock(name: string): Promise<LockDescriptor> {
-    return lockOf(this.#directory.open(name), this.#kind);
+    return lockOf(this.#open(name), this.#kind);
   }
 
   async prepareLock(name: string, record: Uint8Array): Promise<'wrote' | 'same' | 'different'> {
@@ -205,7 +166,7 @@ class OpenAnchor implements DirectoryAnchor {
       record.length > 0 && record.length < RECORD_BYTES_MAX,
       'a lock record has 1 to 4095 bytes',
     );
-    const file = this.#directory.open(name, true);
+    const file = this.#open(name, true);
     const lock = lockOf(file, this.#kind);
     let answer: 'wrote' | 'same' | 'different';
     try {
@@ -217,12 +178,18 @@ class OpenAnchor implements DirectoryAnchor {
       await lock.close().catch(ignoreFailure);
       throw storeError('prepare lock file', file.name, error);
     }
-    if (answer === 'wrote') await fsyncDescriptor(this.#directory.descriptor, this.#directory.path);
+    if (answer === 'wrote') await fsyncDescriptor(this.descriptor, this.#path);
     return answer;
   }
 
   async close(): Promise<void> {
-    this.#directory.close();
+    if (this.#descriptor !== null) closeQuietly(this.#descriptor);
+    this.#descriptor = null;
+  }
+
+  #open(name: string, create = false): LockFile {
+    const shown = `${this.#path}/${checkLeaf(name)}`;
+    return LockFile.open(`/proc/self/fd/${this.descriptor}/${name}`, shown, create);
   }
 }
 
@@ -268,6 +235,6 @@ export class FileLocks implements LockPort {
   }
 
   async anchor(path: SharedPath, kind: LockKind = 'flock'): Promise<DirectoryAnchor> {
-    return new OpenAnchor(new LockDirectory(hostPathOf(this.#root, path)), kind);
+    return new OpenAnchor(hostPathOf(this.#root, path), kind);
   }
 }

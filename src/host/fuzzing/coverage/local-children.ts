@@ -114,7 +114,7 @@ export class LocalChildren implements ChildrenPort {
     const out = this.outOf(batch);
     let entries: WalkEntry[] | null;
     try {
-      entries = await walkTree(out, { entriesMax: OUTPUT_FILES_MAX, tolerant: true });
+      entries = await walkTree(out, { entriesMax: OUTPUT_FILES_MAX });
     } catch (error) {
       if (!isFlockstepError(error) || isProgrammingError(error)) throw error;
       return { failed: `{out} cannot be listed: ${error.message}` };

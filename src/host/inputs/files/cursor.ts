@@ -197,7 +197,6 @@ export class InputCursor {
         found.push({
           name,
           kind: 'closed',
-          utf8: true,
           fingerprint: '',
           errno: errnoOf(error) ?? 'unknown',
           ...(typeof path === 'string' ? {} : { path }),
@@ -273,7 +272,6 @@ export class InputCursor {
         entry: {
           name,
           kind,
-          utf8: true,
           ...place,
           ...(known.removed.delete(leaf) && { isRewritten: true }),
         },

@@ -104,7 +104,6 @@ export const listInputs = async (
   let hidden = 0;
   const jobDirectories: string[] = [];
   const entries = await walkTree(root, {
-    tolerant: true,
     admit: (name, leaf, isDirectory) => {
       if (leaf.startsWith('.')) {
         if (!OWN_NAME.test(leaf)) hidden += 1;
