@@ -29,6 +29,8 @@ const isBelow = (word: unknown): boolean =>
 
 const callers = (): string =>
   (new Error().stack ?? '')
+    // This wrapper adds two frames that say nothing more about the site.
+    .replaceAll(/.*at withStoreError .*\n.*\n/g, '')
     .split('\n')
     .filter((line) => line.includes('/src/'))
     .slice(0, CALLERS)

@@ -442,6 +442,15 @@ export const storeError = (operation: string, path: string, error: unknown): Flo
   );
 };
 
+/** Makes a synchronous file call, and throws its failure as a `storeError`. */
+export const withStoreError = <T>(operation: string, path: string, call: () => T): T => {
+  try {
+    return call();
+  } catch (error) {
+    throw storeError(operation, path, error);
+  }
+};
+
 /**
  * Wraps the error of a system call on a file that no caller has wrapped, so that it counts as a failed
  * file operation and not as a bug. Returns any other error unchanged.

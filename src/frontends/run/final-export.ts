@@ -8,7 +8,7 @@ import type { ItemResult } from '../../jobs/reader/results/item-result.ts';
 import { ResultRecords } from '../../jobs/store/records.ts';
 import { readListing } from '../../jobs/reader/results/results.ts';
 import type { Settings } from '../../library/options/settings.ts';
-import { ERRORS, refuseUsage, storeError, wrapFileError } from '../../base/errors/errors.ts';
+import { ERRORS, refuseUsage, wrapFileError, withStoreError } from '../../base/errors/errors.ts';
 import { isExpectedFailure } from '../../base/errors/expected-failures.ts';
 import { outputLayout, STAGE_DIRECTORY } from '../../base/records/output-layout.ts';
 import { openItemsOfExport } from '../../jobs/export/rivals.ts';
@@ -39,11 +39,9 @@ export const checkExport = (typed: string, { output, dir, input }: Settings): vo
         `--export: ${root} lies in --input, so the next run would take its files as inputs`,
       );
   readManifest(root);
-  try {
-    accessSync(nearestExisting(root), constants.W_OK | constants.X_OK);
-  } catch (error) {
-    throw storeError('export to', root, error);
-  }
+  withStoreError('export to', root, () =>
+    accessSync(nearestExisting(root), constants.W_OK | constants.X_OK),
+  );
 };
 
 /** Whether the masters have agreed that every item has ended, and no earlier step will add one. */

@@ -20,7 +20,7 @@ import {
 import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { rename, unlink } from 'node:fs/promises';
-import { FlockstepError, errnoOf, storeError } from '../../base/errors/errors.ts';
+import { FlockstepError, errnoOf, storeError, withStoreError } from '../../base/errors/errors.ts';
 import { isFaultInjected } from '../../base/errors/fault-points.ts';
 import { blockingCalls, callsFor, type FileCalls } from './file-calls.ts';
 import { pathBelow } from './file-names.ts';
@@ -231,13 +231,12 @@ export const writeNewFile = async (
   await fillAndClose(calls, descriptor, path, bytes, options);
 };
 
-const statusOrNull = (path: string | Buffer): BigIntStats | null => {
-  try {
-    return lstatSync(path, { bigint: true, throwIfNoEntry: false }) ?? null;
-  } catch (error) {
-    throw storeError('look at', String(path), error);
-  }
-};
+const statusOrNull = (path: string | Buffer): BigIntStats | null =>
+  withStoreError(
+    'look at',
+    String(path),
+    () => lstatSync(path, { bigint: true, throwIfNoEntry: false }) ?? null,
+  );
 
 const lookAt = (path: string | Buffer): Promise<BigIntStats | null> =>
   callsFor(path)

@@ -20,7 +20,7 @@ import {
   type Stats,
 } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { FlockstepError, errnoOf, storeError } from '../../base/errors/errors.ts';
+import { FlockstepError, errnoOf, storeError, withStoreError } from '../../base/errors/errors.ts';
 import { isDirectory } from '../../base/records/generated/directory.ts';
 import { layout } from '../../base/records/layout.ts';
 import { JOB_LINKS } from './job-links.ts';
@@ -200,12 +200,7 @@ const readMarker = (path: string): 'ours' | 'absent' => {
 const markDirectory = async (path: string): Promise<void> => {
   const marker = `${path}/${layout.marker}`;
   if (readMarker(marker) === 'ours') return;
-  let names: string[];
-  try {
-    names = readdirSync(path);
-  } catch (error) {
-    throw storeError('list', path, error);
-  }
+  const names = withStoreError('list', path, () => readdirSync(path));
   // The marker may be listed although the read missed it, because an NFS client may cache a failed
   // lookup for a minute. The listing has cleared that cache, and createOnceAt reads the existing
   // marker.

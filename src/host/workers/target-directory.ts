@@ -16,7 +16,7 @@ import {
 import { dirname } from 'node:path';
 import { workingDirectory } from '../process/raw-bytes.ts';
 import { removeGradually } from '../fs/remove-gradually.ts';
-import { errnoOf, storeError } from '../../base/errors/errors.ts';
+import { errnoOf, storeError, withStoreError } from '../../base/errors/errors.ts';
 import { bytesOfText, textOfBytes } from '../../base/strings/bytes.ts';
 import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
 
@@ -49,11 +49,7 @@ const below = (parent: string | Buffer, name: string): Buffer =>
   ]);
 
 const linkEntries = (source: string, names: readonly string[], directory: string): void => {
-  try {
-    mkdirSync(directory, { recursive: true, mode: 0o700 });
-  } catch (error) {
-    throw storeError('make', directory, error);
-  }
+  withStoreError('make', directory, () => mkdirSync(directory, { recursive: true, mode: 0o700 }));
   for (const name of names.filter((each) => each !== LEVEL))
     try {
       symlinkSync(below(source, name), below(directory, name));

@@ -1,7 +1,7 @@
 /** The arguments of a submission's masters, for the commands that steer the job while it is queued. */
 import { readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { storeError } from '../../base/errors/errors.ts';
+import { withStoreError } from '../../base/errors/errors.ts';
 import { bytesOfText, textOfBytes } from '../../base/strings/bytes.ts';
 import { splitWords } from '../../base/strings/words.ts';
 import { STORED_INPUT_BYTES_MAX } from './stored-inputs.ts';
@@ -16,13 +16,8 @@ export const storeArguments = async (
   await submission.directory.createOnce(submission.path('arguments'), bytes, options);
 };
 
-const readText = (path: string): string => {
-  try {
-    return textOfBytes(readFileSync(path));
-  } catch (error) {
-    throw storeError('read', path, error);
-  }
-};
+const readText = (path: string): string =>
+  withStoreError('read', path, () => textOfBytes(readFileSync(path)));
 
 /**
  * The releases up to f8b0a56 stored only the script, with a line for each option and one for the

@@ -4,7 +4,7 @@
  */
 import { readFileSync, realpathSync } from 'node:fs';
 import { join, posix } from 'node:path';
-import { storeError } from '../../base/errors/errors.ts';
+import { withStoreError } from '../../base/errors/errors.ts';
 import { outputLayout, STAGE_DIRECTORY, StageLayout } from '../../base/records/output-layout.ts';
 import { inlineBytesOf, type Result } from '../../base/records/result.ts';
 import type { Attributes } from '../../base/ports/output-files.ts';
@@ -77,13 +77,8 @@ const anchored = (output: string, record: Result, link: string, target: string):
     : posix.join(realpathSync(output), path);
 };
 
-const readTarget = (path: string, known?: Buffer): string => {
-  try {
-    return exportPathOf(known ?? readFileSync(path));
-  } catch (error) {
-    throw storeError('read', path, error);
-  }
-};
+const readTarget = (path: string, known?: Buffer): string =>
+  withStoreError('read', path, () => exportPathOf(known ?? readFileSync(path)));
 
 /** `record` is null for a command that left nothing. */
 export const itemLayout = (

@@ -29,7 +29,7 @@ import {
 import { copyFile, link, symlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { FlockstepError, errnoOf, storeError } from '../../base/errors/errors.ts';
+import { FlockstepError, errnoOf, storeError, withStoreError } from '../../base/errors/errors.ts';
 import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
 import { HOST_NAME_BYTES_MAX, HOST_PATH_BYTES_MAX } from '../../base/records/limits.ts';
 import type { Attributes } from '../../base/ports/output-files.ts';
@@ -253,11 +253,9 @@ export class ExportTree {
   }
 
   move(path: string, target: string): void {
-    try {
-      renameSync(this.hostPath(path), this.hostPath(target));
-    } catch (error) {
-      throw storeError('rename', String(this.hostPath(path)), error);
-    }
+    withStoreError('rename', String(this.hostPath(path)), () =>
+      renameSync(this.hostPath(path), this.hostPath(target)),
+    );
   }
 
   /** The temporary files that a killed export has left in a directory. */

@@ -8,7 +8,7 @@
  * descriptor, so another directory at the same path is never mistaken for it.
  */
 import { closeSync, constants, fstatSync, readSync } from 'node:fs';
-import { FlockstepError, storeError } from '../../../base/errors/errors.ts';
+import { FlockstepError, storeError, withStoreError } from '../../../base/errors/errors.ts';
 import { invariant } from '../../../base/errors/assert.ts';
 import type { SharedPath } from '../../../base/ports/directory.ts';
 import type {
@@ -97,11 +97,7 @@ class LockFile {
     if (descriptor === null) return;
     this.#descriptor = null;
     if (this.#isHeld) releaseFlock(descriptor);
-    try {
-      closeSync(descriptor);
-    } catch (error) {
-      throw storeError('close lock file', this.name, error);
-    }
+    withStoreError('close lock file', this.name, () => closeSync(descriptor));
   }
 }
 

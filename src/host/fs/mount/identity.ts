@@ -9,7 +9,7 @@
 import { closeSync, constants, existsSync, fstatSync, readFileSync, statSync } from 'node:fs';
 import { hostname, release, type } from 'node:os';
 import { invariant } from '../../../base/errors/assert.ts';
-import { storeError } from '../../../base/errors/errors.ts';
+import { storeError, withStoreError } from '../../../base/errors/errors.ts';
 import type { ClientIdentity, IdentityPort } from '../../../base/ports/identity.ts';
 import { mountWithFuseOptions } from './mount-options.ts';
 import type { FileIdentity } from '../../../base/ports/locks.ts';
@@ -31,21 +31,11 @@ export const deviceText = (device: bigint): string => {
   return `${major}:${minor}`;
 };
 
-const readBootId = (): string => {
-  try {
-    return readFileSync(BOOT_ID, 'utf8').trim();
-  } catch (error) {
-    throw storeError('read the boot id from', BOOT_ID, error);
-  }
-};
+const readBootId = (): string =>
+  withStoreError('read the boot id from', BOOT_ID, () => readFileSync(BOOT_ID, 'utf8').trim());
 
-const superblockOf = (directory: string): string => {
-  try {
-    return deviceText(statSync(directory, { bigint: true }).dev);
-  } catch (error) {
-    throw storeError('look at', directory, error);
-  }
-};
+const superblockOf = (directory: string): string =>
+  withStoreError('look at', directory, () => deviceText(statSync(directory, { bigint: true }).dev));
 
 /** Whether the member has this host's name, and no process here has its pid. */
 export const isMissingHere = ({

@@ -6,7 +6,7 @@
  * frame; it verifies the digest and reads again.
  */
 import { closeSync, constants, fsyncSync, mkdirSync, unlink } from 'node:fs';
-import { errnoOf, storeError } from '../../../base/errors/errors.ts';
+import { errnoOf, storeError, withStoreError } from '../../../base/errors/errors.ts';
 import type { TrailWriter } from '../../../base/ports/directory.ts';
 import { FRAME_FILES_KEPT } from '../../../base/records/limits.ts';
 import { createOwnFile, DIRECTORY_MODE, writeAllAt } from '../durable.ts';
@@ -41,11 +41,7 @@ class FrameFiles implements TrailWriter {
       closeQuietly(descriptor);
       throw storeError('write', path, error);
     }
-    try {
-      closeSync(descriptor);
-    } catch (error) {
-      throw storeError('close', path, error);
-    }
+    withStoreError('close', path, () => closeSync(descriptor));
     this.#removeOld();
   }
 

@@ -14,7 +14,7 @@
  */
 import { closeSync, constants, fsync, fsyncSync, ftruncate, ftruncateSync } from 'node:fs';
 import { invariant } from '../../../base/errors/assert.ts';
-import { storeError } from '../../../base/errors/errors.ts';
+import { storeError, withStoreError } from '../../../base/errors/errors.ts';
 import type { RegisterWriter } from '../../../base/ports/directory.ts';
 import { REGISTER_PAGE_BYTES, REGISTER_TAIL_MODULUS } from '../../../base/records/limits.ts';
 import type { SyncMode } from '../mount/medium.ts';
@@ -119,11 +119,7 @@ class RegisterFile implements RegisterWriter {
     if (descriptor === null) return;
     this.#descriptor = null;
     if (this.#syncing !== 'no') return;
-    try {
-      closeSync(descriptor);
-    } catch (error) {
-      throw storeError('close register', this.#path, error);
-    }
+    withStoreError('close register', this.#path, () => closeSync(descriptor));
   }
 }
 

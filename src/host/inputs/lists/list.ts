@@ -10,7 +10,7 @@ import { isUtf8 } from 'node:buffer';
 import { Socket } from 'node:net';
 import { dirname, posix } from 'node:path';
 import { addAbortSignal, type Readable } from 'node:stream';
-import { FlockstepError, storeError } from '../../../base/errors/errors.ts';
+import { FlockstepError, withStoreError } from '../../../base/errors/errors.ts';
 import { fileName } from '../../fs/file-names.ts';
 import { readListText, type Line } from './lines.ts';
 import type { InputSource } from '../files/source.ts';
@@ -24,12 +24,9 @@ import { bytesOfText, escapeRawBytes } from '../../../base/strings/bytes.ts';
  * standard input, so that it is read only when data has arrived or the writer has closed it.
  */
 export const openPipe = (path: string): Readable => {
-  let descriptor: number;
-  try {
-    descriptor = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
-  } catch (error) {
-    throw storeError('open', path, error);
-  }
+  const descriptor = withStoreError('open', path, () =>
+    openSync(path, constants.O_RDONLY | constants.O_NONBLOCK),
+  );
   if (fstatSync(descriptor).isFIFO())
     return new Socket({ fd: descriptor, readable: true, writable: false });
   closeSync(descriptor);

@@ -8,7 +8,7 @@
  * growing log is read to its last byte.
  */
 import { closeSync, constants, openSync, readSync, readdirSync, statSync } from 'node:fs';
-import { errnoOf, storeError } from '../../../base/errors/errors.ts';
+import { errnoOf, storeError, withStoreError } from '../../../base/errors/errors.ts';
 import { parseJson } from '../../../base/strings/json.ts';
 import { isExpectedFailure } from '../../../base/errors/expected-failures.ts';
 import { layout } from '../../../base/records/layout.ts';
@@ -160,13 +160,7 @@ export const readIndex = (
   }
 };
 
-const sizeOf = (path: string): number => {
-  try {
-    return statSync(path).size;
-  } catch (error) {
-    throw storeError('read', path, error);
-  }
-};
+const sizeOf = (path: string): number => withStoreError('read', path, () => statSync(path).size);
 
 /** Indexes are searched for a name and then for its key. Beyond this size they are read twice. */
 const KEPT_INDEX_BYTES_MAX = 32 * 1024 * 1024;
@@ -334,12 +328,9 @@ export const listLogs = (path: string): string[] => {
 
 /** Yields the lines of each range, without the text after its last newline. */
 export function* readLines(path: string, ranges: readonly ByteRange[]): Iterable<Line> {
-  let descriptor: number;
-  try {
-    descriptor = openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW);
-  } catch (error) {
-    throw storeError('open', path, error);
-  }
+  const descriptor = withStoreError('open', path, () =>
+    openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW),
+  );
   try {
     for (const range of ranges) yield* splitLines(descriptor, path, range);
   } finally {
@@ -371,10 +362,5 @@ function* splitLines(descriptor: number, path: string, { from, to }: ByteRange):
   }
 }
 
-const readChunk = (descriptor: number, chunk: Buffer, position: number, path: string): number => {
-  try {
-    return readSync(descriptor, chunk, 0, chunk.length, position);
-  } catch (error) {
-    throw storeError('read', path, error);
-  }
-};
+const readChunk = (descriptor: number, chunk: Buffer, position: number, path: string): number =>
+  withStoreError('read', path, () => readSync(descriptor, chunk, 0, chunk.length, position));
