@@ -8,7 +8,7 @@
  * `file` says where more of it is kept. `bytes` and `sha256` cover the whole stream.
  */
 import { openRecord, sealedDigest, sealRecord, type Opened } from './envelope.ts';
-import type { AttemptResult, Parameters } from './items/item.ts';
+import type { AttemptResult, Lease } from './items/item.ts';
 import { isResult, RESULT, type Result } from './generated/result.ts';
 import { lastLineOfCut, tailOf } from './output-cut.ts';
 import { StageLayout } from './output-layout.ts';
@@ -39,12 +39,8 @@ export interface Execution {
   readonly signal: string | null;
   readonly timedOut: boolean;
   readonly durationMs: number;
-  readonly stdout: { readonly bytes: number; readonly sha256: string; readonly truncated: boolean };
-  readonly stderr: {
-    readonly bytes: number;
-    readonly sha256: string;
-    readonly truncated?: boolean;
-  };
+  readonly stdout: ContentName & { readonly truncated: boolean };
+  readonly stderr: ContentName & { readonly truncated?: boolean };
   readonly stdoutBase64: string;
   readonly stderrBase64?: string;
   readonly directories?: Result['directories'];
@@ -116,13 +112,7 @@ const DETAIL_KEYS = [
 
 export interface ResultParts {
   readonly epoch: string;
-  readonly lease: {
-    readonly item: string;
-    readonly name: string | null;
-    readonly token: number;
-    readonly parent?: string | null;
-    readonly parameters?: Parameters;
-  };
+  readonly lease: Pick<Lease, 'item' | 'name' | 'token' | 'parent' | 'parameters'>;
   readonly result: Execution;
   /** The details of the attempt, which the ledger also stores. */
   readonly attempt?: AttemptResult;

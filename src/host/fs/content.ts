@@ -117,6 +117,12 @@ export const hashFile = (
 ): Promise<ContentFacts | ContentRefusal> =>
   withInput(path, options, (file) => readThrough(file, options, null));
 
+/** The content digest of the file at `path`; null if it is not a readable file. */
+export const sha256OfFile = async (path: string): Promise<string | null> => {
+  const found = await hashFile(path, { maxBytes: Number.MAX_SAFE_INTEGER, follow: true });
+  return found.kind === 'content' ? found.sha256 : null;
+};
+
 /**
  * Like `hashFile`, for many files on a local disk that are known to be regular. Returns null if the
  * file is not small, or on any error; `hashFile` then decides.

@@ -37,6 +37,7 @@ import { createOnceAt } from './publish.ts';
 import { readRegularFile, listNames } from './read.ts';
 import { closeAsync, writeAllAsync } from './descriptors.ts';
 import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
+import { livesIn, segmentsIn } from '../../base/records/journal-names.ts';
 
 const fdatasyncAsync = promisify(fdatasync);
 
@@ -45,8 +46,6 @@ const SEGMENT_BYTES_MAX = 1024 * 1024 * 1024;
 const DAMAGED_FILES_KEPT = 8;
 const CREATE_ATTEMPTS_MAX = 4;
 
-const LIFE_NAME = /^([1-9][0-9]{0,9})\.json$/;
-const SEGMENT_NAME = /^([1-9][0-9]{0,9})\.([1-9][0-9]{0,9})\.ndjson$/;
 const TEMPORARY_NAME = /^\.[0-9a-f]{32}$/;
 
 const CREATE_FLAGS =
@@ -213,21 +212,11 @@ export class DirectoryJournalFiles implements JournalFiles {
   }
 
   lives(): number[] {
-    return listOf(this.#livesPath)
-      .flatMap((name) => {
-        const found = LIFE_NAME.exec(name);
-        return found === null ? [] : [Number(found[1])];
-      })
-      .toSorted((a, b) => a - b);
+    return livesIn(listOf(this.#livesPath));
   }
 
   segments(): SegmentName[] {
-    return listOf(this.path)
-      .flatMap((name) => {
-        const found = SEGMENT_NAME.exec(name);
-        return found === null ? [] : [{ life: Number(found[1]), index: Number(found[2]) }];
-      })
-      .toSorted((a, b) => a.life - b.life || a.index - b.index);
+    return segmentsIn(listOf(this.path));
   }
 
   async createLife(life: number, bytes: Uint8Array): Promise<boolean> {

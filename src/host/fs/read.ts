@@ -335,6 +335,16 @@ export const listNames = (path: string): string[] | null => {
   }
 };
 
+/** Empty if the directory does not exist. Unlike `listNames`, it throws for ENOTDIR and ESTALE. */
+export const sortedNames = (path: string): string[] => {
+  try {
+    return readdirSync(path).sort();
+  } catch (error) {
+    if (errnoOf(error) === 'ENOENT') return [];
+    throw storeError('list', path, error);
+  }
+};
+
 /** Makes the client forget which names of a directory it has cached as absent. */
 export const refreshNames = (directory: string | Buffer): void => {
   // The read that follows reports the error.

@@ -22,7 +22,7 @@ import { readList } from './lists.ts';
 import { outdatedSteps, problemsBefore } from './problems.ts';
 import { firstAdded, firstChanged, type SharedFile } from './shared/files.ts';
 import { ancestorsOf, itemSourcesOf, type EarlierJob } from './step.ts';
-import { hashFile } from '../../host/fs/content.ts';
+import { sha256OfFile } from '../../host/fs/content.ts';
 
 type NamedJob = Pick<EarlierJob, 'name' | 'directory'>;
 
@@ -66,8 +66,8 @@ const changedTables = async ({ directory }: JobReader): Promise<string[]> => {
   const reasons: string[] = [];
   for (const { given, relative, sha256 } of (await readStep(directory))?.tables ?? []) {
     const path = resolve(realpathSync(directory.root), relative);
-    const now = await hashFile(path, { maxBytes: Number.MAX_SAFE_INTEGER, follow: true });
-    if (now.kind === 'content' && now.sha256 !== sha256) reasons.push(`${given} has changed`);
+    const now = await sha256OfFile(path);
+    if (now !== null && now !== sha256) reasons.push(`${given} has changed`);
   }
   return reasons;
 };

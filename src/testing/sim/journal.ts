@@ -9,9 +9,8 @@ import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import type { ProcessContext } from './context.ts';
 import type { SimulatedDirectory } from './directory.ts';
 import { joinPath, splitPath, type FileNode } from './files.ts';
+import { livesIn, segmentsIn } from '../../base/records/journal-names.ts';
 
-const LIFE_NAME = /^([1-9][0-9]{0,9})\.json$/;
-const SEGMENT_NAME = /^([1-9][0-9]{0,9})\.([1-9][0-9]{0,9})\.ndjson$/;
 const EMPTY = new Uint8Array(0);
 
 class SimulatedSegment implements SegmentHandle {
@@ -122,21 +121,11 @@ export class SimulatedJournalFiles implements JournalFiles {
   }
 
   lives(): number[] {
-    return this.names('lives')
-      .flatMap((name) => {
-        const found = LIFE_NAME.exec(name);
-        return found === null ? [] : [Number(found[1])];
-      })
-      .toSorted((a, b) => a - b);
+    return livesIn(this.names('lives'));
   }
 
   segments(): SegmentName[] {
-    return this.names('')
-      .flatMap((name) => {
-        const found = SEGMENT_NAME.exec(name);
-        return found === null ? [] : [{ life: Number(found[1]), index: Number(found[2]) }];
-      })
-      .toSorted((a, b) => a.life - b.life || a.index - b.index);
+    return segmentsIn(this.names(''));
   }
 
   async createLife(life: number, bytes: Uint8Array): Promise<boolean> {

@@ -3,10 +3,10 @@
  * masters. jobs/reader/logs/log-reader.ts reads the logs; this file resolves the query and formats the
  * entries.
  */
-import { readdirSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { searchEnded } from '../../../runner/ledger/ended-items.ts';
-import { errnoOf, FlockstepError, refuseUsage, storeError } from '../../../base/errors/errors.ts';
+import { FlockstepError, refuseUsage } from '../../../base/errors/errors.ts';
 import {
   isExpectedFailure,
   onFailure,
@@ -32,7 +32,6 @@ import {
   ID_CHARACTERS_MIN,
   isIdPrefix,
   findResults,
-  idOfFile,
   refuseAmbiguous,
   type FoundItem,
   type Searchable,
@@ -49,6 +48,8 @@ import { printData, printMessage } from '../../terminal/output.ts';
 import type { FollowedEntry } from '../../../jobs/reader/logs/attempt-follower.ts';
 import { BUFFERING, ItemFollower } from './logs-follow.ts';
 import { readListing } from '../../../jobs/reader/results/results.ts';
+import { sha256OfFile } from '../../../host/fs/content.ts';
+import { sortedNames } from '../../../host/fs/read.ts';
 
 type End = Extract<LogEntry, { kind: 'end' }> & {
   readonly leftoversKilled?: true;
@@ -57,20 +58,11 @@ type End = Extract<LogEntry, { kind: 'end' }> & {
 type Entry = Exclude<FollowedEntry, { kind: 'end' }> | End;
 type Head = Extract<FollowedEntry, { kind: 'execution' }>;
 
-const names = (path: string): string[] => {
-  try {
-    return readdirSync(path).sort();
-  } catch (error) {
-    if (errnoOf(error) === 'ENOENT') return [];
-    throw storeError('list', path, error);
-  }
-};
-
 /** The epoch whose logs changed last, if any command has written to them. */
 const lastLoggedEpoch = (dir: string): string | undefined => {
   const changed = (epoch: string): number =>
     unlessFailing(() => statSync(join(dir, layout.logs(epoch))))?.mtimeMs ?? 0;
-  const [latest] = names(join(dir, layout.epochs)).sort((a, b) => changed(b) - changed(a));
+  const [latest] = sortedNames(join(dir, layout.epochs)).sort((a, b) => changed(b) - changed(a));
   if (latest === undefined) return undefined;
   const [entry] = extractLog(dir, latest, () => true);
   return entry === undefined ? undefined : latest;
@@ -79,7 +71,7 @@ const lastLoggedEpoch = (dir: string): string | undefined => {
 /** The requested epoch, or that of the job. Logs stay useful if the job's records are damaged. */
 const epochOf = async (dir: string, wanted: string | undefined): Promise<string> => {
   if (wanted !== undefined) {
-    if (names(join(dir, layout.epochs)).includes(wanted)) return wanted;
+    if (sortedNames(join(dir, layout.epochs)).includes(wanted)) return wanted;
     throw new FlockstepError('E_EPOCH', `${dir} has no job ${wanted.slice(0, 12)}…`);
   }
   try {
@@ -353,7 +345,7 @@ const queryItem = async (job: Job, query: string): Promise<LogQuery> => {
     job.output === null ||
     (open.length > 0 && open.every(({ state }) => isSelected(state, selection)));
   const named = isPlain ? open : await findByResult(job, query);
-  const file = named.length > 0 ? null : await idOfFile(query);
+  const file = named.length > 0 ? null : await sha256OfFile(query);
   const found = file === null || job.states === null ? named : findItems(job.states, file);
   const quoted = JSON.stringify(printable(query));
   const nothing =

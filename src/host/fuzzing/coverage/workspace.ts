@@ -21,11 +21,7 @@ import type {
   Sanitized,
   Unmeasured,
 } from '../../../base/ports/children.ts';
-import {
-  parseFeatures,
-  type Finding,
-  type Measurement,
-} from '../../../base/records/exploration/features.ts';
+import { parseFeatures, type Measurement } from '../../../base/records/exploration/features.ts';
 import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
 import { errnoOf, NO_SPACE_ERRNOS, storeError } from '../../../base/errors/errors.ts';
 import { BatchExaminer } from '../crashes/batch.ts';
@@ -35,16 +31,12 @@ import { fitsBatch, Showmap } from './showmap.ts';
 import type { MeasureAgain, TargetChecks } from './target-checks.ts';
 import { ignoreFailure, unlessFailing } from '../../../base/errors/expected-failures.ts';
 
-export interface Source {
-  readonly name: string;
+export interface Source extends Omit<LocalFile, 'path'> {
   readonly path: string | Buffer;
   /** A child is moved. Any other file is copied, because it may change or lie on another disk. */
   readonly role: 'child' | 'input' | 'outside';
   /** The executor's list of its features. */
   readonly list?: string | Buffer | undefined;
-  readonly suspected?: Finding;
-  readonly isStored?: true;
-  readonly variables?: readonly string[];
 }
 
 export interface WorkspaceOptions {

@@ -7,8 +7,8 @@
  * output. Not guaranteed: that all output was logged (see `truncated` in the end record), or that a
  * growing log is read to its last byte.
  */
-import { closeSync, constants, openSync, readSync, readdirSync, statSync } from 'node:fs';
-import { errnoOf, storeError, withStoreError } from '../../../base/errors/errors.ts';
+import { closeSync, constants, openSync, readSync, statSync } from 'node:fs';
+import { withStoreError } from '../../../base/errors/errors.ts';
 import { parseJson } from '../../../base/strings/json.ts';
 import { isExpectedFailure } from '../../../base/errors/expected-failures.ts';
 import { layout } from '../../../base/records/layout.ts';
@@ -28,6 +28,7 @@ import {
   type ParsedIndex,
 } from '../../../base/records/log-index.ts';
 import { readingProgress } from '../../../base/async/reading-progress.ts';
+import { sortedNames } from '../../../host/fs/read.ts';
 
 type StartRecord = Extract<LogRecord, { kind: 'start' }>;
 type EndRecord = Extract<LogRecord, { kind: 'end' }>;
@@ -315,16 +316,8 @@ export const parseRecord = (text: string | null): LogRecord | string => {
   return isLogRecord(value) ? value : `malformed: ${whyLogRecord()}`;
 };
 
-export const listLogs = (path: string): string[] => {
-  try {
-    return readdirSync(path)
-      .filter((name) => name.endsWith('.ndjson'))
-      .sort();
-  } catch (error) {
-    if (errnoOf(error) === 'ENOENT') return [];
-    throw storeError('list', path, error);
-  }
-};
+export const listLogs = (path: string): string[] =>
+  sortedNames(path).filter((name) => name.endsWith('.ndjson'));
 
 /** Yields the lines of each range, without the text after its last newline. */
 export function* readLines(path: string, ranges: readonly ByteRange[]): Iterable<Line> {

@@ -4,7 +4,6 @@ import type { ShardState } from '../../../runner/ledger/rules/ledger.ts';
 import type { ItemState, Parameters } from '../../../base/records/items/item.ts';
 import { refuseUsage } from '../../../base/errors/errors.ts';
 import { printable } from '../../../base/strings/words.ts';
-import { hashFile } from '../../../host/fs/content.ts';
 import type { ItemResult } from './item-result.ts';
 
 export const ID_CHARACTERS_MIN = 4;
@@ -123,12 +122,6 @@ export const findResults = (
     found.filter(({ state }) => !state.superseded),
   ];
   return preferred.find(({ length }) => length > 0) ?? found;
-};
-
-/** The content digest of the file at `path`; null if it is not a readable file. */
-export const idOfFile = async (path: string): Promise<string | null> => {
-  const found = await hashFile(path, { maxBytes: Number.MAX_SAFE_INTEGER, follow: true });
-  return found.kind === 'content' ? found.sha256 : null;
 };
 
 const NAMES_SHOWN = 3;

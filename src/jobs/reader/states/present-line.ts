@@ -6,7 +6,6 @@
 import { ABSENT_PROGRAM } from '../../../base/records/items/item.ts';
 import { isWorkerCommand } from '../../../base/records/items/python-call.ts';
 import type { Program } from '../../../base/records/record-kinds.ts';
-import { hashFile } from '../../../host/fs/content.ts';
 import { forgetRenewedNames } from '../../../host/fs/name-cache.ts';
 import { exactEnvironment } from '../../../host/process/raw-bytes.ts';
 import { locateProgram } from '../../../host/process/locate-program.ts';
@@ -16,21 +15,17 @@ import { readAllRounds } from '../../../runner/ledger/selection/rounds.ts';
 import { isMarked } from '../../../runner/changes/verdicts.ts';
 import type { JobReader } from '../open.ts';
 import { workingDirectoryOfJob } from '../stored-line.ts';
+import { sha256OfFile } from '../../../host/fs/content.ts';
 
 export type PathOf = (name: string) => string;
 
-const digestOf = async (path: string): Promise<string | null> => {
-  const found = await hashFile(path, { maxBytes: Number.MAX_SAFE_INTEGER, follow: true });
-  return found.kind === 'content' ? found.sha256 : null;
-};
-
 const programNow = async (program: Program, path: string): Promise<Program> => {
   const { name } = program;
-  const sha256 = program.sha256 === ABSENT_PROGRAM ? null : await digestOf(path);
+  const sha256 = program.sha256 === ABSENT_PROGRAM ? null : await sha256OfFile(path);
   if (sha256 === null || sha256 === program.sha256) return program;
   // A word such as `test` may name both a program in PATH and a file, which is then compared as a path.
   const inPath = name.includes('/') ? null : locateProgram(name, exactEnvironment()['PATH']).file;
-  return inPath !== null && (await digestOf(inPath)) === program.sha256
+  return inPath !== null && (await sha256OfFile(inPath)) === program.sha256
     ? program
     : { ...program, sha256 };
 };

@@ -9,7 +9,6 @@ import {
   ID_CHARACTERS_MIN,
   findResults,
   fitsQuery,
-  idOfFile,
   refuseAmbiguous,
   type FoundItem,
 } from '../../../jobs/reader/results/item-query.ts';
@@ -28,6 +27,7 @@ import {
   type Outcome,
   type Steerable,
 } from './request.ts';
+import { sha256OfFile } from '../../../host/fs/content.ts';
 
 const TEXTS: Readonly<Record<CancelOutcome | 'requested', string>> = {
   requested: 'will be cancelled, unless it ends first',
@@ -73,7 +73,7 @@ const itemsOf = async (rowsFor: RowsFor, queries: readonly string[]): Promise<It
   const fitting = new Map(queries.map((query) => [query, findResults(rows, query)]));
   const contents = new Map<string, string>();
   for (const [query, found] of fitting) {
-    const content = found.length > 0 ? null : await idOfFile(query);
+    const content = found.length > 0 ? null : await sha256OfFile(query);
     if (content !== null) contents.set(query, content);
   }
   const rowsOfFiles = contents.size === 0 ? [] : await rowsFor([...contents.values()]);

@@ -1,0 +1,21 @@
+/** Parses the names in the directories of a journal (base/ports/journal.ts). */
+const LIFE_NAME = /^([1-9][0-9]{0,9})\.json$/;
+const SEGMENT_NAME = /^([1-9][0-9]{0,9})\.([1-9][0-9]{0,9})\.ndjson$/;
+
+/** In ascending order. */
+export const livesIn = (names: readonly string[]): number[] =>
+  names
+    .flatMap((name) => {
+      const found = LIFE_NAME.exec(name);
+      return found === null ? [] : [Number(found[1])];
+    })
+    .toSorted((a, b) => a - b);
+
+/** Sorted by life and index. */
+export const segmentsIn = (names: readonly string[]): { life: number; index: number }[] =>
+  names
+    .flatMap((name) => {
+      const found = SEGMENT_NAME.exec(name);
+      return found === null ? [] : [{ life: Number(found[1]), index: Number(found[2]) }];
+    })
+    .toSorted((a, b) => a.life - b.life || a.index - b.index);
