@@ -35,10 +35,17 @@ describe('windows and files of flockstep.mpi', { skip: missingCloudpickle, concu
   });
 
   test('ranks write and read one file through views and pointers', async (context) => {
-    const checks = ['interleaved', 'shared_pointer', 'random_views', 'bounded_memory', 'errors'];
+    const checks = [
+      'interleaved_pages',
+      'merged',
+      'shared_pointer',
+      'random_views',
+      'bounded_memory',
+      'errors',
+    ];
     assert.deepEqual(await run(context, 1, 'files.py', checks), {
       statuses: [0],
-      stdout: 'bytes: 40 bytes\nview: 80 bytes\nself: 80 bytes\n',
+      stdout: 'bytes: 40 bytes\nview: 20000 bytes\nself: 20000 bytes\nall: 20000 bytes\n',
       stderr: '',
     });
   });

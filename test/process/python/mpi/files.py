@@ -4,6 +4,7 @@ import random
 import sys
 import tracemalloc
 from pathlib import Path
+from unittest import mock
 
 from mpi4py import MPI
 
@@ -19,9 +20,9 @@ def error_of(call, *arguments):
         return error.Get_error_class()
 
 
-def interleaved():
+def interleaved(independent=20):
     """Neighbouring bytes come from different ranks, each of which has the old page in its cache."""
-    for how, count in (("bytes", 10), ("view", 20), ("self", 20)):
+    for how, count in (("bytes", 10), ("view", independent), ("self", independent), ("all", 5000)):
         path, expected = Path(how), bytes(1 + index % 251 for index in range(count * size))
         assert not path.exists()
         comm.Barrier()
@@ -36,8 +37,9 @@ def interleaved():
                 file.Write_at(index, expected[index:index + 1])
         else:
             file.Set_view(rank, MPI.BYTE, MPI.BYTE.Create_resized(0, size).Commit())
-            for start in range(0, count, 5):
-                file.Write(expected[rank::size][start:start + 5])
+            write, step = file.Write_all if how == "all" else file.Write, count // 4
+            for start in range(0, count, step):
+                write(expected[rank::size][start:start + step])
         file.Set_view()
         file.Sync()
         comm.Barrier()
@@ -51,6 +53,30 @@ def interleaved():
             assert data == expected, f"{how}: {arrived} of {len(expected)} bytes have arrived"
         if rank == 0:
             print(f"{how}: {arrived} bytes")
+
+
+def interleaved_pages():
+    """Independent writes of so many runs take minutes on a FUSE mount."""
+    interleaved(5000)
+
+
+def merged():
+    """Without global locks, rank 0 joins the runs of a collective write and skips its gaps."""
+    path, rows, width = Path("merged"), 4000, 500
+    with mock.patch("flockstep.mpi._rank.files.storage.has_global_locks", return_value=False):
+        file = MPI.File.Open(comm, path, CREATE)
+    column = MPI.BYTE.Create_contiguous(width).Create_resized(0, 3 * width).Commit()
+    # Rank 0 has no data, and rank 2 leaves a gap in the last row.
+    counts = [0, rows, rows - 1, rows]
+    cells = [[b"%d%4d" % (each, row) * 100 for row in range(counts[each])] for each in range(size)]
+    file.Write_at_all((3 * rows - 2) * width, b"-" * width if rank == 0 else b"")
+    file.Set_view(max(0, rank - 1) * width, MPI.BYTE, column)
+    with mock.patch("os.pwrite", wraps=os.pwrite) as pwrite:
+        file.Write_all(b"".join(cells[rank]))
+    file.Close()
+    assert pwrite.call_count == (3 if rank == 0 else 0), pwrite.call_count
+    cells[2].append(b"-" * width)
+    assert path.read_bytes() == b"".join(map(b"".join, zip(*cells[1:])))
 
 
 def shared_pointer():

@@ -1,5 +1,6 @@
 """Datatypes, requests and attributes as programs use them. It runs with two ranks."""
 import array
+import gc
 import pickle
 import sys
 import unittest
@@ -50,6 +51,23 @@ class Datatypes(unittest.TestCase):
             both = MPI.Datatype.Create_struct([1, 12], offsets, [MPI.INT, MPI.DOUBLE]).Commit()
             comm.Bcast([MPI.BOTTOM if is_absolute else number, 1, both], root=1)
             self.assertEqual((number[0], values.tolist()), (1, field_of(1).tolist()))
+
+    def test_an_empty_buffer_stands_for_its_address(self):
+        field, room = field_of(rank), np.zeros(1)
+        for base in (MPI.BOTTOM, MPI.Get_address(field)):
+            cell = MPI.DOUBLE.Create_hindexed([1], [MPI.Get_address(field[1]) - int(base)]).Commit()
+            exchange([MPI.memory.fromaddress(base, 0), 1, cell], room)
+            self.assertEqual(room[0], field_of(other)[1, 0])
+
+    def test_a_long_column_is_not_copied_by_elements(self):
+        numbers, room, calls = np.arange(9999.0), np.zeros((10000, 2)), []
+        backwards = MPI.DOUBLE.Create_vector(9999, 1, -1).Commit()
+        longer = MPI.DOUBLE.Create_vector(10000, 1, 2).Commit()
+        sys.setprofile(lambda frame, *_: calls.append(frame.f_globals["__name__"]))
+        exchange([numbers[-1:], 1, backwards], [room, 1, longer])
+        sys.setprofile(None)
+        self.assertEqual(room[:, 0].tolist(), [*numbers[::-1], 0])
+        self.assertIn(calls.count("flockstep.mpi._rank.layouts"), range(1, 1000))
 
     def test_an_operation_sees_records_with_their_padding(self):
         dtype = np.dtype([("hits", "i2"), ("best", "f8")], align=True)
@@ -157,6 +175,11 @@ class Others(unittest.TestCase):
         numbers[0] = 7
         self.assertEqual(memoryview(memory).cast("h")[:2].tolist(), [7, 257])
         self.assertEqual(memory.address, numbers.ctypes.data)
+
+    def test_the_memory_of_a_window_outlives_its_handle(self):
+        address = MPI.Win.Allocate(8).Get_attr(MPI.WIN_BASE)
+        gc.collect()
+        self.assertEqual(bytes(MPI.memory.fromaddress(address, 8)), bytes(8))
 
     def test_features_are_listed_and_loaded_only_on_use(self):
         self.assertIn("communicators", LOADED_AT_START)

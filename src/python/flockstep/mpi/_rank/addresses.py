@@ -1,10 +1,12 @@
 """Addresses, and the memory that a message reaches outside of the object that names its start."""
 from __future__ import annotations
 
+import bisect
 import ctypes
+from collections.abc import Iterable
 from typing import Any
 
-from .buffers import BOTTOM, bytes_of
+from .buffers import bytes_of
 from .layouts import Layout
 
 # Room for a `Py_buffer` of Python's C interface, whose first field is the address.
@@ -53,26 +55,33 @@ def locate(exporter: object, origin: int, layout: Layout) -> tuple[memoryview, i
     For MPI, a buffer is only an address. So a program names a column by a slice of its first row,
     and builds a struct from the addresses of separate arrays. None for any other memory.
     """
-    if exporter is not None and exporter is not BOTTOM:
+    if not bytes_of(exporter):
+        origin += Get_address(exporter)
+    else:
         origin += address_of(bytes_of(exporter))
         whole = _allocation_of(exporter)
         start = origin - address_of(whole)
         if start + layout.true_lb >= 0 and start + layout.true_ub <= len(whole):
             return whole, start
     bounds = (block.bounds() for block in layout.blocks)
-    if not all(_is_addressed(origin + low, origin + high) for low, high in bounds):
+    if not _are_addressed((origin + low, origin + high) for low, high in bounds):
         return None
     return memory_at(origin + layout.true_lb, layout.true_ub - layout.true_lb), -layout.true_lb
 
 
-def _is_addressed(low: int, high: int) -> bool:
-    """A block may span allocations that happen to be adjacent."""
-    if _addressed.get(low, 0) >= high:
+def _are_addressed(ranges: Iterable[tuple[int, int]]) -> bool:
+    """A range may start within an allocation, and span several that happen to be adjacent."""
+    others = [(low, high) for low, high in ranges if _addressed.get(low, 0) < high]
+    if not others:
         return True
+    starts, ends = [0], [0]
     for start, end in sorted(_addressed.items()):
-        if start <= low < end:
-            low = end
-    return low >= high
+        if start <= ends[-1]:
+            ends[-1] = max(ends[-1], end)
+        else:
+            starts.append(start)
+            ends.append(end)
+    return all(low > 0 and high <= ends[bisect.bisect(starts, low) - 1] for low, high in others)
 
 
 def _allocation_of(exporter: Any) -> memoryview:

@@ -19,14 +19,17 @@ _NATIVE_ORDER = "@=" + ("<" if sys.byteorder == "little" else ">!")
 
 
 class _Marker:
-    def __init__(self, name: str) -> None:
-        self._name = name
+    def __init__(self, name: str, address: int) -> None:
+        self._name, self._address = name, address
+
+    def __index__(self) -> int:
+        return self._address
 
     def __repr__(self) -> str:
         return f"MPI.{self._name}"
 
 
-IN_PLACE, BOTTOM = _Marker("IN_PLACE"), _Marker("BOTTOM")
+IN_PLACE, BOTTOM = _Marker("IN_PLACE", 1), _Marker("BOTTOM", 0)
 
 
 class LayoutError(ValueError, BufferError):
@@ -75,11 +78,7 @@ class Buffer:
         if self.view is not None:
             self.view[:len(fitting)] = fitting
         else:
-            element = self._definition.layout()
-            whole = len(fitting) // element.size
-            element.repeated(whole).unpack(self._memory, fitting, self._origin)
-            if rest := fitting[whole * element.size:]:
-                element.unpack(self._memory, rest, self._origin + whole * element.extent)
+            self._layout.unpack(self._memory, fitting, self._origin)
         if len(data) > self.size:
             text = f"{len(data)} bytes have arrived for a buffer of {self.size}"
             raise MpiError(ERR_TRUNCATE, text)

@@ -32,7 +32,15 @@ class Block(NamedTuple):
     length: int
     axes: tuple[Axis, ...] = ()
 
+    def packed_end(self) -> int:
+        end = self.position + self.length
+        for axis in self.axes:
+            end += (axis.repeats - 1) * axis.step
+        return end
+
     def bounds(self) -> tuple[int, int]:
+        if not self.axes:
+            return self.offset, self.offset + self.length
         spans = [(axis.repeats - 1) * axis.stride for axis in self.axes]
         return (
             self.offset + sum(span for span in spans if span < 0),
@@ -48,6 +56,31 @@ class Block(NamedTuple):
             if (repeats * stride, repeats * step) == (axis.stride, axis.step):
                 axis, axes = Axis(repeats * axis.repeats, stride, step), axes[1:]
         return Block(offset, position, length, (axis, *axes))
+
+    def cut(self, start: int, end: int) -> Iterator[Block]:
+        """The parts that lie in this range of the packed data."""
+        offset, position, length, axes = self
+        own_end = self.packed_end()
+        if end <= position or own_end <= start:
+            return
+        if start <= position and own_end <= end:
+            yield self
+            return
+        start, end = max(start, position), min(end, own_end)
+        if not axes:
+            yield Block(offset + start - position, start, end - start)
+            return
+        _, stride, step = axes[0]
+
+        def repetition(index: int) -> Block:
+            return Block(offset + index * stride, position + index * step, length, axes[1:])
+
+        first, last = (start - position) // step, (end - 1 - position) // step
+        yield from repetition(first).cut(start, end)
+        if last > first + 1:
+            yield repetition(first + 1).along(Axis(last - first - 1, stride, step))
+        if last > first:
+            yield from repetition(last).cut(start, end)
 
 
 class Layout(NamedTuple):
@@ -107,45 +140,17 @@ class Layout(NamedTuple):
         if self.is_contiguous:
             return memory[origin + self.true_lb:origin + self.true_ub]
         packed = memoryview(bytearray(self.size))
-        for source, target in self._slices(memory, origin, packed):
+        for source, target in _slices(self.blocks, memory, origin, packed):
             target[:] = source
         return packed
 
     def unpack(self, memory: memoryview, data: Bytes, origin: int = 0) -> None:
         """The caller checks the bounds. Short data leave the rest untouched."""
-        packed = memoryview(data)
-        if len(packed) >= self.size:
-            for target, source in self._slices(memory, origin, packed):
-                target[:] = source
-            return
-        for offset, length in self.runs():
-            if not packed:
-                return
-            run, packed = packed[:length], packed[length:]
-            memory[origin + offset:origin + offset + len(run)] = run
-
-    def _slices(
-        self, memory: memoryview, origin: int, packed: memoryview
-    ) -> Iterator[tuple[memoryview, memoryview]]:
-        """Corresponding slices of the memory and of the packed data, in any order."""
-        for offset, position, length, axes in self.blocks:
-            offset += origin
-            if not axes:
-                yield memory[offset:offset + length], packed[position:position + length]
-                continue
-            *others, (repeats, stride, step) = sorted(axes)
-            word = math.gcd(length, stride, step, max(_WORD_FORMATS))
-            if stride <= 0 or length // word >= min(repeats, _WORDS_PER_SLICE):
-                for at, start, _ in _runs_of(offset, position, length, axes):
-                    yield memory[start:start + length], packed[at:at + length]
-                continue
-            # Short runs, as in a column, take one strided copy for each word of the run.
-            others.append(Axis(length // word, word, word))
-            for at, start, _ in _runs_of(offset, position, word, others):
-                yield (
-                    _strided(memory[start:], repeats, stride, word),
-                    _strided(packed[at:], repeats, step, word),
-                )
+        packed, blocks = memoryview(data), self.blocks
+        if len(packed) < self.size:
+            blocks = tuple(part for block in blocks for part in block.cut(0, len(packed)))
+        for target, source in _slices(blocks, memory, origin, packed):
+            target[:] = source
 
 
 def contiguous(size: int, alignment: int = 1) -> Layout:
@@ -197,5 +202,30 @@ def _runs_of(
             yield at + index * step, start + index * stride, length
 
 
-def _strided(memory: memoryview, count: int, stride: int, word: int) -> memoryview:
-    return memory[:(count - 1) * stride + word].cast(_WORD_FORMATS[word])[::stride // word]
+def _slices(
+    blocks: Iterable[Block], memory: memoryview, origin: int, packed: memoryview
+) -> Iterator[tuple[memoryview, memoryview]]:
+    """Corresponding slices of the memory and of the packed data, in any order."""
+    for offset, position, length, axes in blocks:
+        offset += origin
+        if not axes:
+            yield memory[offset:offset + length], packed[position:position + length]
+            continue
+        *others, (repeats, stride, step) = sorted(axes)
+        word = math.gcd(length, stride, step, max(_WORD_FORMATS))
+        if stride == 0 or length // word >= min(repeats, _WORDS_PER_SLICE):
+            for at, start, _ in _runs_of(offset, position, length, axes):
+                yield memory[start:start + length], packed[at:at + length]
+            continue
+        # Short runs, as in a column, take one strided copy for each word of the run.
+        others.append(Axis(length // word, word, word))
+        for at, start, _ in _runs_of(offset, position, word, others):
+            yield (
+                _strided(memory, start, repeats, stride, word),
+                _strided(packed, at, repeats, step, word),
+            )
+
+
+def _strided(memory: memoryview, first: int, count: int, stride: int, word: int) -> memoryview:
+    low, high = sorted((first, first + (count - 1) * stride))
+    return memory[low:high + word].cast(_WORD_FORMATS[word])[::stride // word]

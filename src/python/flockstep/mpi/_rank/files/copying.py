@@ -14,20 +14,31 @@ from ..layouts import Layout, contiguous
 from .sections import halves, section, size_below
 from .storage import Storage
 
-_PIECE_BYTES_MAX = 4 << 20
+PIECE_BYTES_MAX = 4 << 20
 # Runs that are further apart on average get a call each.
 _SIEVED_SPACING_MAX = 16 << 10
+# Where some bytes belong in the file, and these bytes.
+Piece = tuple[Layout, memoryview]
 
 
 def write(storage: Storage, place: Layout, buffer: Buffer) -> None:
-    memory, layout = _memory_of(buffer)
+    if place.size == 0:
+        return
     with storage.locked(place.true_lb, place.true_ub, is_written=True):
-        for in_file, in_memory in _pieces(place, layout):
-            _write_piece(storage, in_file, memoryview(in_memory.pack(memory)))
+        for in_file, data in packed_pieces(place, buffer):
+            _write_piece(storage, in_file, data)
+
+
+def packed_pieces(place: Layout, buffer: Buffer) -> Iterator[Piece]:
+    memory, layout = _memory_of(buffer)
+    for in_file, in_memory in _pieces(place, layout):
+        yield in_file, memoryview(in_memory.pack(memory))
 
 
 def read(storage: Storage, place: Layout, buffer: Buffer) -> int:
     """Returns the number of bytes, which is short only at the end of the file."""
+    if place.size == 0:
+        return 0
     memory, layout = _memory_of(buffer)
     with storage.locked(place.true_lb, place.true_ub, is_written=False):
         if place.is_contiguous and buffer.view is not None:
@@ -50,20 +61,20 @@ def _memory_of(buffer: Buffer) -> tuple[memoryview, Layout]:
 
 
 def _pieces(in_file: Layout, in_memory: Layout) -> Iterator[tuple[Layout, Layout]]:
-    if max(in_file.size, in_file.extent if _is_dense(in_file) else 0) <= _PIECE_BYTES_MAX:
+    if max(in_file.size, in_file.extent if is_dense(in_file) else 0) <= PIECE_BYTES_MAX:
         yield in_file, in_memory
     else:
         for half in zip(halves(in_file), halves(in_memory)):
             yield from _pieces(*half)
 
 
-def _is_dense(piece: Layout) -> bool:
+def is_dense(piece: Layout) -> bool:
     runs = sum(math.prod(axis.repeats for axis in block.axes) for block in piece.blocks)
     return runs > 1 and piece.extent <= runs * _SIEVED_SPACING_MAX
 
 
 def _write_piece(storage: Storage, piece: Layout, data: memoryview) -> None:
-    if _is_dense(piece) and storage.can_rewrite:
+    if is_dense(piece) and storage.can_rewrite:
         whole = memoryview(bytearray(piece.extent))
         storage.read_into(whole, piece.lb)
         piece.unpack(whole, data, -piece.lb)
@@ -75,7 +86,7 @@ def _write_piece(storage: Storage, piece: Layout, data: memoryview) -> None:
 
 
 def _read_piece(storage: Storage, piece: Layout) -> Bytes:
-    if _is_dense(piece):
+    if is_dense(piece):
         whole = memoryview(bytearray(piece.extent))
         end = piece.lb + storage.read_into(whole, piece.lb)
         return piece.pack(whole, -piece.lb)[:size_below(piece, end)]

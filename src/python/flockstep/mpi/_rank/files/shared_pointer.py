@@ -9,7 +9,7 @@ from ..layouts import contiguous
 from ..operations import SUM, Op
 from ..windows.origin import Origin, wait_for
 from ..windows.server import server
-from ..windows.target import REPLACE, Place, Target
+from ..windows.target import REPLACE, Region, Target
 
 _COUNTER = struct.Struct("q")
 
@@ -36,7 +36,7 @@ class SharedPointer:
 
     def _apply(self, op: Op, value: int) -> int:
         old = bytearray()
-        arguments = Place(0, contiguous(_COUNTER.size)), op, DATATYPES["INT64_T"]
+        arguments = Region(0, contiguous(_COUNTER.size)), op, DATATYPES["INT64_T"]
         data = _COUNTER.pack(value)
         wait_for([self._origin.fetch(0, "accumulate", *arguments, data=data, store=old.extend)])
         return int(_COUNTER.unpack(old)[0])

@@ -43,7 +43,10 @@ class OpenFile(Resource):
         self.storage = _open_together(context, self._path, _flags_of(amode))
         self.position = self.storage.size() if amode & MODE_APPEND else 0
         self.shared_pointer = SharedPointer(context, self.position)
-        self.barrier("Open")
+        own = self._path, bool(amode & MODE_RDONLY) or self.storage.can_rewrite
+        paths, can_sieve = zip(*on_all(context, "Open", lambda: own))
+        # Open MPI lets each rank name a file of its own, which rank 0 cannot write for it.
+        self.merges_writes = context.size > 1 and len(set(paths)) == 1 and not all(can_sieve)
 
     def advance(self, distance: int) -> int:
         """Moves this rank's own pointer, and returns its position before."""

@@ -4,17 +4,19 @@ A nonblocking call, and the begin of a split collective, do all their work befor
 """
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 
 from ..agreement import on_all
 from ..buffers import Buffer, buffer_of
 from ..constants import ERR_REQUEST
 from ..context import NO_MESSAGE
 from ..errors import MpiError
+from ..layouts import Layout
 from ..matching import Operation
 from ..requests import Request, request_for
 from ..status import Status, describe
 from . import copying
+from .merging import write_merged
 from .state import FileHandle, OpenFile
 
 # Gives the position for a transfer of so many bytes, and moves the pointer that it uses.
@@ -61,22 +63,22 @@ class Transfers(FileHandle):
         describe(status, self._write(buf, _shared))
 
     def Read_all(self, buf: object, status: Status | None = None) -> None:
-        describe(status, self._together(self._read, buf, _individual))
+        describe(status, self._read_all(buf, _individual))
 
     def Write_all(self, buf: object, status: Status | None = None) -> None:
-        describe(status, self._together(self._write, buf, _individual))
+        describe(status, self._write_all(buf, _individual))
 
     def Read_at_all(self, offset: int, buf: object, status: Status | None = None) -> None:
-        describe(status, self._together(self._read, buf, _at(offset)))
+        describe(status, self._read_all(buf, _at(offset)))
 
     def Write_at_all(self, offset: int, buf: object, status: Status | None = None) -> None:
-        describe(status, self._together(self._write, buf, _at(offset)))
+        describe(status, self._write_all(buf, _at(offset)))
 
     def Read_ordered(self, buf: object, status: Status | None = None) -> None:
-        describe(status, self._together(self._read, buf, _ordered))
+        describe(status, self._read_all(buf, _ordered))
 
     def Write_ordered(self, buf: object, status: Status | None = None) -> None:
-        describe(status, self._together(self._write, buf, _ordered))
+        describe(status, self._write_all(buf, _ordered))
 
     def Iread(self, buf: object) -> Request:
         return request_for(self._read(buf, _individual))
@@ -99,22 +101,22 @@ class Transfers(FileHandle):
     Iread_all, Iwrite_all, Iread_at_all, Iwrite_at_all = Iread, Iwrite, Iread_at, Iwrite_at
 
     def Read_all_begin(self, buf: object) -> None:
-        self._begin(self._read, buf, _individual)
+        self._begin(self._read_all, buf, _individual)
 
     def Write_all_begin(self, buf: object) -> None:
-        self._begin(self._write, buf, _individual)
+        self._begin(self._write_all, buf, _individual)
 
     def Read_at_all_begin(self, offset: int, buf: object) -> None:
-        self._begin(self._read, buf, _at(offset))
+        self._begin(self._read_all, buf, _at(offset))
 
     def Write_at_all_begin(self, offset: int, buf: object) -> None:
-        self._begin(self._write, buf, _at(offset))
+        self._begin(self._write_all, buf, _at(offset))
 
     def Read_ordered_begin(self, buf: object) -> None:
-        self._begin(self._read, buf, _ordered)
+        self._begin(self._read_all, buf, _ordered)
 
     def Write_ordered_begin(self, buf: object) -> None:
-        self._begin(self._write, buf, _ordered)
+        self._begin(self._write_all, buf, _ordered)
 
     def _end(self, buf: object, status: Status | None = None) -> None:
         file = self._require()
@@ -130,29 +132,50 @@ class Transfers(FileHandle):
         file = self._require()
         if file.split is not None:
             raise MpiError(ERR_REQUEST, "another split collective has not ended on this file")
-        file.split = self._together(transfer, buf, locate)
+        file.split = transfer(buf, locate)
 
-    def _together(self, transfer: _Transfer, buf: object, locate: _Locate) -> Operation:
+    def _read_all(self, buf: object, locate: _Locate) -> Operation:
         """Returns when all ranks are done. If one fails, all raise its error."""
         own: list[Operation] = []
-        context = self._require().context
-        on_all(context, transfer.__name__, lambda: own.append(transfer(buf, locate)))
+        on_all(self._require().context, "Read_all", lambda: own.append(self._read(buf, locate)))
         return own[0]
 
+    def _write_all(self, buf: object, locate: _Locate) -> Operation:
+        """Returns when all ranks are done. If one fails, all raise its error."""
+        file, buffer = self._require(), buffer_of(buf)
+        deferred: Iterator[copying.Piece] = iter(())
+
+        def write_or_defer() -> bool:
+            nonlocal deferred
+            place = _place_of(file, buffer, locate, writes=True)
+            if file.merges_writes and copying.is_dense(place):
+                deferred = copying.packed_pieces(place, buffer)
+                return True
+            copying.write(file.storage, place, buffer)
+            return False
+
+        if any(on_all(file.context, "Write_all", write_or_defer)):
+            write_merged(file.context, file.storage, deferred)
+        return _completed(buffer.size)
+
     def _read(self, buf: object, locate: _Locate) -> Operation:
-        return self._copy(buffer_of(buf, is_written=True), locate, writes=False)
+        file, buffer = self._require(), buffer_of(buf, is_written=True)
+        place = _place_of(file, buffer, locate, writes=False)
+        return _completed(copying.read(file.storage, place, buffer))
 
     def _write(self, buf: object, locate: _Locate) -> Operation:
-        return self._copy(buffer_of(buf), locate, writes=True)
+        file, buffer = self._require(), buffer_of(buf)
+        copying.write(file.storage, _place_of(file, buffer, locate, writes=True), buffer)
+        return _completed(buffer.size)
 
-    def _copy(self, buffer: Buffer, locate: _Locate, writes: bool) -> Operation:
-        file, size = self._require(), buffer.size
-        file.check_access(writes)
-        position = locate(file, size)
-        if size > 0 and writes:
-            copying.write(file.storage, file.view.place(position, size), buffer)
-        elif size > 0:
-            size = copying.read(file.storage, file.view.place(position, size), buffer)
-        operation = Operation(is_done=True)
-        operation.message = NO_MESSAGE._replace(size=size)
-        return operation
+
+def _place_of(file: OpenFile, buffer: Buffer, locate: _Locate, writes: bool) -> Layout:
+    file.check_access(writes)
+    position = locate(file, buffer.size)
+    return file.view.place(position, buffer.size) if buffer.size > 0 else Layout()
+
+
+def _completed(size: int) -> Operation:
+    operation = Operation(is_done=True)
+    operation.message = NO_MESSAGE._replace(size=size)
+    return operation

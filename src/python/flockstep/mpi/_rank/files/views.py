@@ -1,6 +1,9 @@
 """Which bytes of a file a rank sees. A position counts these visible bytes."""
 from __future__ import annotations
 
+import bisect
+import itertools
+
 from ..constants import ERR_ARG, ERR_TYPE, ERR_UNSUPPORTED_DATAREP
 from ..datatypes import BYTE, Datatype, layout_of
 from ..errors import MpiError, refusal_text
@@ -29,6 +32,10 @@ class View:
             raise MpiError(ERR_TYPE, "the filetype must have a positive extent")
         self._displacement, self._datarep = displacement, datarep
         self._etype, self._filetype = _copy_of(etype), _copy_of(filetype)
+        # Both lists ascend, so a short access finds its blocks in a filetype that has many.
+        blocks = self._tile.blocks
+        self._starts = [block.position for block in blocks]
+        self._ends = list(itertools.accumulate((block.packed_end() for block in blocks), max))
 
     def arguments(self) -> tuple[int, Datatype, Datatype, str]:
         return self._displacement, _copy_of(self._etype), _copy_of(self._filetype), self._datarep
@@ -44,8 +51,14 @@ class View:
         """Where in the file `size` bytes from this position lie."""
         if self._tile.size == 0:
             raise MpiError(ERR_TYPE, "the filetype of this rank's view is empty")
-        tiles = self._tile.repeated((position + size - 1) // self._tile.size + 1)
-        return section(tiles, position, position + size, self._displacement)
+        skipped, start = divmod(position, self._tile.size)
+        end = start + size
+        if end <= self._tile.size:
+            first, last = bisect.bisect(self._ends, start), bisect.bisect_left(self._starts, end)
+            tiles = Layout(self._tile.blocks[first:last])
+        else:
+            tiles = self._tile.repeated((end - 1) // self._tile.size + 1)
+        return section(tiles, start, end, self._displacement + skipped * self._tile.extent)
 
     def end_of(self, file_size: int) -> int:
         """The position of the first etype behind the file's last byte."""

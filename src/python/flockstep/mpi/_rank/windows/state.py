@@ -14,6 +14,9 @@ from .origin import Origin
 from .server import server
 from .target import Target
 
+# A program may keep only the address of a window's memory, which is valid until `Free`.
+_open_windows: set[Window] = set()
+
 
 class Window(Resource):
     def __init__(
@@ -37,6 +40,7 @@ class Window(Resource):
         # From Post to Wait, the notices of the origins' Complete.
         self.completions: list[Receive] | None = None
 
+        _open_windows.add(self)
         if context.size > 1:
             server.add(self.target)
         self.sizes, self.units = zip(*on_all(context, "Win", lambda: (len(memory), unit)))
@@ -51,6 +55,7 @@ class Window(Resource):
         self.origin.flush(self.ranks)
         self.barrier("Free")
         server.remove(self.target)
+        _open_windows.remove(self)
         self.is_open = False
 
 

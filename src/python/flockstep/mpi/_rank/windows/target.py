@@ -20,7 +20,7 @@ REPLACE, NO_OP = OPERATIONS["REPLACE"], OPERATIONS["NO_OP"]
 NO_REPLY = 0
 
 
-class Place(NamedTuple):
+class Region(NamedTuple):
     # In bytes from the start of the window. In a dynamic window it is an address.
     offset: int
     layout: Layout
@@ -40,7 +40,7 @@ class Target:
     def __init__(self, context: Context, memory: memoryview) -> None:
         self.context = context
         # By their offsets. Only a dynamic window has more than one.
-        self.regions = {0: memory}
+        self.attached = {0: memory}
         self._engine = world.engine()
         self._locks = LockQueue()
         # The program's threads execute the rank's calls on itself, beside the server's thread.
@@ -63,38 +63,38 @@ class Target:
         """The calls of one origin are executed in order, so the reply confirms the earlier ones."""
         self._reply(call)
 
-    def put(self, call: Call, place: Place) -> None:
-        self._write(place, call.data)
+    def put(self, call: Call, region: Region) -> None:
+        self._write(region, call.data)
 
-    def get(self, call: Call, place: Place) -> None:
-        self._reply(call, self._read(place))
+    def get(self, call: Call, region: Region) -> None:
+        self._reply(call, self._read(region))
 
-    def accumulate(self, call: Call, place: Place, op: Op, datatype: Datatype) -> None:
-        old = bytes(self._read(place))
+    def accumulate(self, call: Call, region: Region, op: Op, datatype: Datatype) -> None:
+        old = bytes(self._read(region))
         if op == REPLACE:
-            self._write(place, call.data)
+            self._write(region, call.data)
         else:
-            self._write(place, op.fold_for(datatype)([old[:len(call.data)], call.data]))
+            self._write(region, op.fold_for(datatype)([old[:len(call.data)], call.data]))
         self._reply(call, old)
 
-    def compare_and_swap(self, call: Call, place: Place, expected: bytes) -> None:
-        old = bytes(self._read(place))
+    def compare_and_swap(self, call: Call, region: Region, expected: bytes) -> None:
+        old = bytes(self._read(region))
         if old == expected:
-            self._write(place, call.data)
+            self._write(region, call.data)
         self._reply(call, old)
 
-    def _read(self, place: Place) -> Bytes:
-        return place.layout.pack(*self._locate(place))
+    def _read(self, region: Region) -> Bytes:
+        return region.layout.pack(*self._locate(region))
 
-    def _write(self, place: Place, data: Bytes) -> None:
-        memory, offset = self._locate(place)
-        place.layout.unpack(memory, data, offset)
+    def _write(self, region: Region, data: Bytes) -> None:
+        memory, offset = self._locate(region)
+        region.layout.unpack(memory, data, offset)
 
-    def _locate(self, place: Place) -> tuple[memoryview, int]:
-        for start, memory in list(self.regions.items()):
-            if place.lies_within(start, len(memory)):
-                return memory, place.offset - start
-        text = f"the {place.layout.size} bytes at {place.offset:#x} are not attached to the window"
+    def _locate(self, region: Region) -> tuple[memoryview, int]:
+        for start, memory in list(self.attached.items()):
+            if region.lies_within(start, len(memory)):
+                return memory, region.offset - start
+        text = f"{region.layout.size} bytes at {region.offset:#x} are not attached to the window"
         raise MpiError(ERR_RMA_RANGE, text)
 
     def _reply(self, call: Call, data: Bytes = b"") -> None:

@@ -27,7 +27,7 @@ from ..operations import SUM, Op
 from ..requests import Request, request_for
 from .epochs import begin_access
 from .state import Window, WindowHandle
-from .target import NO_OP, REPLACE, Place
+from .target import NO_OP, REPLACE, Region
 
 
 class Transfers(WindowHandle):
@@ -112,12 +112,12 @@ class _Access:
         self._window, self._rank = window, window.checked_rank(rank)
         displacement, count, self._datatype = _parse_target(target, default)
         layout = layout_of(self._datatype).repeated(count)
-        self._place = Place(displacement * window.units[self._rank], layout)
+        self._region = Region(displacement * window.units[self._rank], layout)
         self._size = layout.size
         size = window.sizes[self._rank]
         is_checked = window.flavor != WIN_FLAVOR_DYNAMIC and self._size > 0
-        if is_checked and not self._place.lies_within(0, size):
-            start, end = self._place.offset + layout.true_lb, self._place.offset + layout.true_ub
+        if is_checked and not self._region.lies_within(0, size):
+            start, end = self._region.offset + layout.true_lb, self._region.offset + layout.true_ub
             text = f"bytes {start} to {end - 1} exceed the window of {size} bytes of rank {rank}"
             raise MpiError(ERR_RMA_RANGE, text)
         begin_access(window, self._rank)
@@ -137,7 +137,7 @@ class _Access:
         _check_fits(given.size, self._size)
         origin = self._window.origin
         if self._size > 0:
-            origin.update(self._rank, method, self._place, *arguments, data=given.read())
+            origin.update(self._rank, method, self._region, *arguments, data=given.read())
         # The program may go on to load or store the same bytes of a shared window directly.
         if self._window.flavor == WIN_FLAVOR_SHARED:
             origin.flush([self._rank])
@@ -150,10 +150,10 @@ class _Access:
         _check_fits(self._size, result.size)
         if self._size == 0:
             return _completed()
-        origin = self._window.origin
-        return request_for(
-            origin.fetch(self._rank, method, self._place, *arguments, data=data, store=result.write)
+        reply = self._window.origin.fetch(
+            self._rank, method, self._region, *arguments, data=data, store=result.write
         )
+        return request_for(reply)
 
 
 def _parse_target(target: object, default: Buffer) -> tuple[int, int, Datatype]:

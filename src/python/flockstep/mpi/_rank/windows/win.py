@@ -1,6 +1,7 @@
 """`MPI.Win`: how a window is made and freed, and what it says about itself."""
 from __future__ import annotations
 
+import mmap
 from typing import Any
 
 from .. import constants
@@ -43,7 +44,7 @@ class Win(Epochs, Transfers, Attributes, Exporter):  # type: ignore[misc]
     def Allocate(
         cls, size: int, disp_unit: int = 1, info: object = None, comm: Comm = COMM_SELF
     ) -> Win:
-        view, unit = memoryview(bytearray(_checked_size(size))), _checked_unit(disp_unit)
+        view, unit = _allocate(_checked_size(size)), _checked_unit(disp_unit)
         return cls._for(Window(private_context(comm), info, WIN_FLAVOR_ALLOCATE, view, unit))
 
     @classmethod
@@ -64,11 +65,11 @@ class Win(Epochs, Transfers, Attributes, Exporter):  # type: ignore[misc]
         window = self._require_flavor(WIN_FLAVOR_DYNAMIC, "Create_dynamic")
         view = bytes_of(memory, is_written=True)
         if view:
-            window.target.regions[address_of(view)] = view
+            window.target.attached[address_of(view)] = view
 
     def Detach(self, memory: object) -> None:
         window, view = self._require_flavor(WIN_FLAVOR_DYNAMIC, "Create_dynamic"), bytes_of(memory)
-        if view and window.target.regions.pop(address_of(view), None) is None:
+        if view and window.target.attached.pop(address_of(view), None) is None:
             raise MpiError(ERR_BASE, "this memory is not attached to the window")
 
     def Shared_query(self, rank: int) -> tuple[buffer, int]:
@@ -126,6 +127,11 @@ class Win(Epochs, Transfers, Attributes, Exporter):  # type: ignore[misc]
         if self.flavor != flavor:
             raise MpiError(ERR_RMA_FLAVOR, f"this call needs a window from Win.{constructor}")
         return self._require()
+
+
+def _allocate(size: int) -> memoryview:
+    """Unlike a bytearray, a mapping takes memory only for the pages that the program uses."""
+    return memoryview(mmap.mmap(-1, size, flags=mmap.MAP_PRIVATE) if size else bytearray())
 
 
 def _checked_size(size: int) -> int:
