@@ -8,7 +8,7 @@ interface Runtime {
   readonly name: string;
   /** Matches the last line. */
   readonly closing: RegExp;
-  /** The first of these that occurs counts, at its last occurrence. Its groups are the message. */
+  /** Tried in order. The first pattern that matches wins, and the groups of its last match form the message. */
   readonly messages: readonly RegExp[];
 }
 

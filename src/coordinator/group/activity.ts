@@ -33,9 +33,9 @@ export interface Lasting {
   readonly sinceMs: number;
 }
 
-/** A shorter wait is not worth a file. */
+/** A wait appears in the member's state file only once it has lasted this long. */
 export const LASTING_MS = 2_000;
-/** An idle client uses far less for reading the agent's events. */
+/** Above this share of a processor the program counts as computing. An idle client uses far less. */
 const COMPUTING_SHARE = 0.05;
 /** A program that does any work between two receives takes longer than this. */
 const REPEAT_MS = 50;
@@ -54,10 +54,10 @@ export class Activity {
   private readonly program: ProgramWatch;
   /** The start of each open operation, the oldest first. */
   private readonly open = new Map<GroupOperation, number>();
-  /** The messages for which the program has looked in vain, again and again. */
+  /** The messages that the program keeps polling for without success. */
   private readonly polls = new Map<string, Lasting & { readonly lastMs: number }>();
   private activeAtMs: number;
-  /** The same, apart from probes. */
+  /** When the program was last active. Unlike `activeAtMs`, this does not count probes. */
   private workedAtMs: number;
   private gaveUpAtMs = Number.NEGATIVE_INFINITY;
   private sampled: { readonly atMs: number; readonly usedMs: number } | null = null;

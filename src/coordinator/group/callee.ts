@@ -17,7 +17,7 @@ import { KeptProcedures } from './stateful-procedures.ts';
 import type { Declared, Question, Response, Served } from './served.ts';
 
 export const CALL = 'flockstep.call';
-/** As often as a replier tries a procedure that misses its deadline. */
+/** Equals the number of times that a replier tries a procedure which misses its deadline. */
 const ATTEMPTS_MAX = 3;
 
 /** Calls one of the procedures that every master serves, on this master. */

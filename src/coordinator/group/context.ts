@@ -18,7 +18,7 @@ export interface GroupContext {
 /** The validator of a schema, with the function that explains its last refusal. */
 export type Check<T> = readonly [is: (value: unknown) => value is T, why: () => string];
 
-/** Its callers must tolerate that it runs again. */
+/** Defines a procedure that may run more than once for one call, so its callers must tolerate repeats. */
 export const procedureOf = <Arguments>(
   name: string,
   [is, why]: Check<Arguments>,

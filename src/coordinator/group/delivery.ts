@@ -11,12 +11,12 @@ import type { Carried, Receipt } from './value-store.ts';
 export type Answer = Omit<AgentMessageOf<'exchanged'>, 'type' | 'id'>;
 
 export interface CompletedRound {
-  /** The number of its outcome. */
+  /** The number of the round's outcome. */
   readonly round: number;
   readonly parts: readonly Part[];
   readonly roster: Roster;
   readonly signal: AbortSignal;
-  /** From then on, an abort of `signal` does not fail the round. */
+  /** Once this has been called, an abort of `signal` no longer fails the round. */
   readonly commit: () => void;
   readonly answer: (answer: Answer) => void;
 }

@@ -38,14 +38,14 @@ export class Departures {
     await this.directory.createOnce(path, Buffer.of(), options).catch(ignoreFailure);
   }
 
-  /** The member must be gone, so that the answer is final. It takes some seconds if the member is lost. */
+  /** Whether a member that is no longer in the view has finished or is lost. A loss takes seconds to confirm. */
   of(id: string): Promise<Departure> {
     const verdict = this.verdicts.get(id) ?? this.find(id);
     this.verdicts.set(id, verdict);
     return verdict;
   }
 
-  /** Looks only once, and so may miss a member that has just finished. */
+  /** Lists the directory only once, and so may miss a member that has just finished. */
   async hasAnyFinished(ids: readonly string[]): Promise<boolean> {
     if (!ids.every((id) => this.known.has(id))) await this.list();
     return ids.some((id) => this.known.get(id) === 'finished');

@@ -10,7 +10,7 @@ import { callMember, procedureOf, type GroupContext } from './context.ts';
 const IDLE = 'flockstep.idle';
 /** For how long all members must have been idle together. */
 export const ALL_IDLE_MS = 5_000;
-/** The interval at which a member asks for that, while its answer matters. */
+/** The interval at which a waiting member asks the others whether they are idle. */
 export const IDLE_CHECK_MS = 1_000;
 
 const isEmpty = (value: unknown): value is object =>
@@ -48,7 +48,7 @@ export class IdleMembers {
     const others = current.ids.filter((id) => id !== ownId);
     const sinceMs = clock.now();
     const answers = await Promise.all(others.map((id) => this.ask(id, isPollIdle(id))));
-    // Each answer is of some moment since then, so this leaves a time that all the waits have in common.
+    // The answers date from different moments. Adding the time spent asking ensures that the idle periods overlap.
     const leastMs = ALL_IDLE_MS + clock.now() - sinceMs;
     this.busy = others.find((_, index) => (answers[index] ?? 0) < leastMs);
     return (

@@ -29,7 +29,7 @@ import { carriedBytes, type Carried } from './value-store.ts';
 
 export const MESSAGE = 'flockstep.message';
 export const MESSAGES = 'flockstep.messages';
-/** The room of one sender. The files of large values do not count. */
+/** How much the inbox holds for each sender. The files of large values do not count. */
 const ROOM = { messages: 1024, bytes: 8 * 1024 * 1024 };
 /** A full inbox holds a call for at most this long, so that a sender that has given up frees its slot. */
 const HELD_MS_MAX = 1_000;
@@ -268,7 +268,7 @@ export class Inbox {
     const { clock } = this.context;
     if (this.tryAccept(message, origin)) return true;
     this.dropOld(origin.sender);
-    // The room of another sender is no reason to answer.
+    // `roomMade` also fires for other senders, so the call is held until this message fits or the time is up.
     const untilMs = clock.now() + HELD_MS_MAX;
     while (!this.tryAccept(message, origin)) {
       if (clock.now() >= untilMs) return false;
@@ -292,8 +292,9 @@ export class Inbox {
   }
 
   /**
-   * A program that never asks for the messages from before a recovery must not lose a sender's room to
-   * them. Their entries stay, so that an older communicator learns of the loss instead of waiting.
+   * Drops the values of messages from before a recovery, which would fill the sender's room if the program
+   * never received them. Their entries stay, so that an older communicator learns of the loss instead of
+   * waiting.
    */
   private dropOld(sender: string): void {
     for (const message of this.stored) {

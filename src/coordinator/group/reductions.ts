@@ -16,7 +16,7 @@ import type { Part } from './round-keeper.ts';
 import type { Carried } from './value-store.ts';
 
 const REDUCTION = 'flockstep.reduction';
-/** With two members, the result would cost more than the one value that it saves. */
+/** In a smaller group, fetching rank 0's result costs more than reading the other member's value. */
 const MEMBERS_MIN = 3;
 /** How long a member waits for rank 0, whose program may be computing something else. */
 const PATIENCE = { leastMs: 5_000, bytesPerMs: 10_000 };
@@ -46,7 +46,7 @@ export class Reductions {
   readonly procedure: Procedure;
   private readonly context: GroupContext;
   private readonly published = new Condition();
-  /** No member needs an earlier one, because it has contributed to a later round. */
+  /** The newest result. No member needs an older one, because all have contributed to a later round. */
   private last: GroupReduction = { round: 0 };
 
   constructor(context: GroupContext) {
@@ -63,7 +63,7 @@ export class Reductions {
 
   /** On rank 0. Null tells the others to reduce the values themselves. */
   publish(round: number, value: Carried | null): void {
-    // The last member to be done has not removed that result if it had reduced the values itself.
+    // The previous result's file is still there if its last reader reduced the values itself.
     if (this.last.value !== undefined) void this.context.store.release(this.last.value);
     this.last = value === null ? { round } : { round, value };
     this.published.notifyAll();

@@ -135,7 +135,7 @@ export class Rosters {
     return groupFailure('view', `${what}: ${change}, and ${now}${remedy && `; ${remedy}`}`);
   }
 
-  /** Like `viewFailure`, for one member. `how` continues its name. */
+  /** Like `viewFailure`, for one member. `how` follows the member's name in the message, as in "is gone". */
   lossFailure(
     what: string,
     ranks: { roster: Roster; isFixed: boolean },

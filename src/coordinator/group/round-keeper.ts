@@ -38,7 +38,7 @@ interface Survivor {
 export interface Regrouping {
   /** By rank. */
   readonly survivors: readonly Survivor[];
-  /** The group before, as root's program knew it. A member that has completed nothing takes this one. */
+  /** The members before the recovery, as root's program knew them. A member without a completed round uses these. */
   readonly former: Pick<Roster, 'ids' | 'hosts'>;
 }
 
@@ -99,7 +99,7 @@ export class RoundKeeper {
   private readonly recoveries = new Map<string, Recover>();
   /** The newest request of each member. Its older ones, which may still be held, count no more. */
   private readonly serials = new Map<string, number>();
-  /** Those that a member with a failed round had expected from its start. They are no newcomers. */
+  /** The members that were in the first view of a member whose round has failed. They do not count as newcomers. */
   private readonly expected = new Set<string>();
   private roster: Roster;
   private last: Outcome | null = null;
@@ -130,7 +130,7 @@ export class RoundKeeper {
     this.changed.notifyAll();
   }
 
-  /** Holds the call until there is something to say. */
+  /** Holds the call until its reply is decided, a newer request of the member replaces it, or `signal` aborts. */
   async answer(request: GroupRequest, from: string, signal: AbortSignal): Promise<GroupReply> {
     const { rosters } = this.context;
     if (request.type === 'recovering') {
@@ -227,7 +227,7 @@ export class RoundKeeper {
     return null;
   }
 
-  /** Tells the members that have not begun to recover who has, because they may wait for its messages. */
+  /** Sends the list of recovering members to all others, which may be waiting for a message from one of them. */
   private async noticeSoon(): Promise<void> {
     if (this.isNoticeDue) return;
     this.isNoticeDue = true;

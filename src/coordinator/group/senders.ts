@@ -14,7 +14,7 @@ import { nameIn, type Roster } from './rosters.ts';
 
 /** The messages for which a receive or a probe asks. */
 export interface Wanted {
-  /** The ranks that the program means. */
+  /** The members to which the program's ranks refer. */
   readonly roster: Roster;
   /** Whether these are the ranks of a communicator. */
   readonly isFixed: boolean;
@@ -22,7 +22,7 @@ export interface Wanted {
   readonly tag: number | undefined;
 }
 
-/** Makes the error only when it is thrown, because a failure with `view` tells the program new ranks. */
+/** Creates the error lazily, because creating a failure with the reason `view` switches the program to new ranks. */
 export type Failure = () => Error;
 
 const NEW_COMMUNICATOR = 'a new communicator has the current members';

@@ -95,7 +95,7 @@ export class StateFile {
     this.running = this.run(view);
   }
 
-  /** Keeps the state as it is. What a program's end does to its operations says nothing of the program. */
+  /** Stops the updates, so that the file shows the program's last waits and not their cancellation at its end. */
   freeze(): void {
     this.closed.abort('closed');
   }

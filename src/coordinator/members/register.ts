@@ -86,7 +86,7 @@ export class OwnRegister {
   private sequence = 0;
   private flushScheduled = false;
   private closed = false;
-  /** By the endpoint whose mail each announces. */
+  /** The key is the endpoint whose mail the announcer lists. */
   private readonly announcers = new Map<string, CallAnnouncer>();
   private silenceListener: SilenceListener | null = null;
   private readonly line: Buffer;

@@ -28,11 +28,11 @@ import type { PeerRegister } from './peers.ts';
 import { prefetchRegisters } from './parallel-reads.ts';
 import { hasEnded } from './rules/register.ts';
 
-/** Candidates that arrive within this time are admitted together, and so do members leave [P-192]. */
+/** Candidates that arrive within this time share one view change, and so do members that leave [P-192]. */
 const BATCH_MS = 250;
 /** Candidates that have passed wait at most this long for the probations of others [P-192]. */
 const PROBATIONS_MS_MAX = 5_000;
-/** In a large view, an urgent change waits at most this fraction of the TTL for them. */
+/** In a large view, an urgent change waits at most this fraction of the TTL for running probations. */
 const PROBATIONS_SHARE = 1 / 3;
 /**
  * Each view costs a proof. After a change, further joins and leaves therefore wait this many times

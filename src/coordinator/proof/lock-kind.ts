@@ -94,7 +94,7 @@ const observationFor = async (
   return probed;
 };
 
-/** What differs between the proofs of the kinds. */
+/** The inputs of a proof that depend on which kind of lock is tried. */
 export interface Attempt {
   readonly lock: LockKind;
   readonly observation: LocalObservation;

@@ -13,12 +13,12 @@ import { rankOfEndpoint } from './folders.ts';
 import { bellOfPairs, calledEndpoints, PAIRS_MAX, type Pair } from './rules/callers.ts';
 
 const LISTED_MS = 2_000;
-/** It sorts before the endpoints of mail, so the list gets its room first. */
+/** This name sorts before all mail endpoints, so the list gets its space in the frame first. */
 const ANNOUNCER = 'who-calls';
 
 interface Entry {
   readonly pair: Pair;
-  /** The call is for the endpoint of a rank, whose master may read no pairs. */
+  /** The call is addressed to a rank and not to a member's id. That rank's master may not read root's list. */
   readonly isForRank: boolean;
 }
 
@@ -39,7 +39,7 @@ export class CallerList {
     own.setCallAnnouncer((roomBytes) => this.encode(roomBytes), ANNOUNCER);
   }
 
-  /** The callers that no pair names. All members read their registers. */
+  /** Callers missing from root's list, because it is full or they call a rank. All members poll their registers. */
   get unpaired(): number[] {
     const paired = new Set(this.paired);
     const others = [...this.listed.values()].filter(({ pair }) => !paired.has(pair));

@@ -80,7 +80,7 @@ export interface FolderListing {
 }
 
 export class MailFolders {
-  /** The removals that are under way, by path. A new file of that name waits for its own. */
+  /** The removals in progress, by path. A write waits for the removal of the same path. */
   private readonly removals = new SerialQueue();
   readonly endpoint: string;
   private readonly epoch: string;

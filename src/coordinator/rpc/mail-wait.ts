@@ -17,7 +17,7 @@ const POLL_MS_MIN = 1;
 /** The number of exchanges whose durations predict the next one. */
 const EXCHANGES_KEPT = 4;
 
-/** The registers whose writes this host notifies, and which therefore need no quick polls. */
+/** The registers for which this host gets change notifications, and which therefore need no quick polls. */
 export interface NotifiedRegisters {
   readonly coversAll: () => boolean;
   /** Whether a notified write has not been read yet. */

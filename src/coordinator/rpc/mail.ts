@@ -298,7 +298,7 @@ export class RegisterMail implements ReplierMail {
     // Only a rank's mailbox can have the files of an earlier process.
     if (!(mail?.hasFile ?? !this.isOfMember)) return;
     const removed = this.folders.remove(to, kind, name);
-    // The next reply of the slot would wait for it, and miss the frame that announces the others.
+    // The removal is not awaited, or the slot's next reply would miss the frame that announces the other replies.
     if (this.isOfMember && kind === 'reply') removed.catch(ignoreFailure);
     else await removed;
   }

@@ -65,7 +65,7 @@ export class Partners {
     this.enter(peers);
   }
 
-  /** Call this before a frame names the next view, in which the ranks of the callers mean others. */
+  /** Call this before writing a frame of the next view, in which the listed ranks would refer to other members. */
   endView(): void {
     this.callers?.close();
   }

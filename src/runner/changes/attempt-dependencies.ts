@@ -37,7 +37,7 @@ export interface RecorderContext {
   readonly warn?: (text: string) => void;
 }
 
-/** Call this when the command has ended. With `mayWait`, it may share a later look with others. */
+/** Call this when the command has ended. With `mayWait`, it may wait to share one check with other attempts. */
 export type DependenciesAtEnd = (
   mayWait: boolean,
   hasFailed?: boolean,
@@ -50,7 +50,7 @@ export class DependencyRecorder {
   private readonly context: RecorderContext;
   private readonly dependencies: DependenciesContext;
   private lookedAtMs = -Infinity;
-  /** The commands that have ended since the last look. */
+  /** The attempts that have ended since the last check of the programs, and wait for the next one. */
   private waiting: ((looked: Promise<void>) => void)[] = [];
   private isLookDue = false;
   private readonly marked: Partial<Record<Need, Promise<void>>> = {};

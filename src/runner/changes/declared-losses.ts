@@ -31,15 +31,15 @@ interface Judged {
   readonly visit: Visit;
   readonly declaredBy: (result: AttemptResult, item: string) => DeclaredPath[];
   readonly faultOf: FaultOfMade;
-  /** False if no run has had both the declarations and input options. */
+  /** Whether the templates can be expanded, which needs a run that had both `--makes` and input options. */
   readonly isExpandable: boolean;
-  /** The record of the first round after this one that declares the template, as a path of this host. */
+  /** The path on this host of the record of the first later revision that declares `template`. */
   readonly declarationAfter: (round: number, template: string) => string;
 }
 
 class Judge {
   private readonly job: Judged;
-  /** When the last attempt with each path began. Only an attempt without a record needs it. */
+  /** For each path, when its last attempt began. This is read only for attempts that have not recorded the path. */
   private starts: Promise<Map<string, number>> | undefined;
 
   constructor(job: Judged) {
@@ -61,7 +61,7 @@ class Judge {
     const paths = declaredBy(result, item)
       .filter((each) => each.template === template && each.kind === 'own')
       .map(({ path }) => path);
-    // A recorded path may be spelled otherwise from where the user stands now.
+    // The attempt may have recorded the path relative to another working directory than the current one.
     for (const name of new Set(paths)) {
       if (name === made?.name || (await faultOf({ ...made, name })) !== null) continue;
       if (made !== undefined) return null;

@@ -42,7 +42,7 @@ export interface OwnersContext {
   readonly readStates: () => Promise<readonly ShardState[]>;
 }
 
-/** Another content of a file, or the same values with another `--with`. */
+/** Whether both are versions of one input: two contents of a file, or equal values with another `--with`. */
 const isSameInput = (one: Identity, other: Identity): boolean =>
   one.origin !== undefined && other.origin !== undefined
     ? one.origin === other.origin
@@ -64,11 +64,11 @@ const mayBeSameRow = (one: Identity, other: Identity): boolean => {
 export class DeclaredOwners {
   private readonly context: OwnersContext;
   private readonly declaredBy: ReturnType<typeof declaredByAttempts>;
-  /** By absolute path: the done attempt that has had it last. */
+  /** For each absolute path, the last successful attempt that declared it. */
   private readonly owners = new Map<string, Owner>();
   /** For each directory above such a path, one attempt that has written below it. */
   private readonly above = new Map<string, Owner>();
-  /** By absolute path: the attempt that has had it last, whatever has become of its item. */
+  /** For each absolute path, the last attempt that declared it, whatever has become of its item. */
   private readonly lastAttempts = new Map<string, EarlierAttempt>();
   private states: readonly ShardState[] = [];
   /** For each shard, the last transaction that was read. */
@@ -202,7 +202,7 @@ export class DeclaredOwners {
     }
   }
 
-  /** The paths that today's line declares for an attempt that ran the same command without `--makes`. */
+  /** The paths that the current `--makes` declares for an attempt that ran the same command without that option. */
   private undeclared(
     item: string,
     result: AttemptResult,

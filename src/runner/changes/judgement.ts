@@ -16,14 +16,14 @@ import { withDeclaredLosses } from './declared-losses.ts';
 
 type Ports = Parameters<typeof visitEndings>[0];
 
-/** Where results may be lost. */
+/** The inputs of the search for lost results. */
 export interface LossSearch extends Pick<Comparison, 'until'> {
   readonly epoch: string;
-  /** All rounds of the job. The last one is today's line. */
+  /** All revisions of the job. The last one describes the current command line. */
   readonly rounds: readonly RoundRequest[];
-  /** Without it, no stored result is lost. */
+  /** If this is undefined, stored results are not checked for losses. */
   readonly store: Pick<StorePort, 'findLosses'> | undefined;
-  /** Without it, no declared path is lost. */
+  /** If this is undefined, declared paths are not checked for losses. */
   readonly faultOfMade: FaultOfMade | undefined;
 }
 

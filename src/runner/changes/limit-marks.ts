@@ -58,7 +58,7 @@ export const markLimits = async (
   await directory.makeDirectory(layout.limitsMark(epoch, `${ms}.${text}`));
 };
 
-/** Null if the job has never had other limits. Without `today`, those of the last run count. */
+/** The current limits and their start, or null if they have never changed. `today` defaults to the last run's. */
 export const changedLimits = async (
   { directory }: Pick<Ports, 'directory'>,
   epoch: string,

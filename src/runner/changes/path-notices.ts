@@ -18,7 +18,7 @@ import { parentOf } from '../../base/strings/paths.ts';
 import { fewNames } from '../../base/strings/words.ts';
 import type { JobPaths } from './rules/job-paths.ts';
 
-/** The number of items all of whose paths are looked at. Of the others, only redirections are. */
+/** All paths are examined for this many items. For further items, only the targets of redirections are. */
 const ITEMS_EXAMINED = 10;
 
 /** `view` is the first view of the run, or null for a dry run. */
@@ -32,7 +32,7 @@ export const timeMarksOf = (
   run: view === null ? null : directory.hostPath(layout.view(view)),
 });
 
-/** What the line names for its first items. */
+/** The paths that the command line names for its first items. */
 export interface Sample {
   readonly paths: readonly FoundPath[];
   readonly targets: readonly Target[];
@@ -99,7 +99,7 @@ export const examinePaths = async (
 };
 
 export const changedOutputText = (names: readonly string[]): string | null => {
-  // The directory of a file that is named says nothing more.
+  // A directory is left out if the notice already names a file in it.
   const folders = new Set(names.map(parentOf));
   const shown = [...new Set(names)].filter((name) => !folders.has(name)).toSorted(compareNames);
   if (shown.length === 0) return null;

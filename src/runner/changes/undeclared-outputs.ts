@@ -36,7 +36,7 @@ const isWritten = ({ during, place }: ComparedPath): boolean =>
 
 /** Looks at the paths that attempts have written. */
 export class WrittenPaths {
-  /** Those that have changed since the last attempt of the job. */
+  /** The written paths that have changed since the last attempt of the job. */
   readonly changed: string[] = [];
   private readonly outputs: OutputChanges;
   private readonly created = new Set<string>();
@@ -46,7 +46,7 @@ export class WrittenPaths {
     this.outputs = outputs;
   }
 
-  /** Takes every attempt of the job. */
+  /** Call this for every attempt of the job. */
   readonly note = async (
     { ending: { item, token } }: FoundEnding,
     paths: readonly ComparedPath[],
@@ -104,7 +104,7 @@ const unselectedIn = (states: readonly ShardState[]): Set<string> => {
 
 const identityOf = ({ origin, name }: AttemptResult): string | undefined => origin ?? name;
 
-/** Names the kept results that another content of their input has followed. Null if there is none. */
+/** A notice about kept results whose input has since run with another content. Null if there are none. */
 export const restoredText = async (
   ports: Ports,
   states: readonly ShardState[],

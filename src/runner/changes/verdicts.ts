@@ -105,7 +105,7 @@ export const visitEndings = async (
     });
 };
 
-/** Leaves out the attempts about which the rule has nothing to say. */
+/** Leaves out the attempts that have neither an edited nor a doubted path. */
 function* verdictsOn(
   paths: JobPaths,
   open: ReadonlyMap<string, ComparedAttempt>,
@@ -132,7 +132,7 @@ const dropsDeclaration = (rounds: readonly RoundRequest[]): boolean =>
     .flatMap(({ declared }) => declared?.makes ?? [])
     .some((template) => rounds.at(-1)?.declared?.makes.includes(template) !== true);
 
-/** The paths that an attempt has made under a declaration of which today's line has no part. */
+/** The paths that an attempt has made under a `--makes` which the current command line no longer covers. */
 const noLongerDeclared = (
   { made = [] }: AttemptResult,
   declared: readonly string[],
@@ -182,7 +182,7 @@ const withLastSetup = async (
 
 export interface ComparedResults {
   readonly paths: JobPaths;
-  /** Has only the items for which the round alone would decide wrongly, or say too little. */
+  /** Has only the items whose state does not follow from their revision alone. */
   readonly verdicts: Map<string, Verdict>;
 }
 
@@ -202,7 +202,7 @@ export const readVerdicts = async (
     return compared;
   let { programs = last.programs } = now;
   const isRebuilt = editedPrograms(last.programs, programs).length > 0;
-  // A stored round may have the programs of a quick setup, which its attempts then lack.
+  // A revision that was stored after a quick `--setup` lists the setup's programs, and its attempts do not.
   const isCovered = programs.every(({ name }) => last.programs.some((each) => each.name === name));
   if (!isRebuilt && isCovered && !dropsDeclaration(rounds) && !(await isMarked(ports, first.epoch)))
     return compared;

@@ -150,8 +150,8 @@ export const takeInventory = async (
       attempt,
       `the names in {out} exceed ${RESULT_NAMES_BYTES_MAX} bytes`,
     );
-  // A write through a memory map changes a file's times only if the page is clean, so the sync comes
-  // before the hash. The seal meets its errors again.
+  // A write through a memory map changes a file's times only if the page is clean, so the sync comes before
+  // the hash. Errors of the sync are reported later, when the stage is sealed.
   const regular = entries.filter(({ kind }) => kind === 'file');
   await attempt.hashed.sync(regular.map((entry) => pathOfFile(out, nameOf(entry))));
   const kept: OutputFile[] = [];

@@ -51,7 +51,7 @@ export class Adoption {
     return this.#add(itemsOf(inputs));
   }
 
-  /** For the files of this master's own entry. */
+  /** Adds the files of this master's own log entry as items, now or with a later flush. */
   addOrDefer(inputs: readonly KeptInput[]): Promise<void> {
     if (this.#isUrgent) return this.addAll(inputs);
     const { ledger } = this.#context;

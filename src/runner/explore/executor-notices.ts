@@ -2,7 +2,7 @@
 import type { CommandResult } from '../../base/ports/workers.ts';
 import { printable } from '../../base/strings/words.ts';
 
-/** The first input stands for the others, so a master gives each warning once. */
+/** A master gives each warning once, and names the first affected input as an example. */
 export class ExecutorNotices {
   private readonly warn: (text: string) => void;
   private readonly said = new Set<string>();
@@ -24,7 +24,7 @@ export class ExecutorNotices {
     );
   }
 
-  /** For an input that the coverage build runs well. */
+  /** Records that the executor has crashed on an input that the coverage build runs without a crash. */
   noteCrash(name: string, { signal, exitStatus }: CommandResult): void {
     this.crashes += 1;
     this.warnOnce(

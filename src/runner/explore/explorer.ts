@@ -66,7 +66,7 @@ type Remeasured = 'again' | 'former-finding';
 
 const batchOf = ({ item, token }: Pick<Lease, 'item' | 'token'>): string => `${item}-${token}`;
 
-/** The finding that the executor's own end makes of its input. */
+/** The finding to record for an input on which the executor itself has crashed. */
 const crashOf = (
   { exceededMemory, signal }: CommandResult,
   hasCrashed: boolean,

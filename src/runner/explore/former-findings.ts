@@ -16,9 +16,10 @@ interface Run {
 }
 
 /**
- * With `isNewBuild` all, also those that were fixed: only a sanitizer build may see that they return.
- * Otherwise those that an earlier release has left without a bug, and the crashes on which this build
- * has given no answer so far. The inputs of a coarse bug get one more examination.
+ * Chooses the findings to run again. With `isNewBuild` these are all, including fixed ones, whose return
+ * only a sanitizer build may detect. Otherwise they are those that an earlier release has left without a
+ * bug, and the crashes that this build has not examined yet. The inputs of a coarse bug are examined once
+ * more.
  */
 export const formerFindings = async (
   entries: AsyncIterable<CoverageEntry>,

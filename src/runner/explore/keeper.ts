@@ -67,7 +67,7 @@ const pathsOf = (candidates: readonly LocalCandidate[]): Map<string, string> => 
 };
 
 export class Keeper {
-  /** What no entry counts yet. */
+  /** The discarded files that no log entry has counted yet. */
   readonly discards = new Discards();
   writtenAtMs: number;
   readonly adoption: Adoption;

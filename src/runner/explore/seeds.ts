@@ -30,7 +30,7 @@ import { inputOf } from '../../base/records/items/item-input.ts';
 import type { KeeperContext, LocalCandidate } from './keeper.ts';
 import { RANKS } from './rules/judge.ts';
 
-/** Until then, batches follow each other, so that the smallest of equal seeds is the one kept. */
+/** For this long, batches run one at a time, so that the smallest of equivalent seeds is the one kept. */
 const IN_ORDER_MS = 10_000;
 /** How long the workers wait for a listing or a report while no master has a seed to measure. */
 const IDLE_MS_MAX = 60_000;
@@ -117,7 +117,7 @@ export class Seeds {
     const { clock, workers, isListed } = this.#context;
     const waitedMs = clock.now() - (this.#waitingSinceMs ??= clock.now());
     const isInOrder = waitedMs < IN_ORDER_MS;
-    // The shards get a listing one after another, so a smaller seed may still be missing.
+    // The inputs reach the shards one after another, so a smaller seed may be missing until all are listed.
     if (this.holdsClaims && isInOrder && this.#isRoot && !isListed()) return null;
     const room = this.holdsClaims && !isInOrder ? Math.max(1, workers) : 1;
     const started: Promise<void>[] = [];

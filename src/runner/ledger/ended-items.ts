@@ -9,7 +9,7 @@ import type { ShardState } from './rules/ledger.ts';
 
 /** By default, the search covers all transactions that the shard's state has. */
 interface EndedQuery extends Partial<EndingsQuery> {
-  /** Is asked before the item's state is decoded, which costs more. */
+  /** Filters the endings before the item's state is decoded, which is expensive. */
   readonly isWanted?: (ending: Ending) => boolean;
 }
 

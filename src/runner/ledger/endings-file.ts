@@ -13,7 +13,7 @@ const PART_BYTES = 64 * 1024;
 const [LIST, NEXT, END] = ['"endings":[', ',{"item":"', '],"digest":"'];
 const BETWEEN = /,(?=\{"item":")/;
 
-/** A part with a reason is the last. `isWanted` is asked about the JSON of one or several endings. */
+/** Yields the endings in parts, and stops after a damaged one. `isWanted` gets the JSON of one or more endings. */
 export function* partsOfEndings(
   bytes: Buffer,
   isWanted?: (json: string) => boolean,

@@ -33,7 +33,7 @@ import type { RerunRule } from '../ledger/rules/selection.ts';
 import { readNumbersInto } from '../ledger/selection/earlier-numbers.ts';
 
 const LISTING_POLL_MS = 250;
-/** A watched directory is never listed to its end. */
+/** Bounds the wait for all inputs to be listed, because the listing of a watched directory never ends. */
 const LISTING_PATIENCE_MS = 600_000;
 
 /** What root knows of a run once all inputs are listed. */
@@ -46,17 +46,17 @@ export interface Listed {
 export class Changes {
   /** With `--rerun changed`, filled before any input is selected. */
   private readonly verdicts = new Map<string, Verdict>();
-  /** Likewise, in a rerun whose commands use `{#}`. */
+  /** The `{#}` of each done item. Filled before any input is selected, in a rerun whose commands use it. */
   private numbers: Map<string, number> | undefined;
   private readonly firstMembership: Membership;
   private readonly fatal: (error: unknown) => void;
   private readonly round: () => JobRound;
-  /** How far each shard went before this master began to work. */
+  /** The last transaction of each shard before this master began to work. */
   private until: readonly number[] = [];
   private ledger: Ledger | null = null;
   private afterSetup: readonly Program[] | undefined;
   private reloaded: Promise<void> | undefined;
-  /** That of the results of earlier runs, once they have been read. */
+  /** Which results of earlier runs are outdated or lost. Null until they have been read. */
   private earlier: Judgement | null = null;
   private owners: DeclaredOwners | undefined;
   /** Null with `--makes`, and until the results of earlier runs have been read. */
@@ -229,7 +229,7 @@ export class Changes {
     if (text !== null) ports.log.warn(DESPITE_QUIET, withLostRemedy(text));
   }
 
-  /** Names the paths for which the kept results do not vouch. `reportDoubts` names the large directories. */
+  /** Names the paths that were not compared for the kept results. `reportDoubts` names the large directories. */
   private async reportNotCompared(
     ledger: Ledger,
     { first, hasNothingToDo }: Listed,

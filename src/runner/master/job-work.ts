@@ -54,7 +54,7 @@ type Run = JobRound & { readonly selection: number };
 interface OpenJob extends Explorers {
   readonly ledger: Ledger;
   readonly work: Work;
-  /** A later view may bring another one. */
+  /** A later view may replace the run. */
   run: Run;
   /** Null unless the pool can run maps. */
   readonly mapCalls: MapCalls | null;
@@ -63,7 +63,7 @@ interface OpenJob extends Explorers {
 interface Explorers {
   /** Null unless the job explores. */
   readonly explorer: Explorer | null;
-  /** Null unless it does so beside AFL++. */
+  /** Null unless the job explores together with AFL++. */
   readonly hybrid: HybridPort | null;
 }
 

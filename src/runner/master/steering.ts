@@ -26,7 +26,7 @@ import { withRetry } from '../../base/async/retry-policy.ts';
 import { FOR_PEOPLE } from '../../base/ports/log.ts';
 import type { MasterLifecycle } from '../../coordinator/lifecycle/lifecycle.ts';
 
-/** The least interval between listings of the log, and that while a command is ringing. */
+/** The least interval between listings of the log: usually, and while a command waits for an answer. */
 const LISTING_MS = { usual: 1_000, called: 200 };
 /** Root counts as silent after this many heartbeats, as it does for listings of the views. */
 const MISSED_BEATS = 2;
@@ -61,7 +61,7 @@ export class Steering {
   private newsAtMs = Number.NEGATIVE_INFINITY;
   private reading: Promise<void> | null = null;
   private applying: Promise<void> | null = null;
-  /** The reads after a stall that have not returned. */
+  /** The number of reads of the log that began after a stall of this master, and are still running. */
   private stalls = 0;
   /** This master takes no work until it has followed the requests on items up to here. */
   private required = 0;
@@ -159,7 +159,7 @@ export class Steering {
     });
   }
 
-  /** Called on each iteration of the loops of a view. `isCalled`: a command has just rung. */
+  /** Called on each iteration of the loops of a view. `isCalled`: a command has just created a wake-up file. */
   poll(isCalled = false): void {
     const { ports } = this.membership;
     this.checkStall();

@@ -172,7 +172,7 @@ export class AttemptOutcome {
     return this.fail(lease, outcome.changed, { final: false, result });
   }
 
-  /** One item stands for the others, which most likely have the same cause. */
+  /** Warns only for the first item, because the others most likely have the same cause. */
   warnOnce(subject: 'overrun' | 'leftover' | 'replaced', text: string | undefined): void {
     if (text === undefined || this.warned.has(subject)) return;
     this.warned.add(subject);
@@ -339,7 +339,7 @@ export class AttemptOutcome {
     return failure.final ? NO_RETRY : retryOf(lease, failure, this.context.options);
   }
 
-  /** Whether the item fails for good with this result, which `failureOf` has refused. */
+  /** Whether this failed attempt makes the item fail permanently. */
   isLastAttempt(lease: Lease, result: CommandResult): boolean {
     const cause = causeOf(result, this.context.options);
     return lease.attempts >= this.retryAfter(lease, { final: false, result, cause }).limit;

@@ -131,7 +131,7 @@ export const failureOf = (
   return signal === null ? `exit status ${status}` : `ended by signal ${signal}`;
 };
 
-/** For a result that `failureOf` has refused. Null if the command is not to blame. */
+/** The cause of a result that `failureOf` counts as a failure. Null if the command is not to blame. */
 export const causeOf = (
   result: CommandResult,
   options: Pick<TaskOptions, 'feedback' | 'explore'>,

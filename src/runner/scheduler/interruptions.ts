@@ -7,9 +7,9 @@ import type { Lease } from '../../base/records/items/item.ts';
 import { plural } from '../../base/strings/words.ts';
 import type { WorkContext } from './context.ts';
 
-/** An attempt had the whole time if it began within this share of it after the first command. */
+/** An attempt counts as having had the whole time limit if it began within this fraction of it after the first. */
 const AFTER_FIRST_MAX = 0.1;
-/** A master that waited for work for more than this share of its time gave no attempt all of it. */
+/** If a master waited for work for more than this fraction of its time limit, no attempt had the whole limit. */
 const AFTER_READY_MAX = 0.5;
 
 /** A signal from outside after this share of the time limit announces the end of the allocation. */

@@ -31,7 +31,7 @@ export interface PrefetchContext {
   readonly workers: number;
   readonly asksServer: () => boolean;
   readonly isDisabled: boolean;
-  /** A lease that is lost or cancelled costs its item's retained result. */
+  /** In a rerun, an item loses its retained result if its lease is lost or cancelled. */
   readonly isRerun?: boolean;
   /** The number of masters in the view. */
   readonly masters: () => number;

@@ -88,7 +88,7 @@ export class RewrittenInputs {
       ranAtWallMs: -Infinity,
     };
     this.update(series);
-    // Among many files a change is found late, and then only its own time tells.
+    // With many files a change is detected late, so the file's modification time is checked too.
     const mayBeOwn =
       this.context.clock.now() - series.ranAtMs < JUST_AFTER_MS ||
       Number(watchedNs) / 1e6 <= series.ranAtWallMs;

@@ -7,7 +7,7 @@ import type { StartTurns, WorkerPool } from '../../base/ports/workers.ts';
 
 /** Only commands that are quicker than this wait at a worker. */
 const QUICK_COMMAND_MS = 25;
-/** Their expected duration at one worker. Master and worker wake each other once or twice in it. */
+/** The expected duration of one worker's queue. Master and worker wake each other once or twice in that time. */
 const WORKER_QUEUE_MS = 100;
 const SLOTS_MAX = 16;
 

@@ -100,7 +100,7 @@ export const readAddition = async (
 export interface AdditionsRun {
   readonly epoch: string;
   readonly selection: number;
-  /** Stands for the input options of a selection that has not begun. */
+  /** The digest of the input options, for a selection that has not begun and so has not stored it. */
   readonly inputOptions?: string | undefined;
 }
 

@@ -44,7 +44,7 @@ export class RequestFollower {
       : stopFor(this.end.state, { position, memberSince, submission });
   }
 
-  /** Called for each incarnation. The first call fixes the position behind which stops bind. */
+  /** Called for each incarnation. Stops that are stored after the first call apply to this master. */
   async begin(ports: LogPorts): Promise<void> {
     await ports.directory.makeDirectory(layout.requests);
     const position = await listedPosition(ports.directory);

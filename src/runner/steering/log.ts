@@ -60,8 +60,8 @@ export const readRequest = async (ports: LogPorts, position: number): Promise<St
 };
 
 /**
- * Null if the entry stays away for longer than a file may be late. A user has then moved a damaged
- * one away, as its message advises.
+ * Null if the entry is still missing after the visibility timeout. A user has then removed a damaged one,
+ * as its error message advises.
  */
 const readUnlessMoved = async (
   ports: LogPorts,
@@ -127,7 +127,7 @@ export const itemRequests = async (
 
 export interface Entry {
   readonly request: SteeringRequest;
-  /** What the writer knows in addition. */
+  /** Fields of the state that the writer sets in addition to those that follow from the request. */
   readonly facts?: Partial<RequestState>;
 }
 

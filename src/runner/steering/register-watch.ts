@@ -50,7 +50,7 @@ export type Liveness = 'unknown' | 'alive' | 'silent' | 'lost' | 'ended';
 
 interface WatchOptions {
   readonly beatMs: number;
-  /** A display spares itself the read of the master's TTL, and so never sees `lost`. */
+  /** A display omits this to save reading the master's TTL, and so never sees `lost`. */
   readonly ttlMs?: number;
   /** False if a listing lacks the register, whose name a client would then cache as missing. */
   readonly isListed?: boolean;

@@ -18,7 +18,7 @@ export type Program = Iteration['program'];
 export type State = Iteration['state'];
 
 export interface ListedFiles {
-  /** Those of the records, the highest first. */
+  /** The numbers of the stored records, the highest first. */
   readonly numbers: readonly number[];
   readonly values: readonly string[];
 }

@@ -18,7 +18,7 @@ import { layout } from '../../../base/records/layout.ts';
 import type { Identity } from './identity.ts';
 import { keyOf, listIterations, STATES_KEPT, type Iteration, type State } from './records.ts';
 
-/** More than the states, so that a listing which is some rounds old still leads to the newest record. */
+/** More records than states are kept, so that a listing which is some rounds old still leads to the newest. */
 const RECORDS_KEPT = 8;
 
 export type Stored = Pick<Iteration, 'state' | 'isLast' | 'members' | 'at' | 'used'>;

@@ -9,7 +9,7 @@
  */
 import { createHash } from 'node:crypto';
 
-/** The names that users know, in the order of their digits. */
+/** The options as users know them, in the order in which their parts appear in the digest. */
 const OPTIONS = [
   'the command',
   '--feedback',

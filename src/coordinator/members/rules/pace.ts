@@ -24,7 +24,7 @@ const WAIT_SHARE = 1 / 8;
  */
 export const BUSY_POLL_MS = 1_000;
 
-/** `isFree` is true if rereading a register needs no round trip to a server. */
+/** `isReadLocal` is true if rereading a register needs no round trip to a server. */
 export const paceFor = (memberTtlMs: number, isReadLocal: boolean): Pace => {
   if (isReadLocal) return { beatMs: HEARTBEAT_MS, pollMs: HEARTBEAT_MS };
   const beatMs = Math.max(HEARTBEAT_MS, Math.min(BEAT_MS_MAX, memberTtlMs * BEAT_SHARE));

@@ -37,7 +37,7 @@ export interface ProbationFacts {
   readonly clients: number;
   /** The kinds of lock that the probation may try. */
   readonly wish: LockOption;
-  /** The clients, this candidate's included, whose failure `mayBeRootsFault`. */
+  /** The number of clients, including this candidate's, that have failed in a way that `mayBeRootsFault` accepts. */
   readonly failedClients: number;
 }
 
@@ -47,7 +47,7 @@ const SHARED_PHASES: ReadonlySet<string> = new Set(['raced', 'excluded', 'reacqu
 const hostOf = ({ hosts }: ProbationFacts, rank: number): string =>
   hosts.get(rank)?.host || 'without a name';
 
-/** The likely cause by the mounts of `ranks` alone. */
+/** The likely cause of the failure, judged only from the mounts of `ranks`. */
 const suspicionBy = (
   { hosts }: ProbationFacts,
   ranks: readonly number[],
@@ -78,8 +78,8 @@ export const mayBeRootsFault = (facts: ProbationFacts, error: string): boolean =
   facts.clients === 1 && isGrantedTwice(error) && !isLocalByOption(facts, CANDIDATE);
 
 /**
- * Whom to suspect if the members have one client. Root stays at work in any case: where all mounts
- * keep their locks, every successor would fail in the same way.
+ * Which of the two mounts to suspect if all members are on one client. Root keeps working in any case: if
+ * every mount keeps its locks local, any successor would fail in the same way.
  */
 const suspectOfTwo = (facts: ProbationFacts, error: string): string => {
   const root = hostOf(facts, EXAMINER);

@@ -21,7 +21,7 @@ export interface WaitingMail {
   /** The size of the sealed text. */
   readonly bytes: number;
   readonly hasFile: boolean;
-  /** Its envelope keeps no room for later bells: a frame has carried it, or its file cannot be written. */
+  /** The envelope stays inline even if later mail lacks space: a frame has carried it, or its file is unwritable. */
   readonly staysInline?: boolean;
 }
 

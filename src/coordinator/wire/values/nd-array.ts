@@ -1,7 +1,7 @@
 /** The element types of numeric arrays, and the arrays that no typed array can express. */
 import { refuseUsage } from '../../../base/errors/errors.ts';
 
-/** The typed array that holds each element type, and its elements for one of that type. */
+/** For each element type: the typed array that stores it, and how many array entries one element takes. */
 const ELEMENTS = {
   int8: [Int8Array, 1],
   uint8: [Uint8Array, 1],

@@ -35,7 +35,7 @@ const nameOf = (value: unknown): string => {
   return `an instance of ${constructor?.name || 'a class'}`;
 };
 
-/** Names a place for a message, as in `value.sums[0]`. */
+/** Formats a path within a value for a message, as in `value.sums[0]`. */
 export const placeOf = (path: Readonly<Path>): string =>
   `value${path.map((key) => (typeof key === 'number' ? `[${key}]` : `.${key}`)).join('')}`;
 

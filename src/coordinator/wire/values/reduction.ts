@@ -49,7 +49,7 @@ export const reducerDigest = <T>(reducer: Reducer<T>): string =>
     .update(`javascript ${String(reducer)}`)
     .digest('hex');
 
-/** Null if the reducer throws, or asks for anything of its program. It may have changed the values. */
+/** Null if the reducer throws or uses a variable from outside itself. It may have modified `values` by then. */
 export const reduceInIsolation = <T>(
   values: readonly T[],
   reducer: Reducer<T>,

@@ -7,7 +7,7 @@ import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import type { ItemFiles } from '../channel.ts';
 import { damagedValue, pack, packParts, partsOf, sizeOf, unpack, Unpacker } from './pack.ts';
 
-/** A value as a line has it. `packed` takes the place of `json`. */
+/** A value as a protocol line carries it. If `packed` is present, `json` is ignored. */
 export interface LineValue {
   readonly json: unknown;
   readonly packed?: Packed | undefined;
@@ -21,11 +21,11 @@ export const INLINE_BYTES_MAX = 32 * 1024;
 const PART_BYTES = 4 * 1024 * 1024;
 /** More arrays are joined before they are written, because each costs a system call. */
 const CHUNKS_MAX = 64;
-/** The levels that a request puts around a value. */
+/** Stands for the JSON nesting that a request adds around a value, which counts towards the limit on depth. */
 const REQUEST_LEVELS = '[[[[';
 
 export class Transfer {
-  /** The beginning of the paths to write. The agent names it when the job is open. */
+  /** The path prefix of this client's value files. The agent supplies it when the job is open. */
   prefix = '';
   private readonly files: ItemFiles;
   /** The results of `copy`, which the program cannot change while they are written. */

@@ -1,4 +1,4 @@
-/** Says what the results of a job do not vouch for. */
+/** Builds the warnings about paths whose changes may have gone unnoticed in the results of a job. */
 import { DIRECTORY_NAMES_MAX } from '../../../base/records/limits.ts';
 import { fewNames } from '../../../base/strings/words.ts';
 import type { Doubts } from '../../ledger/rules/verdict.ts';

@@ -7,7 +7,7 @@ import { editedFor, type Verdicts } from '../../ledger/rules/verdict.ts';
 export type FinishedState =
   { readonly state: 'up-to-date' } | { readonly state: 'outdated'; readonly reason: string } | Loss;
 
-/** For each item whose attempt with this token today's limits would have ended otherwise: why. */
+/** The items whose last attempt would have ended differently under the current limits, with its token and why. */
 export type Misfits = ReadonlyMap<string, { readonly token: number; readonly reason: string }>;
 
 export interface FinishedFacts extends Pick<JobRound, 'changes'> {

@@ -17,12 +17,12 @@ export interface ComparedAttempt extends Verdict {
   readonly isSelected: boolean;
   readonly round: number;
   readonly differing: readonly ComparedPath[];
-  /** The other paths that the rule may have something to say about. */
+  /** The unchanged paths that `PathRule` must still classify. */
   readonly same: readonly ComparedPath[];
   readonly missing: readonly ComparedPath[];
 }
 
-/** The line alone decides about a path of these kinds, so no attempt has a record of it. */
+/** Paths of these kinds are classified from the command line alone, so attempts do not record them. */
 const OF_LINE: ReadonlySet<PathKind | null> = new Set([
   'input',
   'program',

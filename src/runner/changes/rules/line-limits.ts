@@ -1,4 +1,4 @@
-/** The rule that a result is judged by today's `--accept-exit`, `--timeout` and memory limit. */
+/** Checks finished attempts against the current `--accept-exit`, `--timeout` and memory limit. */
 import {
   accepts,
   type AcceptedEnds,
@@ -28,7 +28,7 @@ const NOUN_OF = { timeout: 'limit', memory: 'memory limit' };
 const limitOf = ({ resources = {} }: AttemptResult, name: LimitName): number | undefined =>
   name === 'timeout' ? resources.timeoutMs : resources.memoryBytes;
 
-/** The kernel's kill for a lack of memory has the same cause, but is no end at the item's own limit. */
+/** The item's own limit that ended the attempt. A kill by the kernel for lack of memory does not count. */
 const limitReachedBy = ({ result, reason }: Ended): LimitName | null => {
   if (result.timedOut === true) return 'timeout';
   const isOwn = reason === undefined || reason.startsWith('exceeded its memory');
@@ -57,7 +57,7 @@ const misfitOfDone = (result: AttemptResult, today: LineLimits, sinceMs: number)
   if (exitStatus !== null && !accepts(today.acceptExit, exitStatus))
     return `--accept-exit no longer takes its exit status ${exitStatus}`;
   const { timeout, memory } = today;
-  // A command may outlast its own limit by a moment, and may exceed its memory between two looks.
+  // A command may outlast its own limit by a moment, and may exceed its memory between two samples.
   if (timeout && durationMs > timeout && timeout < (limitOf(result, 'timeout') ?? Infinity))
     return `it took more than the limit of ${timeText(timeout)}`;
   if (memory && (usage?.peakMemoryBytes ?? 0) > memory && startedAt < sinceMs)
@@ -65,7 +65,7 @@ const misfitOfDone = (result: AttemptResult, today: LineLimits, sinceMs: number)
   return null;
 };
 
-/** Why today's line would have ended the item otherwise, or null. The job has had it since `sinceMs`. */
+/** Why the attempt would have ended differently under the current limits, or null. They apply since `sinceMs`. */
 export const misfitOf = (ended: Ended, today: LineLimits, sinceMs: number): string | null => {
   const { result, reason } = ended;
   const name = limitReachedBy(ended);

@@ -1,4 +1,4 @@
-/** What flockstep does with a path that a line names (docs/reference/identity.md), and its words for that. */
+/** The classes of the paths that a command line names (docs/reference/identity.md), and their descriptions. */
 import { fewNames } from '../../../base/strings/words.ts';
 
 const NOT_COMPARED = {
@@ -49,7 +49,7 @@ const REASONS = {
 export type Reason = keyof typeof REASONS;
 
 export interface ClassifiedPath {
-  /** That of a directory ends with a slash. */
+  /** The name of a directory ends with a slash. */
   readonly name: string;
   readonly reason: Reason;
 }
@@ -68,7 +68,7 @@ export const namesWith = (
 ): string[] => all.filter(({ reason }) => isWanted(reason)).map(({ name }) => name);
 
 interface Wording {
-  /** Chooses among the names. */
+  /** Formats a list of names for the message, and may leave some out. */
   readonly shown?: (names: readonly string[]) => string;
   /** The line has `--setup`, and results are kept without waiting for it. */
   readonly skipsSetup?: boolean;

@@ -26,7 +26,7 @@ export const withDeclared = (
 ): readonly ComparedPath[] =>
   paths.map((path) => {
     const { name, place, directory } = path;
-    // The digest of a directory that all items name cannot be made anew without a later declaration.
+    // The stored digest of a directory that all items name cannot be recomputed to exclude a path declared later.
     const isInDigest = (each: string): boolean =>
       place === undefined &&
       isAtOrBelow(each, absolute(name)) &&
@@ -83,7 +83,7 @@ export const isWithin = (paths: ReadonlySet<string>, name: string): boolean => {
  */
 export class PathRule {
   private readonly isUnfinished: () => boolean;
-  /** The paths that a command has created, and the places of those that have one. */
+  /** The names of the paths that a command has created. `createdPlaces` has the `place` keys of their records. */
   private readonly created = new Set<string>();
   private readonly createdPlaces = new Set<string>();
   /** The places of created paths that lie inside an item's directory. All below them is output too. */
@@ -92,7 +92,7 @@ export class PathRule {
   private readonly written = new Map<string, Set<string> | null>();
   /** The paths that all items name, and of which the last attempt of an item has a record. */
   private readonly common = new Set<string>();
-  /** The written paths that are still as the attempt which changed them has left them. */
+  /** The paths that a command has changed, and that nobody has changed since. */
   private readonly asLeft = new Set<string>();
   /** The places in which a done item has a file that stayed the same while its command ran. */
   private readonly placesLeftAlone = new Set<string>();

@@ -9,7 +9,7 @@ import { whyOutdated, type FinishedFacts } from './finished.ts';
 export interface Change extends CommandChange {
   readonly finished: number;
   readonly commands: number;
-  /** Present if today's limits are the change: what they mean for the first few items. */
+  /** Present if the limits have changed: for the first few items, why they would now end differently. */
   readonly misfits?: readonly string[];
 }
 

@@ -33,7 +33,7 @@ export type Group = Cause & Pick<BugState, 'kind'>;
 export type BugStates = ReadonlyMap<string, BugState>;
 type BugTotals = Pick<CoverageTotals, 'bugs' | 'fixedBugs' | 'unreproduced' | 'newestBug'>;
 
-/** The inputs that a bug keeps. They show its variants, and test its fix. */
+/** The most inputs that are kept for one bug. They show its variants, and test its fix. */
 const INPUTS_MAX = 100;
 /** A group without frames may hide many bugs. These are the limits of AFL++. */
 const FRAMELESS_INPUTS_MAX = { crash: 10_000, unreproduced: 10_000, hang: 512 };
@@ -55,7 +55,7 @@ export interface Sample {
   readonly line: number | undefined;
 }
 
-/** Another line may be another fault, which the fix of the first leaves open. */
+/** A crash on another source line may be a second fault, which a fix of the first would not cover. */
 export const needsSample = (bug: BugState, { bytes, line }: Sample): boolean =>
   bug.kept === 0 ||
   (bug.frames.length > 0 && bytes < bug.smallestBytes) ||
@@ -64,7 +64,7 @@ export const needsSample = (bug: BugState, { bytes, line }: Sample): boolean =>
 export const hasRoom = ({ kind, frames, kept }: BugState): boolean =>
   kept < (frames.length > 0 ? INPUTS_MAX : FRAMELESS_INPUTS_MAX[kind]);
 
-/** True if no input shows the bug, nor any bug as which its inputs have crashed since. */
+/** True if no input triggers the bug any more, nor any other bug to which its inputs have moved. */
 export const isFixed = (bug: BugState, all: BugStates): boolean => {
   const ids = new Set([bug.bug]);
   for (const id of ids) for (const next of all.get(id)?.movedTo ?? []) ids.add(next);
@@ -93,7 +93,7 @@ export class BugTable {
     return new Map([...this.#stored, ...this.changed]);
   }
 
-  /** The bug of a finding, which is new or as this build shows it. `former` held the same input. */
+  /** Finds or creates the bug of a finding. `former` is the bug to which the same input belonged before. */
   find(group: Group, bytes: number, former?: string): BugState {
     const known = this.#matchRecursion(group, former) ?? this.#match(group, former);
     if (known?.program === this.#program) return known;
@@ -158,7 +158,7 @@ export class BugTable {
     this.changed.set(bug.bug, { ...bug, smallestBytes, lines, kept: bug.kept + added });
   }
 
-  /** One input of the bug runs well now, or shows the bug `to`. */
+  /** Removes one input from the bug, because it no longer crashes or now triggers the bug `to`. */
   release(id: string, to?: string): void {
     const bug = this.get(id);
     if (bug === undefined) return;

@@ -165,7 +165,7 @@ class Draft {
     const { features, bytes } = candidate;
     const isMeasured = this.#map.program !== '' && features !== null && features.length > 0;
     if (isMeasured && features.every((feature) => this.#has(feature))) {
-      // Once it has run, only the log brings it to a later build.
+      // A seed that has been executed is measured with a later build only if the log lists it.
       if (candidate.isInput === true) this.#keep(candidate, { isRedundant: true });
       return;
     }
@@ -194,7 +194,7 @@ class Draft {
     this.#keepFinding(candidate, finding, bug.bug, {});
   }
 
-  /** Its content is known, so no child would ever lead to the code behind a fixed bug. */
+  /** Keeps an input that no longer crashes. Equal children are discarded, so no other would reach the fixed code. */
   #takeFixed(candidate: Candidate, bug: string | undefined): void {
     if (bug !== undefined) this.bugs.release(bug);
     const rank = this.#rankOf(candidate.features) ?? RANKS.nothing;

@@ -1,4 +1,4 @@
-/** Words the end of a run at `--plateau`. */
+/** Builds the message for a run that `--plateau` has ended. */
 import type { CoverageTotals } from '../../../base/records/exploration/entry.ts';
 import { timeText } from '../../../base/strings/error-text.ts';
 import { plural } from '../../../base/strings/words.ts';

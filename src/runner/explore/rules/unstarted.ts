@@ -19,8 +19,8 @@ export const withStartError = (result: CommandResult): CommandResult => {
 };
 
 /**
- * For an execution that has left no child. `listed` are the statuses that the user has named as
- * ordinary. The loader's message counts with any status, because a script may hide that.
+ * Whether an execution without children has failed to start. `listed` are the exit statuses that the user
+ * accepts. A message of the loader counts with any status, because a wrapper script may hide the status.
  */
 export const isUnstarted = (result: CommandResult, listed: readonly number[]): boolean => {
   const { exitStatus, timedOut } = result;
@@ -33,8 +33,8 @@ export const isUnstarted = (result: CommandResult, listed: readonly number[]): b
 const STATUS_OF_SIGILL = 132;
 
 /**
- * For an execution that has left no child, of an input that the coverage build runs well. SymCC
- * greets before the target's first instruction, so its greeting proves nothing here.
+ * Whether an execution without children has hit an instruction that this host lacks, given that the
+ * coverage build runs its input. SymCC's banner proves nothing here, because it precedes the target's code.
  */
 export const lacksInstruction = (result: CommandResult, listed: readonly number[]): boolean =>
   result.signal === 'SIGILL' ||

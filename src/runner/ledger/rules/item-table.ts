@@ -204,14 +204,14 @@ export class ItemTable {
     return inSelection(doneState(token, record, round), this.selectionOf(item));
   }
 
-  /** The `lastResult` of an item that retains it (retained.ts). A leased one may have started. */
+  /** The `lastResult` of an item that retains it (retained.ts). A leased item has none, as it may have started. */
   retainedResult(item: string): ItemState | undefined {
     const entry = this.hasReopened ? this.packed.find(item) : -1;
     const result = entry < 0 ? undefined : this.lastResult(item);
     return result !== undefined && this.packed.state(entry).retains === true ? result : undefined;
   }
 
-  /** Each item that has a `retainedResult`, with that. */
+  /** Yields each item that has a `retainedResult`, together with that result. */
   *retained(): Entries {
     for (const entry of this.hasReopened ? this.packed.where(FLAG.started) : []) {
       const item = this.packed.key(entry);

@@ -48,13 +48,13 @@ export const FLAG = {
   pending: 1,
   failed: 2,
   withdrawn: 4,
-  /** It has a `delay`. */
+  /** The item has a `delay`. */
   delayed: 8,
-  /** It was granted or cancelled at least once. */
+  /** The item was granted or cancelled at least once. */
   started: 16,
-  /** It has an identity, and is not adopted. */
+  /** The item has an identity, and is not adopted. */
   input: 32,
-  /** It is adopted, and has no parent. */
+  /** The item is adopted, and has no parent. */
   fromProgram: 64,
   cancelled: 128,
 } as const;
@@ -99,7 +99,7 @@ export class Pack {
   readonly view: DataView;
   /** The number of rows, including those that their items have left. */
   count = 0;
-  /** The number of rows that still have their item, which the table keeps. */
+  /** The number of rows that are still in use. `PackedTable` updates it. */
   used = 0;
   /** Every flag that any row has had, so that a search can skip the pack. */
   allFlags = 0;

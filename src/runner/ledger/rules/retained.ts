@@ -26,7 +26,7 @@ const keepsResult = (before: ItemState, operation: ItemOperation, after: ItemSta
   return operation.kind === 'miss' || (operation.kind === 'fail' && operation.result === undefined);
 };
 
-/** Completes the state `after` an operation by whether the item retains a result. */
+/** Returns `after` with `retains` set or cleared, depending on whether the earlier result survives the operation. */
 export const withRetention = (
   before: ItemState,
   operation: ItemOperation,

@@ -36,7 +36,7 @@ export interface Place {
 
 const GOLDEN_RATIO = (1 + Math.sqrt(5)) / 2;
 
-/** A fraction below 1. Those of any run of consecutive numbers lie about evenly apart. */
+/** Maps a number to a fraction below 1, such that consecutive numbers are spread about evenly. */
 export const spreadOf = (number: number): number => (number * GOLDEN_RATIO) % 1;
 
 /**

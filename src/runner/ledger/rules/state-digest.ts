@@ -12,7 +12,7 @@ import { MARK_BYTES } from './row-mark.ts';
 import { isSelected } from './selection.ts';
 
 export interface LedgerDigests {
-  /** The digest of the attempts that have made the done items done. */
+  /** The digest of the successful attempt of each done item. */
   readonly attempts: string;
   /** The digest of every item's state, and of whether the item is in the selection. */
   readonly items: string;

@@ -1,7 +1,7 @@
 /** What runner/changes tells the ledger about a finished item. */
 import type { ItemState } from '../../../base/records/items/item.ts';
 
-/** What a result does not vouch for. None of these causes a rerun. */
+/** The paths for which it is unknown whether a result is up to date. None of these causes a rerun. */
 export interface Doubts {
   /** The paths that have changed while a command ran. */
   readonly doubted: readonly string[];
@@ -11,7 +11,7 @@ export interface Doubts {
   readonly gone: readonly string[];
 }
 
-/** Whether the attempt with this token is outdated. Without a verdict, the attempt's round decides that. */
+/** Whether the attempt with this token is outdated. An attempt without one is judged by its revision alone. */
 export interface Verdict extends Partial<Doubts> {
   readonly token: number;
   /** The programs and files that differ now. Empty if the result is up to date. */
@@ -21,7 +21,7 @@ export interface Verdict extends Partial<Doubts> {
 /** The verdict on each item. */
 export type Verdicts = ReadonlyMap<string, Verdict>;
 
-/** What has changed since the item's last attempt. Undefined if that attempt has no verdict. */
+/** The programs and files edited since the item's last attempt. Undefined if only its revision is compared. */
 export const editedFor = (
   verdicts: Verdicts | undefined,
   item: string,

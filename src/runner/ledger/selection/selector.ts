@@ -75,7 +75,7 @@ export interface SelectorLedger {
 
 /** The most result records that are read in parallel. */
 const READS_AT_ONCE = 16;
-/** Fewer items take a few kilobytes one by one, which every release of the format understands. */
+/** Fewer items are selected one by one, which takes a few kilobytes and needs no capability `kept-items`. */
 export const KEPT_ITEMS_MIN = 100;
 
 export class Selector {
@@ -215,7 +215,7 @@ export class Selector {
     return Math.max(...this.states.map(({ applied }) => applied));
   }
 
-  /** Records that in these shards, which are then read to their ends. */
+  /** Records in these shards that the requests up to `position` are applied. This reads each shard to its end. */
   async markApplied(position: number, shards: Iterable<number>): Promise<void> {
     const request = { kind: 'applied', position } as const;
     await Promise.all([...new Set(shards)].map((shard) => this.ledger.submit(shard, request)));
@@ -331,7 +331,7 @@ export class Selector {
     );
   }
 
-  /** Skips the keys in `met`, and adds the others to it. */
+  /** Skips the keys in `visited`, and adds the others to it. */
   private async childrenOf(
     parents: readonly NewItem[],
     visited: Set<string>,

@@ -20,7 +20,7 @@ import { removeDeltas } from './deltas.ts';
 const KEPT_BYTES = 320;
 const PACKED_BYTES = 100;
 const DONE_BYTES = 56;
-/** Fewer items are read quickly as lines, which every release of the format understands. */
+/** Fewer items are stored as lines, which are read quickly enough and need no capability `packed-items`. */
 const PACKED_ITEMS_MIN = 16_384;
 /** No image is written after an import whose transactions are smaller than this fraction of an image. */
 const IMPORT_FRACTION_MIN = 0.1;

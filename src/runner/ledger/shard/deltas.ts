@@ -27,7 +27,7 @@ import {
 } from '../rules/snapshot.ts';
 import type { LedgerContext, ReaderContext } from '../types.ts';
 
-/** The last stretches of all shards together, which a reader replays in a few tenths of a second. */
+/** The bytes of transactions, over all shards, that no delta covers yet. Replaying them takes under a second. */
 const STRETCHES_BYTES = 2 * 1024 * 1024;
 /** With many shards, shorter stretches would make too many files. */
 const STRETCH_BYTES_MIN = 128 * 1024;

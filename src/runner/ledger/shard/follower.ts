@@ -50,7 +50,7 @@ export type ItemChange =
 export interface ShardPosition {
   /** The last transaction whose changes were reported. */
   readonly number: number;
-  /** Its digest. */
+  /** The digest of that transaction. */
   readonly last: string;
   readonly selection: number;
   /** Whether every ended item was in that selection. */
@@ -111,7 +111,7 @@ export class ShardFollower {
   readonly #reader: ShardReader;
   #isRecovered = false;
   #position: ShardPosition;
-  /** The state at the position of each item that a later transaction names. */
+  /** For each item that a transaction after the reported position names, its state at that position. */
   readonly #priors = new Map<string, ItemState | undefined>();
   /** The last ending of each item in the transactions that were read since the position. */
   readonly #endings = new Map<string, Ending>();

@@ -66,7 +66,7 @@ export const writeImage = async (
     const bytes = await snapshots.inSlices(steps);
     await ports.directory.makeDirectory(layout.deltas(epoch, shard));
     await ports.directory.createOnce(path, bytes, { durable: false, maxBytes: SNAPSHOT_BYTES_MAX });
-    // One with a higher number may be left from before the log was put back from a copy.
+    // An image with a higher number may be left from before the log was restored from a backup.
     for (const other of listImages(context, shard))
       if (other !== number) await ports.directory.remove(layout.image(epoch, shard, other));
   } catch (error) {

@@ -1,4 +1,4 @@
-/** What the entries of the log of requests amount to, and which masters a stop binds. */
+/** Computes the state that results from the log of requests, and which masters a stop applies to. */
 import type { StoredRequest } from '../../../base/records/record-kinds.ts';
 
 export type SteeringRequest = StoredRequest['request'];
