@@ -92,7 +92,7 @@ export interface OpenedItem {
   readonly id: string;
   readonly name: string | null;
   readonly adopted: boolean;
-  /** See FoundInput.stored. Omitted if an earlier release added the item. */
+  /** See FoundInput.stored. Omitted if the item was added in format 1. */
   readonly stored?: boolean;
   /** See FoundInput.origin. */
   readonly origin?: string;
@@ -134,7 +134,7 @@ export interface KnownFiles {
 /** What the input port must know about the job. */
 export interface EnteredJob {
   readonly selection: number;
-  /** The job has an older format, which identifies a file by its name. */
+  /** The job has format 2, which identifies a file by its name. */
   readonly byName: boolean;
   /** False if files with equal content are one item. Default: true. */
   readonly isNamed?: boolean;

@@ -3,7 +3,7 @@
  * defines the marker, and finds the last line of kept output.
  *
  * A line from the middle of a stream is never returned as its last line, even for results of
- * releases that kept only the beginning.
+ * formats 1 and 2, which kept only the beginning.
  */
 import { lastLine } from '../strings/error-text.ts';
 

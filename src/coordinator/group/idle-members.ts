@@ -56,7 +56,7 @@ export class IdleMembers {
     );
   }
 
-  /** The agent of an earlier release cannot answer. It counts as idle, so that no receive waits for ever. */
+  /** An agent before 0.2.0 cannot answer. It counts as idle, so that no receive waits for ever. */
   private async ask(id: string, isPollIdle: boolean): Promise<number> {
     try {
       const result = await callMember(this.context, id, { procedure: IDLE, args: {} });

@@ -21,7 +21,7 @@ const MEMBERS_MIN = 3;
 /** How long a member waits for rank 0, whose program may be computing something else. */
 const PATIENCE = { leastMs: 5_000, bytesPerMs: 10_000 };
 
-/** The second value of a contribution to an allreduce. Agents of earlier releases ignore it. */
+/** The second value of a contribution to an allreduce. Agents before 0.2.0 ignore it. */
 export const reducerValue = (digest: string): Carried => ({ text: JSON.stringify(digest) });
 
 const reducerOf = ({ values: [, reducer] }: Part): string | null =>

@@ -49,7 +49,7 @@ interface OwnSide {
 }
 
 /**
- * The contribution to a barrier without a payload. Earlier releases read it as null, and never give it.
+ * The contribution to a barrier without a payload. Agents before 0.2.0 read it as null, and never give it.
  * If all members give it, the outcome lists no parts, so that its size does not grow with the group.
  */
 export const PLAIN_BARRIER: Part = { kind: 'barrier', root: null, values: [] };
@@ -68,7 +68,7 @@ const isNewsTo = ({ after, firstView }: Position, outcome: Outcome): boolean =>
 const describe = ({ kind, root }: Part): string =>
   root === null ? kind : `${kind} with root ${root}`;
 
-/** A released client names no root, and fits any. */
+/** A client up to release eefef21 names no root, which matches every root. */
 const areAlike = (a: Part, b: Part): boolean =>
   a.kind === b.kind && (a.root ?? b.root) === (b.root ?? a.root);
 

@@ -43,7 +43,7 @@ export class SendQueue {
   private numbered: Numbered[] = [];
   private lastSequence = 0;
   private isSending = false;
-  /** False for the agent of an earlier release. */
+  /** False if the receiver is an agent before 0.2.0. */
   private takesBatches = true;
 
   constructor(context: GroupContext, id: string) {

@@ -19,7 +19,7 @@ export const rosterOf = (directory: SharedDirectory, { run, members }: Members):
   return null;
 };
 
-/** The longest TTL of these members. The default stands in for a release that did not store it. */
+/** The longest TTL of these members. The default stands in for formats 1 to 4, which did not store it. */
 export const memberTtlOf = (directory: SharedDirectory, { run, members }: Members): number =>
   Math.max(
     ...members.map(

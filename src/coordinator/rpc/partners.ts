@@ -192,7 +192,7 @@ export class Partners {
     return [...new Set([peers.root, ...partners.keys(), ...named])];
   }
 
-  /** A root without calls of its own, or of an earlier release, names all callers in `calling`. */
+  /** A root without calls of its own, or from before 0.2.0, names all callers in `calling`. */
   private namedRanks(): readonly number[] {
     const { peers } = this;
     const frame = peers.frame(0);

@@ -18,7 +18,7 @@ export const shownTitle = (title: string): string => {
   return characters.join('');
 };
 
-/** Undefined if an earlier release has found the crashes, because it did not group them. */
+/** Undefined if the crashes were found in format 4, which did not group them. */
 export const bugCountOf = ({ bugs, crashes }: Campaign): number | undefined =>
   bugs ?? (crashes === 0 ? 0 : undefined);
 

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { refuseUsage } from '../../base/errors/errors.ts';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
 
-/** Batch scripts and the running masters of an earlier release use these paths, so they stay. */
+/** Batch scripts and the running masters of releases up to 0.2.0 use these paths, so they stay. */
 export const PACKAGE_FILES = {
   manifest: 'package.json',
   main: 'dist/src/cli/main.js',

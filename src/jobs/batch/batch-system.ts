@@ -141,7 +141,7 @@ export interface EnclosingJob<Name extends SystemName = SystemName> {
 
 export interface BatchSystem<Name extends SystemName = SystemName> extends EnclosingJob<Name> {
   readonly script: ScriptSyntax;
-  /** What its submissions require, if an earlier release of their format does not know the system. */
+  /** What its submissions require, if the releases of format 5 before 0.2.0 do not know the system. */
   readonly capability?: NonNullable<Submission['requires']>[number];
   /** The option of `submit` that keeps batch jobs off the host HOST, if the system has one. */
   readonly excludeHostAdvice?: string;

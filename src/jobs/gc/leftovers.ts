@@ -60,7 +60,7 @@ const planMasters = (plan: Plan, found: Survey, latest: Latest): void => {
     for (const name of directory.listFresh(folder) ?? [])
       if (isDead(name)) plan.remove(`${folder}/${name}`);
   };
-  // Only earlier releases name a payload by its digest alone.
+  // Only formats 1 to 4 name a payload by its digest alone.
   const isOld = (name: string): boolean => found.live.length === 0 && stemOf(name).length === 64;
   // A live member may yet read what one that has left had sent, or ask how it has ended.
   const isOver = (id: string): boolean =>

@@ -125,7 +125,7 @@ export const planFence = (plan: Plan, found: Survey, isForced: boolean): ViewBod
 
 /** Whether an epoch that the latest view does not use can never be used again. */
 const isOver = (names: readonly string[], isRetired: boolean, isFenced: boolean): boolean => {
-  // An earlier release moved the views into the epoch, as its first step.
+  // Up to format 4, `gc` moved the views into the epoch, as its first step.
   if (names.includes(layout.views)) return true;
   // The founder that made this ledger has lost its view, if this process takes the next number.
   if (isFenced) return isRetired || names.includes('ledger');

@@ -63,7 +63,7 @@ class Search {
       const { items } = shard;
       this.#addAll(shard, maybeMentioning(items, texts), test);
       this.#addDone(shard, texts, test);
-      // Old releases kept no endings, so that only the key of a done item may be known.
+      // Format 1 kept no endings, so that only the key of a done item may be known.
       for (const prefix of queries.filter(isIdPrefix)) {
         const start = Number.parseInt(prefix.slice(0, 4), 16);
         const done = items.doneWhere((entry) => items.done.keyStart(entry) >>> 16 === start);

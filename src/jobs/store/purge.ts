@@ -18,8 +18,8 @@ const LOOK_AGAIN_MS = 200;
 
 const missingIn = (directory: RealDirectory): string | null => {
   const list = (path: string): string[] => directory.listFresh(path) ?? [];
-  // A run makes this folder after the view and the job record. An earlier release retired its views
-  // there.
+  // A run makes this folder after the view and the job record. Formats 1 to 4 retired their
+  // views there.
   const epochs = list(layout.epochs).filter((epoch) => {
     const names = isToken(epoch) ? list(layout.state(epoch)) : [];
     return names.includes('selections') && !names.includes(layout.views);

@@ -67,7 +67,7 @@ export class ContentStore {
   }
 
   /**
-   * Syncs a file that this call did not write, because earlier releases stored the long output of
+   * Syncs a file that this call did not write, because format 2 stored the long output of
    * failed commands unsynced.
    */
   async #checkExisting(

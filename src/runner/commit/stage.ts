@@ -158,7 +158,7 @@ export class Stage {
     });
   }
 
-  /** Renames the stage of an attempt, if it has a name without an epoch. */
+  /** Renames the stage of an attempt, if its name lacks the epoch, as in formats 1 to 4. */
   async upgrade(item: string, token: number): Promise<void> {
     const old = new StageLayout('').attempt(item, token);
     const attempt = this.#layout.attempt(item, token);

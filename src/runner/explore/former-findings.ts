@@ -17,7 +17,7 @@ interface Run {
 
 /**
  * Chooses the findings to run again. With `isNewBuild` these are all, including fixed ones, whose return
- * only a sanitizer build may detect. Otherwise they are those that an earlier release has left without a
+ * only a sanitizer build may detect. Otherwise they are those that format 4 has left without a
  * bug, and the crashes that this build has not examined yet. The inputs of a coarse bug are examined once
  * more.
  */

@@ -234,7 +234,7 @@ export function* endingsBetween(
       continue;
     }
     for (const ending of reading.endings) {
-      // Older versions of the file lack the number.
+      // Files of formats 2 to 4 lack the number.
       const { transaction = until } = ending;
       if (transaction <= after || transaction > until) continue;
       if (isWanted?.(JSON.stringify(ending)) !== false) yield ending;

@@ -36,7 +36,7 @@ export const awaitEnd = async (
 };
 
 /**
- * True if the members of `view` read no stored requests, unless they are all over before `signal`
+ * True if the members of `view` read no stored requests (formats 1 to 4), unless they are all over before `signal`
  * aborts.
  */
 export const hasEarlierMasters = async (

@@ -55,8 +55,8 @@ export class TextsDigest {
 }
 
 /**
- * The digest of a listing includes the rule by which its inputs are divided. A master of a release that
- * divides them by name therefore gets another digest, and the second scan adds the inputs that were in
+ * The digest of a listing includes the rule by which its inputs are divided. A master up to release eefef21
+ * divides them by name and so gets another digest, and the second scan adds the inputs that were in
  * no master's share [P-155].
  */
 export const listingDigest = (): TextsDigest => {

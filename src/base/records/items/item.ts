@@ -82,8 +82,8 @@ export interface ItemState extends ItemInput {
   /** Why the last attempt failed, or ''. */
   readonly reason: string;
   /**
-   * The round in which the item last started. Absent if it never started, or its release recorded
-   * no rounds.
+   * The round in which the item last started. Absent if it never started, or started in format
+   * 1, which recorded no rounds.
    */
   readonly round?: number;
   /** The members that did not find the input. */

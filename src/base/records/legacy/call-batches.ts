@@ -1,5 +1,5 @@
 /**
- * Calls and replies in the registers of an early release, which stored them in one list per session and
+ * Calls and replies in the registers of format 1, which stored them in one list per session and
  * omitted the fields that the frame holds. No release writes this form now, but `inspect` still shows
  * such registers.
  */

@@ -1,9 +1,9 @@
-/** Reads the `namedFiles` of earlier releases as the `paths` that replace them. */
+/** Reads the `namedFiles` of releases f8b0a56 and eefef21 as the `paths` that replace them. */
 import type { AttemptResult, ComparedPath } from '../items/item.ts';
 import { valuesOf } from '../items/values.ts';
 
 /**
- * Converts the entries of `namedFiles` so that each path is compared as the earlier release compared it:
+ * Converts the entries of `namedFiles` so that each path is compared as those releases compared it:
  *
  *   entries of the file                          meaning
  *   one, not `written`                           the command only read the file

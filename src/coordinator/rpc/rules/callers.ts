@@ -1,7 +1,7 @@
 /**
  * Root's list of who calls whom, from which a member learns whose register it must read [P-305].
  *
- * The list travels as a bell for an endpoint that no master has. Masters of earlier releases ignore
+ * The list travels as a bell for an endpoint that no master has. Masters before 0.2.0 ignore
  * such a bell, whereas they would take a frame with a new field for damaged.
  */
 import { isBell, type Bell } from '../../../base/records/generated/bell.ts';

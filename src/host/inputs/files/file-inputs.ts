@@ -176,7 +176,7 @@ export class Inputs {
     const places = this.pathsOf(name);
     // An earlier run may have named the file in a list, relative to the working directory.
     const found = await this.openAmong(item, name, places, resolve(name));
-    // An earlier release did not record whether it had copied the input into the store.
+    // Format 1 did not record whether the input was copied into the store.
     const isStored = !('path' in found) && stored === undefined && (await this.store.has(id, null));
     return isStored ? this.store.open(id, name) : found;
   }

@@ -60,7 +60,7 @@ export const isDirectoryAt = async (path: string | Buffer): Promise<boolean> =>
   (await cachedStatusAsync(path))?.isDirectory() === true;
 
 /**
- * Whether an item is a listed directory, identified by its origin or, in an older job, by its name.
+ * Whether an item is a listed directory, identified by its origin or, in format 2, by its name.
  */
 export const isDirectoryItem = (
   item: Pick<OpenedItem, 'id' | 'name' | 'origin' | 'parameters'>,

@@ -90,7 +90,7 @@ export class InputStore {
   }
 
   /**
-   * Opens the unnamed copy, as watched directories and earlier releases store it, or else the named
+   * Opens the unnamed copy, as watched directories and format 1 store it, or else the named
    * copy.
    */
   async open(id: string, name: string | null): Promise<OpenedContent> {

@@ -46,7 +46,7 @@ export const IGNORED =
 
 /**
  * JupyterLab copies a file to this folder when the user opens it. A listing has these copies all the
- * same, because the digests that earlier releases have stored cover them.
+ * same, because the digests that were stored before 0.2.0 cover them.
  */
 export const isCheckpoint = (path: string): boolean =>
   /(?:^|\/)\.ipynb_checkpoints(?:\/|$)/.test(path);

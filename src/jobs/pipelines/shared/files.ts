@@ -109,7 +109,7 @@ export const readShared = async (
   return { files, digest: digestOfShared(root, files) };
 };
 
-/** The lists of earlier releases may have checkpoints of JupyterLab, which do not count. */
+/** Lists from before 0.2.0 may have checkpoints of JupyterLab, which do not count. */
 export const digestOfShared = (root: string, files: readonly SharedFile[]): string => {
   const lines = files
     .filter(({ name }) => !isCheckpoint(name))

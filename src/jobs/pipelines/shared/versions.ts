@@ -114,7 +114,7 @@ const earlierVersion = async (
   return null;
 };
 
-/** A version keeps its digest while its files stay, because that of an earlier release may cover checkpoints. */
+/** A version keeps its digest while its files stay, because one from before 0.2.0 may cover checkpoints. */
 const versionOfPath = async (shared: Shared, context: ScanContext): Promise<Version> => {
   const { files, digest } = await readShared(shared.path);
   const list = await storeList(context.place, files);

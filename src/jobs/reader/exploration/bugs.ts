@@ -36,14 +36,14 @@ export const reportPathOf = ({ id, smallest, inputs }: Bug): string | null =>
 export interface Bugs {
   /** Oldest first. */
   readonly bugs: readonly Bug[];
-  /** That of the last run. Null if it had none, or was run by an earlier release. */
+  /** The coverage build of the last run. Null if it had none, or has format 4. */
   readonly build: CoverageBuild | null;
 }
 
 interface Collected {
   readonly foundAt: number;
   readonly inputs: Set<FoundInput>;
-  /** Stands for the state of findings that an earlier release has stored. */
+  /** Stands for the state of findings that were stored in format 4. */
   readonly bySignal: Group;
 }
 

@@ -22,7 +22,7 @@ export interface ItemResult extends Measured {
   readonly name: string | null;
   /**
    * Distinguishes files with equal names: the name of the input directory as the job first saw it,
-   * then the path below it. Null if the item is not an input file, and in jobs of older formats.
+   * then the path below it. Null if the item is not an input file, and in jobs of formats 1 and 2.
    */
   readonly origin: string | null;
   /** The last run with input options named it. Also true if the coordination directory is gone. */

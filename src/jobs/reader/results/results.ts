@@ -4,7 +4,7 @@
  * the output directory alone is used.
  *
  * Limits:
- * - If a release that kept no endings has retired an item's log segment, only the item's key and
+ * - If a master of format 1, which kept no endings, has retired an item's log segment, only the item's key and
  *   the path of its result are known.
  * - Without the coordination directory, items that left neither output nor files are missing.
  */

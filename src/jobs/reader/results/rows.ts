@@ -162,7 +162,7 @@ export class ResultRows {
 
   /**
    * Prefers the record's line for a failure. The ledger has the program's message, which may stand
-   * before a backtrace, and earlier releases took it from the beginning of a truncated output.
+   * before a backtrace, and formats 1 and 2 took it from the beginning of a truncated output.
    */
   #lastLineOf({ status, ending }: EndedItem, { table, read }: Source): string {
     if (ending === undefined) return '';

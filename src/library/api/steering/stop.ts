@@ -25,7 +25,7 @@ const linesOf = ({ isLive, isSilent, hasEnded, trouble }: Confirmation, now: boo
     : ['the job is stopping: its masters are still ending their commands'];
 };
 
-/** Masters of an earlier release read no stored request, and take a stop only as a call. */
+/** Masters of formats 1 to 4 read no stored request, and take a stop only as a call. */
 const stopEarlierMasters = (
   { job, key, withinAnswerTimeout }: Steerable,
   now: boolean,

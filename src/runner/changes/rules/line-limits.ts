@@ -41,7 +41,7 @@ const misfitAtLimit = (
   today: LineLimits,
 ): string | null => {
   const isDone = reason === undefined;
-  // Early releases did not record the limit, which was at most the command's time.
+  // Formats 1 to 4 did not record the limit, which was at most the command's time.
   const before = limitOf(result, name) ?? result.durationMs;
   const now = today[name] ?? before;
   if (now === 0 || now > before || (isDone && now < before))

@@ -43,7 +43,7 @@ export class CoverageMap {
     return this.#bugs;
   }
 
-  /** Undefined also for a finding that an earlier release has stored. */
+  /** Undefined also for a finding that was stored in format 4. */
   bugOf(content: string): string | undefined {
     return this.#findings.get(content.slice(0, PREFIX_DIGITS));
   }

@@ -52,7 +52,7 @@ export interface Candidate extends Measurement, Pick<KeptInput, 'content' | 'nam
   readonly sanitizerCrash?: SanitizerCrash | undefined;
   /** A seed that has just been executed. */
   readonly isInput?: boolean;
-  /** What an earlier release, which knew no bugs, has stored about a former finding. */
+  /** What format 4, which did not group findings, has stored about a former finding. */
   readonly ungrouped?: KeptInput['finding'];
 }
 

@@ -92,7 +92,7 @@ export interface DoneRow {
   readonly token: number;
   /** Null if the item has no result. */
   readonly record: Uint8Array | null;
-  /** 0 if the release that ran the item recorded no rounds. */
+  /** 0 if the item ran in format 1, which recorded no rounds. */
   readonly round: number;
   /**
    * The digest of the identity. Zeros for an item without a name, and for a file that a command

@@ -176,7 +176,7 @@ export class ItemTable {
   }
 
   /**
-   * The items that a program added. An old row without an identity digest counts too, because it
+   * The items that a program added. A row of format 1, which has no identity digest, counts too, because it
    * may be one.
    */
   *addedByPrograms(): Entries {

@@ -9,7 +9,7 @@ export const isFromSetup = ({ name }: Program): boolean => name.endsWith(FROM_SE
 
 /**
  * If two entries of `run` have one name, the later counts. A program that only one side has does
- * not count as edited, because the command may have written it or a release may not have found it.
+ * not count as edited, because the command may have written it or the release that ran it may not have detected it.
  * Neither does one that is gone. The exception is a setup that is no longer given.
  */
 export const editedPrograms = (run: readonly Program[], present: readonly Program[]): string[] => {

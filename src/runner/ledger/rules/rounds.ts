@@ -82,7 +82,7 @@ export const jobRoundOf = (rounds: readonly RoundRequest[]): JobRound => {
   const outdated = new Set<number>();
   const changes = new Map<number, CommandChange>();
   if (present === undefined) return { round: 0, rounds, outdated, changes };
-  // Round 0 holds the items of releases that recorded no command.
+  // Round 0 holds the items of format 1, which recorded no command.
   if (present.rerun !== null) outdated.add(0);
   for (const [index, earlier] of [...upgradeRounds(rounds).entries()].slice(0, -1).toReversed()) {
     const change = changeOf(earlier, present);

@@ -75,8 +75,8 @@ export const listInJob = async (
 };
 
 /**
- * Resolves to a lookup of each selection's digest of input options. A selection without one, as of
- * an earlier release, takes that of the next selection that has one.
+ * Resolves to a lookup of each selection's digest of input options. A selection without one, as in
+ * format 3, takes that of the next selection that has one.
  */
 export const inputOptionsOf = async (
   directory: Pick<SharedDirectory, 'listFresh'>,
