@@ -13,7 +13,7 @@ import {
   writeSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { addTo, type Group, type Place } from './group-port.ts';
+import { addTo, type Group, type Membership } from './group-port.ts';
 
 /** Members may outnumber the processors, so a member that waits must yield. */
 const POLL_MS = 0.05;
@@ -56,7 +56,7 @@ const readArray = (path: string): Float64Array => {
   return new Float64Array(buffer, byteOffset, length / Float64Array.BYTES_PER_ELEMENT);
 };
 
-export const bareGroup = ({ directory, rank, size }: Place): Group => {
+export const bareGroup = ({ directory, rank, size }: Membership): Group => {
   const pathOf = (name: string): string => join(directory, name);
   let round = 0;
   const sum = (value: number): number => {

@@ -6,7 +6,7 @@
  */
 import assert from 'node:assert/strict';
 import { bareGroup } from './group-bare.ts';
-import { joinGroup, type Place } from './group-port.ts';
+import { joinGroup, type Membership } from './group-port.ts';
 import {
   memoryOfTree,
   processorMsOf,
@@ -29,7 +29,7 @@ export interface Workload {
   readonly arrayBytes: number;
 }
 
-export interface MemberSettings extends Place, Workload {
+export interface MemberSettings extends Membership, Workload {
   /** The module that has `join`; null for bare files. */
   readonly library: string | null;
 }

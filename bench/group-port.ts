@@ -4,7 +4,7 @@ import { EventEmitter, once } from 'node:events';
 import { join } from 'node:path';
 import type * as flockstep from 'flockstep';
 
-export interface Place {
+export interface Membership {
   /** An empty directory that all members see. */
   readonly directory: string;
   readonly rank: number;
@@ -36,7 +36,7 @@ export const addTo = (sums: Float64Array, values: Float64Array): Float64Array =>
   return sums;
 };
 
-export const joinGroup = async (place: Place, library: string): Promise<Group> => {
+export const joinGroup = async (membership: Membership, library: string): Promise<Group> => {
   const calls = new EventEmitter();
   let answered = -1;
   const increment = (args: object): object => {
@@ -44,7 +44,7 @@ export const joinGroup = async (place: Place, library: string): Promise<Group> =
     calls.emit('answered');
     return { value: answered + 1 };
   };
-  const { directory, rank, size } = place;
+  const { directory, rank, size } = membership;
   const cluster = await ((await import(library)) as typeof flockstep).join({
     dir: join(directory, 'dir'),
     output: join(directory, 'out'),

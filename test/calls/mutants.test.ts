@@ -106,7 +106,7 @@ const hasStep = (call: Call, name: string): boolean => call.steps.some(({ step }
 /** Changes the fields of a run before it is finished. */
 const finishingAs = (change: (entry: SessionEntry) => Partial<Run>): Wrapped => ({
   finish: (state, run, nowMs) => {
-    const entry = state.table.sessions.get(run.place?.session ?? '');
+    const entry = state.table.sessions.get(run.address?.session ?? '');
     return replier.finish(state, Object.assign(run, entry && change(entry)), nowMs);
   },
 });
@@ -114,10 +114,10 @@ const finishingAs = (change: (entry: SessionEntry) => Partial<Run>): Wrapped => 
 const keepingOnly = (isKept: (run: Run) => boolean): Wrapped => ({
   finish: (state, run, nowMs) => {
     const answer = replier.finish(state, run, nowMs);
-    const { place, workDigest } = run;
-    if (place === null || isKept(run)) return answer;
-    const record = { sequence: place.sequence, state: 'uncached', workDigest, body: '' } as const;
-    replier.applyChanges(state.table, [{ kind: 'slot', ...place, record }], state.rules.reduce);
+    const { address, workDigest } = run;
+    if (address === null || isKept(run)) return answer;
+    const record = { sequence: address.sequence, state: 'uncached', workDigest, body: '' } as const;
+    replier.applyChanges(state.table, [{ kind: 'slot', ...address, record }], state.rules.reduce);
     return answer;
   },
 });

@@ -14,7 +14,7 @@ import { dirname, join } from 'node:path';
 import type { MailKind } from '../../src/base/ports/mail.ts';
 import type { FileLevel } from './world.ts';
 
-export interface RealPlace {
+export interface RealPaths {
   pathOf(from: string, kind: MailKind, file: string): string;
   /** Directory of the journal. */
   readonly journal: string;
@@ -28,7 +28,7 @@ const write = (path: string, text: string): void => {
   writeFileSync(path, text);
 };
 
-export const realFileLevel = (place: RealPlace): FileLevel => ({
+export const realFileLevel = (place: RealPaths): FileLevel => ({
   kinds: ['folder', 'link', 'pipe'],
   put: async (from, kind, file, text) => write(place.pathOf(from, kind, file), text),
   putOdd: async (from, kind, file, what) => {

@@ -1,7 +1,7 @@
 /** Real masters whose lock begins to lie, fail or hang while they work: all of them stop, alike. */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { placeOfJob } from '../../src/jobs/reader/locate.ts';
+import { locateJob } from '../../src/jobs/reader/locate.ts';
 import { gatherFacts } from '../../src/jobs/reader/why/facts.ts';
 import { whyRecord } from '../../src/display/text/why-record.ts';
 import { GRANTED_TWICE, LOCK_HANGS, ONE_LOCK_PER_CLIENT } from '../support/lock-failures.ts';
@@ -73,7 +73,7 @@ describe('a lock that breaks in flight', { skip: shimMissing, concurrency: 2 }, 
         },
         text,
       });
-      const seen = await gatherFacts(placeOfJob(dir, {}), () => undefined);
+      const seen = await gatherFacts(locateJob(dir, {}), () => undefined);
       const [cause] = whyRecord(seen, []).causes;
       assert.match(cause?.text ?? '', /exit status 70, because the proof of the lock failed/);
       assert.match(cause?.text ?? '', text);

@@ -10,7 +10,7 @@ import { statusesOf } from '../../src/jobs/reader/results/listing.ts';
 import { resultOf } from '../../src/jobs/reader/results/rows.ts';
 import { LedgerFollower, type FollowPosition } from '../../src/runner/ledger/follower.ts';
 import { lossesAlone } from '../../src/runner/ledger/rules/lease.ts';
-import { placeOf } from '../../src/base/records/items/values.ts';
+import { numberIn } from '../../src/base/records/items/values.ts';
 import { layout } from '../../src/base/records/layout.ts';
 import { outputLayout } from '../../src/base/records/output-layout.ts';
 import { compareNames } from '../../src/base/strings/name-order.ts';
@@ -214,7 +214,7 @@ const checkListing = async (history: JobHistory, output: string): Promise<boolea
   assert.deepEqual(byKey(latest), byKey(latestOf(expected).filter(isWanted)));
   const sorted = rows.toSorted(
     (a, b) =>
-      placeOf(a.parameters) - placeOf(b.parameters) || compareNames(a.name ?? '', b.name ?? ''),
+      numberIn(a.parameters) - numberIn(b.parameters) || compareNames(a.name ?? '', b.name ?? ''),
   );
   assert.deepEqual(rows, sorted);
   const isShown = (row: ItemResult): boolean => isWanted(row) && row.current;

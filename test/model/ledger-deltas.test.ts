@@ -13,7 +13,7 @@ import { Selector } from '../../src/runner/ledger/selection/selector.ts';
 import { silentLog } from '../../src/base/ports/log.ts';
 import { identityOf } from '../../src/base/records/items/item-input.ts';
 import { nameDigest } from '../../src/base/records/items/item-key.ts';
-import { placeOf } from '../../src/base/records/items/values.ts';
+import { numberIn } from '../../src/base/records/items/values.ts';
 import { History, SHARDS } from '../support/ledger-history.ts';
 import {
   EPOCH,
@@ -71,7 +71,7 @@ const assertStates = ({ replays }: History, states: readonly ShardState[]): void
   const places = replays.flatMap((replay) =>
     (['pending', 'leased', 'committing'] as const)
       .flatMap((group) => replay.keysIn(group))
-      .map((item) => placeOf(replay.items.get(item)?.parameters)),
+      .map((item) => numberIn(replay.items.get(item)?.parameters)),
   );
   assert.equal(firstOpenIn(states), Math.min(...places));
 };

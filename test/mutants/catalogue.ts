@@ -115,7 +115,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'wait-is-silent-about-a-lost-result',
     file: 'frontends/cli/commands/wait.ts',
-    text: 'await warnOfLosses(place);',
+    text: 'await warnOfLosses(dirs);',
     replacement: '',
     tests: ['process/jobs/store'],
     pattern: /lost for every reader/,
@@ -1643,7 +1643,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'place-of-a-panic-is-ignored',
     file: 'host/fuzzing/crashes/cause.ts',
-    text: 'panic.stack, panic.place',
+    text: 'panic.stack, panic.location',
     replacement: 'panic.stack',
     tests: ['unit/host/planted-bugs'],
     pattern: /^rustc -O panics/,

@@ -101,17 +101,17 @@ export class AgentProcess {
   }
 }
 
-export interface Place {
+export interface Dirs {
   readonly path: string;
   readonly output: string;
 }
 
-export const agentOptions = (place: Place, extra: readonly string[]): string[] => [
+export const agentOptions = (dirs: Dirs, extra: readonly string[]): string[] => [
   '--create',
   '--dir',
-  join(place.path, 'coordination'),
+  join(dirs.path, 'coordination'),
   '--output',
-  place.output,
+  dirs.output,
   '--member-ttl',
   '20',
   '--renew-interval',
@@ -122,13 +122,13 @@ export const agentOptions = (place: Place, extra: readonly string[]): string[] =
 /** As many agents as asked for, joined to one job. */
 export const startAgents = async (
   context: TestContext,
-  place: Place,
+  dirs: Dirs,
   size: number,
   extra: readonly string[] = [],
 ): Promise<AgentProcess[]> => {
   const agents = Array.from({ length: size }, (_, rank) => {
     const options = ['--size', `${size}`, '--rank', `${rank}`, ...extra];
-    return new AgentProcess(context, agentOptions(place, options));
+    return new AgentProcess(context, agentOptions(dirs, options));
   });
   for (const agent of agents) {
     agent.hello();

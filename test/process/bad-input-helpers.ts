@@ -61,7 +61,7 @@ export const allEnded = (running: readonly Running[]): Promise<Ended[]> =>
   Promise.all(running.map(({ ended }) => ended));
 
 /** Makes the two directories that masters without --create expect. */
-export const makePlaces = (ground: Ground): void => {
+export const makePaths = (ground: Ground): void => {
   for (const path of [directoryOf(ground), ground.output]) mkdirSync(path);
 };
 

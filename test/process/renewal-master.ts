@@ -12,12 +12,12 @@ import { readdirSync } from 'node:fs';
 import type { MasterPorts } from 'flockstep';
 import type { MasterEvent, MasterOutcome } from '../../src/coordinator/members/events.ts';
 import { overriding } from '../support/overriding.ts';
-import { runAsClient, type Places } from '../support/synthetic-client.ts';
+import { runAsClient, type Dirs } from '../support/synthetic-client.ts';
 
 /** A generation starts by looking at its roots, and ends by opening the state root a second time. */
 type Pause = 'at the start' | 'at the end';
 
-export interface RenewalPlan extends Places {
+export interface RenewalPlan extends Dirs {
   readonly rank: number;
   readonly size: number;
   readonly workers: number;

@@ -26,7 +26,7 @@ import {
 } from 'flockstep';
 import type { ClusterOptions } from 'flockstep/testing';
 
-export interface Place {
+export interface Dirs {
   readonly path: string;
   readonly input: string;
   readonly output: string;
@@ -69,18 +69,18 @@ export const joiningMasterOptions: MasterOptions = {
   join: { anyRun: true },
 };
 
-export const hostOptions = (place: Place): HostOptions => ({
-  dir: join(place.path, 'coordination'),
-  output: place.output,
-  input: place.input,
+export const hostOptions = (dirs: Dirs): HostOptions => ({
+  dir: join(dirs.path, 'coordination'),
+  output: dirs.output,
+  input: dirs.input,
   create: true,
   maxItemBytes: 1024,
   probeTimeoutMs: 10_000,
   log: silentLog,
 });
 
-export const allHostOptions = (place: Place): HostOptions => ({
-  ...hostOptions(place),
+export const allHostOptions = (dirs: Dirs): HostOptions => ({
+  ...hostOptions(dirs),
   watch: false,
   clusterKey: null,
   callJournal: 'state',
@@ -104,11 +104,11 @@ export const memberOptions: MemberOptions = {
   signal: new AbortController().signal,
 };
 
-export const joinOptions = (place: Place, size: number, rank: number): JoinOptions => ({
+export const joinOptions = (dirs: Dirs, size: number, rank: number): JoinOptions => ({
   ...memberOptions,
-  dir: join(place.path, 'coordination'),
-  output: place.output,
-  input: place.input,
+  dir: join(dirs.path, 'coordination'),
+  output: dirs.output,
+  input: dirs.input,
   create: true,
   size,
   rank,

@@ -28,7 +28,7 @@ import { cleanEnvironment } from '../support/processes.ts';
 import { folder } from './support.ts';
 
 /** Where a command line finds a job. */
-interface Place {
+interface Dirs {
   readonly cwd: string;
   /** The directory that holds the inputs, as a prefix of their paths. */
   readonly inputs: string;
@@ -38,8 +38,8 @@ interface Place {
 interface StoredJob {
   readonly archive: string;
   readonly name: string;
-  readonly words: (place: Place) => string[];
-  readonly stdin?: (place: Place, names: readonly string[]) => string;
+  readonly words: (dirs: Dirs) => string[];
+  readonly stdin?: (dirs: Dirs, names: readonly string[]) => string;
   /** Items that had ended when the job was stored. */
   readonly finished: number;
   /** At its end. */
@@ -48,7 +48,7 @@ interface StoredJob {
 }
 
 const COMMAND = ['--max-attempts', '2', '--', '../cmd.sh', '{}', '{out}'];
-const ofDirectory = ({ inputs }: Place): string[] => ['--input', `${inputs}in`, ...COMMAND];
+const ofDirectory = ({ inputs }: Dirs): string[] => ['--input', `${inputs}in`, ...COMMAND];
 const FORMAT_1 = { archive: 'state-818a2a4.tgz', words: ofDirectory };
 const FORMAT_2 = { archive: 'state-e16a3be.tgz', words: ofDirectory };
 const FORMAT_3 = { archive: 'state-e09b61c.tgz', words: ofDirectory };
@@ -58,11 +58,11 @@ const WITH_SOURCES = { archive: 'state-eefef21.tgz', words: ofDirectory };
 const WITH_KEPT_ITEMS = { archive: 'state-399451b.tgz', words: ofDirectory };
 const VERSION_0_2 = { archive: 'state-d545acc.tgz', words: ofDirectory };
 
-const ofTable = ({ inputs }: Place): string[] => [
+const ofTable = ({ inputs }: Dirs): string[] => [
   ...['--table', `${inputs}runs.csv`, '--results', 'table'],
   ...['--', 'sh', '-c', 'sleep 0.15; echo "$1 x $2"', 'sh', '{rate}', '{size}'],
 ];
-const ofTree = ({ inputs }: Place): string[] => [
+const ofTree = ({ inputs }: Dirs): string[] => [
   ...['--input', `${inputs}in`, '--feedback'],
   ...['--', '../tree.sh', '{}', '{out}'],
 ];
@@ -124,11 +124,11 @@ interface Relocation {
   readonly title: string;
   readonly needsMounts?: true;
   /** The archive is unpacked in `first` below the ground. */
-  readonly apply: (ground: MountGround, name: string) => Place;
+  readonly apply: (ground: MountGround, name: string) => Dirs;
 }
 
-const relativeTo = (cwd: string): Place => ({ cwd, inputs: '', output: 'out' });
-const absolute = (cwd: string): Place => ({ cwd, inputs: `${cwd}/`, output: join(cwd, 'out') });
+const relativeTo = (cwd: string): Dirs => ({ cwd, inputs: '', output: 'out' });
+const absolute = (cwd: string): Dirs => ({ cwd, inputs: `${cwd}/`, output: join(cwd, 'out') });
 
 const RELOCATIONS: readonly Relocation[] = [
   {
@@ -208,15 +208,15 @@ const resume = async (context: TestContext, job: StoredJob, move: Relocation): P
   const names = job.stdin === undefined ? [] : readdirSync(join(first.cwd, 'in')).toSorted();
   // While another test's command runs, `process.env` has that test's PATH.
   const environment = { PATH: `${root}/bin:${cleanEnvironment['PATH']}` };
-  const lineAt = (place: Place): string[] => [
-    ...['run', '--output', place.output, '--workers', '2', '--member-ttl', '10', '--json'],
-    ...job.words(place),
+  const lineAt = (dirs: Dirs): string[] => [
+    ...['run', '--output', dirs.output, '--workers', '2', '--member-ttl', '10', '--json'],
+    ...job.words(dirs),
   ];
-  const start = (place: Place): Running =>
-    flockstep(context, lineAt(place), {
-      cwd: place.cwd,
+  const start = (dirs: Dirs): Running =>
+    flockstep(context, lineAt(dirs), {
+      cwd: dirs.cwd,
       environment,
-      stdin: job.stdin?.(place, names) ?? '',
+      stdin: job.stdin?.(dirs, names) ?? '',
     });
   const stored = await endedItems(join(first.cwd, 'out'));
   assert.equal(stored.length, job.finished);

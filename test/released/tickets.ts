@@ -10,7 +10,7 @@ import {
   type MasterOptions,
   type MasterOutcome,
 } from 'flockstep';
-import { control, hostOptions, masterOptions, type Place } from './options.ts';
+import { control, hostOptions, masterOptions, type Dirs } from './options.ts';
 
 const object = (properties: object): object => ({
   type: 'object',
@@ -21,12 +21,12 @@ const object = (properties: object): object => ({
 
 /** One master takes so many numbers from itself; then its job ends, or stops at once. */
 export const takeTickets = async (
-  place: Place,
+  dirs: Dirs,
   count: number,
   { stops }: { stops: boolean },
 ): Promise<{ answer: CallResult | null; outcome: MasterOutcome }> => {
   // The first item waits for the answer: a call ends with the job.
-  const answered = join(place.path, 'answered');
+  const answered = join(dirs.path, 'answered');
   rmSync(answered, { force: true });
   const options: MasterOptions = {
     ...masterOptions(1, 0),
@@ -54,7 +54,7 @@ export const takeTickets = async (
     if (stops) drain.abort();
     writeFileSync(answered, '');
   };
-  const outcome = await runMaster(options, await openHost(hostOptions(place), options), {
+  const outcome = await runMaster(options, await openHost(hostOptions(dirs), options), {
     ...control(),
     drain: drain.signal,
     calls: { procedures: [tickets], outbox: {}, onOpen: (calls) => void take(calls) },

@@ -5,7 +5,7 @@ import { MASTER_DEFAULTS, type MasterOptions } from '../../src/runner/master/opt
 import { silentLog } from '../../src/base/ports/log.ts';
 import type { IdentityPort } from '../../src/base/ports/identity.ts';
 
-export interface Places {
+export interface Dirs {
   readonly dir: string;
   readonly output: string;
   readonly input: string;
@@ -20,7 +20,7 @@ export const syntheticIdentity = (dir: string, client: string): IdentityPort => 
 /** Runs a master on real files under the identity `client`, so that masters of one host prove the lock. */
 export const runAsClient = async (
   client: string,
-  { dir, output, input }: Places,
+  { dir, output, input }: Dirs,
   given: Partial<MasterOptions> & Pick<MasterOptions, 'run' | 'command'>,
   control: Partial<Parameters<typeof runMaster>[2]> = {},
   wrap = (ports: MasterPorts): MasterPorts => ports,

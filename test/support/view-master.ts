@@ -4,9 +4,9 @@
  *
  * TERM asks it to leave. Ends with its outcome's exit code, and tells the outcome as JSON.
  */
-import { runAsClient, type Places } from './synthetic-client.ts';
+import { runAsClient, type Dirs } from './synthetic-client.ts';
 
-export interface ViewMasterPlan extends Places {
+export interface ViewMasterPlan extends Dirs {
   readonly client: string;
   readonly memberTtlMs: number;
   readonly command: readonly string[];

@@ -29,7 +29,13 @@ import type { Parameters } from '../records/items/item.ts';
 import { inputFileOf, valuesOf, variablesOf } from '../records/items/values.ts';
 import { shortened } from '../strings/error-text.ts';
 import { baseName } from '../strings/paths.ts';
-import { holdsSyntax, limitAgainst, quoted, type Limit, type Place } from './shell/quoting.ts';
+import {
+  holdsSyntax,
+  limitAgainst,
+  quoted,
+  type Limit,
+  type ShellContext,
+} from './shell/quoting.ts';
 import { bytesOfText, escapeRawBytes, hasRawBytes } from '../strings/bytes.ts';
 import { forBaseName } from './base-names.ts';
 import { namesUsedBy, whyAmbiguous } from './column-names.ts';
@@ -263,12 +269,12 @@ const wholeValuesOf = (word: string, values: CommandValues): readonly string[] =
 const inScript = (
   texts: readonly string[],
   slot: Slot,
-  place: Place,
+  context: ShellContext,
   isPath: (at: number) => boolean,
 ): string | Limit => {
   const words: string[] = [];
   for (const [at, text] of texts.entries()) {
-    const asPath = limitAgainst(text, place) ?? quoted(text, place) ?? slot.text;
+    const asPath = limitAgainst(text, context) ?? quoted(text, context) ?? slot.text;
     // Most texts need no quotes, and so no request to the file server.
     const word = asPath === text || isPath(at) ? asPath : text;
     if (typeof word !== 'string') return word;
@@ -345,20 +351,20 @@ export const commandExpander = (
     for (const parts of parsed) {
       let words = [''];
       for (const part of parts) {
-        const isScript = typeof part !== 'string' && part.place !== null && parts.length === 1;
+        const isScript = typeof part !== 'string' && part.context !== null && parts.length === 1;
         const staysTyped = absolute === typed || isScript || continuesPath(words[0] ?? '');
         const values = staysTyped ? typed : absolute;
         const texts = typeof part === 'string' ? undefined : replacementOf(part.word, values);
         isNamed ||= texts !== undefined;
         if (typeof part === 'string') words[0] += part;
         else if (texts === undefined) words[0] += part.text;
-        else if (part.place !== null && (parts.length > 1 || !isValue(part, values))) {
+        else if (part.context !== null && (parts.length > 1 || !isValue(part, values))) {
           const isPath = (at: number): boolean => {
             if (!isValue(part, values)) return true;
             const whole = wholeValuesOf(part.word, typed)[at] ?? '';
             return (!staysTyped && isRelativePath(whole, namesFile)) || namesFile(whole);
           };
-          const text = inScript(texts, part, part.place, isPath);
+          const text = inScript(texts, part, part.context, isPath);
           if (typeof text !== 'string') return { refusal: refusalOf(part, text) };
           words[0] += text;
         } else if (parts.length === 1) words = [...texts];
@@ -400,18 +406,20 @@ export const shellSyntaxWarner = (
   const partial = parseCommand(source).filter((parts) => parts.length > 1);
   let slots = partial.flatMap((parts) =>
     parts.flatMap((part, at) =>
-      typeof part === 'string' || part.place === null
+      typeof part === 'string' || part.context === null
         ? []
-        : [{ ...part, place: part.place, isName: isInFileName(parts, at) }],
+        : [{ ...part, context: part.context, isName: isInFileName(parts, at) }],
     ),
   );
   return (parameters) => {
     const values = { path: '', id: '', out: '', parameters, from };
-    for (const { text, word, place, isName } of slots)
+    for (const { text, word, context, isName } of slots)
       for (const [at, value] of (replacementOf(word, values) ?? []).entries()) {
-        const isCode = holdsSyntax(value, place);
+        const isCode = holdsSyntax(value, context);
         const isSplit =
-          (isName || LIKE_FILE_NAME.test(value)) && place.quoting === 'bare' && /[ \t]/.test(value);
+          (isName || LIKE_FILE_NAME.test(value)) &&
+          context.quoting === 'bare' &&
+          /[ \t]/.test(value);
         if (!(isCode || isSplit) || namesFile(wholeValuesOf(word, values)[at] ?? '')) continue;
         const shown = shortened(escapeRawBytes(value), VALUE_BYTES_SHOWN, 'beginning');
         const reading = isCode ? 'code' : 'several words';

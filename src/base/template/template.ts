@@ -3,8 +3,8 @@
  * expanding the command for an item parses nothing.
  */
 import { scriptsIn } from './shell/invocation.ts';
-import { placesIn } from './shell/places.ts';
-import { LIMITS, type Place } from './shell/quoting.ts';
+import { contextsIn } from './shell/contexts.ts';
+import { LIMITS, type ShellContext } from './shell/quoting.ts';
 import { SLOT } from './shell/syntax.ts';
 
 export interface CommandSource {
@@ -32,7 +32,7 @@ export interface Slot {
   /** The text between the braces. */
   readonly word: string;
   /** Null outside the script of a shell. */
-  readonly place: Place | null;
+  readonly context: ShellContext | null;
 }
 
 export type Argument = readonly (string | Slot)[];
@@ -46,14 +46,14 @@ const split = (argument: string, placeholder: string | undefined): Argument => {
   if (placeholder === undefined)
     return argument
       .split(BRACES)
-      .map((text, at) => (at % 2 === 0 ? text : { text, word: text.slice(1, -1), place: null }));
+      .map((text, at) => (at % 2 === 0 ? text : { text, word: text.slice(1, -1), context: null }));
   const parts: (string | Slot)[] = [];
   for (const text of argument.split(placeholder)) {
     const before = parts.at(-1);
     const isShells =
       placeholder.startsWith('{') && typeof before === 'string' && before.endsWith('$');
     if (before !== undefined)
-      parts.push(isShells ? placeholder : { text: placeholder, word: '', place: null });
+      parts.push(isShells ? placeholder : { text: placeholder, word: '', context: null });
     parts.push(text);
   }
   return parts;
@@ -65,13 +65,14 @@ const inScript = (parts: Argument, shell: string, { placeholder }: CommandSource
     // The shell makes several words of braces with a comma.
     return WITHOUT_SYNTAX.test(part.word) && !part.word.includes(',') ? SLOT : part.text;
   });
-  const places = placesIn(masked.join(''), shell);
+  const contexts = contextsIn(masked.join(''), shell);
   return parts.map((part, at) => {
     if (typeof part === 'string') return part;
-    const place = (masked[at] === SLOT ? places.shift() : null) ?? null;
+    const context = (masked[at] === SLOT ? contexts.shift() : null) ?? null;
     // A chosen placeholder such as % or @ is also an operator of ${…}.
-    const isShells = placeholder !== undefined && place?.limits.includes(LIMITS.parameter) === true;
-    return isShells ? part.text : { ...part, place };
+    const isShells =
+      placeholder !== undefined && context?.limits.includes(LIMITS.parameter) === true;
+    return isShells ? part.text : { ...part, context };
   });
 };
 

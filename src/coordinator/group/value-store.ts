@@ -81,16 +81,16 @@ export class ValueStore {
   }
 
   /** Prepares a value for the client. Throws E_RECORD if its file is missing or cut short. */
-  async deliver(value: Carried, placeOf = pathOf): Promise<LineValue> {
+  async deliver(value: Carried, pathFor = pathOf): Promise<LineValue> {
     if ('text' in value || !this.readsPacked) {
       if ('file' in value && value.bytes > UNPACKED_BYTES_MAX)
         refuseOldClient(`a value of ${value.bytes} bytes`);
-      return { json: await this.readJson(value, placeOf) };
+      return { json: await this.readJson(value, pathFor) };
     }
     if ('base64' in value) return { json: null, packed: value };
     const { file, bytes, sha256 } = value;
-    await this.awaitWhole(placeOf(file), bytes);
-    return { json: null, packed: { path: this.directory.hostPath(placeOf(file)), bytes, sha256 } };
+    await this.awaitWhole(pathFor(file), bytes);
+    return { json: null, packed: { path: this.directory.hostPath(pathFor(file)), bytes, sha256 } };
   }
 
   /** Like `deliver`, for a value's only reader. Releases the value once it is read, or if it cannot be. */
@@ -107,11 +107,11 @@ export class ValueStore {
   }
 
   /** Throws E_RECORD for a damaged value, and E_USAGE for one that JSON cannot hold. */
-  async readJson(value: Carried, placeOf = pathOf): Promise<unknown> {
+  async readJson(value: Carried, pathFor = pathOf): Promise<unknown> {
     if ('text' in value) return JSON.parse(value.text);
     const bytes =
       'file' in value
-        ? await this.read(placeOf(value.file), value)
+        ? await this.read(pathFor(value.file), value)
         : Buffer.from(value.base64, 'base64');
     const header = parseHeader(bytes.subarray(0, bytes.indexOf(0x0a) + 1));
     if (header.marks.some((mark) => mark.bytes !== undefined))

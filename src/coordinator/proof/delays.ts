@@ -12,20 +12,20 @@ import { sealRecord } from '../../base/records/envelope.ts';
 import { PROOF_DELAYS, type ProofDelays } from '../../base/records/generated/proof-delays.ts';
 import { layout } from '../../base/records/layout.ts';
 import { EVIDENCE_KEPT_MAX } from '../../base/records/limits.ts';
-import { evidenceName, evidencePlaces, type EvidencePlace } from './rules/evidence.ts';
+import { evidenceName, evidenceKeys, type EvidenceKey } from './rules/evidence.ts';
 import type { ProofResult } from './rules/result.ts';
 
-const pathOf = (epoch: string, place: EvidencePlace): string =>
-  `${layout.proofDelays(epoch)}/${evidenceName(place)}`;
+const pathOf = (epoch: string, key: EvidenceKey): string =>
+  `${layout.proofDelays(epoch)}/${evidenceName(key)}`;
 
-const placesIn = (directory: SharedDirectory, epoch: string): EvidencePlace[] =>
-  evidencePlaces(directory.listFresh(layout.proofDelays(epoch)) ?? []);
+const keysIn = (directory: SharedDirectory, epoch: string): EvidenceKey[] =>
+  evidenceKeys(directory.listFresh(layout.proofDelays(epoch)) ?? []);
 
 export class DelayStore {
   readonly #directory: SharedDirectory;
   readonly #view: { readonly epoch: string; readonly view: number };
   /** The stored files in order, or null until the directory was listed. */
-  #places: EvidencePlace[] | null = null;
+  #keys: EvidenceKey[] | null = null;
 
   constructor(directory: SharedDirectory, view: { readonly epoch: string; readonly view: number }) {
     this.#directory = directory;
@@ -47,18 +47,18 @@ export class DelayStore {
       delays,
     });
     try {
-      if (this.#places === null) await directory.makeDirectory(layout.proofDelays(epoch));
-      const places = (this.#places ??= placesIn(directory, epoch));
+      if (this.#keys === null) await directory.makeDirectory(layout.proofDelays(epoch));
+      const keys = (this.#keys ??= keysIn(directory, epoch));
       // Only the root of this view writes this name.
       const options = { durable: false, alone: true };
       await directory.createOnce(pathOf(epoch, { view, generation }), bytes, options);
-      places.push({ view, generation });
-      for (const old of places.splice(0, Math.max(0, places.length - EVIDENCE_KEPT_MAX)))
+      keys.push({ view, generation });
+      for (const old of keys.splice(0, Math.max(0, keys.length - EVIDENCE_KEPT_MAX)))
         await directory.remove(pathOf(epoch, old));
     } catch (error) {
       if (mustPropagate(error)) throw error;
       // `gc` may have removed the directory.
-      this.#places = null;
+      this.#keys = null;
     }
   }
 }
@@ -69,11 +69,11 @@ export const recentDelays = (
   { epoch, view }: { readonly epoch: string; readonly view: number },
   count: number,
 ): ProofDelays[] =>
-  placesIn(directory, epoch)
-    .filter((place) => place.view === view)
+  keysIn(directory, epoch)
+    .filter((key) => key.view === view)
     .slice(-count)
     .toReversed()
-    .flatMap((place) => {
-      const opened = readRecordOnce(directory, pathOf(epoch, place), PROOF_DELAYS);
+    .flatMap((key) => {
+      const opened = readRecordOnce(directory, pathOf(epoch, key), PROOF_DELAYS);
       return opened.ok ? [opened.value] : [];
     });

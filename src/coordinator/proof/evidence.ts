@@ -10,14 +10,14 @@ import { FlockstepError, isFlockstepError } from '../../base/errors/errors.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import type { ClientIdentity } from '../../base/ports/identity.ts';
 import {
-  comparePlaces,
+  compareKeys,
   evidenceName,
-  evidencePlaces,
+  evidenceKeys,
   factsPayload,
   sealEvidence,
   verifyEvidence,
   verifySeries,
-  type EvidencePlace,
+  type EvidenceKey,
   type EvidenceSources,
 } from './rules/evidence.ts';
 import type { HostFacts } from '../../base/mounts/mount-diagnoses.ts';
@@ -64,7 +64,7 @@ export class EvidenceStore {
    * The stored records in order, or null until the directory was listed. The first is never
    * removed.
    */
-  #places: EvidencePlace[] | null = null;
+  #keys: EvidenceKey[] | null = null;
 
   constructor(
     directory: SharedDirectory,
@@ -83,52 +83,52 @@ export class EvidenceStore {
     visibility: Visibility | null = null,
   ): Promise<'created' | 'exists'> {
     const { epoch, view } = this.#about;
-    const place = { view, generation: result.generation };
-    const places = await this.#listed();
+    const key = { view, generation: result.generation };
+    const keys = await this.#listed();
     const bytes = sealEvidence({ ...this.#about, result, visibility });
     const { outcome } = await this.#directory.createOnce(
-      layout.evidence(epoch, evidenceName(place)),
+      layout.evidence(epoch, evidenceName(key)),
       bytes,
       { durable: true, maxBytes: EVIDENCE_BYTES_MAX },
     );
-    if (!places.some((each) => comparePlaces(each, place) === 0)) {
-      places.push(place);
-      places.sort(comparePlaces);
+    if (!keys.some((each) => compareKeys(each, key) === 0)) {
+      keys.push(key);
+      keys.sort(compareKeys);
     }
-    await this.#sweep(places);
+    await this.#sweep(keys);
     return outcome;
   }
 
-  async #listed(): Promise<EvidencePlace[]> {
-    if (this.#places !== null) return this.#places;
+  async #listed(): Promise<EvidenceKey[]> {
+    if (this.#keys !== null) return this.#keys;
     const { epoch } = this.#about;
     await this.#directory.makeDirectory(layout.evidences(epoch));
-    this.#places = (await withRetry(this.#directory, () => placesIn(this.#directory, epoch))) ?? [];
-    return this.#places;
+    this.#keys = (await withRetry(this.#directory, () => keysIn(this.#directory, epoch))) ?? [];
+    return this.#keys;
   }
 
   /** Removes the oldest first, so that a failure never leaves a record older than a removed one. */
-  async #sweep(places: EvidencePlace[]): Promise<void> {
+  async #sweep(keys: EvidenceKey[]): Promise<void> {
     const { epoch } = this.#about;
-    while (places.length > EVIDENCE_KEPT_MAX + 1) {
-      const [, oldest] = places;
+    while (keys.length > EVIDENCE_KEPT_MAX + 1) {
+      const [, oldest] = keys;
       if (oldest === undefined) return;
       try {
         await this.#directory.remove(layout.evidence(epoch, evidenceName(oldest)));
       } catch (error) {
         const isOrdinary = isFlockstepError(error) && error.code === 'E_STORE';
-        if (!isOrdinary || places.length > EVIDENCE_KEPT_MAX + SURPLUS_MAX) throw error;
+        if (!isOrdinary || keys.length > EVIDENCE_KEPT_MAX + SURPLUS_MAX) throw error;
         return;
       }
-      places.splice(1, 1);
+      keys.splice(1, 1);
     }
   }
 }
 
 /** Returns null if there is no evidence directory. */
-const placesIn = (directory: SharedDirectory, epoch: string): EvidencePlace[] | null => {
+const keysIn = (directory: SharedDirectory, epoch: string): EvidenceKey[] | null => {
   const names = directory.listFresh(layout.evidences(epoch));
-  return names === null ? null : evidencePlaces(names);
+  return names === null ? null : evidenceKeys(names);
 };
 
 export interface EvidenceAudit {
@@ -139,23 +139,23 @@ export interface EvidenceAudit {
 
 /** Reads and verifies all evidence of an epoch. Throws only if the directory cannot be read. */
 export const auditEvidence = (directory: SharedDirectory, epoch: string): EvidenceAudit => {
-  const records: { place: EvidencePlace; record: Evidence }[] = [];
+  const records: { key: EvidenceKey; record: Evidence }[] = [];
   const findings: Finding[] = [];
-  const listed = placesIn(directory, epoch);
+  const listed = keysIn(directory, epoch);
   if (listed === null)
     throw new FlockstepError(
       'E_DIRECTORY',
       `${directory.hostPath(layout.evidences(epoch))}: there is no evidence of this epoch`,
       { details: { epoch } },
     );
-  for (const place of listed) {
-    const path = layout.evidence(epoch, evidenceName(place));
+  for (const key of listed) {
+    const path = layout.evidence(epoch, evidenceName(key));
     const opened = openAt(directory, path, EVIDENCE, EVIDENCE_BYTES_MAX);
     // A running job removes old records while they are being read.
     if (opened === null) continue;
     if (typeof opened === 'string') findings.push({ path, text: opened });
     else {
-      records.push({ place, record: opened });
+      records.push({ key, record: opened });
       for (const text of verifyEvidence(opened)) findings.push({ path, text });
     }
   }
@@ -166,8 +166,8 @@ export const auditEvidence = (directory: SharedDirectory, epoch: string): Eviden
 
 /** The newest record that can be decoded, without verifying it; null if there is none. */
 export const newestEvidence = (directory: SharedDirectory, epoch: string): Evidence | null => {
-  for (const place of (placesIn(directory, epoch) ?? []).toReversed()) {
-    const path = layout.evidence(epoch, evidenceName(place));
+  for (const key of (keysIn(directory, epoch) ?? []).toReversed()) {
+    const path = layout.evidence(epoch, evidenceName(key));
     const opened = openAt(directory, path, EVIDENCE, EVIDENCE_BYTES_MAX);
     if (opened !== null && typeof opened !== 'string') return opened;
   }

@@ -226,14 +226,14 @@ export class ProofSteps {
     this.#root = await this.#descriptors.openAnchoredRoot();
     if (this.#sweeps(topology))
       this.#oldNonceFiles = await retryProofStep(this.#input, () => this.#nonceFiles.list());
-    const place = topology.representatives.indexOf(rank);
-    if (place < 0) return undefined;
+    const index = topology.representatives.indexOf(rank);
+    if (index < 0) return undefined;
     const making = this.bounded('making the nonce file', () => this.#nonceFiles.open());
     if (this.#names !== null) return { nonce: await making };
     const [nonce] = await Promise.all([
       making,
       // An earlier generation created the lock file. If it is missing now, opening it must fail.
-      this.#descriptors.isProvedBefore ? undefined : this.#makeLock(place),
+      this.#descriptors.isProvedBefore ? undefined : this.#makeLock(index),
       ...freeLockOwnersOf(topology, rank).map((owner) => this.#descriptors.openFreeLock(owner)),
     ]);
     return { nonce };

@@ -81,9 +81,9 @@ const budgeted = (otherwise: string): ((words: StringTable, text: string) => num
   return (words, text) => {
     if (left < text.length) return words.indexOf(otherwise);
     const known = words.list.length;
-    const place = words.indexOf(text);
+    const index = words.indexOf(text);
     if (words.list.length > known) left -= text.length;
-    return place;
+    return index;
   };
 };
 
@@ -130,14 +130,16 @@ class Failures {
   /** The causes with the most frequent first, and the column of their `numbers` as places in that list. */
   sorted(numbers: PackedList<number>): { causes: Cause[]; cause: PackedList<number> } {
     const sorted = this.examples.toSorted((a, b) => b.cause.count - a.cause.count);
-    const places = new Map(sorted.map(({ cause }, at) => [cause.number, Math.min(at, CAUSES_MAX)]));
+    const indexes = new Map(
+      sorted.map(({ cause }, at) => [cause.number, Math.min(at, CAUSES_MAX)]),
+    );
     return {
       causes: sorted.slice(0, CAUSES_MAX + 1).map(({ cause, item, said }, at) => ({
         text: at < CAUSES_MAX ? cause.text : OTHERS,
         item,
         said,
       })),
-      cause: numbers.map((number) => places.get(number) ?? -1),
+      cause: numbers.map((number) => indexes.get(number) ?? -1),
     };
   }
 }

@@ -26,8 +26,8 @@ export const lanesOf = (hosts: readonly string[], spans: readonly Span[]): HostL
     else if (lanes.push([span]) === 1) ofHost?.set(span.worker, lanes);
   }
   return found
-    .map((ofHost, place) => ({
-      host: hosts[place] ?? '',
+    .map((ofHost, index) => ({
+      host: hosts[index] ?? '',
       lanes: [...ofHost].toSorted(([a], [b]) => a - b).flatMap(([, lanes]) => lanes),
     }))
     .filter(({ lanes }) => lanes.length > 0)

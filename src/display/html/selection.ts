@@ -40,7 +40,7 @@ const ranksOf = (texts: readonly string[]): Float64Array => {
     return left < right ? -1 : left > right ? 1 : a - b;
   });
   const ranks = new Float64Array(texts.length);
-  for (const [rank, place] of sorted.entries()) ranks[place] = rank;
+  for (const [rank, index] of sorted.entries()) ranks[index] = rank;
   return ranks;
 };
 
@@ -76,9 +76,9 @@ export class Selection {
 
   private numbersOf(key: SortKey): ArrayLike<number> {
     const { items, hosts, outcomes, parameters } = this.data;
-    const ranked = (texts: readonly string[], places: readonly number[]): ArrayLike<number> => {
+    const ranked = (texts: readonly string[], indexes: readonly number[]): ArrayLike<number> => {
       const ranks = ranksOf(texts);
-      return Float64Array.from(places, (place) => ranks[place] ?? -1);
+      return Float64Array.from(indexes, (index) => ranks[index] ?? -1);
     };
     if (typeof key === 'object') {
       const { values, value } = parameters[key.parameter] ?? { values: [], value: [] };

@@ -59,9 +59,9 @@ export const keepForPrinting = (output: string, write: (path: string) => void): 
   return path;
 };
 
-const placeOf = ({ parameters = [] }: SettledLease): number | null => {
-  const place = Number(parameters.find(({ name }) => name === '#')?.value);
-  return Number.isSafeInteger(place) && place >= 0 ? place : null;
+const positionOf = ({ parameters = [] }: SettledLease): number | null => {
+  const position = Number(parameters.find(({ name }) => name === '#')?.value);
+  return Number.isSafeInteger(position) && position >= 0 ? position : null;
 };
 
 interface Ended {
@@ -129,7 +129,7 @@ export class EndedItems implements AttemptListener {
       kind: 'ended',
       item: lease.item,
       name: lease.name ?? null,
-      place: placeOf(lease),
+      place: positionOf(lease),
       ...(lease.position !== undefined && { position: lease.position }),
       command: lineIn(
         assignment.directory,
@@ -185,11 +185,11 @@ export class EndedItems implements AttemptListener {
     if (event.kind === 'qualified' && event.lock !== undefined && this.wishes.joblog !== null)
       this.receiver.onMessage({ schema: 'flockstep-told-v1', kind: 'lock', lock: event.lock });
     if (!this.wishes.keepOrder || event.kind !== 'progress') return;
-    const place = event.firstOpen?.() ?? 0;
+    const position = event.firstOpen?.() ?? 0;
     this.receiver.onMessage({
       schema: 'flockstep-told-v1',
       kind: 'open',
-      place: place === Infinity ? null : place,
+      place: position === Infinity ? null : position,
     });
   }
 }

@@ -19,12 +19,12 @@ export class InOrder<T> {
   }
 
   /** An item without a position is passed on at once. */
-  add(place: number | null, value: T): void {
-    if (place === null || place < this.next || this.held.has(place)) {
+  add(position: number | null, value: T): void {
+    if (position === null || position < this.next || this.held.has(position)) {
       this.pass(value);
       return;
     }
-    this.held.set(place, value);
+    this.held.set(position, value);
     this.follow();
   }
 
@@ -34,12 +34,12 @@ export class InOrder<T> {
     this.setFirstOpen(master, Infinity);
   }
 
-  /** The master has no open item before `place`. Infinity means that it has none at all. */
-  setFirstOpen(master: number, place: number): void {
+  /** The master has no open item before `position`. Infinity means that it has none at all. */
+  setFirstOpen(master: number, position: number): void {
     const reported = this.open[master];
     if (reported === undefined) return;
     reported.before = reported.latest;
-    reported.latest = place;
+    reported.latest = position;
     const settled = Math.min(...this.open.map(({ latest, before }) => Math.min(latest, before)));
     if (settled <= this.next) return;
     for (const each of [...this.held.keys()].toSorted((a, b) => a - b))
@@ -50,16 +50,16 @@ export class InOrder<T> {
 
   /** Passes on everything that is still held. */
   end(): void {
-    for (const place of [...this.held.keys()].toSorted((a, b) => a - b)) this.release(place);
+    for (const position of [...this.held.keys()].toSorted((a, b) => a - b)) this.release(position);
   }
 
   private follow(): void {
     while (this.held.has(this.next)) this.release(this.next++);
   }
 
-  private release(place: number): void {
-    const value = this.held.get(place);
-    this.held.delete(place);
+  private release(position: number): void {
+    const value = this.held.get(position);
+    this.held.delete(position);
     if (value !== undefined) this.pass(value);
   }
 }

@@ -1,7 +1,7 @@
 /** The text of `findings`. Types, frames and reports come from the target, and are not trusted. */
 import type { Bug } from '../../jobs/reader/exploration/bugs.ts';
 import {
-  byPlace,
+  byLocation,
   frameText,
   OVERFLOW,
   titleOf,
@@ -133,7 +133,7 @@ export const listText = (record: Findings, view: FindingsView): string => {
   const [first] = bugs;
   if (first === undefined) return textOf(['no crash or hang was found', ...limitLines(record)]);
   const isLarge = bugs.some(({ state, isMinimized }) => state === 'open' && !isMinimized);
-  const groups = byPlace(bugs.filter(({ state }) => state === 'open'));
+  const groups = byLocation(bugs.filter(({ state }) => state === 'open'));
   return textOf([
     ...tableLines([...groups.flat(), ...bugs.filter(({ state }) => state !== 'open')], view),
     '',

@@ -99,8 +99,8 @@ export const BUILT_IN_COLUMNS: readonly BuiltInColumn[] = [
     name: '#',
     help: 'position',
     value: (row) => {
-      const place = parameterOf(row, '#');
-      return place === null ? null : Number(place);
+      const number = parameterOf(row, '#');
+      return number === null ? null : Number(number);
     },
     keepsName: true,
   },

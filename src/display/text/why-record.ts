@@ -14,8 +14,8 @@ const rankOf = (cause: Cause): number | null => {
   return 'master' in cause ? cause.master.rank : 'note' in cause ? cause.note.rank : null;
 };
 
-const causeRecord = (cause: Cause, place: JobArguments): Why['causes'][number] => {
-  const { text, remedy } = describeCause(cause, place);
+const causeRecord = (cause: Cause, job: JobArguments): Why['causes'][number] => {
+  const { text, remedy } = describeCause(cause, job);
   return {
     cause: cause.kind,
     text: text.replaceAll(/[0-9a-f]{32,}/g, (id) => `${id.slice(0, 8)}…`),

@@ -9,7 +9,7 @@ import {
   generationIn,
   identityIn,
 } from '../../base/records/items/python-call.ts';
-import { PLACE } from '../../base/records/items/values.ts';
+import { ITEM_NUMBER } from '../../base/records/items/values.ts';
 import type { Channel } from './channel.ts';
 import type { Call } from './call.ts';
 import { CallHistory, type Choice } from './history.ts';
@@ -51,7 +51,7 @@ const itemOf = ({ call, item, name }: OpenCall): NewItem => ({
   parent: null,
   adopted: false,
   parameters: [
-    { name: PLACE, value: String(call.id + 1) },
+    { name: ITEM_NUMBER, value: String(call.id + 1) },
     { name: FUNCTION, value: call.function },
     { name: ARGUMENTS, value: call.arguments },
   ],

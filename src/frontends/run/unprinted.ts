@@ -1,14 +1,14 @@
 /** What `--print` of a run has left out, and the line that prints all of it. */
 import { resolve } from 'node:path';
 import { plural, shellWords } from '../../base/strings/words.ts';
-import { COORDINATION_DIRECTORY } from '../../host/inputs/files/job-places.ts';
+import { COORDINATION_DIRECTORY } from '../../host/inputs/files/job-directories.ts';
 import type { Report } from '../../jobs/reader/report-record.ts';
 import type { Settings } from '../../library/options/settings.ts';
 
-type Place = Pick<Settings, 'output' | 'outputAsTyped' | 'dir'>;
+type Dirs = Pick<Settings, 'output' | 'outputAsTyped' | 'dir'>;
 
 /** The line that prints what a run of all present inputs would print, quoted for a shell. */
-export const printLine = ({ output, outputAsTyped, dir }: Place, tag: boolean): string =>
+export const printLine = ({ output, outputAsTyped, dir }: Dirs, tag: boolean): string =>
   shellWords([
     'flockstep',
     'results',

@@ -12,7 +12,7 @@ import { detachLaterSteps } from '../../jobs/batch/later-steps.ts';
 import { OwnTicket } from '../../jobs/batch/own-ticket.ts';
 import { reconcile } from '../../jobs/batch/reconcile.ts';
 import type { End, StoredSubmission } from '../../jobs/batch/submission.ts';
-import { placeOfJob } from '../../jobs/reader/locate.ts';
+import { locateJob } from '../../jobs/reader/locate.ts';
 import type { MasterEvent, MasterOutcome } from '../../coordinator/members/events.ts';
 import type { MasterOptions } from '../../runner/master/options.ts';
 import type { MasterPorts } from '../../base/ports/master.ts';
@@ -302,7 +302,7 @@ class Allocation {
 
 export const inAllocation = async (parsed: Parsed): Promise<number> => {
   const { values } = parsed;
-  const own = await openOwn(placeOfJob(undefined, values).dir, values.allocation ?? '');
+  const own = await openOwn(locateJob(undefined, values).dir, values.allocation ?? '');
   if (own === null) {
     await say(
       'the output directory does not hold the submission of this batch job: it does nothing',

@@ -5,7 +5,7 @@
 import type { RealDirectory } from '../../host/fs/directory.ts';
 import { openCoordinationForReading } from '../../host/fs/open.ts';
 import type { OpenItem } from '../../host/inputs/preview.ts';
-import type { ResultsPlace } from '../reader/locate.ts';
+import type { ResultsDirs } from '../reader/locate.ts';
 import { findJob, portsOf, type JobReader } from '../reader/open.ts';
 import type { ItemResult } from '../reader/results/item-result.ts';
 import { listsRetained, type ListOptions } from '../reader/results/job-listing.ts';
@@ -197,10 +197,10 @@ export interface OpenedResults {
 }
 
 /** `jobOfResults` and `readListing` for a job that may be queued. */
-export const openResults = async (place: ResultsPlace): Promise<OpenedResults> => {
+export const openResults = async (dirs: ResultsDirs): Promise<OpenedResults> => {
   const queued =
-    place.dir === null ? null : await QueuedJob.open(openCoordinationForReading(place.dir));
-  const job = queued?.job === null ? null : await jobOfResults(place);
+    dirs.dir === null ? null : await QueuedJob.open(openCoordinationForReading(dirs.dir));
+  const job = queued?.job === null ? null : await jobOfResults(dirs);
   return {
     job,
     queued,

@@ -20,7 +20,7 @@ export interface ItemLayout {
   readonly directories: ReadonlyMap<string, Attributes>;
 }
 
-export interface ItemPlace {
+export interface ItemPaths {
   /** The job's output directory on this host. */
   readonly output: string;
   readonly folder: string;
@@ -83,7 +83,7 @@ const readTarget = (path: string, known?: Buffer): string =>
 /** `record` is null for a command that left nothing. */
 export const itemLayout = (
   record: Result | null,
-  { output, folder, pathsOf, targets }: ItemPlace,
+  { output, folder, pathsOf, targets }: ItemPaths,
 ): ItemLayout => {
   const files = new Map<string, ItemFile>();
   for (const stream of ['stdout', 'stderr'] as const)

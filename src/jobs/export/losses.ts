@@ -18,7 +18,7 @@ import { parseInlineResult, type Result } from '../../base/records/result.ts';
 import { plural, printable } from '../../base/strings/words.ts';
 import { ResultRecords } from '../store/records.ts';
 import { shardOf } from '../../runner/ledger/rules/ledger.ts';
-import type { ResultsPlace } from '../reader/locate.ts';
+import type { ResultsDirs } from '../reader/locate.ts';
 
 const NAMES_SHOWN = 10;
 
@@ -37,7 +37,7 @@ export class ExportLosses {
   private opened: Promise<JobReader | null> | undefined;
 
   constructor(
-    { output, dir, epoch }: ResultsPlace & { readonly epoch: string | null },
+    { output, dir, epoch }: ResultsDirs & { readonly epoch: string | null },
     tree: ExportTree | null,
   ) {
     this.dir = epoch === null ? null : dir;

@@ -87,8 +87,8 @@ export const replacedItems = async (
   const replaced = olderCalls(job, states);
   // The inputs that the last run has not reached may have their earlier content again.
   if (!(await lastSelection(job.directory, job.view.epoch)).isIncomplete) {
-    const place = { output: output.root, dir: job.directory.root };
-    const listing = await readListing({ ...place, lastLines: false, storedRowsMin: Infinity }, job);
+    const dirs = { output: output.root, dir: job.directory.root };
+    const listing = await readListing({ ...dirs, lastLines: false, storedRowsMin: Infinity }, job);
     const sourcesOf = sourcesIn(job);
     for (const [item, successor] of successorsIn(listing)) {
       const [older, newer] = [selectionOf(item), selectionOf(successor)];

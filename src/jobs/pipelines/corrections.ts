@@ -8,7 +8,7 @@
  */
 import type { FoundInput } from '../../base/ports/inputs.ts';
 import type { Parameters } from '../../base/records/items/item.ts';
-import { PLACE, valuesOf } from '../../base/records/items/values.ts';
+import { ITEM_NUMBER, valuesOf } from '../../base/records/items/values.ts';
 import { printable } from '../../base/strings/words.ts';
 import { openCoordinationForReading } from '../../host/fs/open.ts';
 import { LedgerFollower } from '../../runner/ledger/follower.ts';
@@ -84,8 +84,8 @@ export class Corrections {
       if (columns.some(this.usesColumn)) continue;
       for (const column of columns) this.columns.add(column);
       // A known item keeps its {#}.
-      const place = done.parameters.filter(({ name }) => name === PLACE);
-      const parameters = [...place, ...valuesOf(item.parameters)];
+      const numberParameter = done.parameters.filter(({ name }) => name === ITEM_NUMBER);
+      const parameters = [...numberParameter, ...valuesOf(item.parameters)];
       this.kept.set(id, { ...item, id: done.content, parameters });
       return true;
     }
@@ -97,11 +97,11 @@ export class Corrections {
    * step that follows this one never gets the earlier values.
    */
   async conclude(): Promise<StepItem[]> {
-    const { place, job, persist, warn } = this.context;
+    const { storage, job, persist, warn } = this.context;
     const values = new Map(Array.from(this.kept, ([key, { parameters }]) => [key, parameters]));
     const isNew =
-      place === null ||
-      (await persist(() => storeCorrectedValues(place, job?.selection ?? 0, values)));
+      storage === null ||
+      (await persist(() => storeCorrectedValues(storage, job?.selection ?? 0, values)));
     const items = [...this.kept.values()];
     if (isNew && items.length > 0) {
       const [names, columns] = [items.map(({ name }) => name), [...this.columns]];

@@ -16,7 +16,7 @@ import type { EndedItem, ItemChange } from '../../runner/ledger/shard/follower.t
 import { FlockstepError, isFlockstepError } from '../../base/errors/errors.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import type { MadePath, Parameters } from '../../base/records/items/item.ts';
-import { placeOf } from '../../base/records/items/values.ts';
+import { numberIn } from '../../base/records/items/values.ts';
 import { VISIBILITY_TIMEOUT_MS } from '../../base/records/limits.ts';
 import { MemberWatch } from '../../runner/steering/member-watch.ts';
 import { plural, shellWords } from '../../base/strings/words.ts';
@@ -74,7 +74,7 @@ export const rowOf = (ended: EndedItem): Row => {
     token: state.record === '' ? 0 : token,
     name: name ?? item,
     // Files that commands have left have no position, and may share a name.
-    origin: origin ?? (name === null || placeOf(parameters) === Infinity ? item : name),
+    origin: origin ?? (name === null || numberIn(parameters) === Infinity ? item : name),
     parameters,
     watchedNs: state.watchedNs ?? ending?.result.watchedNs ?? '0',
     isFailed: status === 'failed',

@@ -11,7 +11,7 @@ import { existsNow, freshStatus, stampOf, touchedNs } from '../../host/fs/file-s
 import { yieldIfDue } from '../../host/fs/listing.ts';
 import { isOncePerContent } from '../../host/inputs/files/entry.ts';
 import { Origins } from '../../host/inputs/files/origins.ts';
-import { placeOfJob } from '../reader/locate.ts';
+import { locateJob } from '../reader/locate.ts';
 import type { JobReader } from '../reader/open.ts';
 import { endedResult } from '../reader/results/rows.ts';
 import { LedgerFollower } from '../../runner/ledger/follower.ts';
@@ -35,7 +35,7 @@ interface Touched {
 /** Null if the job has no input files, or if one result may stand for several of equal content. */
 const originsOf = async ({ ports, view, directory }: JobReader): Promise<Origins | null> => {
   const { roots } = await readSources(ports, view.epoch);
-  const { output } = placeOfJob(directory.root);
+  const { output } = locateJob(directory.root);
   if (roots.length === 0 || output === null) return null;
   if (!identityRuleOf(await readRecord(ports, layout.job(view.epoch), JOB)).isNamed) return null;
   const origins = new Origins();

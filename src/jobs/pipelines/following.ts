@@ -4,7 +4,7 @@ import { type Log, FOR_PEOPLE } from '../../base/ports/log.ts';
 import { RealClock } from '../../host/process/clock.ts';
 import { goesOn } from './activity.ts';
 import type { EarlierResults } from './earlier-results.ts';
-import type { ListPlace } from './lists.ts';
+import type { StepStorage } from './lists.ts';
 import type { Step } from './step.ts';
 
 /** The pause between polls grows while nothing is new. */
@@ -16,7 +16,7 @@ export interface ScanContext {
   /** The step's own coordination directory, which need not exist yet. */
   readonly directory: string;
   /** Null in a dry run, which neither waits nor writes. */
-  readonly place: ListPlace | null;
+  readonly storage: StepStorage | null;
   readonly job: EnteredJob | null;
   readonly log: Log;
   /** Prints each text once, also with --quiet. */
@@ -28,7 +28,7 @@ export interface ScanContext {
 /** Yields after each poll, while the `news` of the jobs are those of that poll. */
 export async function* follow(
   earlier: readonly EarlierResults[],
-  { place, log, persist, share: { signal } }: ScanContext,
+  { storage, log, persist, share: { signal } }: ScanContext,
 ): AsyncGenerator<void> {
   const clock = new RealClock();
   const said = new Set<string>();
@@ -37,7 +37,7 @@ export async function* follow(
     const hasNews = earlier.some(({ news }) => news.size > 0);
     yield;
     for (const { news } of earlier) news.clear();
-    if (place === null || earlier.every(({ hasEnded }) => hasEnded)) return;
+    if (storage === null || earlier.every(({ hasEnded }) => hasEnded)) return;
     for (const { job, activity } of earlier) {
       if (activity === null || !goesOn(activity)) continue;
       const text = `following ${job.name}, which is ${activity.kind}`;

@@ -24,7 +24,7 @@ import { DeclaredOutputs } from './declared-outputs.ts';
 import { InputTree } from './input-tree.ts';
 import { labelsOf, type Member, type References } from './items.ts';
 import { clone, linkReadOnly } from './large-files.ts';
-import { readList, type ListPlace } from './lists.ts';
+import { readList, type StepStorage } from './lists.ts';
 import { layoutOf, type LinkTargets } from './output.ts';
 import { goneError, type EarlierJob, type Step } from './step.ts';
 import { NEEDED } from '../store/lost-results.ts';
@@ -143,15 +143,15 @@ const findRecord = async (
 
 export class InputDirectories {
   private readonly step: Pick<Step, 'from'>;
-  private readonly place: ListPlace;
+  private readonly storage: StepStorage;
   private readonly labels: readonly string[];
   private readonly records = new Map<EarlierJob, ResultRecords>();
   private readonly declared = new Map<EarlierJob, DeclaredOutputs | null>();
   private readonly histories = new FileHistories();
 
-  constructor(step: Pick<Step, 'from'>, place: ListPlace) {
+  constructor(step: Pick<Step, 'from'>, storage: StepStorage) {
     this.step = step;
-    this.place = place;
+    this.storage = storage;
     this.labels = labelsOf(step);
   }
 
@@ -211,7 +211,7 @@ export class InputDirectories {
   private async membersOf(from: References): Promise<Iterable<Member>> {
     const list = from[0]?.list;
     if (list === undefined) return [{ folder: '', from }];
-    return awaitVisible('the list of its group', () => readList<Member>(this.place, list));
+    return awaitVisible('the list of its group', () => readList<Member>(this.storage, list));
   }
 
   private async recordOf(

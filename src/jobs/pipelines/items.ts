@@ -5,12 +5,12 @@ import { ExportNames } from '../export/names.ts';
 import type { FoundInput } from '../../base/ports/inputs.ts';
 import { refuseUsage } from '../../base/errors/errors.ts';
 import type { Parameters } from '../../base/records/items/item.ts';
-import { PLACE, valuesOf } from '../../base/records/items/values.ts';
+import { ITEM_NUMBER, valuesOf } from '../../base/records/items/values.ts';
 import { escapeRawBytes } from '../../base/strings/bytes.ts';
 import { shortened } from '../../base/strings/error-text.ts';
 import { compareNames } from '../../base/strings/name-order.ts';
 import type { Named, Row } from './earlier-results.ts';
-import { storeList, type ListPlace } from './lists.ts';
+import { storeList, type StepStorage } from './lists.ts';
 import type { Step } from './step.ts';
 
 /** The results of one name, one from each earlier job. */
@@ -113,7 +113,7 @@ export const groupsOf = <M extends NamedMatch>(
   lacking: Iterable<string | undefined>,
 ): Group<M>[] => {
   if (column === undefined)
-    return [{ name: 'all', parameters: [{ name: PLACE, value: '1' }], matches }];
+    return [{ name: 'all', parameters: [{ name: ITEM_NUMBER, value: '1' }], matches }];
   const byValue = new Map<string, M[]>();
   for (const value of lacking) if (value !== undefined) byValue.set(value, []);
   for (const match of matches) {
@@ -126,7 +126,7 @@ export const groupsOf = <M extends NamedMatch>(
     .map(([value, members], at) => ({
       name: value === '' ? '""' : shortened(escapeRawBytes(value), NAME_BYTES_MAX, 'beginning'),
       parameters: [
-        { name: PLACE, value: `${at + 1}` },
+        { name: ITEM_NUMBER, value: `${at + 1}` },
         { name: column, value },
       ],
       matches: members,
@@ -136,7 +136,7 @@ export const groupsOf = <M extends NamedMatch>(
 export const itemOfGroup = async (
   { matches, ...named }: Group,
   labels: readonly string[],
-  place: ListPlace | null,
+  storage: StepStorage | null,
 ): Promise<StepItem> => {
   const keyOf = ([{ origin }]: Match): string => hash('sha256', origin);
   // Sorted, so that neither the folders nor the digest depend on when the items have ended.
@@ -152,7 +152,7 @@ export const itemOfGroup = async (
       yield { folder, from: referencesOf(match) };
     }
   }
-  const list = await storeList(place, members());
+  const list = await storeList(storage, members());
   const { name: origin } = named;
   const id = contentOf(named, origin, outputs.digest('hex'));
   const from = sorted[0]?.map(({ epoch }) => ({ epoch, list })) ?? [];

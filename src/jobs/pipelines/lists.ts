@@ -10,28 +10,28 @@ import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
 const LIST_BYTES_MAX = 2 ** 30;
 
-export interface ListPlace {
+export interface StepStorage {
   readonly directory: RealDirectory;
   readonly epoch: string;
 }
 
-/** Resolves to the digest. A dry run has no place, and stores nothing. */
+/** Resolves to the digest. A dry run has no storage, and writes nothing. */
 export const storeList = async (
-  place: ListPlace | null,
+  storage: StepStorage | null,
   entries: Iterable<object>,
 ): Promise<string> => {
   const bytes = Buffer.concat(
     Array.from(entries, (entry) => Buffer.from(`${JSON.stringify(entry)}\n`)),
   );
   const digest = contentDigest(bytes);
-  if (place === null) return digest;
-  const path = layout.input(place.epoch, digest);
-  await place.directory.makeDirectory(dirname(path));
-  const create = () => place.directory.createOnce(path, bytes, { maxBytes: LIST_BYTES_MAX });
+  if (storage === null) return digest;
+  const path = layout.input(storage.epoch, digest);
+  await storage.directory.makeDirectory(dirname(path));
+  const create = () => storage.directory.createOnce(path, bytes, { maxBytes: LIST_BYTES_MAX });
   const found = await create();
   // A damaged list would fail its items in every later run.
   if (found.outcome === 'exists' && !bytes.equals(found.bytes)) {
-    await place.directory.remove(path);
+    await storage.directory.remove(path);
     await create();
   }
   return digest;
@@ -39,7 +39,7 @@ export const storeList = async (
 
 /** Null if the list is not visible here, or is damaged. */
 export const readList = async <T>(
-  { directory, epoch }: ListPlace,
+  { directory, epoch }: StepStorage,
   digest: string,
 ): Promise<Iterable<T> | null> => {
   const path = layout.input(epoch, digest);

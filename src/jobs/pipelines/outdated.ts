@@ -7,7 +7,7 @@ import { join, normalize, resolve } from 'node:path';
 import { withText } from '../../base/records/shared-names.ts';
 import type { RealDirectory } from '../../host/fs/directory.ts';
 import { existsNow } from '../../host/fs/file-stamp.ts';
-import { placeOfJob } from '../reader/locate.ts';
+import { locateJob } from '../reader/locate.ts';
 import type { JobReader } from '../reader/open.ts';
 import { mayBeStep, readStep, type Problem } from '../reader/step-record.ts';
 import { readItemStates } from '../reader/states/item-states.ts';
@@ -75,7 +75,7 @@ const changedTables = async ({ directory }: JobReader): Promise<string[]> => {
 /** The directory from which the user has named the job, and so most likely has run it too. */
 const workingDirectoryOf = ({ name, directory }: NamedJob): string => {
   const ending = `/${normalize(name).replace(/\/$/, '')}`;
-  const { output } = placeOfJob(directory.root);
+  const { output } = locateJob(directory.root);
   return output?.endsWith(ending) === true ? output.slice(0, 1 - ending.length) : '.';
 };
 

@@ -5,7 +5,12 @@ import { ItemNames, NAME_CHARACTERS_MAX } from '../../base/template/item-names.t
 import type { FoundInput } from '../../base/ports/inputs.ts';
 import { refuseUsage } from '../../base/errors/errors.ts';
 import type { Parameters } from '../../base/records/items/item.ts';
-import { PLACE, VALUES_BYTES_MAX, placeOf, valuesOf } from '../../base/records/items/values.ts';
+import {
+  ITEM_NUMBER,
+  VALUES_BYTES_MAX,
+  numberIn,
+  valuesOf,
+} from '../../base/records/items/values.ts';
 import { shortened } from '../../base/strings/error-text.ts';
 import type { Named } from './earlier-results.ts';
 import { PARAMETERS_MAX, type StepItem } from './items.ts';
@@ -88,7 +93,7 @@ export class Product {
   private combine(base: StepItem, row: FoundInput, at: number): StepItem {
     const isAll = this.step.gathers && this.step.groupBy === undefined;
     const joined = (text: string): string => (isAll ? `${row.name}` : `${text} ${row.name}`);
-    const place = (placeOf(base.parameters) - 1) * this.factor + at + 1;
+    const number = (numberIn(base.parameters) - 1) * this.factor + at + 1;
     const idOf = (baseId: string): string =>
       hash('sha256', `flockstep-product-v1\0${baseId}\0${row.id}\0${row.name}`);
     const { idWith } = base;
@@ -103,7 +108,7 @@ export class Product {
       // and "c" apart from that of "a" and "b c".
       origin: joined(base.origin.includes(' ') ? JSON.stringify(base.origin) : base.origin),
       parameters: [
-        ...(place === Infinity ? [] : [{ name: PLACE, value: `${place}` }]),
+        ...(number === Infinity ? [] : [{ name: ITEM_NUMBER, value: `${number}` }]),
         ...joinedValues(valuesOf(base.parameters), valuesOf(row.parameters)),
       ],
     };

@@ -23,14 +23,14 @@ interface Sources extends ItemSources {
 const NO_FINDINGS: Findings = { read: [], problems: [], missing: [] };
 
 const store = async (
-  { step, place, job, persist }: ScanContext,
+  { step, storage, job, persist }: ScanContext,
   versions?: SharedVersions,
   end?: StepEnd,
 ): Promise<void> => {
-  if (place === null) return;
-  const folder = layout.step(place.epoch, job?.selection ?? 0);
-  const record = { ...recordOf(step, place.directory, versions?.with), ...(end && { end }) };
-  await persist(() => storeStep(place.directory, folder, record));
+  if (storage === null) return;
+  const folder = layout.step(storage.epoch, job?.selection ?? 0);
+  const record = { ...recordOf(step, storage.directory, versions?.with), ...(end && { end }) };
+  await persist(() => storeStep(storage.directory, folder, record));
 };
 
 const conclude = async (
@@ -38,10 +38,10 @@ const conclude = async (
   versions: SharedVersions,
   { read, missing, ...findings }: Findings,
 ): Promise<Problem[]> => {
-  const { step, place, warn, persist } = context;
+  const { step, storage, warn, persist } = context;
   const problems = distinct([...findings.problems, ...(versions.end?.problems ?? [])]);
   for (const text of await persist(() => outdatedAmong(jobsOf(step)))) warn(withRemedy(text));
-  const list = missing.length > 0 && { missing: await persist(() => storeList(place, missing)) };
+  const list = missing.length > 0 && { missing: await persist(() => storeList(storage, missing)) };
   await store(context, versions, {
     read: [...read, ...(versions.end?.read ?? [])],
     problems,

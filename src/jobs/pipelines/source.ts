@@ -23,7 +23,7 @@ import { NOT_COUNTED } from '../../base/ports/store.ts';
 import type { Parameters } from '../../base/records/items/item.ts';
 import type { ScanContext } from './following.ts';
 import { awaitVisible, InputDirectories } from './input-directory.ts';
-import type { ListPlace } from './lists.ts';
+import type { StepStorage } from './lists.ts';
 import { scanStep } from './scan.ts';
 import { PreparedShared } from './shared/prepared.ts';
 import {
@@ -116,7 +116,7 @@ class StepInJob implements EnteredStep {
   readonly job: EnteredJob | null;
   private readonly host: Host;
   private readonly epoch: string | null;
-  private opened: ListPlace | undefined;
+  private opened: StepStorage | undefined;
   private directories: InputDirectories | undefined;
   private tag: string | null = null;
 
@@ -130,7 +130,7 @@ class StepInJob implements EnteredStep {
     return this.host.step.shared.length > 0;
   }
 
-  private get place(): ListPlace {
+  private get storage(): StepStorage {
     const { epoch, host } = this;
     invariant(epoch !== null, 'a dry run stores nothing, and starts no command');
     return (this.opened ??= { directory: openCoordinationForReading(host.directory), epoch });
@@ -144,7 +144,7 @@ class StepInJob implements EnteredStep {
       job,
       share,
       persist,
-      place: this.epoch === null ? null : this.place,
+      storage: this.epoch === null ? null : this.storage,
     };
     const entries = scanStep(context, {
       versions: () => this.agree(context),
@@ -163,7 +163,7 @@ class StepInJob implements EnteredStep {
   /** An input may change under a master whose own scan has not come that far. */
   async withKey(input: FoundInput): Promise<FoundInput> {
     if (!this.shares) return input;
-    const stored = () => storedVersions(this.place, this.job?.selection ?? 0);
+    const stored = () => storedVersions(this.storage, this.job?.selection ?? 0);
     if (this.epoch !== null) this.tag ??= tagOf(await awaitVisible('the record of --with', stored));
     return this.tag === null ? input : withTag(input, this.tag, this.job);
   }
@@ -189,7 +189,7 @@ class StepInJob implements EnteredStep {
   ): Promise<LaidOut> {
     const shared = this.shares ? await this.prepared().layOut(item) : NOTHING_SHARED;
     if (results === undefined || 'refusal' in shared) return shared;
-    this.directories ??= new InputDirectories(this.host.step, this.place);
+    this.directories ??= new InputDirectories(this.host.step, this.storage);
     const own = await this.directories.make(results.path, results.from, isOver);
     if ('refusal' in own) return own;
     return {
@@ -205,7 +205,7 @@ class StepInJob implements EnteredStep {
     const key = `${this.epoch} ${selection}`;
     const known =
       prepared.get(key) ??
-      new PreparedShared(step.shared, { ...this.place, selection, output, warn });
+      new PreparedShared(step.shared, { ...this.storage, selection, output, warn });
     prepared.set(key, known);
     return known;
   }

@@ -6,7 +6,7 @@ import { realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { openCoordinationForReading } from '../../host/fs/open.ts';
-import { isCoordination, placeOfJob } from '../reader/locate.ts';
+import { isCoordination, locateJob } from '../reader/locate.ts';
 import { goesOn, readActivity } from './activity.ts';
 import { ancestorsOf, realPathOf } from './step.ts';
 import {
@@ -22,7 +22,7 @@ const SILENT_MS = 2_000;
 
 /** The real path of the coordination directory, where it is or will be by default. */
 const coordinationOf = (output: string): string =>
-  unlessFailing(() => realpathSync(placeOfJob(output).dir)) ??
+  unlessFailing(() => realpathSync(locateJob(output).dir)) ??
   realPathOf(resolve(output, '.flockstep'));
 
 const isStarting = async ({ pid, dir }: MarkedRun): Promise<boolean> => {

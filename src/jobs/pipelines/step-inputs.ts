@@ -25,7 +25,7 @@ import {
   type StepItem,
 } from './items.ts';
 import { isUnfinished, namesText, problem } from './problems.ts';
-import { placeOf } from '../../base/records/items/values.ts';
+import { numberIn } from '../../base/records/items/values.ts';
 import { follow, type ScanContext } from './following.ts';
 import { Product } from './product.ts';
 
@@ -65,7 +65,7 @@ export class StepScan {
 
   /** Yields no item if the step `isBlocked`. Returns null if the scan was ended. */
   async *entries(isBlocked: boolean): AsyncGenerator<ScanEntry, Findings | null> {
-    const { step, place, job, share, persist } = this.context;
+    const { step, storage, job, share, persist } = this.context;
     const rows = isBlocked ? [] : await this.sources.rows();
     yield* rows?.filter(({ kind }) => kind === 'refused') ?? [];
     const product = new Product(step, rows && inputsAmong(rows));
@@ -79,10 +79,10 @@ export class StepScan {
     const matches = await this.allMatches();
     const groups = step.gathers ? this.completeGroups(matches) : null;
     for (const group of groups ?? [])
-      yield* this.offer(await persist(() => itemOfGroup(group, this.labels, place)), product);
+      yield* this.offer(await persist(() => itemOfGroup(group, this.labels, storage)), product);
     await share.flush?.('all');
     const expected = (groups ?? matches).length * product.factor;
-    if (place !== null && ((await job?.countSelected?.()) ?? 0) > expected) {
+    if (storage !== null && ((await job?.countSelected?.()) ?? 0) > expected) {
       const names = step.from.map(({ name }) => name).join(' or ');
       this.problems.push(
         problem('unfinished', `results of ${names} have changed while the next step read them`),
@@ -108,7 +108,7 @@ export class StepScan {
       groupValueOf({ name: first[0].name, parameters: parametersOf(first) }, groupBy);
     if (gathers) return;
     for (const match of matches.toSorted(
-      ([a], [b]) => placeOf(a.parameters) - placeOf(b.parameters) || 0,
+      ([a], [b]) => numberIn(a.parameters) - numberIn(b.parameters) || 0,
     ))
       yield* this.offer(itemOfMatch(match, this.labels), product);
   }
@@ -136,7 +136,7 @@ export class StepScan {
 
   private async conclude(): Promise<StepEnd['read']> {
     const conclusions: Conclusion[] = [];
-    const mayWrite = this.context.place !== null;
+    const mayWrite = this.context.storage !== null;
     for (const each of this.earlier)
       conclusions.push(await this.context.persist(() => each.conclude({ mayWrite })));
     this.problems.push(...conclusions.flatMap(({ problems }) => problems));

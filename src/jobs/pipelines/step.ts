@@ -7,7 +7,7 @@ import { isUnnamed } from '../../base/records/shared-names.ts';
 import type { RealDirectory } from '../../host/fs/directory.ts';
 import { openCoordinationForReading } from '../../host/fs/open.ts';
 import { requireUtf8RealPath } from '../../host/process/raw-bytes.ts';
-import { isCoordination, placeOfJob, placeOfResults } from '../reader/locate.ts';
+import { isCoordination, locateJob, locateResults } from '../reader/locate.ts';
 import {
   followLink,
   linkBetween,
@@ -26,7 +26,7 @@ import {
 import { ignoreFailure, onFailure } from '../../base/errors/expected-failures.ts';
 import { cachedStatus, existsNow } from '../../host/fs/file-stamp.ts';
 import { listEntries } from '../../host/fs/listing.ts';
-import { isJobDirectory } from '../../host/inputs/files/job-places.ts';
+import { isJobDirectory } from '../../host/inputs/files/job-directories.ts';
 
 export type Grouping = Omit<StepRecord, 'from' | 'with' | 'tables' | 'end'>;
 
@@ -114,8 +114,8 @@ export const ancestorsOf = async (first: RealDirectory): Promise<Ancestor[]> => 
 };
 
 const earlierJobAt = (name: string, path: string): EarlierJob => {
-  const directory = openCoordinationForReading(realpathSync(placeOfJob(path).dir));
-  return { name, directory, output: placeOfResults(path, {}).output };
+  const directory = openCoordinationForReading(realpathSync(locateJob(path).dir));
+  return { name, directory, output: locateResults(path, {}).output };
 };
 
 const awaitJob = async (name: string): Promise<EarlierJob> => {
@@ -156,7 +156,7 @@ export interface OwnDirectories {
 
 const holdsJob = (path: string): boolean => {
   try {
-    placeOfJob(path);
+    locateJob(path);
     return true;
   } catch (error) {
     if (isFlockstepError(error) && error.code === 'E_DIRECTORY') return false;

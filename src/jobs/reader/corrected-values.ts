@@ -15,7 +15,7 @@ import { mayBeStep } from './step-record.ts';
 /** By the item's key. */
 export type CorrectedValues = ReadonlyMap<string, Parameters>;
 
-interface Place {
+interface JobStore {
   readonly directory: RealDirectory;
   readonly epoch: string;
 }
@@ -29,7 +29,7 @@ interface StoredFile {
 const BYTES_MAX = 2 ** 29;
 const FILE_NAME = /^([1-9][0-9]{0,14})\.([0-9a-f]{64})$/;
 
-const lastFileOf = ({ directory, epoch }: Place, selection: number): StoredFile | undefined => {
+const lastFileOf = ({ directory, epoch }: JobStore, selection: number): StoredFile | undefined => {
   const folder = layout.correctedValues(epoch, selection);
   const folders = [layout.state(epoch), layout.steps(epoch), layout.step(epoch, selection), folder];
   // A look at an absent name would make a client cache its absence.
@@ -50,42 +50,42 @@ const lastFileOf = ({ directory, epoch }: Place, selection: number): StoredFile 
     .at(-1);
 };
 
-const presentFile = async (place: Place): Promise<StoredFile | undefined> =>
-  mayBeStep(place.directory)
-    ? lastFileOf(place, (await lastSelection(place.directory, place.epoch)).selection)
+const presentFile = async (store: JobStore): Promise<StoredFile | undefined> =>
+  mayBeStep(store.directory)
+    ? lastFileOf(store, (await lastSelection(store.directory, store.epoch)).selection)
     : undefined;
 
 /** Changes with the values. Undefined if the last selection has none. */
-export const digestOfCorrected = async (place: Place): Promise<string | undefined> =>
-  (await presentFile(place))?.digest;
+export const digestOfCorrected = async (store: JobStore): Promise<string | undefined> =>
+  (await presentFile(store))?.digest;
 
 /** Those of the job's last selection. Throws E_RECORD. */
-export const readCorrectedValues = async (place: Place): Promise<CorrectedValues> => {
-  const file = await presentFile(place);
+export const readCorrectedValues = async (store: JobStore): Promise<CorrectedValues> => {
+  const file = await presentFile(store);
   if (file === undefined) return new Map();
-  const bytes = place.directory.readFresh(file.path, BYTES_MAX);
+  const bytes = store.directory.readFresh(file.path, BYTES_MAX);
   if (bytes === null || contentDigest(bytes) !== file.digest)
     throw new FlockstepError(
       'E_RECORD',
-      `${place.directory.hostPath(file.path)} is missing or damaged: run that step again`,
+      `${store.directory.hostPath(file.path)} is missing or damaged: run that step again`,
     );
   return new Map(JSON.parse(Buffer.from(bytes).toString()) as [string, Parameters][]);
 };
 
 /** Resolves to false if the values are those that this selection, or the one before, had already. */
 export const storeCorrectedValues = async (
-  place: Place,
+  store: JobStore,
   selection: number,
   values: CorrectedValues,
 ): Promise<boolean> => {
-  const last = lastFileOf(place, selection);
+  const last = lastFileOf(store, selection);
   if (last === undefined && values.size === 0) return false;
   const bytes = Buffer.from(JSON.stringify([...values].toSorted(([a], [b]) => (a < b ? -1 : 1))));
   const digest = contentDigest(bytes);
   if (last?.digest === digest) return false;
-  const folder = layout.correctedValues(place.epoch, selection);
-  await place.directory.makeDirectory(folder);
+  const folder = layout.correctedValues(store.epoch, selection);
+  await store.directory.makeDirectory(folder);
   const path = `${folder}/${(last?.number ?? 0) + 1}.${digest}`;
-  await place.directory.createOnce(path, bytes, { maxBytes: BYTES_MAX });
-  return lastFileOf(place, selection - 1)?.digest !== digest;
+  await store.directory.createOnce(path, bytes, { maxBytes: BYTES_MAX });
+  return lastFileOf(store, selection - 1)?.digest !== digest;
 };

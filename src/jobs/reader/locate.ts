@@ -19,7 +19,7 @@ import { outputLayout } from '../../base/records/output-layout.ts';
 import { purgeError, purgeSeenIn } from '../store/purge.ts';
 
 /** The last component of each path is no symbolic link. */
-export interface JobPlace {
+export interface JobDirs {
   /** Coordination directory. */
   readonly dir: string;
   /** Null if only the coordination directory is known and it has no link to an output directory. */
@@ -28,16 +28,16 @@ export interface JobPlace {
   readonly isDirNamed: boolean;
 }
 
-export interface NamedPlace {
+export interface NamedDirs {
   readonly dir?: string | undefined;
   readonly output?: string | undefined;
   /** The options that came from the environment. They yield to an operand that names another job. */
   readonly inherited?: readonly ('dir' | 'output')[];
-  /** Called if the place is not quite what the user asked for. */
+  /** Called if the directories are not quite what the user asked for. */
   readonly warn?: (text: string) => void;
 }
 
-export interface ResultsPlace {
+export interface ResultsDirs {
   readonly output: string;
   /** Null if the coordination directory was removed, or this user may not read it. */
   readonly dir: string | null;
@@ -75,27 +75,27 @@ const outputOf = (dir: string): string | null => {
   return output === null ? null : followed(output);
 };
 
-const placeOfDir = (typed: string): JobPlace => {
+const locateFromDir = (typed: string): JobDirs => {
   const dir = followed(typed);
   // A `.flockstep` that is a link to a moved directory still lies in its output directory.
   return { dir, output: outputOf(dir) ?? outputOf(resolve(typed)), isDirNamed: true };
 };
 
-const placeAt = (typed: string): JobPlace | null => {
+const locateAt = (typed: string): JobDirs | null => {
   // This look comes first, so that no link to or in the directory is still cached as absent.
   if (freshStatus(resolve(typed)) === null) return null;
   const path = followed(typed);
   for (const dir of [linkedAt(path, 'output'), join(path, WITHIN_OUTPUT)])
     if (dir !== null && isCoordination(dir))
       return { dir: followed(dir), output: path, isDirNamed: false };
-  return isCoordination(path) ? placeOfDir(typed) : null;
+  return isCoordination(path) ? locateFromDir(typed) : null;
 };
 
 /** Where the coordination directory of an output directory is, or was. */
 export const coordinationOf = (output: string): string =>
   linkedAt(output, 'output') ?? resolve(output, WITHIN_OUTPUT);
 
-const placeHere = (): JobPlace | null => placeAt('.') ?? placeAt(OUTPUT_DEFAULT);
+const locateHere = (): JobDirs | null => locateAt('.') ?? locateAt(OUTPUT_DEFAULT);
 
 /** The first directory on the path to a job that this user may not search, or null. */
 const deniedAt = (path: string): string | null => {
@@ -151,27 +151,27 @@ const noJob = (typed: string | undefined, advice = ADVICE): FlockstepError => {
   return new FlockstepError('E_DIRECTORY', `${typed} ${why}: ${advice}`);
 };
 
-const fromFlags = (typed: string | undefined, { dir, output }: NamedPlace): JobPlace => {
+const fromFlags = (typed: string | undefined, { dir, output }: NamedDirs): JobDirs => {
   const own = output === undefined ? {} : { output: followed(output), isDirNamed: false };
   if (dir !== undefined) {
     if (!isCoordination(dir)) throw noJob(dir, '--dir names the coordination directory of a run');
-    return { ...placeOfDir(dir), ...own };
+    return { ...locateFromDir(dir), ...own };
   }
   const given = typed ?? output;
-  const place = given === undefined ? placeHere() : placeAt(given);
-  if (place === null) throw noJob(given);
-  return { ...place, ...own };
+  const dirs = given === undefined ? locateHere() : locateAt(given);
+  if (dirs === null) throw noJob(given);
+  return { ...dirs, ...own };
 };
 
 /** Drops what the environment says about a job other than the one at `typed`. */
-const beside = (typed: string, named: NamedPlace): NamedPlace => {
+const beside = (typed: string, named: NamedDirs): NamedDirs => {
   const { dir, output, inherited = [] } = named;
-  const place = inherited.length === 0 ? null : placeAt(typed);
-  if (place === null) return named;
+  const dirs = inherited.length === 0 ? null : locateAt(typed);
+  if (dirs === null) return named;
   const isOtherDir =
-    dir !== undefined && !isSame(dir, place.dir) && !isSame(placeOfDir(dir).output, typed);
+    dir !== undefined && !isSame(dir, dirs.dir) && !isSame(locateFromDir(dir).output, typed);
   const isOtherOutput =
-    output !== undefined && place.output !== null && !isSame(output, place.output);
+    output !== undefined && dirs.output !== null && !isSame(output, dirs.output);
   return {
     ...named,
     ...(isOtherDir && inherited.includes('dir') ? { dir: undefined } : {}),
@@ -180,20 +180,20 @@ const beside = (typed: string, named: NamedPlace): NamedPlace => {
 };
 
 /** The flags in `named` override the operand `typed`. Throws E_DIRECTORY without a job. */
-export const placeOfJob = (typed: string | undefined, named: NamedPlace = {}): JobPlace => {
+export const locateJob = (typed: string | undefined, named: NamedDirs = {}): JobDirs => {
   if (typed === undefined) return fromFlags(typed, named);
   const flags = beside(typed, named);
-  const place = fromFlags(typed, flags);
-  if (flags.dir === undefined || isSame(typed, place.dir)) return place;
-  if (isSame(typed, place.output)) return { ...place, isDirNamed: false };
+  const dirs = fromFlags(typed, flags);
+  if (flags.dir === undefined || isSame(typed, dirs.dir)) return dirs;
+  if (isSame(typed, dirs.output)) return { ...dirs, isDirNamed: false };
   named.warn?.(`${typed} is not used: the job is the one in ${flags.dir} (--dir)`);
-  return place;
+  return dirs;
 };
 
-/** Like `placeOfJob`, but also accepts an output directory whose coordination directory is gone. */
-export const placeOfResults = (typed: string | undefined, named: NamedPlace): ResultsPlace => {
+/** Like `locateJob`, but also accepts an output directory whose coordination directory is gone. */
+export const locateResults = (typed: string | undefined, named: NamedDirs): ResultsDirs => {
   try {
-    const { dir, output } = placeOfJob(typed, named);
+    const { dir, output } = locateJob(typed, named);
     if (output !== null) return { dir, output };
   } catch (error) {
     if (!isFlockstepError(error) || named.dir !== undefined) throw error;
@@ -210,20 +210,20 @@ export const placeOfResults = (typed: string | undefined, named: NamedPlace): Re
 };
 
 /**
- * Like `placeOfJob`, for commands that also take an item. The first of two operands is the
+ * Like `locateJob`, for commands that also take an item. The first of two operands is the
  * directory. A single operand is the directory if it holds a job, and otherwise the item.
  */
-export const placeAmong = (
+export const locateAmong = (
   operands: readonly string[],
-  named: NamedPlace,
-): { readonly place: JobPlace; readonly rest: readonly string[] } => {
+  named: NamedDirs,
+): { readonly dirs: JobDirs; readonly rest: readonly string[] } => {
   const [first, ...others] = operands;
-  if (first === undefined) return { place: placeOfJob(undefined, named), rest: [] };
-  const isPlace = placeAt(first) !== null;
-  if (others.length > 0 && !isPlace) throw noJob(first);
-  if (isPlace) return { place: placeOfJob(first, named), rest: others };
+  if (first === undefined) return { dirs: locateJob(undefined, named), rest: [] };
+  const isJob = locateAt(first) !== null;
+  if (others.length > 0 && !isJob) throw noJob(first);
+  if (isJob) return { dirs: locateJob(first, named), rest: others };
   const isNamed = named.dir !== undefined || named.output !== undefined;
-  const place = isNamed ? placeOfJob(undefined, named) : placeHere();
-  if (place === null) throw noJob(first);
-  return { place, rest: operands };
+  const dirs = isNamed ? locateJob(undefined, named) : locateHere();
+  if (dirs === null) throw noJob(first);
+  return { dirs, rest: operands };
 };

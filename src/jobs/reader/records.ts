@@ -40,8 +40,8 @@ const numbered = <T extends { digest: string; epoch: string }>(
 const evidenceOf = (directory: RealDirectory, epoch: string): Dated<Evidence>[] => {
   try {
     return auditEvidence(directory, epoch).records.map((record) => {
-      const place = { view: record.view, generation: BigInt(record.generation) };
-      const path = layout.evidence(epoch, evidenceName(place));
+      const key = { view: record.view, generation: BigInt(record.generation) };
+      const path = layout.evidence(epoch, evidenceName(key));
       return { record, at: writtenAt(directory, path) };
     });
   } catch (error) {

@@ -18,7 +18,7 @@ const MEMBERS_ASSUMED = 64;
 /** An agent with Node's default pool, and its lock process. */
 const TASKS_OF_AGENT = 17;
 
-export interface AgentPlace {
+export interface AgentSite {
   /** Whether the job and its inputs are on local file systems. */
   readonly isLocal: boolean;
   /** The members on this host, if a launcher says so. */
@@ -29,7 +29,7 @@ export interface AgentPlace {
 }
 
 /** May be below Node's default, which then applies. */
-export const agentThreads = ({ isLocal, localSize, size, limit }: AgentPlace): number => {
+export const agentThreads = ({ isLocal, localSize, size, limit }: AgentSite): number => {
   const onServer = Math.max(THREADS_FOR_SYNCS, threadsAmong(localSize ?? 1));
   const wanted = isLocal ? THREADS_FOR_SYNCS : onServer;
   if (limit === null) return wanted;

@@ -15,7 +15,7 @@ import { linkJobDirectories } from '../../host/fs/job-links.ts';
 import type { RealDirectory } from '../../host/fs/directory.ts';
 import { directoryIdentity, isMissingHere, RealIdentity } from '../../host/fs/mount/identity.ts';
 import { DirectoryJournalFiles } from '../../host/fs/journal.ts';
-import { COORDINATION_DIRECTORY } from '../../host/inputs/files/job-places.ts';
+import { COORDINATION_DIRECTORY } from '../../host/inputs/files/job-directories.ts';
 import { LockProcess } from '../../host/fs/locks/lock-process.ts';
 import { mountOf } from '../../host/fs/mount/mount.ts';
 import { openCoordinationDirectory, openOutputDirectory } from '../../host/fs/open.ts';
@@ -80,10 +80,10 @@ export interface QualificationHostOptions {
   readonly log?: Log;
 }
 
-type Place = QualificationHostOptions & { readonly output: string };
+type HostSettings = QualificationHostOptions & { readonly output: string };
 
 const controlPorts = (
-  { dir, output, probeTimeoutMs = PROBE_TIMEOUT_MS_DEFAULT, log = silentLog }: Place,
+  { dir, output, probeTimeoutMs = PROBE_TIMEOUT_MS_DEFAULT, log = silentLog }: HostSettings,
   directory: RealDirectory,
   options: { clusterTimeoutMs: number; size: number },
 ): ControlPorts & Required<Pick<MasterPorts, 'nextIncarnation'>> => {
@@ -149,12 +149,12 @@ export const openQualificationHost = async (
   if (output !== null) requireUtf8RealPath('--output', output);
   if (output !== null) await openOutputDirectory(output, { create });
   const directory = await openCoordinationDirectory(host.dir, { create });
-  const place = {
+  const settings = {
     ...host,
     dir: resolve(host.dir),
     output: output === null ? directory.hostPath(layout.temporary) : resolve(output),
   };
-  return controlPorts(place, directory, qualificationOptionsOf(options));
+  return controlPorts(settings, directory, qualificationOptionsOf(options));
 };
 
 /** A job's records hold these paths as UTF-8 text. */

@@ -28,7 +28,7 @@ import { changesIn, doubtsIn, type Change } from '../../runner/changes/rules/tot
 import type { ItemState, LedgerCounts } from '../../base/records/items/item.ts';
 import type { Job } from '../../base/records/record-kinds.ts';
 import { roundRequest } from '../../runner/ledger/rules/rounds.ts';
-import { placeOf } from '../../base/records/items/values.ts';
+import { numberIn } from '../../base/records/items/values.ts';
 import { followed, isCoordination } from '../../jobs/reader/locate.ts';
 import { findJob } from '../../jobs/reader/open.ts';
 import { SLOW_READ_BYTES } from '../../host/inputs/files/identifier.ts';
@@ -166,7 +166,7 @@ type Pending = ItemState & { readonly item: string };
 /** The `count` pending items with the lowest parameter "#". */
 const firstPending = (states: readonly ShardState[], count: number): Pending[] => {
   const firstOf = (all: readonly Pending[]): Pending[] =>
-    all.toSorted((a, b) => placeOf(a.parameters) - placeOf(b.parameters) || 0).slice(0, count);
+    all.toSorted((a, b) => numberIn(a.parameters) - numberIn(b.parameters) || 0).slice(0, count);
   let found: Pending[] = [];
   for (const { pending, items } of count === 0 ? [] : states)
     for (const item of pending) {

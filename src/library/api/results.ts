@@ -2,7 +2,7 @@
 import { dirname } from 'node:path';
 import { openResults } from '../../jobs/batch/queued-job.ts';
 import type { ItemResult, ResultsOptions } from '../../jobs/reader/results/item-result.ts';
-import { hasResults, placeOfResults } from '../../jobs/reader/locate.ts';
+import { hasResults, locateResults } from '../../jobs/reader/locate.ts';
 import { statusesOf } from '../../jobs/reader/results/listing.ts';
 import { readListing } from '../../jobs/reader/results/results.ts';
 import { stateMarker } from '../../jobs/reader/states/item-states.ts';
@@ -19,17 +19,17 @@ import { noticesBefore } from '../../jobs/pipelines/outdated.ts';
  * ```
  */
 export async function* readResults(options: ResultsOptions): AsyncGenerator<ItemResult> {
-  const place = placeOfResults(undefined, options);
-  const wanted = { ...options, ...place, ignoresStored: options.lastLines === false };
-  const { job, list } = await openResults(place);
+  const dirs = locateResults(undefined, options);
+  const wanted = { ...options, ...dirs, ignoresStored: options.lastLines === false };
+  const { job, list } = await openResults(dirs);
   const listing = await list(wanted);
-  const mark = await stateMarker(job, { ...place, listing }, (await noticesBefore(job)).reason);
+  const mark = await stateMarker(job, { ...dirs, listing }, (await noticesBefore(job)).reason);
   for (const row of listing.rows(statusesOf(options))) yield mark?.(row) ?? row;
   // Several jobs, each with a --dir of its own, may share this output directory. Its link leads only to
   // the last of them, so the results of the others are read from the files.
   const isLinked =
-    options.dir === undefined && place.dir !== null && dirname(place.dir) !== place.output;
-  if (!isLinked || !hasResults(place.output)) return;
+    options.dir === undefined && dirs.dir !== null && dirname(dirs.dir) !== dirs.output;
+  if (!isLinked || !hasResults(dirs.output)) return;
   const listed = new Set(Array.from(listing.rows(statusesOf(options)), ({ item }) => item));
   for (const result of (await readListing({ ...wanted, dir: null })).rows())
     if (!listed.has(result.item)) yield result;

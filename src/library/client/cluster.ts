@@ -21,7 +21,7 @@ import { Lines, errorOfEnd } from './lines.ts';
 import { Maps, type MapOptions } from './map/maps.ts';
 import { deferred, type Deferred } from '../../base/async/queues.ts';
 import { handledElsewhere } from '../../base/errors/expected-failures.ts';
-import { Place } from './place.ts';
+import { Membership } from './membership.ts';
 import { checkProcedureName, serve } from './procedures.ts';
 import type { ArgumentsOf, Procedures, ResultOf } from './procedures.ts';
 import { Transfer } from '../../coordinator/wire/values/transfer.ts';
@@ -119,7 +119,7 @@ export class Cluster<P = any> {
   generation: string | null = null;
   /** Resolves when this member has ended. Rejects if its agent exited without sending `ended`. */
   readonly ended: Promise<ClusterEnd>;
-  private readonly place = new Place();
+  private readonly membership = new Membership();
   private readonly channel: AgentChannel;
   private readonly transfer: Transfer;
   private readonly group: GroupClient;
@@ -158,7 +158,7 @@ export class Cluster<P = any> {
       (error) => this.channelEnded(error),
     );
     this.transfer = new Transfer(files);
-    this.group = new GroupClient(this.lines, this.transfer, this.place);
+    this.group = new GroupClient(this.lines, this.transfer, this.membership);
     this.maps = new Maps(this.lines, files, this.claimsEnded.promise);
     this.iterations = new IterationClient(this.group, this.transfer, this.maps.history, channel);
     this.ended.then(this.claimsEnded.resolve, this.claimsEnded.reject);
@@ -167,11 +167,11 @@ export class Cluster<P = any> {
 
   /** This member's position among the current members. It shifts when one of a lower rank is gone. */
   get rank(): number {
-    return this.place.readRank();
+    return this.membership.readRank();
   }
 
   set rank(rank: number) {
-    this.place.assign({ rank });
+    this.membership.assign({ rank });
   }
 
   /**
@@ -179,20 +179,20 @@ export class Cluster<P = any> {
    * program has last read this, so it fails if another one has joined since.
    */
   get size(): number {
-    return this.place.readMembers().size;
+    return this.membership.readMembers().size;
   }
 
   set size(size: number) {
-    this.place.assign({ size });
+    this.membership.assign({ size });
   }
 
   /** The ids of the current members, by rank. */
   get members(): readonly string[] {
-    return this.place.readMembers().members;
+    return this.membership.readMembers().members;
   }
 
   set members(members: readonly string[]) {
-    this.place.assign({ members });
+    this.membership.assign({ members });
   }
 
   /**
@@ -376,7 +376,7 @@ export class Cluster<P = any> {
 
   /** Resolves to the value of the member `root`, on every member. The others' `value` is ignored. */
   broadcast<T>(value: T, root = 0, options: WaitOptions = {}): Promise<T> {
-    const isRoot = this.place.current.rank === root;
+    const isRoot = this.membership.current.rank === root;
     // The root gets a copy too, so that the members stay alike if they change what they get.
     let own: unknown = null;
     const contribution = (): { value: unknown } => {
@@ -393,7 +393,7 @@ export class Cluster<P = any> {
    */
   scatter<T>(values: readonly T[] | null, root = 0, options: WaitOptions = {}): Promise<T> {
     const contribution = (): { value: null } | { shares: readonly T[] } => {
-      if (this.place.current.rank !== root) return { value: null };
+      if (this.membership.current.rank !== root) return { value: null };
       if (!Array.isArray(values)) refuseUsage('scatter: the root must give an array of values');
       return { shares: values };
     };
@@ -403,7 +403,7 @@ export class Cluster<P = any> {
 
   /** Resolves to all values, indexed by rank, on the member `root`, and to null on the others. */
   gather<T>(value: T, root = 0, options: WaitOptions = {}): Promise<T[] | null> {
-    const isRoot = this.place.current.rank === root;
+    const isRoot = this.membership.current.rank === root;
     const round = this.collect<T>('gather', value, options, root);
     return this.iterations.guard(round.then((values) => (isRoot ? values : null)));
   }
@@ -448,7 +448,7 @@ export class Cluster<P = any> {
   communicator(): Communicator {
     const { round } = this.iterations;
     if (round !== null) return new RoundCommunicator(this.group, round);
-    return new Communicator(this.group, this.place.readMembers());
+    return new Communicator(this.group, this.membership.readMembers());
   }
 
   /** Subscribes to future events and returns a function that unsubscribes. */
@@ -550,7 +550,7 @@ export class Cluster<P = any> {
         return this.opened.resolve();
       case 'joined':
       case 'view':
-        this.place.current = message;
+        this.membership.current = message;
         this.view = message.view;
         this.id = message.members[message.rank] ?? '';
         if (message.type === 'joined') this.epoch = message.epoch;

@@ -3,7 +3,7 @@ import { refuseUsage } from '../../base/errors/errors.ts';
 import type { GroupClient } from './group-client.ts';
 import type { AgentRequestOf } from '../../coordinator/wire/messages.ts';
 import { checkFilter, checkPeer, checkTag } from './operands.ts';
-import type { Ranks } from './place.ts';
+import type { Ranks } from './membership.ts';
 import { noSuchRank, type WaitOptions } from '../../coordinator/wire/wait.ts';
 
 /** A message that `Communicator.receive` has taken. */
@@ -71,12 +71,12 @@ export class Communicator {
   private readonly recovery: number;
 
   /** @internal Use `Cluster.communicator`. */
-  constructor(client: GroupClient, place: Ranks) {
+  constructor(client: GroupClient, ranks: Ranks) {
     this.client = client;
-    this.rank = place.rank;
-    this.size = place.members.length;
-    this.members = place.members;
-    this.view = place.view;
+    this.rank = ranks.rank;
+    this.size = ranks.members.length;
+    this.members = ranks.members;
+    this.view = ranks.view;
     this.recovery = client.recovery;
   }
 

@@ -16,7 +16,7 @@ import {
   type AgentMessageOf,
   type AgentRequestOf,
 } from '../../coordinator/wire/messages.ts';
-import type { Place } from './place.ts';
+import type { Membership } from './membership.ts';
 import { checkProcedureName } from './procedures.ts';
 import { withoutMiddle, REASON_CHARACTERS_MAX } from '../../coordinator/wire/reasons.ts';
 import {
@@ -71,16 +71,16 @@ export class GroupClient {
   recovery = 0;
   private readonly lines: Lines;
   private readonly transfer: Transfer;
-  private readonly place: Place;
+  private readonly membership: Membership;
   /** Resolves when the newest request has been sent or has failed. Null while no request waits. */
   private lastTurn: Promise<void> | null = null;
   /** The views in which the program was last told of a change: by a collective, and by anything. */
   private readonly toldViews = { collectives: 0, ranks: 0 };
 
-  constructor(lines: Lines, transfer: Transfer, place: Place) {
+  constructor(lines: Lines, transfer: Transfer, membership: Membership) {
     this.lines = lines;
     this.transfer = transfer;
-    this.place = place;
+    this.membership = membership;
   }
 
   leave(finished: boolean): void {
@@ -124,7 +124,7 @@ export class GroupClient {
     options: WaitOptions,
   ): Promise<AgentMessageOf<'exchanged'>> {
     const { collectives: toldView } = this.toldViews;
-    const view = this.place.seenView;
+    const view = this.membership.seenView;
     const head: Exchange = { type: 'exchange', kind, ...shareOf({ json: null }), view, toldView };
     // The agent must count the round, or it would pair the next one with it.
     const refuse = (cause: unknown): void => {
@@ -166,7 +166,7 @@ export class GroupClient {
       () => ({ type: 'recover' }),
       options,
     )) as AgentMessageOf<'recovered'>;
-    this.noteRecovery(recovery, this.place.current.view);
+    this.noteRecovery(recovery, this.membership.current.view);
     return group;
   }
 
@@ -223,7 +223,7 @@ export class GroupClient {
     const question = { ...head, arguments: value.json, ...packedField(value) } as Question;
     const answer = (await this.lines.begin(question, options, site)) as AgentMessageOf<'answer'>;
     const { outcome, ok, status, text, packed, receipt } = answer;
-    if (status === VIEW_STATUS) this.toldViews.ranks = this.place.current.view;
+    if (status === VIEW_STATUS) this.toldViews.ranks = this.membership.current.view;
     if (outcome === 'unknown') return { kind: 'unknown', text, known: null };
     if (outcome === 'refused') return { kind: 'refused', status, text };
     try {
@@ -280,8 +280,8 @@ export class GroupClient {
       return await answer;
     } catch (error) {
       if (isFlockstepError(error) && error.details.reason === 'view') {
-        this.toldViews.ranks = this.place.current.view;
-        if (isCollective) this.toldViews.collectives = this.place.current.view;
+        this.toldViews.ranks = this.membership.current.view;
+        if (isCollective) this.toldViews.collectives = this.membership.current.view;
       }
       throw error;
     }

@@ -13,7 +13,7 @@ import type { MapHistory } from './map/identity.ts';
 import type { AgentChannel } from '../../coordinator/wire/channel.ts';
 import type { AgentMessageOf, AgentRequestOf } from '../../coordinator/wire/messages.ts';
 import { warnOfIgnored } from './operands.ts';
-import type { Ranks } from './place.ts';
+import type { Ranks } from './membership.ts';
 import { REASON_CHARACTERS_MAX, withoutMiddle } from '../../coordinator/wire/reasons.ts';
 import { pack, unpack } from '../../coordinator/wire/values/pack.ts';
 import type { Outgoing, Transfer } from '../../coordinator/wire/values/transfer.ts';

@@ -3,7 +3,7 @@ import { messageOf, refuseUsage } from '../../base/errors/errors.ts';
 import type { Lines } from './lines.ts';
 import type { AgentMessageOf, AgentRequestOf } from '../../coordinator/wire/messages.ts';
 import { REASON_CHARACTERS_MAX, withoutMiddle } from '../../coordinator/wire/reasons.ts';
-import { partsOf, placeOf } from '../../coordinator/wire/values/pack.ts';
+import { partsOf, describePath } from '../../coordinator/wire/values/pack.ts';
 import type { Transfer } from '../../coordinator/wire/values/transfer.ts';
 
 /**
@@ -147,7 +147,7 @@ const plainJson = (what: string, value: unknown): unknown => {
   if (unfit !== undefined)
     refuseUsage(
       `the ${what} of a procedure is stored as JSON, and cannot have typed arrays, NaN, infinities ` +
-        `or a bigint: ${placeOf(unfit.path)} is one`,
+        `or a bigint: ${describePath(unfit.path)} is one`,
     );
   return json;
 };

@@ -13,7 +13,7 @@ import { HOST_PATH_BYTES_MAX } from '../../base/records/limits.ts';
 /** The limit of `made` in schemas/shared.json. */
 const DECLARATIONS_MAX = 64;
 
-interface Places {
+interface PathContext {
   readonly inputs: readonly string[];
   readonly hasValues: boolean;
   /** The working directory. */
@@ -22,13 +22,17 @@ interface Places {
   readonly dir: string;
 }
 
-const checkDeclaration = (text: string, placeholder: string | undefined, places: Places): void => {
+const checkDeclaration = (
+  text: string,
+  placeholder: string | undefined,
+  context: PathContext,
+): void => {
   const refuse = (why: string): never => refuseUsage(`--makes ${text}: ${why}`);
   if (text.length > HOST_PATH_BYTES_MAX) refuseUsage('--makes: the path is too long');
   if (slotsIn(parseMakes({ placeholder, makes: [text] })).some(({ word }) => word === 'scratch'))
     refuse('{scratch} is removed after the command');
-  const stores = [outputLayout.results, outputLayout.files].map((it) => `${places.output}/${it}`);
-  const own = [places.dir, ...stores].find((it) => isWithin(resolve(places.directory, text), it));
+  const stores = [outputLayout.results, outputLayout.files].map((it) => `${context.output}/${it}`);
+  const own = [context.dir, ...stores].find((it) => isWithin(resolve(context.directory, text), it));
   if (own !== undefined) refuse(`the job keeps its own files in ${own}`);
 };
 
@@ -53,7 +57,7 @@ const spelledFrom = (here: string, typed: string): string => {
 /** Throws E_USAGE. */
 export const pathOptionsOf = (
   parsed: Parsed,
-  places: Places,
+  context: PathContext,
 ): Pick<MasterOptions, 'makes' | 'clean' | 'hasOneItem' | 'inputPrefixes' | 'items' | 'input'> => {
   const { values, operands } = parsed;
   const makes = [...new Set([values.makes ?? []].flat())];
@@ -61,10 +65,10 @@ export const pathOptionsOf = (
     refuseUsage(`--makes may be given at most ${DECLARATIONS_MAX} times`);
   if (makes.length > 0 && (isExploring(parsed) || values.feedback === true))
     refuseUsage('--makes does not fit --feedback or an exploration, whose commands write to {out}');
-  for (const text of makes) checkDeclaration(text, values.placeholder, places);
+  for (const text of makes) checkDeclaration(text, values.placeholder, context);
   if (values.clean === true) checkCleaned(makes, values.placeholder);
   const usesRel = [...operands, ...makes, values.workdir ?? ''].some((it) => it.includes('{rel'));
-  const { inputs, hasValues } = places;
+  const { inputs, hasValues } = context;
   const prefixes = inputs.length === 0 ? undefined : inputPrefixesOf(inputs);
   if (makes.length === 0) return usesRel && prefixes ? { inputPrefixes: prefixes } : {};
   const gathersAll = values.gather === true && values['group-by'] === undefined;
@@ -77,6 +81,6 @@ export const pathOptionsOf = (
     ...(gathersAll && !hasValues && { hasOneItem: true }),
     ...(prefixes && { inputPrefixes: prefixes }),
     ...(items && { items }),
-    ...(input !== undefined && { input: spelledFrom(places.directory, input) }),
+    ...(input !== undefined && { input: spelledFrom(context.directory, input) }),
   };
 };

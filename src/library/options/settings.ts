@@ -67,7 +67,7 @@ export interface HostFacts {
 const present = <T>(value: T | undefined, what: string): T =>
   value === undefined ? refuseUsage(`${what} is missing`) : value;
 
-interface Place {
+interface Membership {
   readonly localMasters: number;
   readonly rank: number | null;
   readonly size: number;
@@ -84,7 +84,7 @@ const jobOf = (launched: Launched): string | null =>
   launched.kind === 'task' ? launched.job : launched.run;
 
 /** A joining master ignores the launcher's rank and size, because the live view decides both. */
-const placeOfJoiner = (values: FlagValues, launched: Launched): Place => {
+const membershipOfJoiner = (values: FlagValues, launched: Launched): Membership => {
   for (const name of ['size', 'rank'] as const)
     if (values[name] !== undefined)
       return refuseUsage(
@@ -95,10 +95,10 @@ const placeOfJoiner = (values: FlagValues, launched: Launched): Place => {
   return { localMasters: 1, rank: null, size: 1, run, onHost: task?.localSize ?? 1 };
 };
 
-export const placeOfMaster = (values: FlagValues, launched: Launched): Place => {
+export const membershipOfMaster = (values: FlagValues, launched: Launched): Membership => {
   const { rank: rankGiven, size: sizeGiven } = values;
   const runGiven = values['run-id'];
-  if (values.join === true) return placeOfJoiner(values, launched);
+  if (values.join === true) return membershipOfJoiner(values, launched);
   if (launched.kind === 'refused' && sizeGiven === undefined)
     return refuseUsage(launched.reason('--size'));
   const task = launched.kind === 'task' ? launched.placement : null;
@@ -116,7 +116,7 @@ export const placeOfMaster = (values: FlagValues, launched: Launched): Place => 
   return { localMasters: 1, rank, size, run, onHost: fits?.localSize ?? 1 };
 };
 
-const placeOfRun = (parsed: Parsed, launched: Launched, host: HostFacts): Place => {
+const membershipOfRun = (parsed: Parsed, launched: Launched, host: HostFacts): Membership => {
   const { values, given } = parsed;
   if (launched.kind === 'refused' && !given.has('masters'))
     return refuseUsage(launched.reason('--masters'));
@@ -126,7 +126,7 @@ const placeOfRun = (parsed: Parsed, launched: Launched, host: HostFacts): Place 
       return refuseUsage(
         `--masters ${values.masters} does not fit: ${launcher} started ${size} tasks, each of which is one master`,
       );
-    return placeOfMaster(values, launched);
+    return membershipOfMaster(values, launched);
   }
   const masters = values.masters ?? 1;
   const run = values['run-id'] ?? `local-${host.randomRun}`;
@@ -282,7 +282,11 @@ export const workersPerMaster = (processors: number, mastersOnHost: number): num
 /** Only options that depend on several flags or on the host are named here. */
 const masterOptionsOf = (
   parsed: Parsed,
-  { words, place, host }: { words: readonly string[]; place: Place; host: HostFacts },
+  {
+    words,
+    membership,
+    host,
+  }: { words: readonly string[]; membership: Membership; host: HostFacts },
 ): MasterOptions => {
   const { values, command } = parsed;
   const isAgent = command.name === 'agent';
@@ -292,11 +296,12 @@ const masterOptionsOf = (
   const hasKillGrace = parsed.given.has('shutdown-grace') && !isAgent;
   return {
     ...direct,
-    run: place.run,
-    size: place.size,
-    rank: place.rank,
+    run: membership.run,
+    size: membership.size,
+    rank: membership.rank,
     workers:
-      values.workers ?? (isAgent ? AGENT_WORKERS : workersPerMaster(host.processors, place.onHost)),
+      values.workers ??
+      (isAgent ? AGENT_WORKERS : workersPerMaster(host.processors, membership.onHost)),
     command: isAgent ? AGENT_COMMAND : words,
     ...((values.table ?? values.with) === undefined ? {} : { inherited: new Set(host.variables) }),
     ...(values.rerun === undefined || values.rerun === 'failed' ? {} : { rerun: values.rerun }),
@@ -341,7 +346,9 @@ const checkWatch = (values: FlagValues, items: Sources): void => {
 export const settingsOf = (parsed: Parsed, launched: Launched, host: HostFacts): Settings => {
   const { values, command } = parsed;
   const isRun = command.name === 'run' || command.name === 'explore';
-  const place = isRun ? placeOfRun(parsed, launched, host) : placeOfMaster(values, launched);
+  const membership = isRun
+    ? membershipOfRun(parsed, launched, host)
+    : membershipOfMaster(values, launched);
   const isAgent = command.name === 'agent';
   const items = sourcesOfItems(parsed);
   const { inputs } = items;
@@ -361,7 +368,7 @@ export const settingsOf = (parsed: Parsed, launched: Launched, host: HostFacts):
     !isAgent && inputs.length === 0 && (items.values ?? step) === undefined;
   if (continuesSelection) checkNoInputs(values, host.holdsJob?.(dir) ?? false);
   const master = {
-    ...masterOptionsOf(parsed, { words: items.command, place, host }),
+    ...masterOptionsOf(parsed, { words: items.command, membership, host }),
     ...pathOptionsOf(parsed, {
       inputs,
       hasValues: items.values !== null,
@@ -375,14 +382,15 @@ export const settingsOf = (parsed: Parsed, launched: Launched, host: HostFacts):
   return {
     ...fileOptionsOf(inputs, values, host.directory),
     isLocal:
-      values.parent !== undefined || (values.join !== true && place.size === place.localMasters),
+      values.parent !== undefined ||
+      (values.join !== true && membership.size === membership.localMasters),
     values: items.values,
     ...(step && { step }),
     ...(stored === undefined ? {} : { copies: storedCopies(dir, [stored].flat()) }),
     output,
     dir,
     create: isRun || (values.create ?? false),
-    localMasters: place.localMasters,
+    localMasters: membership.localMasters,
     master,
     results: values.results ?? 'files',
     maxOutFiles: present(values['max-out-files'], '--max-out-files'),

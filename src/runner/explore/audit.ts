@@ -6,7 +6,7 @@ import type { SharedDirectory } from '../../base/ports/directory.ts';
 import type { Finding } from '../../base/records/inspection.ts';
 import {
   folderOf,
-  reportPlaceOf,
+  reportKeyOf,
   type CoverageEntry,
   type KeptInput,
 } from '../../base/records/exploration/entry.ts';
@@ -41,7 +41,7 @@ const faultOf = (entry: CoverageEntry, map: CoverageMap, epoch: string): string 
 const note = (contents: Map<string, Set<string>>, input: KeptInput): void => {
   const add = (sha256: string, ...copies: string[]): void =>
     void contents.set(sha256, new Set([...(contents.get(sha256) ?? []), ...copies]));
-  const [folder, report] = [folderOf(input), reportPlaceOf(input)];
+  const [folder, report] = [folderOf(input), reportKeyOf(input)];
   add(input.content, ...(folder === null ? [] : [`${folder}/${input.content}`]));
   if (report !== null) add(report.sha256, `${report.folder}/${report.name}`);
 };

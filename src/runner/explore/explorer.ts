@@ -14,7 +14,7 @@ import type {
   Unmeasured,
 } from '../../base/ports/children.ts';
 import type { Assignment, CommandResult } from '../../base/ports/workers.ts';
-import { byPlace } from '../../base/records/exploration/bugs.ts';
+import { byLocation } from '../../base/records/exploration/bugs.ts';
 import { campaignOf, type Campaign, type KeptInput } from '../../base/records/exploration/entry.ts';
 import { plainFinding } from '../../base/records/exploration/features.ts';
 import { KILLED, OUT_OF_MEMORY } from '../../base/records/exploration/memory.ts';
@@ -149,7 +149,7 @@ export class Explorer {
     const { totals } = discards.addTo({ totals: map.totals }, map.bugs);
     const campaign = campaignOf(totals, this.#context.clock.wall());
     const open = [...map.bugs.values()].filter(({ kind, kept }) => kind === 'crash' && kept > 0);
-    const places = byPlace(open).length;
+    const places = byLocation(open).length;
     return places < open.length ? { ...campaign, places } : campaign;
   }
 

@@ -24,7 +24,7 @@ import {
   contentsOf,
   ENTRY_INPUTS_MAX,
   folderOf,
-  reportPlaceOf,
+  reportKeyOf,
   type KeptInput,
 } from '../../base/records/exploration/entry.ts';
 import type { ExploreOptions } from '../../base/records/exploration/options.ts';
@@ -246,7 +246,7 @@ export class Keeper {
 
   async #expose(inputs: readonly KeptInput[]): Promise<void> {
     const shown = inputs.flatMap((input): ExposedFile[] => {
-      const [folder, report] = [folderOf(input), reportPlaceOf(input)];
+      const [folder, report] = [folderOf(input), reportKeyOf(input)];
       if (folder === null) return [];
       return [{ folder, sha256: input.content, bytes: input.bytes }, ...(report ? [report] : [])];
     });

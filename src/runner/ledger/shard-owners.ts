@@ -16,7 +16,7 @@ import {
   shardOwner,
   sharedShard,
   withUnreadPending,
-  type Place,
+  type ViewRank,
   type ViewReport,
   type WorkReport,
 } from './rules/shard-owners.ts';
@@ -67,11 +67,11 @@ export class ShardOwners {
   private isFenced = false;
   private totals: LedgerCounts | null = null;
 
-  constructor(logs: readonly ShardLog[], place: Place) {
-    this.shared = sharedShard(place, logs.length);
+  constructor(logs: readonly ShardLog[], viewRank: ViewRank) {
+    this.shared = sharedShard(viewRank, logs.length);
     this.logs = logs;
     this.reportedPositions = logs.map(() => 0);
-    this.enterView(place);
+    this.enterView(viewRank);
   }
 
   enterView({ rank, size }: { readonly rank: number; readonly size: number }): void {

@@ -10,7 +10,7 @@ import type { NewItem } from '../ledger/rules/requests.ts';
 import { refuseUsage } from '../../base/errors/errors.ts';
 import type { ItemState } from '../../base/records/items/item.ts';
 import { isMapCall, SHOWN_VALUE } from '../../base/records/items/map-call.ts';
-import { PLACE } from '../../base/records/items/values.ts';
+import { ITEM_NUMBER } from '../../base/records/items/values.ts';
 import type { WorkContext } from './context.ts';
 import { MapFollower } from './map-follower.ts';
 import { isDraining } from './rules/gate.ts';
@@ -30,7 +30,7 @@ const itemOf = ({ item, name, shown }: MapCall, index: number): NewItem => ({
   parent: null,
   adopted: false,
   parameters: [
-    { name: PLACE, value: String(index + 1) },
+    { name: ITEM_NUMBER, value: String(index + 1) },
     { name: SHOWN_VALUE, value: shown },
   ],
 });

@@ -9,7 +9,7 @@ import {
   assertExecutedOnce,
   assertRefused,
   directoryOf,
-  makePlaces,
+  makePaths,
   resealed,
 } from '../bad-input-helpers.ts';
 import { masterHere } from '../masters-here.ts';
@@ -18,7 +18,7 @@ import { command } from '../../support/command.ts';
 
 test('another release: a master that meets one is refused by name, and the running job goes on', async (t) => {
   const ground = makeGround(t, 2);
-  makePlaces(ground);
+  makePaths(ground);
   const job = { command: [ground.patient, '{}'] };
   // As a master of another release, it takes nobody in.
   const first = masterHere(t, ground, { ...job, more: ['--fail-fast'] });

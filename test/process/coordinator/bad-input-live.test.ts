@@ -24,7 +24,7 @@ import {
   assertExecutedOnce,
   assertRefused,
   directoryOf,
-  makePlaces,
+  makePaths,
   LONG_TTL_S,
   allEnded,
   masters,
@@ -92,7 +92,7 @@ const IN_PLACE: Readonly<Record<string, Mutation>> = {
 
 test(`a live register overwritten in place heals: ${Object.keys(IN_PLACE).join(', ')}`, async (t) => {
   const ground = makeGround(t, 4);
-  makePlaces(ground);
+  makePaths(ground);
   const running = await startPatient(t, ground);
   for (const rank of [0, 1]) {
     const path = registerOf(ground, rank);
@@ -116,7 +116,7 @@ const replaceByLink = (path: string): void => {
 
 test('a live register replaced by a symbolic link is named by every master', async (t) => {
   const ground = makeGround(t, 3);
-  makePlaces(ground);
+  makePaths(ground);
   const running = await startPatient(t, ground);
   const path = registerOf(ground, 0);
   replaceByLink(path);
@@ -163,7 +163,7 @@ const plain: Readonly<Record<string, Mutation>> = {
 
 test(`two clients, their lock file: ${Object.keys(plain).join(', ')}`, async (t) => {
   const ground = makeGround(t, 3);
-  makePlaces(ground);
+  makePaths(ground);
   assertClientsDone(await runClients(ground), 3);
   const epochs = join(directoryOf(ground), 'epochs');
   const place = join(epochs, readdirSync(epochs)[0] as string);

@@ -10,7 +10,7 @@ import {
   assertExecutedOnce,
   assertRefused,
   directoryOf,
-  makePlaces,
+  makePaths,
   master,
   masters,
   visibleResults,
@@ -37,7 +37,7 @@ const untilFirstAnnounced = (ground: Ground): Promise<void> =>
 
 test('more masters than there are places, and none', async (t) => {
   const ground = makeGround(t, 2);
-  makePlaces(ground);
+  makePaths(ground);
   const rank = await command(masterWords(ground, { size: 2, rank: 2 }));
   assertRefused(rank, 'E_USAGE', /--rank 2 .* 2/);
   const many = await command(masterWords(ground, { size: 1025 }));
@@ -48,7 +48,7 @@ test('more masters than there are places, and none', async (t) => {
 
 test('two masters that claim one rank are refused by name, and the one beside them', async (t) => {
   const ground = makeGround(t, 3);
-  makePlaces(ground);
+  makePaths(ground);
   const claim = (rank: number) => master(t, ground, { size: 3, rank });
   const first = claim(0);
   // It has announced itself, so the two that come now see it, and it hears why they leave.
@@ -65,7 +65,7 @@ test('two masters that claim one rank are refused by name, and the one beside th
 
 test('a run that is under way: another run is refused, and whoever is of this one joins it', async (t) => {
   const ground = makeGround(t, 4);
-  makePlaces(ground);
+  makePaths(ground);
   const first = masters(t, ground, { size: 2, run: 'first', ...patient(ground) });
   await waitUntil(() => begun(ground) === 2, 'the first run to work');
   const joining = mastersHere(t, ground, { size: 2, run: 'first', ...patient(ground) });
@@ -91,7 +91,7 @@ test('a run that is under way: another run is refused, and whoever is of this on
 
 test('two runs that begin at once: one of them works, the other is refused by its name', async (t) => {
   const ground = makeGround(t, 4);
-  makePlaces(ground);
+  makePaths(ground);
   const runs = ['red', 'blue'].map((run) =>
     mastersHere(t, ground, { size: 2, run, ...patient(ground) }),
   );
@@ -112,7 +112,7 @@ const ROUNDS = isLong ? 5 : 1;
 test('three masters at one moment on an empty directory race for their ranks', async (t) => {
   for (let round = 0; round < ROUNDS; round++) {
     const ground = makeGround(t, 6);
-    makePlaces(ground);
+    makePaths(ground);
     const running = [0, 1, 2].map(() => master(t, ground, { size: 3, rank: null }));
     const ends = await allEnded(running);
     assert.deepEqual(
@@ -152,7 +152,7 @@ for (const [name, more, asked] of [
 ] as const)
   test(`${name} drains all: what runs is finished, the rest is resumed`, async (t) => {
     const ground = makeGround(t, 7);
-    makePlaces(ground);
+    makePaths(ground);
     const running = masters(t, ground, { size: 2, more, ...patient(ground) });
     await waitUntil(() => begun(ground) === 2, 'two commands to begin');
     await untilListed(ground.output, directoryOf(ground));
@@ -167,7 +167,7 @@ for (const [name, more, asked] of [
 
 test('--fail-fast: TERM twice ends the commands now, and nothing counts as failed', async (t) => {
   const ground = makeGround(t, 4);
-  makePlaces(ground);
+  makePaths(ground);
   const running = masters(t, ground, { size: 2, more: ['--fail-fast'], ...patient(ground) });
   await waitUntil(() => begun(ground) === 2, 'two commands to begin');
   await untilListed(ground.output, directoryOf(ground));
@@ -184,7 +184,7 @@ test('--fail-fast: TERM twice ends the commands now, and nothing counts as faile
 
 test('TERM while masters gather ends them at once, those beside too', async (t) => {
   const ground = makeGround(t, 3);
-  makePlaces(ground);
+  makePaths(ground);
   const words = { size: 3, more: ['--join-timeout', '3600'] };
   const running = [0, 1].map((rank) => master(t, ground, { ...words, rank }));
   const registers = join(directoryOf(ground), 'registers');

@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { parse } from '../../../src/library/options/parse.ts';
-import { setUp } from '../submit-place.ts';
+import { setUp } from '../submit-fixture.ts';
 import { repository } from '../targets/support.ts';
 
 const page = readFileSync(join(repository, 'docs/coming-from.md'), 'utf8');

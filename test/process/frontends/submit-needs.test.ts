@@ -4,12 +4,12 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { golden } from '../../support/golden.ts';
-import { printed, setUp as setUpPlace } from '../submit-place.ts';
+import { printed, setUp as setUpFixture } from '../submit-fixture.ts';
 
 const ROWS = 'name,cpus,memory,gpus\nwide,4,1G,0\ndeep,1,6G,2\nsmall,1,2G,\n';
 const COLUMNS = '--cpus-per-item {cpus} --memory-per-item {memory} --gpus-per-item {gpus}';
 
-interface Place {
+interface Fixture {
   readonly root: string;
   /** Returns all that the lines have printed. */
   readonly run: (lines: string, status?: number) => string;
@@ -17,8 +17,8 @@ interface Place {
   readonly call: (line: string, status?: number) => Promise<string>;
 }
 
-const setUp = (context: TestContext): Place => {
-  const { root, run, call } = setUpPlace(context);
+const setUp = (context: TestContext): Fixture => {
+  const { root, run, call } = setUpFixture(context);
   writeFileSync(join(root, 'rows.csv'), ROWS);
   writeFileSync(join(root, 'bin/sinfo'), '#!/bin/sh\n', { mode: 0o755 });
   return {

@@ -11,9 +11,9 @@ import type { Status } from '../../../src/base/records/generated/status.ts';
 import type { Why } from '../../../src/base/records/generated/why.ts';
 import { inLongForm } from '../../support/long.ts';
 import { workbookOf } from '../../unit/support/workbook.ts';
-import { printed, setUp as setUpPlace } from '../submit-place.ts';
+import { printed, setUp as setUpFixture } from '../submit-fixture.ts';
 
-interface Place {
+interface Fixture {
   readonly root: string;
   /** Returns standard output, and standard error after it. */
   readonly run: (lines: string, status?: number) => string;
@@ -28,8 +28,8 @@ interface Place {
 
 const NOTE = `sh -c 'echo "$*" >>ran' -`;
 
-const setUp = (context: TestContext): Place => {
-  const { root, run, call, lines } = setUpPlace(context);
+const setUp = (context: TestContext): Fixture => {
+  const { root, run, call, lines } = setUpFixture(context);
   writeFileSync(join(root, 'in/c'), '');
   return {
     root,

@@ -6,27 +6,27 @@ import { test } from 'node:test';
 import { awaitEnd } from '../../../src/library/api/status/wait.ts';
 import { inLongForm } from '../../support/long.ts';
 import { withRequestFault } from '../steering-helpers.ts';
-import { setUp, type Place } from '../submit-place.ts';
+import { setUp, type SubmitFixture } from '../submit-fixture.ts';
 
 const WORK = `sh -c 'echo {} $WORD >>ran'`;
 const lineOf = (options: string, values = 'a'): string =>
   `flockstep submit ${options} -- ${WORK} ::: ${values}`;
 
-const queued = ({ lines }: Place): string[] =>
+const queued = ({ lines }: SubmitFixture): string[] =>
   lines('queue').map((line) => line.split('|')[0] ?? '');
 
 /** Puts lines before one of the imitated programs. */
-const wrap = ({ root, run }: Place, program: string, lines: string): void => {
+const wrap = ({ root, run }: SubmitFixture, program: string, lines: string): void => {
   run(`mv bin/${program} bin/${program}.real`);
   const text = `#!/bin/bash\n${lines}\nexec ${program}.real "$@"\n`;
   writeFileSync(join(root, 'bin', program), text, { mode: 0o755 });
 };
 
 test('a batch job of a removed directory does nothing in the new one, and submit warns of it', async (context) => {
-  const place = setUp(context);
-  const { run, call, lines } = place;
-  wrap(place, 'sbatch', 'echo "$(($(wc -l <submitted) + 1)) ${2#*=}" >>names');
-  wrap(place, 'squeue', '[[ $* != *%j* ]] || exec cat names');
+  const fixture = setUp(context);
+  const { run, call, lines } = fixture;
+  wrap(fixture, 'sbatch', 'echo "$(($(wc -l <submitted) + 1)) ${2#*=}" >>names');
+  wrap(fixture, 'squeue', '[[ $* != *%j* ]] || exec cat names');
   await call(lineOf('--output other'));
   await call(lineOf(''), 0, { WORD: 'old' });
   run('cp flockstep-out/.flockstep/submissions/1/script.sh old; rm -r flockstep-out');
@@ -53,8 +53,8 @@ test('a master whose directory is replaced while it runs leaves the new submissi
 
 for (const signal of ['SIGTERM', ...inLongForm('SIGUSR2')])
   test(`${signal} while a master starts replaces its batch job, and does not end the submission`, async (context) => {
-    const place = setUp(context);
-    const { root, run, call, lines } = place;
+    const fixture = setUp(context);
+    const { root, run, call, lines } = fixture;
     writeFileSync(
       join(root, 'early.cjs'),
       `process.on('newListener', function send(name) {
@@ -65,38 +65,38 @@ for (const signal of ['SIGTERM', ...inLongForm('SIGUSR2')])
     );
     await call(lineOf('--nodes 2'));
     assert.match(run('NODE_OPTIONS="-r ./early.cjs" begin 1', 75).stderr, /before work began/);
-    assert.deepEqual(queued(place), ['2', '1']);
+    assert.deepEqual(queued(fixture), ['2', '1']);
     run('begin 1');
     await call('flockstep wait');
     assert.deepEqual(lines('ran'), ['a']);
   });
 
 test('add after the end asks for as many nodes as it needs, with the variables of submit', async (context) => {
-  const place = setUp(context);
-  const { root, run, call, lines } = place;
-  wrap(place, 'sbatch', 'echo "$WORD" >>words');
+  const fixture = setUp(context);
+  const { root, run, call, lines } = fixture;
+  wrap(fixture, 'sbatch', 'echo "$WORD" >>words');
   await call(lineOf('--nodes 3 --retry-failed'), 0, { WORD: 'first' });
   run('begin 1');
   const environment = join(root, 'flockstep-out/.flockstep/submissions/1/environment');
   assert.equal(statSync(environment).mode & 0o777, 0o600);
   await call('flockstep add ::: a');
   await call('flockstep resume');
-  assert.deepEqual(queued(place), [], 'nothing is left to run');
+  assert.deepEqual(queued(fixture), [], 'nothing is left to run');
   const added = await call('flockstep add ::: b c', 0, { WORD: 'later' });
   assert.match(added.stdout, /2 batch jobs submitted/);
   assert.deepEqual(lines('words'), Array(5).fill('first'));
   run('flockstep wait & begin-listed 5; wait $!');
-  assert.deepEqual([lines('ran').toSorted(), queued(place)], [['a', 'b', 'c'], []]);
+  assert.deepEqual([lines('ran').toSorted(), queued(fixture)], [['a', 'b', 'c'], []]);
 });
 
 test('wait does not end with 0 while added work is left, and resume asks for its node', async (context) => {
-  const place = setUp(context);
-  const { run, call, lines } = place;
+  const fixture = setUp(context);
+  const { run, call, lines } = fixture;
   await call(lineOf(''));
   run('begin 1');
   run(`${withRequestFault('dies-after-link')} flockstep add ::: b; [ $? = 137 ]`);
   assert.match((await call('flockstep wait', 75)).stderr, /`flockstep resume` asks for nodes/);
-  wrap(place, 'sbatch', '[ ! -e full ] || { echo "sbatch: error: full" >&2; exit 1; }');
+  wrap(fixture, 'sbatch', '[ ! -e full ] || { echo "sbatch: error: full" >&2; exit 1; }');
   run('touch full');
   assert.match((await call('flockstep resume', 1)).stdout, /not all nodes could be asked for/);
   run('rm full');
@@ -107,8 +107,8 @@ test('wait does not end with 0 while added work is left, and resume asks for its
 });
 
 test('add asks for no node after a stop, or after a run with another command', async (context) => {
-  const place = setUp(context);
-  const { run, call } = place;
+  const fixture = setUp(context);
+  const { run, call } = fixture;
   await call(lineOf(''));
   await call('flockstep stop');
   await call(lineOf('--output b'));
@@ -117,25 +117,25 @@ test('add asks for no node after a stop, or after a run with another command', a
   await call('flockstep add b ::: x');
   await call('flockstep run -- echo ::: a');
   await call('flockstep add ::: x');
-  assert.deepEqual(queued(place), []);
+  assert.deepEqual(queued(fixture), []);
 });
 
 test('a paused job gives back all its nodes without using up replacements, and resume asks again', async (context) => {
-  const place = setUp(context);
-  const { run, call, lines } = place;
+  const fixture = setUp(context);
+  const { run, call, lines } = fixture;
   const work = `sh -c 'echo {} >>ran; [ {} != a ] || flockstep pause'`;
   await call(
     `flockstep submit --nodes 2 --workers 1 --leave-idle 1 --max-replacements 0 -- ${work} ::: a b`,
   );
   // The imitated queue does not list a batch job that runs.
   run(`begin 1 & until [ -s ran ]; do sleep 0.05; done; wait $!`);
-  assert.deepEqual([queued(place), lines('submitted').length], [[], 2]);
+  assert.deepEqual([queued(fixture), lines('submitted').length], [[], 2]);
   assert.match((await call('flockstep status')).stdout, /`flockstep resume` asks for them again/);
   assert.doesNotMatch(run('flockstep why; :').stdout, /the same (line|command)/);
   // `wait` shows a status only if it has found that the job goes on.
   const shown = new AbortController();
   const waiter = { onStatus: () => shown.abort(), signal: shown.signal };
-  await assert.rejects(awaitEnd(join(place.root, 'flockstep-out/.flockstep'), waiter), {
+  await assert.rejects(awaitEnd(join(fixture.root, 'flockstep-out/.flockstep'), waiter), {
     name: 'AbortError',
   });
   assert.match((await call('flockstep resume')).stdout, /2 batch jobs submitted/);
@@ -146,26 +146,26 @@ test('a paused job gives back all its nodes without using up replacements, and r
 });
 
 test('a line with other options replaces the waiting batch jobs, and one with fewer nodes cancels some', async (context) => {
-  const place = setUp(context);
-  const { run, call, lines } = place;
-  wrap(place, 'sbatch', 'echo "$*" >>arguments');
+  const fixture = setUp(context);
+  const { run, call, lines } = fixture;
+  wrap(fixture, 'sbatch', 'echo "$*" >>arguments');
   await call(lineOf('--nodes 3 --partition down'));
   run(`sed -i '/^3|/s/PENDING/RUNNING/' queue`);
   const { stderr } = await call(lineOf('--nodes 3 --partition up --time 2h'));
   assert.match(stderr, /running batch jobs get the new options when they are replaced/);
-  assert.deepEqual(queued(place), ['3', '5', '6']);
+  assert.deepEqual(queued(fixture), ['3', '5', '6']);
   for (const words of lines('arguments').slice(3)) assert.match(words, /--time=120 --partition=up/);
   await call(lineOf('--nodes 1 --partition up --time 2h'));
-  assert.deepEqual(queued(place), ['3']);
+  assert.deepEqual(queued(fixture), ['3']);
   assert.match(run('begin 1').stderr, /does nothing/);
   assert.deepEqual(lines('ran'), []);
 });
 
 test('a master that leaves tries again until the controller answers', async (context) => {
-  const place = setUp(context);
-  const { run, call, lines } = place;
+  const fixture = setUp(context);
+  const { run, call, lines } = fixture;
   wrap(
-    place,
+    fixture,
     'scontrol',
     `[ $1 != requeue ] || { echo >>tries; [ $(wc -l <tries) -gt 2 ]; } ||
       { echo 'Unable to contact slurm controller (connect failure)' >&2; exit 1; }`,
@@ -173,55 +173,55 @@ test('a master that leaves tries again until the controller answers', async (con
   const work = `sh -c '[ -e tries ] || warn-master'`;
   await call(`flockstep submit --workers 1 -- ${work} ::: a b c`);
   assert.match(run('echo $$ >pid; exec begin 1', 75).stderr, /trying again/);
-  assert.deepEqual([lines('tries').length, queued(place)], [3, ['1']]);
+  assert.deepEqual([lines('tries').length, queued(fixture)], [3, ['1']]);
   run('begin 1');
   await call('flockstep wait');
 });
 
 test('a batch job whose submission got no answer is counted if it has arrived, and submitted again if not', async (context) => {
-  const place = setUp(context);
-  const { call } = place;
+  const fixture = setUp(context);
+  const { call } = fixture;
   const timedOut = `{ echo 'sbatch: error: Batch job submission failed: Socket timed out on send/recv operation' >&2; exit 1; }`;
   wrap(
-    place,
+    fixture,
     'sbatch',
     `echo >>tries; case $(wc -l <tries) in 1) sbatch.real "$@" >/dev/null; ${timedOut} ;; 2) ${timedOut} ;; esac`,
   );
   const { stdout } = await call(lineOf('--nodes 2 --json'));
   assert.deepEqual((JSON.parse(stdout) as { submitted: string[] }).submitted, ['1', '2']);
-  assert.deepEqual(queued(place), ['1', '2']);
+  assert.deepEqual(queued(fixture), ['1', '2']);
   await call('flockstep stop');
-  assert.deepEqual(queued(place), []);
+  assert.deepEqual(queued(fixture), []);
 });
 
 test('one empty answer neither ends wait nor doubles the batch jobs', async (context) => {
-  const place = setUp(context);
-  const { run, call } = place;
-  wrap(place, 'squeue', '[ ! -e empty ] || exec rm empty');
+  const fixture = setUp(context);
+  const { run, call } = fixture;
+  wrap(fixture, 'squeue', '[ ! -e empty ] || exec rm empty');
   await call(lineOf('--nodes 2'));
   run('touch empty');
   await call(lineOf('--nodes 2'));
-  assert.deepEqual(queued(place), ['1', '2']);
+  assert.deepEqual(queued(fixture), ['1', '2']);
   run(
     'touch empty; flockstep wait & while [ -e empty ] && kill -0 $!; do sleep 0.2; done; begin-listed 1; wait $!',
   );
 });
 
 test('options that the batch system refuses change nothing, and a refusal is named later', async (context) => {
-  const place = setUp(context);
-  const { call } = place;
+  const fixture = setUp(context);
+  const { call } = fixture;
   wrap(
-    place,
+    fixture,
     'sbatch',
     `[[ $* != *typo* ]] || { echo 'sbatch: error: invalid partition' >&2; exit 1; }`,
   );
   await call(lineOf('--nodes 2'));
   const { stderr } = await call(lineOf('--nodes 2 --partition typo'), 69);
   assert.match(stderr, /invalid partition; the batch jobs keep their options/);
-  assert.deepEqual(queued(place), ['1', '2']);
+  assert.deepEqual(queued(fixture), ['1', '2']);
   await call('flockstep pause');
   await call('flockstep resume');
-  assert.deepEqual(queued(place), ['3', '4']);
+  assert.deepEqual(queued(fixture), ['3', '4']);
   await call(lineOf('--output other --partition typo'), 69);
   assert.match(
     (await call('flockstep why other', 1)).stdout,
@@ -231,43 +231,43 @@ test('options that the batch system refuses change nothing, and a refusal is nam
 });
 
 test('a successor is submitted again if the controller has refused the connection once', async (context) => {
-  const place = setUp(context);
-  const { run, call } = place;
+  const fixture = setUp(context);
+  const { run, call } = fixture;
   const work = `sh -c 'touch down; warn-master'`;
   wrap(
-    place,
+    fixture,
     'scontrol',
     `[ $1 != requeue ] || { echo 'Requested operation is presently disabled' >&2; exit 1; }`,
   );
   wrap(
-    place,
+    fixture,
     'sbatch',
     `[ ! -e down ] || { rm down; echo 'sbatch: error: Unable to contact slurm controller (connect failure)' >&2; exit 1; }`,
   );
   await call(`flockstep submit --workers 1 -- ${work} ::: a b c`);
   run('echo $$ >pid; exec begin 1', 75);
-  assert.deepEqual(queued(place), ['2']);
+  assert.deepEqual(queued(fixture), ['2']);
 });
 
 test('an open submission gets no new node once a run has changed the command', async (context) => {
-  const place = setUp(context);
-  const { run, call } = place;
+  const fixture = setUp(context);
+  const { run, call } = fixture;
   await call(lineOf(''));
   run(': >queue');
   await call('flockstep run -- echo ::: a');
   await call('flockstep add ::: x');
-  assert.deepEqual(queued(place), []);
+  assert.deepEqual(queued(fixture), []);
 });
 
 test('resume asks for all nodes of a line that was submitted during a pause', async (context) => {
-  const place = setUp(context);
-  const { call } = place;
+  const fixture = setUp(context);
+  const { call } = fixture;
   await call(`flockstep run -- ${WORK} ::: a`);
   await call('flockstep pause');
   assert.match((await call(lineOf('--nodes 3', 'a b c d'))).stderr, /the job is paused/);
-  assert.deepEqual(queued(place), []);
+  assert.deepEqual(queued(fixture), []);
   await call('flockstep resume');
-  assert.equal(queued(place).length, 3);
+  assert.equal(queued(fixture).length, 3);
 });
 
 test('another line warns that it drops the requests for a job that has not begun', async (context) => {
@@ -280,8 +280,8 @@ test('another line warns that it drops the requests for a job that has not begun
 });
 
 test('a paused job refuses a line with another command, and a renamed one gets no node', async (context) => {
-  const place = setUp(context);
-  const { run, call } = place;
+  const fixture = setUp(context);
+  const { run, call } = fixture;
   await call(lineOf(''));
   await call('flockstep pause');
   assert.match(
@@ -290,12 +290,12 @@ test('a paused job refuses a line with another command, and a renamed one gets n
   );
   run('mv flockstep-out kept');
   await call('flockstep resume kept');
-  assert.deepEqual(queued(place), []);
+  assert.deepEqual(queued(fixture), []);
 });
 
 test('a follow-up grows to its nodes when items pile up, and gc keeps its script', async (context) => {
-  const place = setUp(context);
-  const { run, call, lines } = place;
+  const fixture = setUp(context);
+  const { run, call, lines } = fixture;
   const work = `sh -c '[ {} != a ] || exit 0; touch up
     for i in $(seq 900); do [ $(wc -l <submitted) = 4 ] && exit; sleep 0.2; done'`;
   await call(`flockstep submit --nodes 2 --workers 1 --leave-idle 1 -- ${work} ::: a`);
@@ -309,12 +309,12 @@ test('a follow-up grows to its nodes when items pile up, and gc keeps its script
 });
 
 test('a cancelled master that waits for the controller leaves the tickets of a new submission alone', async (context) => {
-  const place = setUp(context);
-  const { run, call, lines } = place;
+  const fixture = setUp(context);
+  const { run, call, lines } = fixture;
   const again = `rm -r flockstep-out; ${lineOf('')} 2>/dev/null`;
   // `submit` asks too, but with --all.
   wrap(
-    place,
+    fixture,
     'scontrol',
     `[ "$1" != --all ] || exit; ${again}; echo 'JobId=1 JobState=CANCELLED Reason=None'; exit`,
   );

@@ -11,7 +11,7 @@ import { COMMANDS } from '../../../src/library/options/table.ts';
 import type { Status } from '../../../src/base/records/generated/status.ts';
 import { golden, maskRun } from '../../support/golden.ts';
 import { withRequestFault } from '../steering-helpers.ts';
-import { setUp } from '../submit-place.ts';
+import { setUp } from '../submit-fixture.ts';
 import { missingPrograms, repository } from '../targets/support.ts';
 
 const masked = (text: string): string => maskRun(text).replaceAll(/-[0-9a-f]{8}\b/g, '-<id>');

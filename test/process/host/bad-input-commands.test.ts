@@ -8,7 +8,7 @@ import {
   assertComplete,
   assertRefused,
   directoryOf,
-  makePlaces,
+  makePaths,
   visibleResults,
 } from '../bad-input-helpers.ts';
 import { masterHere, mastersHere } from '../masters-here.ts';
@@ -22,7 +22,7 @@ const runOn = (ground: Ground, more: readonly string[], script: string): string[
 
 test('a command that is not there, is no program, or is not executable', async (t) => {
   const ground = makeGround(t, 1);
-  makePlaces(ground);
+  makePaths(ground);
   const plain = join(ground.path, 'plain.sh');
   writeFileSync(plain, '#!/bin/sh\n', { mode: 0o644 });
   for (const program of [

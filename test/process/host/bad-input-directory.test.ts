@@ -10,7 +10,7 @@ import {
   assertExecutedOnce,
   assertRefused,
   directoryOf,
-  makePlaces,
+  makePaths,
   masterWords,
 } from '../bad-input-helpers.ts';
 import { masterHere, mastersHere } from '../masters-here.ts';
@@ -20,7 +20,7 @@ import { mountSmall } from '../../support/mounts.ts';
 
 test('a missing coordination or output directory is named by every master', async (t) => {
   const ground = makeGround(t, 2);
-  makePlaces(ground);
+  makePaths(ground);
   for (const path of [directoryOf(ground), ground.output]) {
     rmSync(path, { recursive: true });
     for (const ended of await mastersHere(t, ground, { size: 2 })) {
@@ -60,7 +60,7 @@ test(
   },
   async (t) => {
     const ground = makeGround(t, 1);
-    makePlaces(ground);
+    makePaths(ground);
     chmodSync(ground.path, 0o755);
     chownSync(join(ground.path, 'marks'), NOBODY, NOBODY);
     for (const path of [ground.output, directoryOf(ground)]) {
@@ -84,7 +84,7 @@ test('coordination and output directory on different file systems', async (t) =>
   const small = mountSmall(t, 'size=16m');
   if (small === null) return;
   const ground = makeGround(t, 2);
-  makePlaces(ground);
+  makePaths(ground);
   const other = join(small, 'out');
   mkdirSync(other);
   for (const ended of await mastersHere(t, ground, { size: 2, output: other }))

@@ -8,7 +8,7 @@ import {
   assertComplete,
   assertExecutedOnce,
   assertRefused,
-  makePlaces,
+  makePaths,
   visibleResults,
 } from '../bad-input-helpers.ts';
 import { masterHere } from '../masters-here.ts';
@@ -92,7 +92,7 @@ test('an input that is changed or removed before its turn is never worked on as 
 
 test('a list with missing, repeated and odd paths', async (t) => {
   const ground = makeGround(t, 3);
-  makePlaces(ground);
+  makePaths(ground);
   const list = join(ground.path, 'list');
   const lines = [
     ...['in/0.txt', 'in/0.txt', './in//../in/0.txt', join(ground.input, '0.txt'), ''],
@@ -128,7 +128,7 @@ test('a list with missing, repeated and odd paths', async (t) => {
 
 test('no list, an unreadable one, no inputs at all', async (t) => {
   const ground = makeGround(t, 2);
-  makePlaces(ground);
+  makePaths(ground);
   const gone = join(ground.path, 'no-list');
   assertRefused(await masterHere(t, ground, { input: gone }), 'E_USAGE', gone, /does not exist/);
   const list = join(ground.path, 'empty-list');

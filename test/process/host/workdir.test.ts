@@ -7,7 +7,7 @@ import { test, type TestContext } from 'node:test';
 import { RESIDENT_MARK } from '../../../src/base/template/resident.ts';
 import { command } from '../../support/command.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
-import { setUp } from '../submit-place.ts';
+import { setUp } from '../submit-fixture.ts';
 import { shell, startPool } from '../workers-helpers.ts';
 
 const project = (t: TestContext, files: Readonly<Record<string, string>>) => {

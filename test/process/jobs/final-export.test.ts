@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { chmodSync, existsSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { setUp } from '../submit-place.ts';
+import { setUp } from '../submit-fixture.ts';
 
 const WRITES = `sh -c 'mkdir {out}/d; echo {} | tee -a ran >{out}/d/f; [ {} != bad ]'`;
 

@@ -8,7 +8,7 @@ import { StoredSubmission } from '../../../src/jobs/batch/submission.ts';
 import { pbs } from '../../../src/jobs/batch/systems/pbs.ts';
 import { openCoordinationForReading } from '../../../src/host/fs/open.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
-import { setUp } from '../submit-place.ts';
+import { setUp } from '../submit-fixture.ts';
 
 test('a plain run submits the steps behind it, except one that has been run since', (context) => {
   const { run, lines } = setUp(context);

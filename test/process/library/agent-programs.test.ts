@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { openJob, readResults, type EndedResult } from 'flockstep';
-import { setUp } from '../submit-place.ts';
+import { setUp } from '../submit-fixture.ts';
 import { missingPrograms, repository } from '../targets/support.ts';
 
 const skip = missingPrograms({ python3: 'python3' });

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { openJob, type EndedResult, type JobInputs } from 'flockstep';
 import { command } from '../../support/command.ts';
-import { setUp } from '../submit-place.ts';
+import { setUp } from '../submit-fixture.ts';
 import { cliArgv, repository, start } from '../targets/support.ts';
 
 /** Runs a program, and each batch job that it submits. */

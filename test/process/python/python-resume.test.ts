@@ -4,7 +4,7 @@ import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { missingCloudpickle as skip, PACKAGE_PATH, PYTHON } from '../../support/python.ts';
-import { setUp } from '../submit-place.ts';
+import { setUp } from '../submit-fixture.ts';
 
 const CALLS = 200;
 const WATCHED = `NODE_OPTIONS='--import ${new URL('../targets/executor-opens.js', import.meta.url).href}'`;
@@ -49,8 +49,8 @@ main(*sys.argv[1:])
 `;
 
 const scriptIn = (context: TestContext) => {
-  const place = setUp(context);
-  const { root } = place;
+  const fixture = setUp(context);
+  const { root } = fixture;
   writeFileSync(join(root, 'script.py'), SCRIPT);
   for (let number = 0; number < 50; number++) writeFileSync(join(root, `in/${number}`), '2');
   const records = (): string[] =>
@@ -59,22 +59,22 @@ const scriptIn = (context: TestContext) => {
       .map((name) => join(root, name))
       .filter((path) => statSync(path).isFile());
   return {
-    ...place,
+    ...fixture,
     python: (words: string): string =>
       `FLOCKSTEP=$PWD/bin/flockstep PYTHONPATH='${PACKAGE_PATH}' '${PYTHON}' -B script.py ${words}`,
     /** Runs lines of bash. Returns the records from before, and the item keys in the new ones. */
     observe: (lines: string, status = 0): { old: string[]; keys: Set<string> } => {
       const old = records();
-      place.run(lines, status);
+      fixture.run(lines, status);
       const added = records().filter((path) => !old.includes(path) && path.endsWith('.json'));
       const text = added.map((path) => readFileSync(path, 'utf8')).join('');
       const lists = text.match(/"item":"\w+"|"(keys|except)":\[.*?\]/g) ?? [];
       return { old, keys: new Set(lists.join().match(/[0-9a-f]{64}/g)) };
     },
     opens: (kind: string): string[] =>
-      place.lines('opens').flatMap((line) => new RegExp(`^${kind} (.*)`).exec(line)?.[1] ?? []),
+      fixture.lines('opens').flatMap((line) => new RegExp(`^${kind} (.*)`).exec(line)?.[1] ?? []),
     current: async (): Promise<number[]> => {
-      const { stdout } = await place.call('flockstep results --current --columns input');
+      const { stdout } = await fixture.call('flockstep results --current --columns input');
       return (stdout.match(/\d+/g) ?? []).map(Number).toSorted((a, b) => a - b);
     },
   };

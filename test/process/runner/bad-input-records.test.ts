@@ -23,7 +23,7 @@ import {
   assertComplete,
   assertRefused,
   directoryOf,
-  makePlaces,
+  makePaths,
   masterWords,
   visibleResults,
   type MasterWords,
@@ -54,7 +54,7 @@ const MUTATIONS = {
 
 /** A job of one shard and one master, stopped after its first item. Its inputs are a list. */
 const makeStoppedJob = async (t: TestContext, ground: Ground, isStored = false): Promise<void> => {
-  makePlaces(ground);
+  makePaths(ground);
   // Listed files are stored where they lie on another file system than a job that others may join.
   const elsewhere = temporaryDirectory(t, '/dev/shm');
   cpSync(ground.input, elsewhere, { recursive: true });
@@ -238,7 +238,7 @@ test('damaged records', { concurrency: 3 }, async (t) => {
 /** A job whose only item has a committed and sealed, but no published result. */
 const makeCommitting = async (t: TestContext): Promise<{ ground: Ground; sealed: string }> => {
   const ground = makeGround(t, 1);
-  makePlaces(ground);
+  makePaths(ground);
   const results = join(ground.output, 'results');
   writeFileSync(results, 'in the way');
   // Too long for the ledger to hold.

@@ -12,7 +12,7 @@ import { StoredSubmission } from '../../../src/jobs/batch/submission.ts';
 import { resealed } from '../bad-input-helpers.ts';
 import { waitUntil } from '../cli-helpers.ts';
 import { steeredJob } from '../steering-helpers.ts';
-import { setUp } from '../submit-place.ts';
+import { setUp } from '../submit-fixture.ts';
 
 type Job = ReturnType<typeof steeredJob>;
 

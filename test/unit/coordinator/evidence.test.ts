@@ -9,7 +9,7 @@ import type { Evidence } from '../../../src/base/records/generated/evidence.ts';
 import { EVIDENCE } from '../../../src/base/records/record-kinds.ts';
 import {
   evidenceName,
-  evidencePlace,
+  evidenceKey,
   factsPayload,
   sealEvidence,
   serverOf,
@@ -218,8 +218,8 @@ test('evidence of clients that took turns still holds, also beside the new kind'
   assert.equal(finding, 'phase 1 is prepare instead of root-anchor-open');
   const next = { ...(await proved()), epoch: old.epoch, view: 2, generation: '0' };
   const series = [
-    { place: { view: old.view, generation: BigInt(old.generation) }, record: old },
-    { place: { view: 2, generation: 0n }, record: next },
+    { key: { view: old.view, generation: BigInt(old.generation) }, record: old },
+    { key: { view: 2, generation: 0n }, record: next },
   ];
   assert.deepEqual(verifySeries(old.epoch, series), []);
 });
@@ -279,10 +279,10 @@ test('facts fit a register, however long they are', () => {
 });
 
 test('records are named by view and generation', () => {
-  const place = { view: 12, generation: 2n ** 63n - 1n };
-  assert.deepEqual(evidencePlace(evidenceName(place)), place);
+  const key = { view: 12, generation: 2n ** 63n - 1n };
+  assert.deepEqual(evidenceKey(evidenceName(key)), key);
   for (const name of ['1.json', '0.1.json', '1.01.json', '1.1.json.tmp', 'x.1.json', '-1.1.json'])
-    assert.equal(evidencePlace(name), null, name);
+    assert.equal(evidenceKey(name), null, name);
 });
 
 test('a series with a foreign, missing, misnamed or impossible member is found out', async (t) => {
@@ -291,13 +291,13 @@ test('a series with a foreign, missing, misnamed or impossible member is found o
   );
   const series = results.map(({ results: [result] }) => {
     assert.ok(result !== undefined);
-    return { place: { view: 1, generation: result.generation }, record: recordOf(result) };
+    return { key: { view: 1, generation: result.generation }, record: recordOf(result) };
   });
   assert.deepEqual(verifySeries(EPOCH, series), []);
   const [zero, one, two] = series;
   assert.ok(zero !== undefined && one !== undefined && two !== undefined);
   const failed = { ...one, record: { ...one.record, clean: false } };
-  const next = { place: { view: 2, generation: 0n }, record: { ...zero.record, view: 2 } };
+  const next = { key: { view: 2, generation: 0n }, record: { ...zero.record, view: 2 } };
   assert.deepEqual(verifySeries(EPOCH, [zero, failed, next]), [], 'another view begins anew');
   for (const changed of [
     [zero, two],

@@ -10,15 +10,15 @@ import { PRINT_GROUP_LIMITS } from '../../../src/host/process/thread-pool.ts';
 import {
   agentThreads,
   requireRoomForAgent,
-  type AgentPlace,
+  type AgentSite,
 } from '../../../src/jobs/site/agent-threads.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 
-const ON_SERVER: AgentPlace = { isLocal: false, localSize: null, size: 1, limit: null };
+const ON_SERVER: AgentSite = { isLocal: false, localSize: null, size: 1, limit: null };
 const limitOf = (max: number, free = max) => ({ name: 'ulimit -u', max, free });
 
 test('only an agent on a file server gets the large pool, which the members of a host share', () => {
-  const threads = (place: Partial<AgentPlace>): number => agentThreads({ ...ON_SERVER, ...place });
+  const threads = (place: Partial<AgentSite>): number => agentThreads({ ...ON_SERVER, ...place });
   assert.equal(threads({ isLocal: true }), 16);
   assert.equal(threads({ size: 256 }), 64);
   assert.equal(threads({ size: 256, localSize: 2, limit: limitOf(4096) }), 64);
@@ -29,7 +29,7 @@ test('only an agent on a file server gets the large pool, which the members of a
 
 test('the members of a host fit under an ordinary limit, whether they start together or in turn', () => {
   /** With a TypeScript program. */
-  const tasksOf = (place: AgentPlace): number => 25 + Math.max(4, agentThreads(place));
+  const tasksOf = (place: AgentSite): number => 25 + Math.max(4, agentThreads(place));
   for (const [size, max] of [
     [16, 1024],
     [64, 4096],

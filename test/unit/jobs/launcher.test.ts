@@ -17,7 +17,7 @@ import {
 import { memoryGiven } from '../../../src/jobs/site/memory.ts';
 import { ranksNamedBy, withoutLauncher } from '../../../src/host/workers/launcher-variables.ts';
 import { processorsGiven, processorsHere } from '../../../src/jobs/site/processors.ts';
-import { placeOfMaster } from '../../../src/library/options/settings.ts';
+import { membershipOfMaster } from '../../../src/library/options/settings.ts';
 import { isRunId } from '../../../src/base/records/ids.ts';
 import { golden, goldenError } from '../../support/golden.ts';
 import { Notifier } from '../../../src/display/monitoring/notify.ts';
@@ -467,7 +467,7 @@ test('run ids from foreign text are legal, stable and kept apart', () => {
 const placed = (environment: Record<string, string>, ...words: string[]) => {
   const result = parse(['master', '--input', 'in', ...words, '--', 'true'], {});
   assert.ok(result.kind === 'command');
-  const { rank, size, run } = placeOfMaster(result.parsed.values, placementOf(environment));
+  const { rank, size, run } = membershipOfMaster(result.parsed.values, placementOf(environment));
   return [rank, size, run];
 };
 
@@ -497,7 +497,7 @@ const TORCHRUN = {
 };
 
 const underTorchrun = (more: Record<string, string>) =>
-  placeOfMaster({}, memberPlacementOf({ ...TORCHRUN, ...more }));
+  membershipOfMaster({}, memberPlacementOf({ ...TORCHRUN, ...more }));
 
 test('a member takes the place from torchrun, whatever has started that', () => {
   const mpirun = { OMPI_COMM_WORLD_RANK: '0', OMPI_COMM_WORLD_SIZE: '3' };

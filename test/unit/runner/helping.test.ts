@@ -7,7 +7,7 @@ import {
   type Demand,
 } from '../../../src/runner/ledger/rules/helping.ts';
 import { emptyShard } from '../../../src/runner/ledger/rules/ledger.ts';
-import type { Place, WorkReport } from '../../../src/runner/ledger/rules/shard-owners.ts';
+import type { ViewRank, WorkReport } from '../../../src/runner/ledger/rules/shard-owners.ts';
 import { ShardOwners } from '../../../src/runner/ledger/shard-owners.ts';
 import type { ShardLog } from '../../../src/runner/ledger/shard/shard.ts';
 import { Prefetch } from '../../../src/runner/scheduler/prefetch.ts';
@@ -17,12 +17,12 @@ const upTo = (count: number): number[] => Array.from({ length: count }, (_, inde
 const MASTERS = 256;
 const SHARDS = upTo(64);
 
-const ownersAt = (place: Partial<Place>): ShardOwners => {
+const ownersAt = (viewRank: Partial<ViewRank>): ShardOwners => {
   const logs = SHARDS.map((shard) => ({
     state: emptyShard('0'.repeat(64), shard, SHARDS.length),
     writtenAtMs: Number.NEGATIVE_INFINITY,
   }));
-  return new ShardOwners(logs as ShardLog[], { rank: 0, size: MASTERS, view: 1, ...place });
+  return new ShardOwners(logs as ShardLog[], { rank: 0, size: MASTERS, view: 1, ...viewRank });
 };
 
 const preferredBy = (owners: ShardOwners): number[] =>

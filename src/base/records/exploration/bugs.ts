@@ -48,7 +48,7 @@ export const siteOf = ({ isCheck, frames }: Cause): number =>
   isCheck === true ? (frames[0]?.line ?? 0) : 0;
 
 /** Groups the bugs that crash at the same source line, in the order of each group's first bug. */
-export const byPlace = <T extends Pick<Cause, 'frames'>>(bugs: readonly T[]): T[][] => {
+export const byLocation = <T extends Pick<Cause, 'frames'>>(bugs: readonly T[]): T[][] => {
   const groups = new Map<string | T, T[]>();
   for (const bug of bugs) {
     const [top] = bug.frames;

@@ -52,7 +52,7 @@ export const contentsOf = ({ content, finding }: KeptInput): string[] =>
   finding?.report === undefined ? [content] : [content, finding.report];
 
 /** Where the output directory shows the report of a finding. Each build gives another one. */
-export const reportPlaceOf = ({
+export const reportKeyOf = ({
   content,
   finding,
 }: KeptInput): { folder: string; name: string; sha256: string; bytes: number } | null => {

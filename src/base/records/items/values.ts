@@ -8,11 +8,11 @@ import { hash } from 'node:crypto';
 import type { Parameters } from './item.ts';
 
 /** The name of the parameter that holds an item's input position, counted from 1. */
-export const PLACE = '#';
+export const ITEM_NUMBER = '#';
 
 /** Returns Infinity for an item without an input position. */
-export const placeOf = (parameters: Parameters = []): number =>
-  Number(parameters.find(({ name }) => name === PLACE)?.value ?? Infinity);
+export const numberIn = (parameters: Parameters = []): number =>
+  Number(parameters.find(({ name }) => name === ITEM_NUMBER)?.value ?? Infinity);
 
 /** The column that has the name of the file, if `:::` multiplies files. */
 export const FILE = 'file';
@@ -34,7 +34,7 @@ export const isLongValue = ({ value }: Parameter): boolean => value.length > 409
 
 /** Empty if the item is only a file. */
 export const valuesOf = (parameters: Parameters = []): Parameters =>
-  parameters.filter(({ name }) => name !== PLACE);
+  parameters.filter(({ name }) => name !== ITEM_NUMBER);
 
 /** Null if the item is a file. */
 export const textOfValues = (parameters?: Parameters): string | null => {

@@ -56,9 +56,9 @@ export const unpackBatch = (
     const head = { epoch: frame.epoch, from: `rank-${frame.rank}`, to: peer, xid };
     const verifier =
       item['verifier'] === '' ? NO_VERIFIER : { flavor: HMAC_FLAVOR, body: item['verifier'] };
-    const place = { session, slot, sequence };
+    const address = { session, slot, sequence };
     const { highest: used, cacheThis, acknowledgedGeneration } = item;
-    const header = { ...place, highest: used, cacheThis, acknowledgedGeneration };
+    const header = { ...address, highest: used, cacheThis, acknowledgedGeneration };
     const envelope =
       kind === 'call'
         ? {
@@ -82,7 +82,7 @@ export const unpackBatch = (
             life,
             denied: null,
             accepted: { status: 0, low: 0, high: 0 },
-            header: { status: 0, ...place, highest, target, resizeGeneration, dead },
+            header: { status: 0, ...address, highest, target, resizeGeneration, dead },
             workDigest,
             verifier,
             body,

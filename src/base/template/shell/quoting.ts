@@ -9,7 +9,7 @@ export interface Limit {
   readonly remedy?: (placeholder: string) => string;
 }
 
-export interface Place {
+export interface ShellContext {
   /**
    * `QUOTED_IF` says how the kinds outside quotes differ. 'operand' and
    * 'pattern' are inside `${…}`. With 'none' the limits alone protect the script.
@@ -19,7 +19,7 @@ export interface Place {
   /** Directly after `$name`, which the text must not lengthen. */
   readonly followsVariable?: boolean;
   /** The place in the script that `eval`, `trap` or another shell makes of this word. */
-  readonly inner?: Place;
+  readonly inner?: ShellContext;
 }
 
 /** Texts that need quotes outside quotes, although they have no special character. */
@@ -134,12 +134,12 @@ export const hereDocumentLimit = (
 };
 
 /** The first limit of the place, or of a script inside it, that refuses `text`. */
-export const limitAgainst = (text: string, { limits, inner }: Place): Limit | undefined =>
+export const limitAgainst = (text: string, { limits, inner }: ShellContext): Limit | undefined =>
   limits.find(({ refuses }) => refuses(text)) ?? (inner && limitAgainst(text, inner));
 
 const insideSingleQuotes = (text: string): string => text.replaceAll("'", String.raw`'\''`);
 
-const quotedOnce = (text: string, { quoting }: Place): string | null => {
+const quotedOnce = (text: string, { quoting }: ShellContext): string | null => {
   switch (quoting) {
     case 'single':
       return insideSingleQuotes(text);
@@ -163,18 +163,18 @@ const quotedOnce = (text: string, { quoting }: Place): string | null => {
 };
 
 /** The caller has checked the limits of the place. Returns null where the text must be left out. */
-export const quoted = (text: string, place: Place): string | null => {
-  const forInner = place.inner === undefined ? text : quoted(text, place.inner);
-  const result = forInner === null ? null : quotedOnce(forInner, place);
-  if (result === null || place.followsVariable !== true || result.startsWith('/')) return result;
+export const quoted = (text: string, context: ShellContext): string | null => {
+  const forInner = context.inner === undefined ? text : quoted(text, context.inner);
+  const result = forInner === null ? null : quotedOnce(forInner, context);
+  if (result === null || context.followsVariable !== true || result.startsWith('/')) return result;
   // Quotes are text in a here-document, so there an empty expansion ends the name.
-  return `${place.quoting === 'none' ? '${0+}' : '""'}${result}`;
+  return `${context.quoting === 'none' ? '${0+}' : '""'}${result}`;
 };
 
 const SYNTAX_OUTSIDE_QUOTES = /[$`\\"';&|<>()*?[{\n]|(?:^|\s)[#~]/;
 
 /** Whether the shell would interpret an unquoted `text` here, other than by splitting it. */
-export const holdsSyntax = (text: string, { quoting }: Place): boolean => {
+export const holdsSyntax = (text: string, { quoting }: ShellContext): boolean => {
   if (quoting === 'single') return text.includes("'");
   if (quoting === 'comment') return text.includes('\n');
   return (quoting === 'double' ? /[$`\\"]/ : SYNTAX_OUTSIDE_QUOTES).test(text);

@@ -1,6 +1,6 @@
 /**
  * Divides a shell script into commands, words and redirections, and finds the quoting in effect at
- * each placeholder. `places.ts` decides what a placeholder may hold there.
+ * each placeholder. `contexts.ts` decides what a placeholder may hold there.
  */
 import { hereDocumentLimit } from './quoting.ts';
 import { SLOT, newCommand, newWord, type Command, type Word } from './syntax.ts';

@@ -1,5 +1,5 @@
 /** The parts into which the scanner divides a script. */
-import type { Limit, Place } from './quoting.ts';
+import type { Limit, ShellContext } from './quoting.ts';
 
 /** Stands for a placeholder in a script. No argument can contain this character. */
 export const SLOT = '\0';
@@ -10,10 +10,10 @@ export const EXPANDED = '\u0001';
 export const ANYTHING = '?';
 
 /** The place of a slot while it is being determined. */
-export interface Site extends Place {
-  quoting: Place['quoting'];
+export interface Site extends ShellContext {
+  quoting: ShellContext['quoting'];
   readonly limits: Limit[];
-  inner?: Place;
+  inner?: ShellContext;
   /** Set when the use of its word is known. Other sites take only plain text. */
   isRecognised: boolean;
 }

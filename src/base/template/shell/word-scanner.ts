@@ -2,7 +2,7 @@
  * Reads the words of a script, with their quotes and expansions, by the token rules of POSIX (Shell
  * Command Language, 2.2 and 2.3) and the additions of bash and zsh.
  */
-import { LIMITS, type Limit, type Place } from './quoting.ts';
+import { LIMITS, type Limit, type ShellContext } from './quoting.ts';
 import { ANYTHING, EXPANDED, SLOT, newCommand, newWord, variablesIn } from './syntax.ts';
 import type { Command, Site, Word } from './syntax.ts';
 
@@ -92,7 +92,7 @@ export abstract class WordScanner {
   }
 
   /** Adds one character to the current word, and records its site if it is a slot. */
-  protected step(quoting: Place['quoting'], limits: readonly Limit[] = []): void {
+  protected step(quoting: ShellContext['quoting'], limits: readonly Limit[] = []): void {
     if (this.next === SLOT) {
       const site = {
         quoting,
@@ -107,7 +107,11 @@ export abstract class WordScanner {
     this.at += 1;
   }
 
-  protected stepTo(end: number, quoting: Place['quoting'], limits: readonly Limit[] = []): void {
+  protected stepTo(
+    end: number,
+    quoting: ShellContext['quoting'],
+    limits: readonly Limit[] = [],
+  ): void {
     while (this.at < end) this.step(quoting, limits);
   }
 

@@ -318,33 +318,33 @@ export const verifyEvidence = (record: Evidence): string[] => {
 };
 
 /** A record's position in its epoch, which gives the order of creation. */
-export interface EvidencePlace {
+export interface EvidenceKey {
   readonly view: number;
   readonly generation: bigint;
 }
 
-export const comparePlaces = (left: EvidencePlace, right: EvidencePlace): number => {
+export const compareKeys = (left: EvidenceKey, right: EvidenceKey): number => {
   if (left.view !== right.view) return left.view - right.view;
   if (left.generation === right.generation) return 0;
   return left.generation < right.generation ? -1 : 1;
 };
 
-export const evidenceName = ({ view, generation }: EvidencePlace): string =>
+export const evidenceName = ({ view, generation }: EvidenceKey): string =>
   `${view}.${generation}.json`;
 
 /** Parses an evidence file name. Returns null for a foreign name. */
-export const evidencePlace = (name: string): EvidencePlace | null => {
+export const evidenceKey = (name: string): EvidenceKey | null => {
   const match = /^([1-9][0-9]{0,15})\.(0|[1-9][0-9]{0,18})\.json$/.exec(name);
   if (match === null) return null;
   return { view: Number(match[1]), generation: BigInt(match[2] ?? '0') };
 };
 
-/** The places of the evidence files among `names`, in order. */
-export const evidencePlaces = (names: readonly string[]): EvidencePlace[] =>
+/** The keys of the evidence files among `names`, in order. */
+export const evidenceKeys = (names: readonly string[]): EvidenceKey[] =>
   names
-    .map(evidencePlace)
-    .filter((place) => place !== null)
-    .sort(comparePlaces);
+    .map(evidenceKey)
+    .filter((key) => key !== null)
+    .sort(compareKeys);
 
 /**
  * The inconsistencies among the records of one epoch, given in order. Each must match its file name
@@ -353,27 +353,25 @@ export const evidencePlaces = (names: readonly string[]): EvidencePlace[] =>
  */
 export const verifySeries = (
   epoch: string,
-  series: readonly { readonly place: EvidencePlace; readonly record: Evidence }[],
+  series: readonly { readonly key: EvidenceKey; readonly record: Evidence }[],
 ): string[] => {
   const found: string[] = [];
-  for (const [index, { place, record }] of series.entries()) {
-    const name = evidenceName(place);
+  for (const [index, { key, record }] of series.entries()) {
+    const name = evidenceName(key);
     if (record.epoch !== epoch) found.push(`${name}: belongs to epoch ${record.epoch}`);
-    if (record.view !== place.view || BigInt(record.generation) !== place.generation)
+    if (record.view !== key.view || BigInt(record.generation) !== key.generation)
       found.push(`${name}: is of view ${record.view}, generation ${record.generation}`);
     const prior = series[index - 1];
     if (prior === undefined) continue;
-    if (comparePlaces(prior.place, place) >= 0) found.push(`${name}: is out of order`);
-    if (prior.place.view !== place.view) continue;
+    if (compareKeys(prior.key, key) >= 0) found.push(`${name}: is out of order`);
+    if (prior.key.view !== key.view) continue;
     if (!prior.record.clean)
-      found.push(
-        `${name}: comes after generation ${prior.place.generation} of its view had failed`,
-      );
+      found.push(`${name}: comes after generation ${prior.key.generation} of its view had failed`);
     // Retention leaves a gap after the first record. A running job may remove more while the
     // records are read.
     const mayFollowGap = index === 1 && series.length > EVIDENCE_KEPT_MAX / 2;
-    if (!mayFollowGap && place.generation > prior.place.generation + 1n)
-      found.push(`${name}: the generations since ${prior.place.generation} are missing`);
+    if (!mayFollowGap && key.generation > prior.key.generation + 1n)
+      found.push(`${name}: the generations since ${prior.key.generation} are missing`);
   }
   return found;
 };

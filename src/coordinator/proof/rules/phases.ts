@@ -102,12 +102,12 @@ export const locksOf = (
   const parts = isWhole || generation === 0n ? 1 : Math.ceil(length / LOCK_HOLDERS_MAX);
   const part = Number(generation % BigInt(parts));
   return representatives
-    .map((holder, place) => ({
-      file: (place + length - turn) % length,
+    .map((holder, index) => ({
+      file: (index + length - turn) % length,
       holder,
-      successor: representatives[(place + 1) % length] as number,
+      successor: representatives[(index + 1) % length] as number,
     }))
-    .filter((_, place) => place % parts === part);
+    .filter((_, index) => index % parts === part);
 };
 
 /**
@@ -133,9 +133,9 @@ export const freeLockOwnersOf = (
   { members, representatives }: Topology,
   rank: number,
 ): number[] => {
-  const place = representatives.indexOf(rank);
-  if (place < 0) return [];
-  const before = representatives.at(place - 1);
+  const index = representatives.indexOf(rank);
+  if (index < 0) return [];
+  const before = representatives.at(index - 1);
   const client = members.find((member) => member.rank === before)?.client;
   return members.filter((member) => member.client === client).map((member) => member.rank);
 };

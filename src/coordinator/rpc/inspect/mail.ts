@@ -67,12 +67,14 @@ const stepFact = (step: CallStep, index: number): Fact => {
 /** Checks the file name in the mailbox against the envelope. */
 const nameFindings = (
   context: InspectContext,
-  place: { session: string; slot: number; sequence: number } | null,
+  address: { session: string; slot: number; sequence: number } | null,
 ): string[] => {
   const name = parseMailName(context.name.replace(/\.json$/, ''));
-  if (name?.kind !== 'slot' || place === null) return [];
+  if (name?.kind !== 'slot' || address === null) return [];
   const isSame =
-    name.session === place.session && name.slot === place.slot && name.sequence === place.sequence;
+    name.session === address.session &&
+    name.slot === address.slot &&
+    name.sequence === address.sequence;
   return isSame ? [] : ['session, slot and sequence number are not those of its name'];
 };
 
@@ -116,8 +118,8 @@ const programFact = ({ rpcVersion, program, version, procedure }: Call): Fact =>
   );
 };
 
-const placeText = (place: { session: string; slot: number; sequence: number }): string =>
-  `${place.session}, slot ${place.slot}, sequence ${place.sequence}`;
+const addressText = (address: { session: string; slot: number; sequence: number }): string =>
+  `${address.session}, slot ${address.slot}, sequence ${address.sequence}`;
 
 export const describeCall = (call: Call, context: InspectContext): Description => {
   const header = headerOf(call);
@@ -130,7 +132,7 @@ export const describeCall = (call: Call, context: InspectContext): Description =
     headline: `${call.from} asks ${call.to} ${requestText(call)} (${where})`,
     facts: [
       fact('job', call.epoch),
-      header && fact('session', placeText(header)),
+      header && fact('session', addressText(header)),
       header &&
         fact(
           'slots in use',
@@ -200,7 +202,7 @@ export const describeReply = (reply: Reply, context: InspectContext): Descriptio
     facts: [
       fact('job', reply.epoch),
       header &&
-        fact('session', `${placeText(header)}${header.dead ? '; it answers retries only' : ''}`),
+        fact('session', `${addressText(header)}${header.dead ? '; it answers retries only' : ''}`),
       header && fact('header', statusName(header.status)),
       header &&
         fact(

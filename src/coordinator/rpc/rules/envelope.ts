@@ -83,7 +83,7 @@ export const openBody = (text: string): ReplyBody | null => {
 // --- Mail names ---
 
 /** Where a request stands in a session's slot table. */
-export interface Place {
+export interface SlotAddress {
   readonly session: string;
   readonly slot: number;
   readonly sequence: number;
@@ -97,7 +97,7 @@ export interface Place {
  * destroy-session or destroy-client. The last two therefore work even when all slots are in use.
  */
 export type MailName =
-  | ({ readonly kind: 'slot' } & Place)
+  | ({ readonly kind: 'slot' } & SlotAddress)
   | { readonly kind: 'opening'; readonly tag: string; readonly number: number };
 
 export const mailNameText = (name: MailName): string =>

@@ -9,7 +9,7 @@
  *   outside  Acts elsewhere without a mark: durable intent, then the action, then the commit. After
  *            a crash in between it is in doubt: it never reruns, and its caller gets `unknown`.
  */
-import type { Place } from './envelope.ts';
+import type { SlotAddress } from './envelope.ts';
 
 /**
  * The unique id of one step of a request: session, slot, sequence id, step index and work digest.
@@ -17,7 +17,7 @@ import type { Place } from './envelope.ts';
 export type Mark = string;
 
 export const markOf = (
-  { session, slot, sequence }: Place,
+  { session, slot, sequence }: SlotAddress,
   step: number,
   workDigest: string,
 ): Mark => `${session}.${slot}.${sequence}.${step}.${workDigest}`;

@@ -36,7 +36,7 @@ const nameOf = (value: unknown): string => {
 };
 
 /** Formats a path within a value for a message, as in `value.sums[0]`. */
-export const placeOf = (path: Readonly<Path>): string =>
+export const describePath = (path: Readonly<Path>): string =>
   `value${path.map((key) => (typeof key === 'number' ? `[${key}]` : `.${key}`)).join('')}`;
 
 /** Also true for the plain objects of another realm, such as a `vm` context. */
@@ -125,7 +125,7 @@ class Walk {
 
   private refuse(value: unknown): never {
     refuseUsage(
-      `${placeOf(this.path.slice(this.wrappers))} is ${nameOf(value)}, which would not arrive as it is: ` +
+      `${describePath(this.path.slice(this.wrappers))} is ${nameOf(value)}, which would not arrive as it is: ` +
         'send plain objects, arrays, typed arrays, texts and numbers',
     );
   }

@@ -6,7 +6,7 @@ import type { Totals } from '../figures.ts';
 import { countText } from '../headline.ts';
 import { asTable, el, section } from './dom.ts';
 import { series, countOptions } from './progress.ts';
-import { chartPlace, type TimeCharts } from './time-charts.ts';
+import { chartBox, type TimeCharts } from './time-charts.ts';
 import { momentText } from '../../text/time.ts';
 
 const ROWS = 10;
@@ -25,14 +25,14 @@ export const coverageSection = (
   const [allEdges = 0, allFindings = 0] = [edges.at(-1), findings.at(-1)];
   const rows = Array.from({ length: ROWS }, (_, row) => {
     const until = from + ((row + 1) * wallMs) / ROWS;
-    const place = at.filter((moment) => moment <= until).length - 1;
-    return [momentText(until), countText(edges[place] ?? 0), countText(findings[place] ?? 0)];
+    const index = at.filter((moment) => moment <= until).length - 1;
+    return [momentText(until), countText(edges[index] ?? 0), countText(findings[index] ?? 0)];
   });
   const columns = ['until', 'edges', 'findings'];
   const summary = `${plural(allEdges, 'edge')} and ${plural(allFindings, 'finding')}`;
   const imports = imported === 0 ? '' : ` Imports from fuzzers: ${countText(imported)}.`;
   const children = `Children: ${countText(kept)} kept, ${countText(discarded)} discarded.`;
-  const chart = chartPlace();
+  const chart = chartBox();
   const element = section(
     'coverage',
     'Coverage',

@@ -7,7 +7,7 @@ import { countText } from '../headline.ts';
 import { asTable, section } from './dom.ts';
 import {
   axisOf,
-  chartPlace,
+  chartBox,
   colourOf,
   timeSeries,
   type TimeCharts,
@@ -18,9 +18,9 @@ import { momentText } from '../../text/time.ts';
 const STEPS = 400;
 const ROWS = 10;
 
-const wholeNumbers = Array.from({ length: 30 }, (_, place) => {
-  const first = [1, 2, 5][place % 3] ?? 1;
-  return first * 10 ** Math.floor(place / 3);
+const wholeNumbers = Array.from({ length: 30 }, (_, index) => {
+  const first = [1, 2, 5][index % 3] ?? 1;
+  return first * 10 ** Math.floor(index / 3);
 });
 
 const fixed = (value: number): string => value.toFixed(1);
@@ -54,14 +54,14 @@ export const progressSection = (
 ): { element: HTMLElement; draw: (charts: TimeCharts) => void } => {
   const progress = progressOf(spans, totals.wallMs, STEPS);
   const at = progress.at.map((since) => (from + since) / 1000);
-  const ended = chartPlace();
-  const busy = chartPlace();
+  const ended = chartBox();
+  const busy = chartBox();
   const rows = Array.from({ length: ROWS }, (_, row) => {
-    const place = ((row + 1) * STEPS) / ROWS;
-    const [done = 0, failed = 0] = [progress.done[place], progress.failed[place]];
-    const part = progress.running.slice(place - STEPS / ROWS + 1, place + 1);
+    const index = ((row + 1) * STEPS) / ROWS;
+    const [done = 0, failed = 0] = [progress.done[index], progress.failed[index]];
+    const part = progress.running.slice(index - STEPS / ROWS + 1, index + 1);
     const mean = part.reduce((sum, count) => sum + count, 0) / part.length;
-    return [momentText((at[place] ?? 0) * 1000), countText(done), countText(failed), fixed(mean)];
+    return [momentText((at[index] ?? 0) * 1000), countText(done), countText(failed), fixed(mean)];
   });
   const columns = ['until', 'done', 'failed', 'commands at a time'];
   const element = section(

@@ -158,7 +158,7 @@ export class TimeCharts {
 }
 
 /** A container for a chart. */
-export const chartPlace = (): HTMLElement => el('div', { class: 'chart' });
+export const chartBox = (): HTMLElement => el('div', { class: 'chart' });
 
 /** The x series. The legend shows its value while the pointer is over a chart. */
 export const timeSeries: uPlot.Series = {

@@ -10,7 +10,7 @@ import { lanesOf, type HostLanes } from '../lanes.ts';
 import { asTable, el, longTable, section, type Child } from './dom.ts';
 import {
   axisOf,
-  chartPlace,
+  chartBox,
   colourOf,
   TIME_AXIS_PX,
   type TimeChart,
@@ -82,8 +82,8 @@ const picture = (lanes: readonly (readonly Span[])[], stretch: Stretch): HTMLCan
   const pixels = new Uint32Array(image.data.buffer);
   for (const kind of KINDS) {
     const colour = colourOf(kind);
-    const [red = 0, green = 0, blue = 0] = [1, 3, 5].map((place) =>
-      Number.parseInt(colour.slice(place, place + 2), 16),
+    const [red = 0, green = 0, blue = 0] = [1, 3, 5].map((box) =>
+      Number.parseInt(colour.slice(box, box + 2), 16),
     );
     const opaque = (blue << 16) | (green << 8) | red;
     for (const [row, spans] of lanes.entries()) {
@@ -259,14 +259,14 @@ export const timelineSection = (
   const hosts = lanesOf(data.hosts, spans);
   if (hosts.length === 0) return null;
   const bands = bandsOf(hosts);
-  const place = chartPlace();
+  const box = chartBox();
   const readout = el('p', { class: 'readout' });
   const columns = ['host', 'workers', 'commands', 'first began after', 'last ended after', 'busy'];
   const element = section(
     'timeline',
     'Workers',
     legend(),
-    place,
+    box,
     readout,
     asTable('What the workers of each host did', columns, laneRows(hosts, wallMs)),
     ...eventList(data),
@@ -275,7 +275,7 @@ export const timelineSection = (
     const point = (plot: uPlot): void => {
       readout.textContent = printable(pointedAt(plot, data, bands.bands).text);
     };
-    const plot = charts.add(place, chartOf(data, wallMs, bands, point));
+    const plot = charts.add(box, chartOf(data, wallMs, bands, point));
     plot.over.addEventListener('click', () => {
       const { span } = pointedAt(plot, data, bands.bands);
       if (span !== null) choose(span.item);

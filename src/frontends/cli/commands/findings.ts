@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { bugsOf, reportPathOf, type Bug } from '../../../jobs/reader/exploration/bugs.ts';
-import { placeOfResults, type ResultsPlace } from '../../../jobs/reader/locate.ts';
+import { locateResults, type ResultsDirs } from '../../../jobs/reader/locate.ts';
 import { reproducerOf } from '../../../jobs/reader/exploration/minimized.ts';
 import { buildBeside, missingPathsOf } from '../../../jobs/reader/exploration/moved-build.ts';
 import { errnoOf, refuseUsage } from '../../../base/errors/errors.ts';
@@ -30,7 +30,7 @@ import { hintOf } from '../../../host/fuzzing/crashes/hints.ts';
 import { invocationOf } from '../../../host/fuzzing/crashes/invocation.ts';
 import { reproducingCommand } from '../../../host/fuzzing/crashes/reproducing-command.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
-import { namedPlace, typedPlace } from '../place.ts';
+import { namedDirs, typedDirs } from '../job-dirs.ts';
 import { printData, printMessage, printRecord, printWarning } from '../../terminal/output.ts';
 import { NOT_BEGUN } from '../../../library/api/steering/queued.ts';
 import { minimizeEach, type Minimization } from './findings-minimize.ts';
@@ -42,7 +42,7 @@ const IDS_NAMED = 5;
 
 const holdsJob = (path: string): boolean => {
   try {
-    placeOfResults(path, {});
+    locateResults(path, {});
     return true;
   } catch (error) {
     if (!isExpectedFailure(error)) throw error;
@@ -58,7 +58,7 @@ const splitOperands = ({ operands }: Parsed): { directory?: string; id?: string 
   return /^[0-9a-f]{1,16}$/i.test(first) && !holdsJob(first) ? { id: first } : { directory: first };
 };
 
-const bugNamed = (typed: string, bugs: readonly Bug[], { output }: ResultsPlace): Bug => {
+const bugNamed = (typed: string, bugs: readonly Bug[], { output }: ResultsDirs): Bug => {
   const found = bugs.filter(({ id }) => typed !== '' && id.startsWith(typed.toLowerCase()));
   const ids = found.slice(0, IDS_NAMED).map(({ id }) => id);
   if (found.length > 1)
@@ -121,9 +121,9 @@ const warnOfMissing = (build: CoverageBuild | null): void => {
 export const findings = async (parsed: Parsed): Promise<number> => {
   const { json, minimize, 'max-seconds': limitMs = MINIMIZE_MS_DEFAULT } = parsed.values;
   const { directory, id } = splitOperands(parsed);
-  const place = placeOfResults(directory, namedPlace(parsed));
-  const { output } = place;
-  const job = await openExploration(place);
+  const dirs = locateResults(directory, namedDirs(parsed));
+  const { output } = dirs;
+  const job = await openExploration(dirs);
   const { bugs, build: stored } = job === null ? { bugs: [], build: null } : await bugsOf(job);
   const build = stored && buildBeside(stored, output);
   const totals = (await job?.coverage()) ?? NO_TOTALS;
@@ -132,10 +132,10 @@ export const findings = async (parsed: Parsed): Promise<number> => {
   const chosen =
     id === undefined
       ? STATES.flatMap((state) => bugs.filter((bug) => stateOf(bug) === state))
-      : [bugNamed(id, bugs, place)];
+      : [bugNamed(id, bugs, dirs)];
   if (id !== undefined && minimize !== true) warnOfMissing(build);
   const view: FindingsView = {
-    place: typedPlace({ ...parsed, operands: directory === undefined ? [] : [directory] }),
+    place: typedDirs({ ...parsed, operands: directory === undefined ? [] : [directory] }),
     idCharacters: idCharactersOf(bugs.map((bug) => bug.id)),
     canMinimize: build !== null,
     momentText,

@@ -7,7 +7,7 @@ import { collectGarbage, type CollectionOptions } from '../../../jobs/gc/collect
 import type { CollectionPorts } from '../../../jobs/gc/plan.ts';
 import { makeRoom } from '../../../jobs/gc/room.ts';
 import { StoreCollection } from '../../../jobs/gc/store-collection.ts';
-import { placeOfJob } from '../../../jobs/reader/locate.ts';
+import { locateJob } from '../../../jobs/reader/locate.ts';
 import { portsOf } from '../../../jobs/reader/open.ts';
 import { refusePurged } from '../../../jobs/store/purge.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
@@ -17,7 +17,7 @@ import type { Collection } from '../../../base/records/generated/collection.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { printMessage, printRecord, printWarning } from '../../terminal/output.ts';
 import { collectionText } from '../../../display/text/collection.ts';
-import { namedPlace } from '../place.ts';
+import { namedDirs } from '../job-dirs.ts';
 import { openForWriting } from '../steering/requester.ts';
 
 const log: Log = {
@@ -52,17 +52,17 @@ const collectWithoutRoom = async (
 export const gc = async (parsed: Parsed): Promise<number> => {
   const { values, given, operands } = parsed;
   const { replaced = false, files = false, retire = false } = values;
-  const place = placeOfJob(operands[0], namedPlace(parsed));
+  const dirs = locateJob(operands[0], namedDirs(parsed));
   const isDry = values.yes !== true;
   // A coordination directory that was named directly may be a copy, which need not match the output.
-  const isOutputNamed = !place.isDirNamed && place.output !== null;
+  const isOutputNamed = !dirs.isDirNamed && dirs.output !== null;
   if ((replaced || files) && !isOutputNamed)
     refuseUsage('--replaced and --files remove results: name the output directory of the job');
-  if (replaced || files) await refusePurged(place.dir);
-  const directory = isDry ? openCoordinationForReading(place.dir) : await openForWriting(place);
+  if (replaced || files) await refusePurged(dirs.dir);
+  const directory = isDry ? openCoordinationForReading(dirs.dir) : await openForWriting(dirs);
   const output =
-    place.output !== null && (isOutputNamed || existsSync(place.output))
-      ? openForReading(place.output)
+    dirs.output !== null && (isOutputNamed || existsSync(dirs.output))
+      ? openForReading(dirs.output)
       : null;
   const ports = {
     ...portsOf(directory),

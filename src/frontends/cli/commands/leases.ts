@@ -21,9 +21,9 @@ import { QueuedJob } from '../../../jobs/batch/queued-job.ts';
 import { NOT_BEGUN } from '../../../library/api/steering/queued.ts';
 import { openJob, type JobLedger, type JobReader } from '../../../jobs/reader/open.ts';
 import { findItems, ID_CHARACTERS_MIN } from '../../../jobs/reader/results/item-query.ts';
-import { placeAmong } from '../../../jobs/reader/locate.ts';
+import { locateAmong } from '../../../jobs/reader/locate.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
-import { namedPlace } from '../place.ts';
+import { namedDirs } from '../job-dirs.ts';
 import { printRecord } from '../../terminal/output.ts';
 import { hasEnded } from '../../../coordinator/members/rules/register.ts';
 
@@ -53,12 +53,12 @@ const requestOf = (parsed: Parsed): Request => {
   if (words.includes('')) refuseUsage('the item argument is empty');
   if (action === 'list' && (all || values.yes === true))
     refuseUsage('--all and --yes belong to leases release');
-  const { place, rest } = placeAmong(words, namedPlace(parsed));
+  const { dirs, rest } = locateAmong(words, namedDirs(parsed));
   const [item] = rest;
   const ways = [item !== undefined, master !== undefined, all].filter(Boolean).length;
   if (action === 'release' && ways !== 1)
     refuseUsage('leases release needs one of: an item, --master R, --all');
-  return { action, dir: place.dir, item, master, isDry: values.yes !== true };
+  return { action, dir: dirs.dir, item, master, isDry: values.yes !== true };
 };
 
 const selectLeases = (

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { QueuedJob } from '../../../jobs/batch/queued-job.ts';
 import { AttemptFollower, type FollowedEntry } from '../../../jobs/reader/logs/attempt-follower.ts';
-import type { JobPlace } from '../../../jobs/reader/locate.ts';
+import type { JobDirs } from '../../../jobs/reader/locate.ts';
 import { findJob, portsOf, readItemState, requireJob } from '../../../jobs/reader/open.ts';
 import { findResults } from '../../../jobs/reader/results/item-query.ts';
 import { LedgerFollower } from '../../../runner/ledger/follower.ts';
@@ -52,15 +52,15 @@ export class ItemFollower {
   exitCode = 0;
   /** What to say after the output, or ''. */
   remark = '';
-  private readonly place: JobPlace;
+  private readonly dirs: JobDirs;
   private readonly query: string;
   private readonly job: StatusFollower;
   private readonly said = new Set<string>();
 
-  constructor(place: JobPlace, query: string) {
-    this.place = place;
+  constructor(dirs: JobDirs, query: string) {
+    this.dirs = dirs;
     this.query = query;
-    this.job = new StatusFollower(place.dir);
+    this.job = new StatusFollower(dirs.dir);
   }
 
   /** Repeats `search` while its answer may change. Null if there is nothing to follow. */
@@ -98,7 +98,7 @@ export class ItemFollower {
   private async queuedAs(): Promise<'waiting' | 'other' | null> {
     const queued = await QueuedJob.open(this.job.directory);
     if (queued === null || (queued.job !== null && !isActive(this.job))) return null;
-    const { dir, output } = this.place;
+    const { dir, output } = this.dirs;
     const options = { output: output ?? dir, dir, lastLines: false, unfinished: true };
     const found = findResults((await queued.listing(options)).rows(), this.query);
     return found.some(({ state }) => state.status === 'waiting') ? 'waiting' : 'other';
@@ -106,7 +106,7 @@ export class ItemFollower {
 
   async *entries({ epoch, item }: FollowedItem): AsyncIterable<FollowedEntry> {
     const ports = portsOf(this.job.directory);
-    const attempts = new AttemptFollower(join(this.place.dir, layout.logs(epoch)), item);
+    const attempts = new AttemptFollower(join(this.dirs.dir, layout.logs(epoch)), item);
     const ledger = new LedgerFollower(ports, {
       only: (shards) => shardOf(item, shards),
       applied: attempts.note.bind(attempts),

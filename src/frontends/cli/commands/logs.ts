@@ -41,9 +41,9 @@ import { NOT_BEGUN } from '../../../library/api/steering/queued.ts';
 import { openJob, portsOf, readJobLedger, type JobLedger } from '../../../jobs/reader/open.ts';
 import { withLongOutput } from '../../../jobs/reader/logs/long-output.ts';
 import { findStarted } from '../../../jobs/reader/logs/started-item.ts';
-import { placeAmong, type JobPlace } from '../../../jobs/reader/locate.ts';
+import { locateAmong, type JobDirs } from '../../../jobs/reader/locate.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
-import { namedPlace } from '../place.ts';
+import { namedDirs } from '../job-dirs.ts';
 import { printData, printMessage } from '../../terminal/output.ts';
 import type { FollowedEntry } from '../../../jobs/reader/logs/attempt-follower.ts';
 import { BUFFERING, ItemFollower } from './logs-follow.ts';
@@ -384,12 +384,12 @@ const queryJob = async (
 ): Promise<LogQuery & { readonly ledger: JobLedger | null }> => {
   const { directory, epoch, logs } = job;
   if (query !== undefined) {
-    const place = { directory: openCoordinationForReading(directory), epoch };
+    const store = { directory: openCoordinationForReading(directory), epoch };
     const started = logs.started({
       mention: query,
       isWanted: (key, name) => fitsQuery(query, key, { name }),
     });
-    const item = started && (await findStarted(place, started, query));
+    const item = started && (await findStarted(store, started, query));
     const nothing = `the logs have lost the output of ${JSON.stringify(printable(query))}`;
     if (item !== null)
       return { entries: logs.entriesOf(item), item, nothing, remark: '', ledger: null };
@@ -404,7 +404,7 @@ const queryJob = async (
 
 /** Null unless the job is queued, and the query means items that only its submission knows. */
 const queryQueued = async (
-  { dir, output }: JobPlace,
+  { dir, output }: JobDirs,
   query: string | undefined,
 ): Promise<(LogQuery & { readonly ledger: null; readonly epoch: string }) | null> => {
   // The logs stay useful if the job's records are damaged.
@@ -426,9 +426,9 @@ const queryQueued = async (
 };
 
 /** Resolves to the exit status, or to null if the query means no single item that could go on. */
-const follow = async (place: JobPlace, query: string): Promise<number | null> => {
-  const { dir: directory, output } = place;
-  const follower = new ItemFollower(place, query);
+const follow = async (dirs: JobDirs, query: string): Promise<number | null> => {
+  const { dir: directory, output } = dirs;
+  const follower = new ItemFollower(dirs, query);
   const found = await follower.find(async (epoch) => {
     const job = { directory, epoch, logs: new IndexedLogs(directory, epoch), output };
     return (await queryJob(job, query)).item;
@@ -443,23 +443,23 @@ const follow = async (place: JobPlace, query: string): Promise<number | null> =>
 
 export const logs = async (parsed: Parsed): Promise<number> => {
   const { operands, values } = parsed;
-  const { place, rest } = placeAmong(operands, namedPlace(parsed));
+  const { dirs, rest } = locateAmong(operands, namedDirs(parsed));
   const [query] = rest;
   const isFailures = values.failed === true;
   if (isFailures === (query !== undefined))
     refuseUsage(
       isFailures
         ? `${JSON.stringify(query)} holds no job: with --failed name its directory, and no item`
-        : `the logs of which item of ${place.output ?? place.dir}? Name it, or give --failed`,
+        : `the logs of which item of ${dirs.output ?? dirs.dir}? Name it, or give --failed`,
     );
   if (values.follow === true && (isFailures || values.json === true || values.epoch !== undefined))
     refuseUsage('--follow excludes --failed, --json and --epoch');
-  const followed = values.follow === true ? await follow(place, query ?? '') : null;
+  const followed = values.follow === true ? await follow(dirs, query ?? '') : null;
   if (followed !== null) return followed;
-  const directory = place.dir;
-  const waiting = values.epoch === undefined ? await queryQueued(place, query) : null;
+  const directory = dirs.dir;
+  const waiting = values.epoch === undefined ? await queryQueued(dirs, query) : null;
   const epoch = waiting?.epoch ?? (await epochOf(directory, values.epoch));
-  const job = { directory, epoch, logs: new IndexedLogs(directory, epoch), output: place.output };
+  const job = { directory, epoch, logs: new IndexedLogs(directory, epoch), output: dirs.output };
   const search = waiting ?? (await queryJob(job, query));
   const entries = withLongOutput(withLeftovers(search.entries, search.ledger, job), job);
   const print = values.json === true ? printAsJson(epoch, entries) : printAsText(entries);

@@ -15,7 +15,7 @@ import {
 import { placementOf, type Launched } from '../../../jobs/site/launcher.ts';
 import { printJson, printMessage } from '../../terminal/output.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
-import { placeOfMaster } from '../../../library/options/settings.ts';
+import { membershipOfMaster } from '../../../library/options/settings.ts';
 import { guardEventLoop, silenceMsOf } from '../../run/guard.ts';
 import { stopRequests } from '../../terminal/stop-requests.ts';
 import { workingDirectory } from '../../../host/process/raw-bytes.ts';
@@ -40,7 +40,7 @@ const settingsOf = (
   current: string,
 ): QualifySettings => {
   const dir = needed(values.dir, 'which directory? Give --dir, on the shared file system');
-  const { run, size, rank } = placeOfMaster(values, launched);
+  const { run, size, rank } = membershipOfMaster(values, launched);
   // The defaults of these two flags are meant for commands that run a job.
   const output = given.has('output') ? values.output : undefined;
   const lock = given.has('lock') ? values.lock : undefined;

@@ -16,7 +16,7 @@ import { readOutdatedTexts } from '../../../library/api/status/outdated.ts';
 import { isReportPage, pageOf } from '../../../display/html/page.ts';
 import { bugsOf } from '../../../jobs/reader/exploration/bugs.ts';
 import { coverageHistory } from '../../../jobs/reader/exploration/campaign.ts';
-import { placeOfResults } from '../../../jobs/reader/locate.ts';
+import { locateResults } from '../../../jobs/reader/locate.ts';
 import { openResults } from '../../../jobs/batch/queued-job.ts';
 import type { ListOptions } from '../../../jobs/reader/results/job-listing.ts';
 import type { ItemResult } from '../../../jobs/reader/results/item-result.ts';
@@ -25,7 +25,7 @@ import { recordsOf } from '../../../jobs/reader/records.ts';
 import { readState, type JobState } from '../../../jobs/reader/state.ts';
 import { printData, printMessage } from '../../terminal/output.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
-import { namedPlace } from '../place.ts';
+import { namedDirs } from '../job-dirs.ts';
 import { readHead } from '../../../host/fs/tail.ts';
 import { packageFile } from '../../../host/process/package-files.ts';
 import { isClosingLine } from '../../../base/strings/failure-message.ts';
@@ -146,7 +146,7 @@ export const report = async (parsed: Parsed): Promise<number> => {
   const isPrinted = typed === STANDARD_OUTPUT;
   // Check the target first, because reading a large job takes long.
   const target = isPrinted ? null : targetOf(typed, values.yes ?? false);
-  const { output, dir } = placeOfResults(parsed.operands[0], namedPlace(parsed));
+  const { output, dir } = locateResults(parsed.operands[0], namedDirs(parsed));
   const { found, outdated = [], ...facts } = await readFacts({ output, dir, unfinished: true });
   const data = packedReport({ ...facts, madeAt: Date.now(), place: output });
   const read: BugFacts['readHead'] = (path, bytesMax) => headOrNull(join(output, path), bytesMax);

@@ -3,7 +3,7 @@ import { join, relative } from 'node:path';
 import { QueuedJob } from '../../../jobs/batch/queued-job.ts';
 import { openCoordinationForReading } from '../../../host/fs/open.ts';
 import { findingsOf, type FoundInput } from '../../../jobs/reader/exploration/campaign.ts';
-import type { ResultsPlace } from '../../../jobs/reader/locate.ts';
+import type { ResultsDirs } from '../../../jobs/reader/locate.ts';
 import { openJob, type JobReader } from '../../../jobs/reader/open.ts';
 import { FlockstepError, refuseUsage } from '../../../base/errors/errors.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
@@ -43,7 +43,7 @@ const columnsIn = (output: string): Column<FoundInput>[] => [
 ];
 
 /** Null if the job is queued and no master has begun. */
-export const openExploration = async ({ output, dir }: ResultsPlace): Promise<JobReader | null> => {
+export const openExploration = async ({ output, dir }: ResultsDirs): Promise<JobReader | null> => {
   if (dir === null)
     throw new FlockstepError(
       'E_DIRECTORY',
@@ -56,12 +56,12 @@ export const openExploration = async ({ output, dir }: ResultsPlace): Promise<Jo
 };
 
 export const findingsTable = async (
-  place: ResultsPlace,
+  dirs: ResultsDirs,
   { values, given }: Parsed,
 ): Promise<{ rows: FoundInput[]; columns: Column<FoundInput>[] }> => {
   const other = FLAGS_OF_ITEMS.find((name) => given.has(name) && values[name] !== false);
   if (other !== undefined) refuseUsage(`--findings and --${other} exclude each other`);
-  const all = columnsIn(place.output);
+  const all = columnsIn(dirs.output);
   const names = all.map(({ name }) => name);
   const isData = values.csv === true || values.jsonl === true;
   const columns = (values.columns?.split(',') ?? (isData ? names : DEFAULT_COLUMNS)).map(
@@ -69,6 +69,6 @@ export const findingsTable = async (
       all.find(({ name }) => name === wanted) ??
       refuseUsage(`findings have no column ${JSON.stringify(wanted)}, only ${names.join(', ')}`),
   );
-  const job = await openExploration(place);
+  const job = await openExploration(dirs);
   return { rows: job === null ? [] : await findingsOf(job), columns };
 };

@@ -9,7 +9,7 @@ import { readOrder } from '../../../host/inputs/stored-order.ts';
 import { whyItemsLack } from '../../../jobs/export/leftovers.ts';
 import { readLoggedErrors } from '../../../jobs/export/logged-errors.ts';
 import { ExportLosses } from '../../../jobs/export/losses.ts';
-import type { ResultsPlace } from '../../../jobs/reader/locate.ts';
+import type { ResultsDirs } from '../../../jobs/reader/locate.ts';
 import type { JobReader } from '../../../jobs/reader/open.ts';
 import type { ItemResult } from '../../../jobs/reader/results/item-result.ts';
 import type { Listing } from '../../../jobs/reader/results/listing.ts';
@@ -76,7 +76,7 @@ const streamOf = (output: string, stream: Result['stdout' | 'stderr']): ItemOutp
   return { bytes, base64: '', file: { path: join(output, outputLayout.file(file.sha256)) } };
 };
 
-interface Source extends ResultsPlace {
+interface Source extends ResultsDirs {
   readonly job: JobReader | null;
 }
 

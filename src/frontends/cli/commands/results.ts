@@ -15,7 +15,7 @@ import { exportResults } from '../../run/export.ts';
 import { printOutputs, wantsPrint, warnOfUndone } from './results-print.ts';
 import { findingsTable } from './results-findings.ts';
 import type { FlagValues } from '../../../library/options/flags.ts';
-import { placeOfResults } from '../../../jobs/reader/locate.ts';
+import { locateResults } from '../../../jobs/reader/locate.ts';
 import {
   DATA,
   printData,
@@ -24,7 +24,7 @@ import {
   terminalColumns,
 } from '../../terminal/output.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
-import { namedPlace } from '../place.ts';
+import { namedDirs } from '../job-dirs.ts';
 import type { JobReader } from '../../../jobs/reader/open.ts';
 import { hasUnlisted, whyItemsLack } from '../../../jobs/export/leftovers.ts';
 import { fieldNamesOf, hasUnreadFields } from '../../../jobs/reader/results/fields.ts';
@@ -218,7 +218,7 @@ const warnOfUnreadFields = (
 
 const printStored = async (parsed: Parsed): Promise<number> => {
   const { values } = parsed;
-  const { output, dir } = placeOfResults(parsed.operands[0], namedPlace(parsed));
+  const { output, dir } = locateResults(parsed.operands[0], namedDirs(parsed));
   const { job, queued, list } = await openResults({ output, dir });
   const retained = !wantsOnlyFailed(values);
   const listing = await list({ output, dir, lastLines: false, unfinished: true, retained });
@@ -239,21 +239,21 @@ export const results = async (parsed: Parsed): Promise<number> => {
   const { csv = false, jsonl = false, raw = false, fields = false, columns: wanted } = values;
   if (csv && jsonl) refuseUsage('--csv and --jsonl exclude each other');
   if (raw && !csv) refuseUsage('--raw needs --csv');
-  const { output, dir } = placeOfResults(parsed.operands[0], namedPlace(parsed));
+  const { output, dir } = locateResults(parsed.operands[0], namedDirs(parsed));
   if (values.findings === true) {
     const { rows, columns } = await findingsTable({ output, dir }, parsed);
     await printRows({ rows }, columns, values);
     return 0;
   }
-  const place = { output, dir };
-  const { job, queued, list } = await openResults(place);
+  const dirs = { output, dir };
+  const { job, queued, list } = await openResults(dirs);
   const isPartial = job !== null && values.current === true && (await hasUnlisted(job));
   if (isPartial)
     printWarning('the last run has not listed all its inputs: --current leaves out the rest');
   const records = new ResultRecords(output);
   if (values.export !== undefined) {
     const rows = { alsoOpen: openItemsOfExport, retained: !wantsOnlyFailed(values) };
-    const listing = await list({ ...place, ...rows, lastLines: false });
+    const listing = await list({ ...dirs, ...rows, lastLines: false });
     const hasGap = warnOfUnrecorded(listing, parsed);
     const ended = await withStates(choose(listing, { ...values, all: false }), job, {
       output,
@@ -264,7 +264,7 @@ export const results = async (parsed: Parsed): Promise<number> => {
     await noteUnfinished(listing);
     const epoch = job?.view.epoch ?? null;
     const source = {
-      ...place,
+      ...dirs,
       records,
       listing,
       epoch,
@@ -275,7 +275,7 @@ export const results = async (parsed: Parsed): Promise<number> => {
   }
   const reading = readingFor(wanted);
   const listing = await list({
-    ...place,
+    ...dirs,
     unfinished: values.all === true,
     failedOnly: wantsOnlyFailed(values),
     lastLines: fields || reading.lastLines,

@@ -7,9 +7,9 @@ import { openCoordinationForReading } from '../../../host/fs/open.ts';
 import { openUnlessQueued, readStatus } from '../../../library/api/status/status.ts';
 import { StatusFollower } from '../../../library/api/status/follower.ts';
 import { FuzzerReader } from '../../../jobs/reader/exploration/fuzzers.ts';
-import { placeOfJob, type JobPlace } from '../../../jobs/reader/locate.ts';
+import { locateJob, type JobDirs } from '../../../jobs/reader/locate.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
-import { namedPlace } from '../place.ts';
+import { namedDirs } from '../job-dirs.ts';
 import { printRecord, terminalColumns } from '../../terminal/output.ts';
 
 /** Used when standard output is not a terminal of known width. */
@@ -23,11 +23,11 @@ const print = (record: Status, json: boolean): Promise<number> => {
   return printRecord(record, { json }, () => statusText(record, columns));
 };
 
-export const printStatus = async (place: JobPlace, isJson: boolean): Promise<number> =>
-  print(await readStatus(place), isJson);
+export const printStatus = async (dirs: JobDirs, isJson: boolean): Promise<number> =>
+  print(await readStatus(dirs), isJson);
 
 /** Prints one record a second for `top`, until standard input is closed. */
-const follow = async ({ dir, output }: JobPlace): Promise<number> => {
+const follow = async ({ dir, output }: JobDirs): Promise<number> => {
   await openUnlessQueued(openCoordinationForReading(dir));
   const follower = new StatusFollower(dir);
   const fuzzers = new FuzzerReader(output);
@@ -40,7 +40,7 @@ const follow = async ({ dir, output }: JobPlace): Promise<number> => {
 };
 
 export const status = async (parsed: Parsed): Promise<number> => {
-  const place = placeOfJob(parsed.operands[0], namedPlace(parsed));
+  const dirs = locateJob(parsed.operands[0], namedDirs(parsed));
   const { values } = parsed;
-  return values.follow === true ? follow(place) : printStatus(place, values.json === true);
+  return values.follow === true ? follow(dirs) : printStatus(dirs, values.json === true);
 };

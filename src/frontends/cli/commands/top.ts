@@ -12,9 +12,9 @@ import { SORTS } from '../../../display/text/job-tables.ts';
 import { wantsColour } from '../../../display/text/format.ts';
 import { shellWords } from '../../../base/strings/words.ts';
 import type { Status } from '../../../base/records/generated/status.ts';
-import { placeOfJob, type JobPlace } from '../../../jobs/reader/locate.ts';
+import { locateJob, type JobDirs } from '../../../jobs/reader/locate.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
-import { namedPlace } from '../place.ts';
+import { namedDirs } from '../job-dirs.ts';
 import { followJob, readCommand } from './top-children.ts';
 import { LiveScreen } from './live-screen.ts';
 import { printMessage } from '../../terminal/output.ts';
@@ -31,7 +31,7 @@ const STALE_MS = 10_000;
 const TICK_MS = 1_000;
 
 class Top {
-  private readonly place: JobPlace;
+  private readonly dirs: JobDirs;
   private readonly screen: LiveScreen;
   private status: Status | null = null;
   private updatedAtMs = performance.now();
@@ -48,8 +48,8 @@ class Top {
   private cancelFetch: (() => void) | null = null;
   private readonly end: (exitCode: number, message: string) => void;
 
-  constructor(place: JobPlace, keyFile: string | undefined, end: Top['end']) {
-    this.place = place;
+  constructor(dirs: JobDirs, keyFile: string | undefined, end: Top['end']) {
+    this.dirs = dirs;
     this.keyFile = keyFile;
     this.end = end;
     this.screen = new LiveScreen(wantsColour(process.env, true), {
@@ -78,7 +78,7 @@ class Top {
   }
 
   private resume(): void {
-    this.stopFollowing ??= followJob(this.place.dir, {
+    this.stopFollowing ??= followJob(this.dirs.dir, {
       heard: (status) => {
         this.status = status;
         this.updatedAtMs = performance.now();
@@ -102,7 +102,7 @@ class Top {
       return outputLines({ title: `output of ${entry.name}`, lines, below }, size);
     }
     if (status === null) return [{ text: 'flockstep: reading the job …' }];
-    const { dir, output: results } = this.place;
+    const { dir, output: results } = this.dirs;
     const staleMs = performance.now() - this.updatedAtMs;
     const remark =
       staleMs < STALE_MS
@@ -162,7 +162,7 @@ class Top {
     const key = this.keyFile === undefined ? [] : ['--cluster-key', this.keyFile];
     this.notice = `${command}: asking the masters …`;
     // The command is never abandoned, so it goes on if `top` ends.
-    readCommand([command, '--dir', this.place.dir, ...key, ...items], (lines) => {
+    readCommand([command, '--dir', this.dirs.dir, ...key, ...items], (lines) => {
       if (this.toCancel === null) this.notice = (lines.at(-1) ?? '').replace(/^flockstep: /, '');
       this.draw();
     });
@@ -175,7 +175,7 @@ class Top {
     if (item === null || this.status === null) return;
     const { epoch } = this.status;
     if (epoch === null) return;
-    const words = ['logs', '--dir', this.place.dir, '--epoch', epoch, item];
+    const words = ['logs', '--dir', this.dirs.dir, '--epoch', epoch, item];
     this.cancelFetch = readCommand(words, (lines) => {
       if (this.output?.entry === entry) this.output = { entry, lines, below: 0 };
       this.draw();
@@ -202,10 +202,10 @@ class Top {
   }
 }
 
-const live = async (place: JobPlace, keyFile: string | undefined): Promise<number> => {
+const live = async (dirs: JobDirs, keyFile: string | undefined): Promise<number> => {
   const { exitCode, message } = await new Promise<{ exitCode: number; message: string }>(
     (settle) => {
-      const top = new Top(place, keyFile, (status, text) => {
+      const top = new Top(dirs, keyFile, (status, text) => {
         clearInterval(timer);
         top.close();
         settle({ exitCode: status, message: text });
@@ -219,10 +219,10 @@ const live = async (place: JobPlace, keyFile: string | undefined): Promise<numbe
 };
 
 export const top = async (parsed: Parsed): Promise<number> => {
-  const place = placeOfJob(parsed.operands[0], namedPlace(parsed));
+  const dirs = locateJob(parsed.operands[0], namedDirs(parsed));
   const isTerminal = process.stdin.isTTY && process.stdout.isTTY && process.env['TERM'] !== 'dumb';
-  if (isTerminal) return live(place, parsed.values['cluster-key']);
-  const exitCode = await printStatus(place, false);
+  if (isTerminal) return live(dirs, parsed.values['cluster-key']);
+  const exitCode = await printStatus(dirs, false);
   await printMessage(
     'flockstep: top needs a terminal that can move its cursor: this is the state once\n',
   );

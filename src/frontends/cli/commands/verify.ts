@@ -13,12 +13,12 @@ import {
   auditKeptFiles,
   auditRetiredCopies,
 } from '../../../jobs/reader/exploration/corpus-files.ts';
-import { placeOfJob } from '../../../jobs/reader/locate.ts';
+import { locateJob } from '../../../jobs/reader/locate.ts';
 import { findJob } from '../../../jobs/reader/open.ts';
 import { FlockstepError, refuseUsage } from '../../../base/errors/errors.ts';
 import { NOT_BEGUN, openSubmission } from '../../../library/api/steering/queued.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
-import { namedPlace } from '../place.ts';
+import { namedDirs } from '../job-dirs.ts';
 import { printMessage, printRecord } from '../../terminal/output.ts';
 import { auditContents, auditRetired } from '../../../jobs/reader/states/content-audit.ts';
 import { auditIterations } from '../../../jobs/reader/states/iteration-audit.ts';
@@ -99,14 +99,14 @@ const withContents = async (
 };
 
 export const verify = async (parsed: Parsed): Promise<number> => {
-  const place = placeOfJob(parsed.operands[0], namedPlace(parsed));
-  const directory = openCoordinationForReading(place.dir);
+  const dirs = locateJob(parsed.operands[0], namedDirs(parsed));
+  const directory = openCoordinationForReading(dirs.dir);
   const job = await findJob(directory);
   if (job === null && (await openSubmission(directory)) !== null)
     throw new FlockstepError('E_UNANSWERED', `${NOT_BEGUN}, so there is nothing to verify`);
   // A coordination directory that was named directly may be a copy, which need not match the
   // output.
-  const output = place.output === null || place.isDirNamed ? null : openForReading(place.output);
+  const output = dirs.output === null || dirs.isDirNamed ? null : openForReading(dirs.output);
   const measured = output && {
     readFresh: output.readFresh.bind(output),
     listFresh: output.listFresh.bind(output),

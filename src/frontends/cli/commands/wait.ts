@@ -1,6 +1,6 @@
 /** `wait`: shows the progress of a job, and ends with its exit status. */
 import { awaitEnd } from '../../../library/api/status/wait.ts';
-import { placeOfJob, type JobPlace } from '../../../jobs/reader/locate.ts';
+import { locateJob, type JobDirs } from '../../../jobs/reader/locate.ts';
 import { findJob } from '../../../jobs/reader/open.ts';
 import { hasCalls } from '../../../jobs/reader/states/python-files.ts';
 import { readLostText } from '../../../jobs/reader/states/item-states.ts';
@@ -10,14 +10,14 @@ import { isExpectedFailure } from '../../../base/errors/expected-failures.ts';
 import { campaignLines, findingsHint } from '../../../display/text/campaign.ts';
 import { printable, shellWords } from '../../../base/strings/words.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
-import { namedPlace, typedPlace } from '../place.ts';
+import { namedDirs, typedDirs } from '../job-dirs.ts';
 import { errorText, printJson, printMessage, printWarning } from '../../terminal/output.ts';
 import { countsText, WaitProgress } from './wait-progress.ts';
 import { openCoordinationForReading } from '../../../host/fs/open.ts';
 import { outdatedBefore, withRemedy } from '../../../jobs/pipelines/outdated.ts';
 
 /** "Done" in the counts means recorded, so a lost result needs a line of its own. */
-const warnOfLosses = async ({ dir, output }: JobPlace): Promise<void> => {
+const warnOfLosses = async ({ dir, output }: JobDirs): Promise<void> => {
   try {
     const job = await findJob(dir);
     const text = job?.hasLedger() === true ? await readLostText(job, output) : null;
@@ -32,24 +32,24 @@ const warnOfLosses = async ({ dir, output }: JobPlace): Promise<void> => {
 
 export const wait = async (parsed: Parsed): Promise<number> => {
   const { quiet = false, json = false, progress: mode = 'auto' } = parsed.values;
-  const place = placeOfJob(parsed.operands[0], namedPlace(parsed));
-  const { dir } = place;
+  const dirs = locateJob(parsed.operands[0], namedDirs(parsed));
+  const { dir } = dirs;
   const progress = new WaitProgress(mode, quiet);
   const { exitCode, error, status, refusal } = await awaitEnd(dir, {
     onStatus: (each) => progress.show(each),
   }).finally(() => progress.finish());
   for (const text of await outdatedBefore(openCoordinationForReading(dir)))
     printWarning(withRemedy(text));
-  await warnOfLosses(place);
+  await warnOfLosses(dirs);
   if (refusal !== undefined) printWarning(printable(`the job ${refusal}`));
   if (json) await printJson({ ...status, exitCode });
   if (status.epoch !== null && (!quiet || exitCode !== 0)) {
-    const logs = shellWords(['flockstep', 'logs', '--failed', ...typedPlace(parsed)]);
+    const logs = shellWords(['flockstep', 'logs', '--failed', ...typedDirs(parsed)]);
     const hint = status.items.failed > 0 ? `; \`${logs}\` says why` : '';
     await printMessage(`flockstep: ${printable(countsText(status) + hint)} (exit ${exitCode})\n`);
     for (const line of status.campaign ? campaignLines(status.campaign) : [])
       await printMessage(`  ${line}\n`);
-    for (const line of status.campaign ? findingsHint(status.campaign, typedPlace(parsed)) : [])
+    for (const line of status.campaign ? findingsHint(status.campaign, typedDirs(parsed)) : [])
       await printMessage(`${line}\n`);
   }
   if (error !== null) await printMessage(errorText(error));

@@ -27,9 +27,9 @@ import {
   whyWithQueued,
   type QueuedFacts,
 } from '../../../library/api/status/queued-status.ts';
-import { placeOfJob } from '../../../jobs/reader/locate.ts';
+import { locateJob } from '../../../jobs/reader/locate.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
-import { namedPlace, placesOf, typedPlace } from '../place.ts';
+import { namedDirs, dirOptionsOf, typedDirs } from '../job-dirs.ts';
 import { printRecord } from '../../terminal/output.ts';
 import type { JobReader } from '../../../jobs/reader/open.ts';
 import { readOutdated } from '../../../library/api/status/outdated.ts';
@@ -72,15 +72,15 @@ const gatherForParent = async (parsed: Parsed): Promise<number> => {
   const doing = (what: string): void => send({ kind: 'doing', what });
   try {
     doing('looking for the job');
-    const place = placeOfJob(parsed.operands[0], namedPlace(parsed));
+    const dirs = locateJob(parsed.operands[0], namedDirs(parsed));
     let job: JobReader | undefined;
-    const seen = await gatherFacts(place, doing, (reader) => (job = reader));
+    const seen = await gatherFacts(dirs, doing, (reader) => (job = reader));
     doing('looking at the programs and files of the job');
     // While masters run, they tell of changes themselves, and a rerun may be under way.
     const isRunning = seen.facts.job?.masters.some(({ isAlive }) => isAlive) === true;
-    const outdated = job === undefined || isRunning ? [] : await readOutdated(job, place.output);
+    const outdated = job === undefined || isRunning ? [] : await readOutdated(job, dirs.output);
     doing('reading the submissions');
-    const directory = openCoordinationForReading(place.dir);
+    const directory = openCoordinationForReading(dirs.dir);
     const allocations = await readAllocations(directory);
     const earlyEnd = await readEarlyEnd(directory);
     const queued = await readQueuedFacts(directory);
@@ -97,8 +97,8 @@ const gatherForParent = async (parsed: Parsed): Promise<number> => {
 };
 
 const gatherInChild = async (parsed: Parsed): Promise<Answer> => {
-  const place = [...placesOf(parsed), '--', ...parsed.operands];
-  const child = spawnSelf(['why', `--parent=${process.pid}`, ...place], {
+  const words = [...dirOptionsOf(parsed), '--', ...parsed.operands];
+  const child = spawnSelf(['why', `--parent=${process.pid}`, ...words], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   let what = 'loading the program';
@@ -143,7 +143,7 @@ const recordOf = (
   }: Extract<Answer, { kind: 'seen' }>,
   parsed: Parsed,
 ): Why => {
-  const ofRun = whyWithRanks(whyRecord(seen, typedPlace(parsed)), ranks);
+  const ofRun = whyWithRanks(whyRecord(seen, typedDirs(parsed)), ranks);
   const ofJob = { ...ofRun, causes: [...ofRun.causes, ...outdated] };
   const withNodes = whyWithAllocations(
     whyWithEarlyEnd(ofJob, earlyEnd),

@@ -4,10 +4,10 @@ import { cancelItems } from '../../../library/api/steering/cancel.ts';
 import { setPaused } from '../../../library/api/steering/pause.ts';
 import { stopJob } from '../../../library/api/steering/stop.ts';
 import { workingDirectory } from '../../../host/process/raw-bytes.ts';
-import { placeAmong, placeOfJob } from '../../../jobs/reader/locate.ts';
+import { locateAmong, locateJob } from '../../../jobs/reader/locate.ts';
 import { refuseUsage } from '../../../base/errors/errors.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
-import { namedPlace } from '../place.ts';
+import { namedDirs } from '../job-dirs.ts';
 import { fileOptionsOf, sourcesOfItems } from '../../../library/options/settings.ts';
 import { steer } from './requester.ts';
 
@@ -23,30 +23,29 @@ export const add = async (parsed: Parsed): Promise<number> => {
     refuseUsage(
       `add takes one kind of inputs and no command, but ${JSON.stringify(words[1])} follows`,
     );
-  const place = placeOfJob(words[0], namedPlace(parsed));
-  if (place.output === null)
-    refuseUsage('add needs the output directory of the job: give --output');
+  const dirs = locateJob(words[0], namedDirs(parsed));
+  if (dirs.output === null) refuseUsage('add needs the output directory of the job: give --output');
   const files = fileOptionsOf(inputs, parsed.values, workingDirectory());
-  const host = { ...files, dir: place.dir, output: place.output, values };
-  return steer(parsed, place, (job) => addItems(job, hasInputs ? host : null, retryFailed));
+  const host = { ...files, dir: dirs.dir, output: dirs.output, values };
+  return steer(parsed, dirs, (job) => addItems(job, hasInputs ? host : null, retryFailed));
 };
 
 export const cancel = async (parsed: Parsed): Promise<number> => {
-  const { place, rest } = placeAmong(parsed.operands.slice(0, 1), namedPlace(parsed));
+  const { dirs, rest } = locateAmong(parsed.operands.slice(0, 1), namedDirs(parsed));
   const queries = [...rest, ...parsed.operands.slice(1)];
   if (queries.length === 0)
     refuseUsage(
-      `cancel which items of ${place.output ?? place.dir}? \`flockstep stop\` ends the whole job`,
+      `cancel which items of ${dirs.output ?? dirs.dir}? \`flockstep stop\` ends the whole job`,
     );
-  return steer(parsed, place, (job) => cancelItems(job, queries));
+  return steer(parsed, dirs, (job) => cancelItems(job, queries));
 };
 
 export const pauseOrResume = async (parsed: Parsed): Promise<number> => {
-  const place = placeOfJob(parsed.operands[0], namedPlace(parsed));
-  return steer(parsed, place, (job) => setPaused(job, parsed.command.name === 'pause'));
+  const dirs = locateJob(parsed.operands[0], namedDirs(parsed));
+  return steer(parsed, dirs, (job) => setPaused(job, parsed.command.name === 'pause'));
 };
 
 export const stop = async (parsed: Parsed): Promise<number> => {
-  const place = placeOfJob(parsed.operands[0], namedPlace(parsed));
-  return steer(parsed, place, (job) => stopJob(job, parsed.values.now === true));
+  const dirs = locateJob(parsed.operands[0], namedDirs(parsed));
+  return steer(parsed, dirs, (job) => stopJob(job, parsed.values.now === true));
 };

@@ -12,7 +12,7 @@ import { readClusterKey } from '../../../host/fs/cluster-key.ts';
 import type { RealDirectory } from '../../../host/fs/directory.ts';
 import { openCoordinationDirectory, openCoordinationForReading } from '../../../host/fs/open.ts';
 import { becomeOwnerOf } from '../../../host/process/owner.ts';
-import type { JobPlace } from '../../../jobs/reader/locate.ts';
+import type { JobDirs } from '../../../jobs/reader/locate.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { duration, printable } from '../../../base/strings/words.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
@@ -23,12 +23,12 @@ const NOTICE_MS = 10_000;
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 /** Throws E_DIRECTORY unless `dir` is a coordination directory. */
-const becomeOwnerOfJob = ({ dir }: JobPlace): void =>
+const becomeOwnerOfJob = ({ dir }: JobDirs): void =>
   becomeOwnerOf(openCoordinationForReading(dir).hostPath(layout.marker));
 
-export const openForWriting = (place: JobPlace): Promise<RealDirectory> => {
-  becomeOwnerOfJob(place);
-  return openCoordinationDirectory(place.dir);
+export const openForWriting = (dirs: JobDirs): Promise<RealDirectory> => {
+  becomeOwnerOfJob(dirs);
+  return openCoordinationDirectory(dirs.dir);
 };
 
 /** Runs `wait` with a signal that --answer-timeout or an interruption aborts. */
@@ -61,13 +61,13 @@ const withinAnswerTimeout = async <T>(
 /** Resolves to the exit status. */
 export const steer = async (
   parsed: Parsed,
-  place: JobPlace,
+  dirs: JobDirs,
   request: (steerable: Steerable) => Promise<Answer>,
 ): Promise<number> => {
   const keyFile = parsed.values['cluster-key'];
   const key = keyFile === undefined ? null : readClusterKey(resolve(keyFile));
-  becomeOwnerOfJob(place);
-  const steerable = await openSteerable(place, {
+  becomeOwnerOfJob(dirs);
+  const steerable = await openSteerable(dirs, {
     key,
     withinAnswerTimeout: (wait) => withinAnswerTimeout(parsed, wait),
     say: (text) => void printMessage(`flockstep: ${printable(text)}\n`),

@@ -2,7 +2,7 @@
 import type { Assignment } from '../../../base/ports/workers.ts';
 import { STDIN_SHELL, type ExploreOptions } from '../../../base/records/exploration/options.ts';
 
-interface Place {
+interface RunContext {
   readonly explore: ExploreOptions;
   /** The number of words of the command as it was typed. */
   readonly words: number;
@@ -33,26 +33,26 @@ export const warnOfVariables = (
     );
 };
 
-const symccVariables = (input: string, place: Place): Record<string, string> => ({
-  SYMCC_OUTPUT_DIR: place.out,
+const symccVariables = (input: string, context: RunContext): Record<string, string> => ({
+  SYMCC_OUTPUT_DIR: context.out,
   SYMCC_INPUT_FILE: input,
   SYMCC_ENABLE_LINEARIZATION: process.env['SYMCC_ENABLE_LINEARIZATION'] ?? '1',
   ...(inheritsNoSymbolicInput() ? { SYMCC_NO_SYMBOLIC_INPUT: '' } : {}),
-  ...(place.explore.prunes ? { SYMCC_AFL_COVERAGE_MAP: place.pruningMap } : {}),
+  ...(context.explore.prunes ? { SYMCC_AFL_COVERAGE_MAP: context.pruningMap } : {}),
 });
 
-export const equipped = (assignment: Assignment, place: Place): Assignment => {
+export const equipped = (assignment: Assignment, context: RunContext): Assignment => {
   const { argv, environment } = assignment;
-  const { engine, readsStdin, executorMemoryBytes: memoryBytes } = place.explore;
+  const { engine, readsStdin, executorMemoryBytes: memoryBytes } = context.explore;
   const input = environment['FLOCKSTEP_INPUT'] ?? '';
   // The slice drops the path that is appended to a command without a placeholder.
   const words = readsStdin
-    ? ['/bin/sh', '-c', FROM_STDIN, STDIN_SHELL, ...argv.slice(0, place.words)]
+    ? ['/bin/sh', '-c', FROM_STDIN, STDIN_SHELL, ...argv.slice(0, context.words)]
     : argv;
   return {
     ...assignment,
     ...(memoryBytes === undefined ? {} : { memoryBytes }),
     argv: words,
-    environment: { ...environment, ...(engine === 'symcc' ? symccVariables(input, place) : {}) },
+    environment: { ...environment, ...(engine === 'symcc' ? symccVariables(input, context) : {}) },
   };
 };

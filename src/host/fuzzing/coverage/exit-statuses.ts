@@ -16,7 +16,7 @@ export interface StatusRun {
   readonly statuses: Promise<number[]>;
 }
 
-interface Place {
+interface RunContext {
   /** The file that the program gets. */
   readonly current: string;
   /** The words that start the program with that file as standard input. */
@@ -28,7 +28,7 @@ interface Place {
 export const runForStatuses = (
   { argv, hangMs }: CoverageBuild,
   files: readonly string[],
-  { current, starter, cwd, env }: Place,
+  { current, starter, cwd, env }: RunContext,
 ): StatusRun => {
   const words = argv.map((word) => word.replace(AFL_INPUT, () => current));
   // Without a fork server, the program needs time to start.

@@ -8,7 +8,14 @@ import {
   type Frame,
 } from '../../../base/records/exploration/bugs.ts';
 import { assertionIn, exceptionIn, failedCheckIn, panicIn } from './messages.ts';
-import { checkFrames, cycleFrames, stacksIn, topFrames, type Place, type Stack } from './stacks.ts';
+import {
+  checkFrames,
+  cycleFrames,
+  stacksIn,
+  topFrames,
+  type SourceLocation,
+  type Stack,
+} from './stacks.ts';
 
 export interface Evidence {
   /** What a sanitizer or the debugger says, with symbols. The program cannot write into it. */
@@ -57,22 +64,22 @@ const causeAt = (type: string, stack: Stack, isCheck: boolean): Cause => {
   return causeWith(type, type === 'stack-smashing' ? frames.slice(0, 1) : frames, isCheck);
 };
 
-const checkAt = (type: string, stack: Stack, place?: Place): Cause =>
-  causeWith(type.slice(0, TYPE_CHARACTERS_MAX), checkFrames(stack, place), true);
+const checkAt = (type: string, stack: Stack, location?: SourceLocation): Cause =>
+  causeWith(type.slice(0, TYPE_CHARACTERS_MAX), checkFrames(stack, location), true);
 
 /** The program's own message comes first, because an optimiser cannot change it. */
 const causeOfEnding = (ending: string, stack: Stack, messages: string): Cause => {
   const known = ending === 'SIGABRT' ? ABORTS.find(([words]) => words.test(messages)) : undefined;
   const isOwnEnd = known === undefined && (CHECKS.has(ending) || ending.startsWith('exit-'));
   const panic = isOwnEnd ? panicIn(messages) : null;
-  if (panic !== null) return checkAt('panic', panic.stack, panic.place);
+  if (panic !== null) return checkAt('panic', panic.stack, panic.location);
   const [, type, isCheck] = known ?? [null, ending, CHECKS.has(ending)];
   const exception = type === UNCAUGHT ? exceptionIn(messages) : undefined;
   if (exception !== undefined) return checkAt(`${type} ${exception}`, stack);
   const assertion = type === 'assertion-failure' ? assertionIn(messages) : undefined;
   if (assertion !== undefined) return checkAt(type, stack, assertion);
-  const place = isOwnEnd ? failedCheckIn(messages, stack) : undefined;
-  if (place !== undefined) return checkAt(FAILED_CHECK, stack, place);
+  const location = isOwnEnd ? failedCheckIn(messages, stack) : undefined;
+  if (location !== undefined) return checkAt(FAILED_CHECK, stack, location);
   if (stack.length === 0) return { type: ending, frames: [] };
   return isCheck ? checkAt(type, stack) : causeAt(type, stack, false);
 };
@@ -98,10 +105,10 @@ export const causeOf = ({ report, messages, ending }: Evidence): Cause => {
   // Later stacks say where the memory was allocated or freed.
   const stack = (stacks.find(({ title }) => title === THROWN) ?? stacks[0])?.stack ?? [];
   if (heading === null) return causeOfEnding(ending, stack, messages);
-  const [, words = '', place] = heading;
+  const [, words = '', location] = heading;
   const summary = SUMMARY.exec(text)?.[1];
-  if (place !== undefined) {
-    const [, file, line] = /^(.+?):(\d{1,9})(?::\d+)?$/.exec(place) ?? [];
+  if (location !== undefined) {
+    const [, file, line] = /^(.+?):(\d{1,9})(?::\d+)?$/.exec(location) ?? [];
     const type = typeOf(summary ?? 'undefined-behavior');
     return checkAt(type, stack, file === undefined ? undefined : { file, line: Number(line) });
   }

@@ -102,8 +102,8 @@ const backtraceIn = async (output: string, signal: string): Promise<Backtrace | 
     const start = mappings.find((each) => each.path === path && each.offset === 0)?.start ?? 0;
     const module = path.startsWith('/') ? await moduleAt(path) : null;
     const offset = module === null ? 0 : address - start + (module.symbols?.base ?? 0);
-    const place = module === null && path !== '[vdso]' ? '' : `${path}+0x${offset.toString(16)}`;
-    frames.push(`    #${frames.length} ${text} (${place || '<unknown module>'})\n`);
+    const location = module === null && path !== '[vdso]' ? '' : `${path}+0x${offset.toString(16)}`;
+    frames.push(`    #${frames.length} ${text} (${location || '<unknown module>'})\n`);
   }
   if (output.startsWith(THROW)) return { report: `${THROWN}\n${frames.join('')}`, ending: signal };
   const [, fault, pointer] = /@fault (0x[\da-f]+) (0x[\da-f]+)/m.exec(output) ?? [];

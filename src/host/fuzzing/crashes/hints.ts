@@ -21,7 +21,7 @@ const ON_COUNTER = / of size 1 at [^]*Location is global/;
 /** A check in a library fails for many callers. */
 const DEPENDENCY = /\/\.cargo\/|\/rustlib\/|^\/rustc\/|^library\/(?:core|alloc|std)\//;
 /** An optimiser does not change the place in a message. That of the C++ library is of no use. */
-const NAMES_PLACE = /: runtime error: |^(?!.*\/include\/c\+\+\/).*Assertion .*failed/m;
+const NAMES_LOCATION = /: runtime error: |^(?!.*\/include\/c\+\+\/).*Assertion .*failed/m;
 
 /** `report` is the stored text, and `traits` are those of the build that has given it. */
 export const hintOf = (
@@ -41,6 +41,6 @@ export const hintOf = (
   // LLVM gives a call that stands for several no line, and gcc gives it that of one of them.
   if (top.line === undefined) return isCheck === true ? HINTS.merged : HINTS.noLines;
   const isByStack =
-    isCheck === true && type !== 'panic' && type !== FAILED_CHECK && !NAMES_PLACE.test(report);
+    isCheck === true && type !== 'panic' && type !== FAILED_CHECK && !NAMES_LOCATION.test(report);
   return isByStack && traits.has('mergesCalls') ? HINTS.merged : undefined;
 };

@@ -1,14 +1,21 @@
 /** Reads what a program has said about its own crash. The text may hold anything. */
 import { printable } from '../../../base/strings/words.ts';
-import { anyOf, isSameFile, rustStackIn, topFrames, type Place, type Stack } from './stacks.ts';
+import {
+  anyOf,
+  isSameFile,
+  rustStackIn,
+  topFrames,
+  type SourceLocation,
+  type Stack,
+} from './stacks.ts';
 
-const placeOf = (match: RegExpMatchArray | null | undefined): Place | undefined => {
+const locationOf = (match: RegExpMatchArray | null | undefined): SourceLocation | undefined => {
   const { file, line, name } = match?.groups ?? {};
   return file === undefined ? undefined : { file, line: Number(line), ...(name && { name }) };
 };
 
-const firstPlace = (patterns: readonly RegExp[], text: string): Place | undefined =>
-  placeOf(patterns.map((pattern) => pattern.exec(text)).find(Boolean));
+const firstLocation = (patterns: readonly RegExp[], text: string): SourceLocation | undefined =>
+  locationOf(patterns.map((pattern) => pattern.exec(text)).find(Boolean));
 
 const lastLineOf = (messages: string): string => messages.trimEnd().split('\n').at(-1) ?? '';
 
@@ -23,7 +30,9 @@ const CONSEQUENCE =
 const threadOf = (panic = ''): string => panic.slice(0, panic.indexOf(' panicked at '));
 
 /** Other threads fail because the first has. That thread may have caught all its panics but the last. */
-export const panicIn = (messages: string): { place: Place | undefined; stack: Stack } | null => {
+export const panicIn = (
+  messages: string,
+): { location: SourceLocation | undefined; stack: Stack } | null => {
   const all = messages.split(PANIC_START).filter((text) => PANIC.test(text));
   const panics = all
     .filter((text) => threadOf(text) === threadOf(all[0]))
@@ -32,7 +41,7 @@ export const panicIn = (messages: string): { place: Place | undefined; stack: St
     panics.findLast(([text = '']) => !CONSEQUENCE.test(text)) ?? panics[0] ?? [];
   return message === undefined
     ? null
-    : { place: placeOf(PANIC.exec(message)), stack: rustStackIn(backtrace) };
+    : { location: locationOf(PANIC.exec(message)), stack: rustStackIn(backtrace) };
 };
 
 /** The assertion messages of glibc and libstdc++, and of musl. */
@@ -43,10 +52,10 @@ const ASSERTIONS = [
 
 const NEVER_HOLDS = /Assertion (?:[`']|failed: )(?:(?:0|false)(?:'| &&| \()|!")/;
 
-export const assertionIn = (messages: string): Place | undefined => {
+export const assertionIn = (messages: string): SourceLocation | undefined => {
   const last = lastLineOf(messages);
-  const place = firstPlace(ASSERTIONS, last);
-  return place && { ...place, hasCondition: !NEVER_HOLDS.test(last) };
+  const location = firstLocation(ASSERTIONS, last);
+  return location && { ...location, hasCondition: !NEVER_HOLDS.test(last) };
 };
 
 /** The fatal messages of glog, Abseil, Chromium and GLib. More lines may follow them. */
@@ -55,7 +64,7 @@ const FATAL_LOGS = [
   /^\[[\d:/.]*FATAL:(?<file>[^:(\n]+)[:(](?<line>\d{1,9})\)?\] /m,
   /^(?:[\w-]+:)?ERROR:(?<file>[^:\n]+):(?<line>\d{1,9}):(?<name>\S.*?): /m,
 ];
-const SOURCE_PLACE =
+const SOURCE_LOCATION =
   /(?<![\w./+-])(?<file>[\w./+-]+\.(?:[ch](?:pp|xx)?|cc|hh|inc|rs))(?: ?: ?|\(|"?,? line )(?<line>\d{1,9})/;
 const FAILURE = anyOf(
   /\b(?:assert(?:ion)?|fatal|panic|unreachable|abort(?:ing)?|invariant|bug)\b|\] raw: /,
@@ -66,17 +75,17 @@ const HARMLESS = /\b(?:warn(?:ing)?|info|debug|non-fatal)[:\]]/;
 const INPUT_FILE = /(?:^|\/)input\/input\.\w+$/;
 
 /** The place of a failed check that a logging library or the program's last line names. */
-export const failedCheckIn = (messages: string, stack: Stack): Place | undefined => {
-  const logged = firstPlace(FATAL_LOGS, messages);
+export const failedCheckIn = (messages: string, stack: Stack): SourceLocation | undefined => {
+  const logged = firstLocation(FATAL_LOGS, messages);
   if (logged !== undefined) return logged;
   const last = lastLineOf(messages);
-  const place = placeOf(SOURCE_PLACE.exec(last));
-  if (place === undefined || INPUT_FILE.test(place.file)) return undefined;
-  const inFile = stack.filter(({ file }) => isSameFile(file, place.file));
-  if (inFile.some(({ line }) => line === place.line)) return place;
+  const location = locationOf(SOURCE_LOCATION.exec(last));
+  if (location === undefined || INPUT_FILE.test(location.file)) return undefined;
+  const inFile = stack.filter(({ file }) => isSameFile(file, location.file));
+  if (inFile.some(({ line }) => line === location.line)) return location;
   const isContradicted = inFile.length === 0 && topFrames(stack)[0]?.file !== undefined;
-  const words = last.replace(place.file, '').toLowerCase();
-  return !isContradicted && FAILURE.test(words) && !HARMLESS.test(words) ? place : undefined;
+  const words = last.replace(location.file, '').toLowerCase();
+  return !isContradicted && FAILURE.test(words) && !HARMLESS.test(words) ? location : undefined;
 };
 
 /** The messages of libstdc++ (vterminate.cc) and libc++abi (cxa_default_handlers.cpp). */

@@ -17,7 +17,7 @@ export interface StackFrame {
 export type Stack = readonly StackFrame[];
 
 /** Where a message of the program says that a check has failed. */
-export interface Place {
+export interface SourceLocation {
   readonly file: string;
   readonly line: number;
   /** The name of the function. */
@@ -185,7 +185,7 @@ export const isSameFile = (ofFrame: string | undefined, ofMessage: string): bool
   ofFrame !== undefined && basename(ofFrame) === basename(ofMessage);
 
 /** The frames above the place only report the error. Inlining may have left the place without a frame. */
-const fromPlace = (frames: readonly Frame[], { file, line, name }: Place): Frame[] => {
+const fromLocation = (frames: readonly Frame[], { file, line, name }: SourceLocation): Frame[] => {
   // A name must tell `a/mod.rs` from `b/mod.rs`, but not depend much on the directory of the build.
   const ofFile = file.startsWith('/') ? file.split('/').slice(-2).join('/') : file;
   const own = storedFrame({ name: (name && plainName(name)) || ofFile, file, line });
@@ -206,14 +206,14 @@ const withoutHelpers = (frames: readonly Frame[]): Frame[] =>
   );
 
 /** The frames of a check with which the program has ended itself. */
-export const checkFrames = (stack: Stack, place: Place | undefined): Frame[] => {
+export const checkFrames = (stack: Stack, location: SourceLocation | undefined): Frame[] => {
   const frames = framesOf(stack);
   // A place in a runtime tells less than the line of its caller, but a Rust release build has nothing else.
-  const isOnlyPlace = place?.file.endsWith('.rs') === true && frames[0]?.line === undefined;
-  if (place === undefined || (RUNTIME_FILE.test(place.file) && !isOnlyPlace))
+  const isOnlyLocation = location?.file.endsWith('.rs') === true && frames[0]?.line === undefined;
+  if (location === undefined || (RUNTIME_FILE.test(location.file) && !isOnlyLocation))
     return innermost(withoutHelpers(frames));
-  const placed = fromPlace(frames, place);
-  return innermost(place.hasCondition === true ? placed : withoutHelpers(placed));
+  const placed = fromLocation(frames, location);
+  return innermost(location.hasCondition === true ? placed : withoutHelpers(placed));
 };
 
 /** A function that the cycle only calls can occur more than once too, but not this often. */

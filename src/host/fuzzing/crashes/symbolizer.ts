@@ -25,7 +25,7 @@ interface Module {
   readonly version: string;
   readonly symbols: ElfSymbols | null;
   /** The text after `in` at each offset, for each function that is inlined there and for the outer one. */
-  readonly places: Map<string, readonly string[]>;
+  readonly locations: Map<string, readonly string[]>;
 }
 
 /** The modules by their paths. All workspaces share them. */
@@ -36,7 +36,7 @@ export const moduleAt = async (path: string): Promise<Module | null> => {
   if (found?.isFile() !== true) return null;
   const version = versionKey(found);
   if (modules.get(path)?.version !== version)
-    modules.set(path, { version, symbols: await readElfSymbols(path), places: new Map() });
+    modules.set(path, { version, symbols: await readElfSymbols(path), locations: new Map() });
   return modules.get(path) ?? null;
 };
 
@@ -59,16 +59,16 @@ export const findSymbolizers = (
 };
 
 /** Both tools print each address, and then two lines for each function there. */
-const placesIn = (answer: string, path: string, offset: string, symbol: string): string[] => {
+const locationsIn = (answer: string, path: string, offset: string, symbol: string): string[] => {
   const lines = answer.trimEnd().split('\n').slice(1);
-  const places: string[] = [];
+  const locations: string[] = [];
   for (let at = 0; at + 1 < lines.length; at += 2) {
     const [, file = '', line = ''] = /^(.*):(\d+|\?)/.exec(lines[at + 1] ?? '') ?? [];
     // Without debugging information, the tools name an object file and the nearest function.
     if (lines[at] !== '??' && (file.includes('/') || Number(line) > 0))
-      places.push(`${lines[at]} ${normalize(file)}:${Number(line) || 0}`);
+      locations.push(`${lines[at]} ${normalize(file)}:${Number(line) || 0}`);
   }
-  if (places.length > 0 || symbol === '') return places;
+  if (locations.length > 0 || symbol === '') return locations;
   const isDemangled = /^_[ZR]/.test(symbol) && (lines[0] ?? '??') !== '??';
   return [`${isDemangled ? lines[0] : demangled(symbol)} (${path}+${offset})`];
 };
@@ -100,21 +100,21 @@ export class Symbolizer {
     return null;
   }
 
-  async #lookUp(path: string, all: ReadonlySet<string>): Promise<Module['places'] | undefined> {
+  async #lookUp(path: string, all: ReadonlySet<string>): Promise<Module['locations'] | undefined> {
     const module = await moduleAt(path);
     if (module === null) return undefined;
-    const offsets = [...all].filter((offset) => !module.places.has(offset));
+    const offsets = [...all].filter((offset) => !module.locations.has(offset));
     // Only some hosts have the debugging information of the C library, and it is slow to read.
     const isAsked = offsets.length > 0 && !isRuntimeModule(path);
     const answers = isAsked ? await this.#ask(path, offsets) : null;
     // A tool may have failed only this once, so the next report asks again.
     const isLasting = !isAsked || answers !== null || this.#tools?.length === 0;
-    const places = isLasting ? module.places : new Map(module.places);
+    const locations = isLasting ? module.locations : new Map(module.locations);
     for (const [at, offset] of offsets.entries()) {
       const symbol = module.symbols?.nameAt(Number(offset)) ?? '';
-      places.set(offset, placesIn(answers?.[at] ?? '', path, offset, symbol));
+      locations.set(offset, locationsIn(answers?.[at] ?? '', path, offset, symbol));
     }
-    return places;
+    return locations;
   }
 
   async symbolized(report: string): Promise<string> {
@@ -122,17 +122,17 @@ export class Symbolizer {
     const wanted = new Map<string, Set<string>>();
     for (const [, , , path = '', offset = ''] of lines.flatMap(({ raw }) => (raw ? [raw] : [])))
       wanted.set(path, (wanted.get(path) ?? new Set<string>()).add(offset));
-    const known = new Map<string, Module['places'] | undefined>();
+    const known = new Map<string, Module['locations'] | undefined>();
     for (const [path, offsets] of wanted) known.set(path, await this.#lookUp(path, offsets));
     let number = 0;
     return lines
       .flatMap(({ line, raw }) => {
         if (ANY_FRAME.exec(line)?.[2] === '0') number = 0;
         const [, , address, path = '', offset = ''] = raw ?? [];
-        const places = known.get(path)?.get(offset) ?? [];
-        return places.length === 0
+        const locations = known.get(path)?.get(offset) ?? [];
+        return locations.length === 0
           ? line.replace(ANY_FRAME, (_, start: string) => `${start}${number++}`)
-          : places.map((place) => `    #${number++} ${address} in ${place}`);
+          : locations.map((location) => `    #${number++} ${address} in ${location}`);
       })
       .join('\n');
   }

@@ -16,7 +16,7 @@ import { basename } from 'node:path';
 import { errnoOf, storeError } from '../../../base/errors/errors.ts';
 import { rankOfName, type Share } from '../../../base/records/items/input-share.ts';
 import { fileName, pathBelow, type FileName } from '../../fs/file-names.ts';
-import { isJobDirectory } from './job-places.ts';
+import { isJobDirectory } from './job-directories.ts';
 import { listEntries, yieldToEventLoop, type Listed } from '../../fs/listing.ts';
 import { isAbsent } from '../../fs/read.ts';
 import { lstatAsync } from '../../fs/input-calls.ts';

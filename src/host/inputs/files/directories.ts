@@ -13,7 +13,7 @@ import { outputLayout } from '../../../base/records/output-layout.ts';
 import type { InputRoots } from './roots.ts';
 import type { InputSelection } from './filters.ts';
 import type { InputSource } from './source.ts';
-import { isJobDirectory } from './job-places.ts';
+import { isJobDirectory } from './job-directories.ts';
 import { listEntries } from '../../fs/listing.ts';
 import { walkTree, type WalkEntry } from '../../fs/walk.ts';
 import { onFailure } from '../../../base/errors/expected-failures.ts';

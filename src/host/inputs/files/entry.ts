@@ -1,7 +1,7 @@
 /** Builds the scan entries for found and refused inputs. */
 import type { FoundInput, ScanEntry } from '../../../base/ports/inputs.ts';
 import { isQueueEntry } from './cursor.ts';
-import { placed, type Place } from './order.ts';
+import { placed, type Numbering } from './order.ts';
 import type { ContentFacts, ContentRefusal } from '../../../base/ports/output-files.ts';
 import { baseName } from '../../../base/strings/paths.ts';
 
@@ -31,9 +31,13 @@ export const foundInput = (
   { sha256, bytes, modifiedNs, inode, unhashed, isFinished }: Omit<IdentifiedContent, 'kind'>,
   {
     stored,
-    place,
+    numbering,
     origin,
-  }: { readonly stored: boolean; readonly place?: Place; readonly origin?: string | undefined },
+  }: {
+    readonly stored: boolean;
+    readonly numbering?: Numbering;
+    readonly origin?: string | undefined;
+  },
 ): FoundInput => ({
   name,
   id: sha256,
@@ -44,7 +48,7 @@ export const foundInput = (
   ...(isFinished === undefined ? {} : { isFinished }),
   ...(origin === undefined ? {} : { origin }),
   ...(stored ? { stored } : {}),
-  ...(place === undefined ? {} : placed(place)),
+  ...(numbering === undefined ? {} : placed(numbering)),
   ...(isOncePerContent(name) ? { oncePerContent: true } : {}),
 });
 

@@ -40,7 +40,7 @@ import { ListedInputs } from '../lists/list-inputs.ts';
 import { overlapping } from './overlapping-reads.ts';
 import { withFlushes } from './pacing.ts';
 import { OpenedFiles } from './opened-files.ts';
-import { InputOrder, type Place } from './order.ts';
+import { InputOrder, type Numbering } from './order.ts';
 import { InputReader, isDirectoryAt, isDirectoryItem, type ReaderOptions } from './reader.ts';
 import { InputRoots } from './roots.ts';
 import { InputSelection, type Patterns } from './filters.ts';
@@ -90,7 +90,7 @@ interface Listed {
 
 interface PlacedInput {
   readonly input: ListedInput;
-  readonly place: Place;
+  readonly numbering: Numbering;
 }
 
 const isDirectory = (source: InputSource): source is DirectorySource => source.kind === 'directory';
@@ -173,9 +173,9 @@ export class Inputs {
     if (name === null || stored === true) return this.store.open(id, name);
     if (origin !== undefined) return this.openByOrigin(item, name, origin);
     if (this.isEmpty) return this.store.open(id, name);
-    const places = this.pathsOf(name);
+    const paths = this.pathsOf(name);
     // An earlier run may have named the file in a list, relative to the working directory.
-    const found = await this.openAmong(item, name, places, resolve(name));
+    const found = await this.openAmong(item, name, paths, resolve(name));
     // Format 1 did not record whether the input was copied into the store.
     const isStored = !('path' in found) && stored === undefined && (await this.store.has(id, null));
     return isStored ? this.store.open(id, name) : found;
@@ -190,8 +190,8 @@ export class Inputs {
     if (located === 'unknown') return { unseen: `the directory of ${shortened(name)}` };
     // Give the command the path as the user spelled it, if that leads to the same file.
     const spelled = this.pathsOf(name).filter((path) => this.roots.originOf(path) === origin);
-    const places = located === 'gone' || spelled.length > 0 ? spelled : [located.path];
-    const found = await this.openAmong(item, name, places);
+    const paths = located === 'gone' || spelled.length > 0 ? spelled : [located.path];
+    const found = await this.openAmong(item, name, paths);
     if (!('missing' in found) || (located !== 'gone' && located.isOwn)) return found;
     // Only one master reads a list, so the others have not recorded where its files are on their
     // hosts.
@@ -203,13 +203,13 @@ export class Inputs {
   }
 
   /**
-   * Looks for the item's content at `places` and `elsewhere`. Only at `places` does a different
+   * Looks for the item's content at `paths` and `elsewhere`. Only at `paths` does a different
    * content mean that the input has changed.
    */
   private async openAmong(
     item: OpenedItem,
     name: string,
-    places: readonly string[],
+    paths: readonly string[],
     ...elsewhere: readonly string[]
   ): Promise<OpenedContent> {
     const { id, origin } = item;
@@ -218,7 +218,7 @@ export class Inputs {
     const isDirectory = (item.bytes ?? 0) === 0 && isDirectoryItem(item);
     let changed: FoundInput | null = null;
     let why = 'does not exist';
-    for (const path of new Set([...places, ...elsewhere])) {
+    for (const path of new Set([...paths, ...elsewhere])) {
       if (isDirectory && (await isDirectoryAt(path))) return { path };
       if (isDirectory) continue;
       let status: BigIntStats | undefined;
@@ -235,12 +235,12 @@ export class Inputs {
       // The master is stopping and may have cut the read short, which is no fault of the input.
       if (found.kind === 'unreadable' && identifier.signal?.aborted === true)
         return { unseen: `input ${shortened(name)}` };
-      if (!places.includes(path)) continue;
+      if (!paths.includes(path)) continue;
       if (found.kind === 'content') changed ??= foundInput(name, found, { stored: false, origin });
       else if (found.kind !== 'absent') why = found.text;
     }
     if (changed !== null) return { changed };
-    const where = places.length > 1 ? ` (looked for ${places.map(shortened).join(' and ')})` : '';
+    const where = paths.length > 1 ? ` (looked for ${paths.map(shortened).join(' and ')})` : '';
     return { missing: `input ${shortened(name)} ${why}${where}` };
   }
 
@@ -333,9 +333,9 @@ export class Inputs {
     const absent: PlacedInput[] = [];
     const withOrigin = (entry: ScanEntry, { origin }: ListedInput): ScanEntry =>
       entry.kind === 'refused' && share.only !== undefined ? { ...entry, origin } : entry;
-    const read = async ({ input, place }: PlacedInput): Promise<ScanEntry | null> => {
-      const scanned = await this.reader.read(input, { place });
-      if (scanned === null) absent.push({ input, place });
+    const read = async ({ input, numbering }: PlacedInput): Promise<ScanEntry | null> => {
+      const scanned = await this.reader.read(input, { numbering });
+      if (scanned === null) absent.push({ input, numbering });
       return scanned && withOrigin(scanned, input);
     };
     const isLong = async ({ input }: PlacedInput): Promise<boolean> =>
@@ -345,10 +345,10 @@ export class Inputs {
     if (share.signal?.aborted === true) return;
     for (const { input } of absent) share.listed?.(listedAs(input));
     const still = new Set(await stillListed(absent.map(({ input }) => input)));
-    for (const { input, place } of absent)
+    for (const { input, numbering } of absent)
       if (still.has(input))
         yield withOrigin(
-          (await this.reader.read(input, { place })) ??
+          (await this.reader.read(input, { numbering })) ??
             refusedInput(input.name, { kind: 'absent', text: 'does not exist' }),
           input,
         );
@@ -373,10 +373,10 @@ export class Inputs {
       }
       share.listed?.(listedAs(input));
       if (!isWanted(input, share)) continue;
-      const place = order.next(input.name, input.origin);
+      const numbering = order.next(input.name, input.origin);
       if (rankOfOrigin(input.origin, share.size) !== share.rank) continue;
       effort += NAMES_PER_READ;
-      yield { input, place };
+      yield { input, numbering };
     }
   }
 
@@ -427,10 +427,10 @@ export class Inputs {
     const source = this.directories.find(({ prefix = '' }) => name.startsWith(prefix));
     const own =
       source === undefined ? [] : [`${source.path}/${name.slice((source.prefix ?? '').length)}`];
-    const places = [...own, ...this.lists.pathsOf(name)];
+    const paths = [...own, ...this.lists.pathsOf(name)];
     const [first] = this.directories;
-    if (places.length === 0 && first !== undefined) places.push(`${first.path}/${name}`);
-    return [...new Set(places)];
+    if (paths.length === 0 && first !== undefined) paths.push(`${first.path}/${name}`);
+    return [...new Set(paths)];
   }
 
   private remarkOnWatched({ jobDirectories, unfinished }: WatchedDirectories): void {

@@ -14,7 +14,7 @@ import type { CommandValues } from '../../../base/template/expansion.ts';
 import { yieldIfDue } from '../../fs/listing.ts';
 import { refuseUsage } from '../../../base/errors/errors.ts';
 import type { Declarations, Parameters } from '../../../base/records/items/item.ts';
-import { FILE, PLACE } from '../../../base/records/items/values.ts';
+import { FILE, ITEM_NUMBER } from '../../../base/records/items/values.ts';
 import { parentOf } from '../../../base/strings/paths.ts';
 import type { DirectorySource, ListedInput } from './directories.ts';
 import type { InputRoots } from './roots.ts';
@@ -125,7 +125,10 @@ export class MadeFiles {
     const input = isWatched ? { stored: true, path: '/dev/null' } : { path };
     const file = { name: FILE, value: name, origin: name };
     for (const row of rows.length === 0 ? [null] : rows) {
-      const parameters = [{ name: PLACE, value: NUMBER }, ...(row === null ? [] : [file, ...row])];
+      const parameters = [
+        { name: ITEM_NUMBER, value: NUMBER },
+        ...(row === null ? [] : [file, ...row]),
+      ];
       const values: CommandValues = { ...input, name, id: ID, out: '/dev/null', parameters };
       for (const { template, path: made } of this.expand(values)) {
         const origin = roots.originOf(made);

@@ -28,7 +28,7 @@ export interface Match {
   readonly moves: readonly { readonly from: string; readonly to: string }[];
 }
 
-interface Place {
+interface MatchContext {
   /** The output directory, without symbolic links. */
   readonly output: string;
   readonly selection: number;
@@ -62,7 +62,7 @@ const inOrder = (named: readonly NamedDirectory[]): NamedDirectory[] => {
 
 class Matching {
   private readonly known: Root[];
-  private readonly place: Place;
+  private readonly context: MatchContext;
   private readonly origins = new Origins();
   /** The paths of the roots on this host. A root that has disappeared has no entry. */
   private readonly paths = new Map<Root, string>();
@@ -71,9 +71,9 @@ class Matching {
   private readonly added: Root[] = [];
   private unmatched: NamedDirectory[];
 
-  constructor(known: Root[], named: readonly NamedDirectory[], place: Place) {
+  constructor(known: Root[], named: readonly NamedDirectory[], context: MatchContext) {
     this.known = known;
-    this.place = place;
+    this.context = context;
     this.unmatched = inOrder(named);
   }
 
@@ -87,15 +87,15 @@ class Matching {
     };
     this.take((root, { path }) => isSameDirectory(status(root.path), status(path)));
     for (const root of this.known.filter((each) => !this.named.has(each))) {
-      const places = [this.besideOutput(root), root.path].filter((each) => status(each) !== null);
-      const path = this.likeliest(root, places);
+      const folders = [this.besideOutput(root), root.path].filter((each) => status(each) !== null);
+      const path = this.likeliest(root, folders);
       if (path === undefined) continue;
       this.paths.set(root, path);
       this.origins.place({ origin: root.origin, path, isOwn: false });
     }
     for (const [root, directory] of this.named) this.name(root, directory);
     for (const directory of this.unmatched) {
-      const gone = this.place.isAddition === true ? undefined : this.goneRootFor(directory);
+      const gone = this.context.isAddition === true ? undefined : this.goneRootFor(directory);
       if (gone !== undefined) this.moved.add(gone);
       this.name(gone ?? this.rootFor(directory), directory);
     }
@@ -103,7 +103,7 @@ class Matching {
   }
 
   private besideOutput(root: Root): string {
-    return root.origin === '' ? '/' : resolve(this.place.output, root.relative);
+    return root.origin === '' ? '/' : resolve(this.context.output, root.relative);
   }
 
   /**
@@ -111,13 +111,13 @@ class Matching {
    * relative candidate alone proves little: for a root above the output directory it always exists,
    * even if only the output was moved.
    */
-  private likeliest(root: Root, places: readonly string[]): string | undefined {
+  private likeliest(root: Root, folders: readonly string[]): string | undefined {
     const named = [...this.named.values(), ...this.unmatched];
-    const innerFirst = places.toSorted((a, b) => b.length - a.length);
+    const innerFirst = folders.toSorted((a, b) => b.length - a.length);
     return (
-      innerFirst.find((place) => named.some(({ path }) => isWithin(path, place))) ??
-      places.find((place) => place === root.path && isWithin(this.place.output, place)) ??
-      places[0]
+      innerFirst.find((folder) => named.some(({ path }) => isWithin(path, folder))) ??
+      folders.find((folder) => folder === root.path && isWithin(this.context.output, folder)) ??
+      folders[0]
     );
   }
 
@@ -139,16 +139,16 @@ class Matching {
 
   /** The first master that names a root in a selection records its path. */
   private isUnrecorded(root: Root): boolean {
-    return root.selection < this.place.selection;
+    return root.selection < this.context.selection;
   }
 
   private goneRootFor({ kind, path }: NamedDirectory): Root | undefined {
     // Files in a known input directory already have origins, so an overlapping directory is not a
     // move.
     const isKnown = [...this.paths].some(
-      ([root, place]) =>
+      ([root, folder]) =>
         root.kind === 'directory' &&
-        (isWithin(path, place) || (kind === 'directory' && isWithin(place, path))),
+        (isWithin(path, folder) || (kind === 'directory' && isWithin(folder, path))),
     );
     if (isKnown || path === '/') return undefined;
     const gone = this.known.filter((root) => root.kind === kind && !this.paths.has(root));
@@ -171,7 +171,7 @@ class Matching {
     const origin = this.origins.originOf(path) ?? freeOrigin(basename(path), roots);
     const known = roots.find((root) => root.origin === origin);
     if (known !== undefined) return known;
-    const { output, selection } = this.place;
+    const { output, selection } = this.context;
     const root = {
       origin,
       kind,
@@ -185,7 +185,7 @@ class Matching {
   }
 
   private result(): Match {
-    const { output, selection } = this.place;
+    const { output, selection } = this.context;
     const moves: { from: string; to: string }[] = [];
     const updated = this.known.map((root): Root => {
       const directory = this.named.get(root);
@@ -222,5 +222,8 @@ const freeOrigin = (name: string, roots: readonly Root[]): string => {
   return origin;
 };
 
-export const matchRoots = (known: Root[], named: readonly NamedDirectory[], place: Place): Match =>
-  new Matching(known, named, place).run();
+export const matchRoots = (
+  known: Root[],
+  named: readonly NamedDirectory[],
+  context: MatchContext,
+): Match => new Matching(known, named, context).run();

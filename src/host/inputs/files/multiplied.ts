@@ -18,7 +18,7 @@ import type {
 } from '../../../base/ports/inputs.ts';
 import type { SourceCatalog } from '../../../base/ports/sources.ts';
 import type { SizeAndTime } from '../../../base/records/items/item-input.ts';
-import { FILE, inputFileOf, placeOf, valuesOf } from '../../../base/records/items/values.ts';
+import { FILE, inputFileOf, numberIn, valuesOf } from '../../../base/records/items/values.ts';
 import { HASHED_BYTES_MAX } from '../../../base/records/limits.ts';
 import { shortened } from '../../../base/strings/error-text.ts';
 import type { Values } from '../values/value-inputs.ts';
@@ -125,17 +125,17 @@ export class MultipliedFiles {
     const keys = file.isFinished === true ? this.finished.get(origin) : undefined;
     this.finished.delete(origin);
     // Watched files have no positions.
-    const before = (placeOf(file.parameters) - 1) * this.rows.length;
+    const before = (numberIn(file.parameters) - 1) * this.rows.length;
     for (const [at, row] of this.rows.entries()) {
       await yieldIfDue();
       if (wanted?.[at] === false) continue;
       const item = this.identityOf(name, origin, row);
-      const place = Number.isFinite(before)
+      const numbering = Number.isFinite(before)
         ? placed(order.next(item.name, item.origin, before + at + 1), item.parameters)
         : {};
       const id = keys?.[at];
       const key = id === undefined ? { key: keyOf(file, item, this.inputs.roots.job) } : { id };
-      yield { kind: 'input', input: { ...found, ...item, ...place, ...key } };
+      yield { kind: 'input', input: { ...found, ...item, ...numbering, ...key } };
     }
   }
 

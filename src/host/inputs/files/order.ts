@@ -7,9 +7,9 @@
  */
 import type { FoundInput, ScanShare } from '../../../base/ports/inputs.ts';
 import type { Parameters } from '../../../base/records/items/item.ts';
-import { PLACE } from '../../../base/records/items/values.ts';
+import { ITEM_NUMBER } from '../../../base/records/items/values.ts';
 
-export interface Place {
+export interface Numbering {
   /** The value of `{#}`. */
   readonly number: number;
   /** The position in this run's list, which decides when the item starts. */
@@ -37,7 +37,7 @@ export class InputOrder {
    * Call this for every input in the order of names or lines, including those of other shares,
    * unless its position in the list is known.
    */
-  next(name: string, origin?: string, listed = this.listed + 1): Place {
+  next(name: string, origin?: string, listed = this.listed + 1): Numbering {
     const { count, has } = this.known;
     this.listed = listed;
     if (count === 0 || has(name, origin)) return { number: this.listed, position: this.listed };
@@ -48,9 +48,9 @@ export class InputOrder {
 }
 
 export const placed = (
-  { number, position }: Place,
+  { number, position }: Numbering,
   values: readonly Parameters[number][] = [],
 ): Pick<FoundInput, 'parameters' | 'position'> => ({
-  parameters: [{ name: PLACE, value: `${number}` }, ...values],
+  parameters: [{ name: ITEM_NUMBER, value: `${number}` }, ...values],
   ...(position === number ? {} : { position }),
 });

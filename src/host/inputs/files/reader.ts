@@ -22,10 +22,10 @@ import {
   type IdentifierOptions,
 } from './identifier.ts';
 import { Outages } from './outages.ts';
-import type { Place } from './order.ts';
+import type { Numbering } from './order.ts';
 import type { InputRoots } from './roots.ts';
 import type { InputStore } from './store.ts';
-import { isJobDirectory } from './job-places.ts';
+import { isJobDirectory } from './job-directories.ts';
 import { listEntries } from '../../fs/listing.ts';
 import { ignoreFailure, onFailure } from '../../../base/errors/expected-failures.ts';
 
@@ -47,7 +47,7 @@ const COPIED =
 
 interface Reading {
   /** The input's position among all inputs, if it has one. */
-  readonly place?: Place;
+  readonly numbering?: Numbering;
   /** A list names the input, so it may be anywhere and may be a directory. */
   readonly isListed?: boolean;
   /**
@@ -94,7 +94,7 @@ export class InputReader {
   /** Returns null if the file does not exist. */
   async read(
     { name, path, kind, errno, origin }: ListedInput,
-    { place, isListed = false, isWatched = false }: Reading = {},
+    { numbering, isListed = false, isWatched = false }: Reading = {},
   ): Promise<ScanEntry | null> {
     const refusal = whyNotName(name);
     if (refusal !== '') return refusedInput(name, unreadable(refusal));
@@ -113,7 +113,7 @@ export class InputReader {
       (one) => [one],
     );
     if (found.kind === 'absent') return null;
-    const about = { stored: isStored, origin, ...(place === undefined ? {} : { place }) };
+    const about = { stored: isStored, origin, ...(numbering === undefined ? {} : { numbering }) };
     if (found.kind === 'content') return { kind: 'input', input: foundInput(name, found, about) };
     if (!isListed || found.kind !== 'not-a-file' || !(await isDirectoryAt(path)))
       return refusedInput(name, found);

@@ -117,10 +117,10 @@ export class InputRoots {
       ...[...this.bases].map((path): NamedDirectory => ({ kind: 'base', path: this.real(path) })),
     ];
     const { isAddition = false } = this.options;
-    const place = { output: this.real(output), selection: this.job.selection, isAddition };
+    const context = { output: this.real(output), selection: this.job.selection, isAddition };
     const tried: Match[] = [];
     await catalog.update((known) => {
-      const match = matchRoots(known.roots, named, place);
+      const match = matchRoots(known.roots, named, context);
       tried.push(match);
       return match.roots === known.roots ? known : { ...known, roots: match.roots };
     });

@@ -23,7 +23,7 @@ import {
   type Candidate,
   type ListSource,
 } from './list.ts';
-import type { InputOrder, Place } from '../files/order.ts';
+import type { InputOrder, Numbering } from '../files/order.ts';
 import { isDirectoryItem, type InputReader } from '../files/reader.ts';
 import { overlapping } from '../files/overlapping-reads.ts';
 import { rankOfName } from '../../../base/records/items/input-share.ts';
@@ -49,7 +49,7 @@ interface Entry {
   readonly line: Line;
   /** The name as the line spells it. */
   readonly name: string;
-  readonly place: Place;
+  readonly numbering: Numbering;
 }
 
 type Bases = ReturnType<typeof basesOf>;
@@ -132,7 +132,7 @@ export class ListedInputs {
       seen.add(origin);
       if (share.only?.(name, origin) === false) continue;
       effort += LINES_PER_READ;
-      yield { line, name, place: order.next(name, origin) };
+      yield { line, name, numbering: order.next(name, origin) };
     }
   }
 
@@ -175,7 +175,7 @@ export class ListedInputs {
   }
 
   private async readLine(
-    { line, name: written, place }: Entry,
+    { line, name: written, numbering }: Entry,
     about: SourceScan,
   ): Promise<ScanEntry | null> {
     const { source, bases, seen, share } = about;
@@ -186,7 +186,7 @@ export class ListedInputs {
       if (!isPossible(candidate.path)) continue;
       const file = this.fileOf(candidate);
       const { name, path, origin } = file;
-      const found = await this.reader.read(file, { place, isListed: true });
+      const found = await this.reader.read(file, { numbering, isListed: true });
       if (found === null) continue;
       if (await this.isOfJob(found, path)) return null;
       if (wasFirst) return found;

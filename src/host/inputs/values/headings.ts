@@ -1,6 +1,6 @@
 /** Chooses the columns of a table, and names them after its header. */
 import type { Parameters } from '../../../base/records/items/item.ts';
-import { PLACE } from '../../../base/records/items/values.ts';
+import { ITEM_NUMBER } from '../../../base/records/items/values.ts';
 import { nameByPosition, withRepeatsNumbered } from '../../../base/template/column-names.ts';
 import { possiblePlaceholders } from '../../../base/template/other-languages.ts';
 import { countOf, isEmpty, quoted, refuseLine as refuse, widthOf, type Row } from './rows.ts';
@@ -161,8 +161,11 @@ export const checkNames = (names: readonly string[], line: number): void => {
   if (names.length > COLUMNS_MAX) refuse(line, `${names.length} columns, more than ${COLUMNS_MAX}`);
   for (const [at, name] of names.entries()) {
     if (names.indexOf(name) !== at) refuse(line, `two columns are called ${quoted(name)}`);
-    if (name === PLACE)
-      refuse(line, `no column may be called ${quoted(PLACE)}: {${PLACE}} is the number of the row`);
+    if (name === ITEM_NUMBER)
+      refuse(
+        line,
+        `no column may be called ${quoted(ITEM_NUMBER)}: {${ITEM_NUMBER}} is the number of the row`,
+      );
     if (name.length > COLUMN_CHARACTERS_MAX || name.includes('\0'))
       refuse(line, `${quoted(name)} cannot be the name of a column`);
   }

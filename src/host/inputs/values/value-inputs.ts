@@ -175,7 +175,7 @@ export class Values {
       const name =
         given ??
         (isUnique ? text : names.next(isLong ? cutWithDigest(text, digestOfValues(values)) : text));
-      const place = order.next(name);
+      const numbering = order.next(name);
       if (share.only?.(name) === false) continue;
       if (!this.hasDescribed && order.hasNew) this.describe(loaded);
       const cells = entry.values.map((value, at) => ({ name: columns[at] as string, value }));
@@ -185,7 +185,7 @@ export class Values {
       const origin = given === null ? {} : { origin: given };
       yield {
         kind: 'input',
-        input: { name, ...origin, id: digestOfValues(values), bytes, ...placed(place, cells) },
+        input: { name, ...origin, id: digestOfValues(values), bytes, ...placed(numbering, cells) },
       };
     }
     // A single master has now added all items and never rescans, so free the memory.

@@ -13,7 +13,7 @@ import { RichText, type CellReader, type StoredCell } from './workbook-cells.ts'
 /** The limit for all rows together, each up to its last value. */
 const CELLS_MAX = 50_000_000;
 
-interface Place {
+interface CellPosition {
   readonly line: number;
   /** From 0. */
   readonly column: number;
@@ -30,7 +30,7 @@ interface Layout {
   readonly merged: readonly string[];
 }
 
-const placeOf = (address: string): Place => {
+const positionOf = (address: string): CellPosition => {
   const [, letters = '', digits] =
     /^\$?([A-Z]{1,3})\$?(\d{1,9})$/.exec(address.toUpperCase()) ?? [];
   if (digits === undefined) refuseDamaged(`${quoted(address)} is not the address of a cell`);
@@ -39,32 +39,33 @@ const placeOf = (address: string): Place => {
   return { line: Number(digits), column: column - 1 };
 };
 
-const shown = ({ line, column }: Place): string => `column ${column + 1} of line ${line}`;
+const shown = ({ line, column }: CellPosition): string => `column ${column + 1} of line ${line}`;
 
 /** Calls `found` for each cell that is not empty. A row or cell without an address follows the last. */
 const cellVisitor = (
   textOf: CellReader,
-  found: (place: Place, text: string) => void,
+  found: (position: CellPosition, text: string) => void,
 ): Visitor & Layout => {
   const [hidden, merged, rich] = [new Set<number>(), [] as string[], new RichText()];
-  let place: Place = { line: 0, column: -1 };
+  let position: CellPosition = { line: 0, column: -1 };
   let cell: StoredCell | null = null;
   let [isInData, isInValue, isRowHidden] = [false, false, false];
   const beginRow = (attribute: Attribute): void => {
-    place = { line: placeOf(`A${attribute('r') ?? place.line + 1}`).line, column: -1 };
+    position = { line: positionOf(`A${attribute('r') ?? position.line + 1}`).line, column: -1 };
     isRowHidden = isTrue(attribute('hidden')) || Number(attribute('ht') || 1) === 0;
   };
   const beginCell = (attribute: Attribute): void => {
     const address = attribute('r');
-    place = address === undefined ? { ...place, column: place.column + 1 } : placeOf(address);
+    position =
+      address === undefined ? { ...position, column: position.column + 1 } : positionOf(address);
     cell = { type: attribute('t') || 'n', style: Number(attribute('s') ?? 0), hasFormula: false };
   };
   const endCell = (stored: StoredCell): void => {
-    const text = textOf(stored) ?? refuseDamaged(`the text in ${shown(place)} is missing`);
+    const text = textOf(stored) ?? refuseDamaged(`the text in ${shown(position)} is missing`);
     cell = null;
     if (text === '') return;
-    if (isRowHidden) hidden.add(place.line);
-    found(place, text);
+    if (isRowHidden) hidden.add(position.line);
+    found(position, text);
   };
   return {
     hidden,
@@ -119,12 +120,12 @@ class Grid {
   private readonly byLine = new Map<number, SheetRow>();
   private cellCount = 0;
 
-  add(place: Place, text: string): void {
-    const { line, column } = place;
+  add(position: CellPosition, text: string): void {
+    const { line, column } = position;
     // The second cell lets findHeader see a title as padded, as it is in a CSV file of the sheet.
     const row = this.byLine.get(line) ?? { line, cells: ['', ''], isOfWorkbook: true };
     this.byLine.set(line, row);
-    if ((row.cells[column] ?? '') !== '') refuseDamaged(`${shown(place)} has two values`);
+    if ((row.cells[column] ?? '') !== '') refuseDamaged(`${shown(position)} has two values`);
     this.set(row, column, text);
   }
 
@@ -139,7 +140,10 @@ class Grid {
       .sort((a, b) => a.line - b.line);
     let covered = 0;
     for (const range of merged) {
-      const [first, last = first] = range.split(':').map(placeOf) as [Place, Place?];
+      const [first, last = first] = range.split(':').map(positionOf) as [
+        CellPosition,
+        CellPosition?,
+      ];
       const text = this.byLine.get(first.line)?.cells[first.column] ?? '';
       for (const row of rows.slice(indexFrom(rows, first.line), indexFrom(rows, last.line + 1))) {
         this.set(row, first.column, text);
@@ -167,7 +171,7 @@ class Grid {
 /** The rows that have a value, in order. */
 export const readRows = (archive: Archive, part: string, textOf: CellReader): Row[] => {
   const grid = new Grid();
-  const visitor = cellVisitor(textOf, (place, text) => grid.add(place, text));
+  const visitor = cellVisitor(textOf, (position, text) => grid.add(position, text));
   archive.read(part, visitor);
   return grid
     .rows(visitor.merged)

@@ -83,7 +83,7 @@ export interface Review {
   readonly doubts: readonly number[];
 }
 
-type Place = BatchJob['state'] | 'stuck' | 'missing';
+type QueueState = BatchJob['state'] | 'stuck' | 'missing';
 
 export const validOf = ({ open }: Tickets): OpenTicket[] => open.filter(({ isVoid }) => !isVoid);
 
@@ -104,10 +104,10 @@ export const identified = (
   return ticket === undefined || job === undefined || isAmbiguous ? null : { ticket, id: job.id };
 };
 
-const placeFinder = (
+const stateFinder = (
   queue: readonly BatchJob[],
   tickets: Tickets,
-): ((ticket: OpenTicket) => Place) => {
+): ((ticket: OpenTicket) => QueueState) => {
   const jobs = new Map(queue.map((job) => [job.id, job]));
   const withoutId = validOf(tickets).filter(({ id }) => id === null);
   const unnamed = unnamedIn(queue, tickets).filter(({ state }) => state !== 'ending');
@@ -124,7 +124,7 @@ export const returnOf = ({ returns, replaces, id }: OpenTicket): Return | null =
   returns ?? (replaces > 0 && id === null ? 'due' : null);
 
 /** With too many batch jobs, those go first that lose the least. */
-const SURPLUS_ORDER: readonly Place[] = ['missing', 'stuck', 'waiting', 'ending', 'running'];
+const SURPLUS_ORDER: readonly QueueState[] = ['missing', 'stuck', 'waiting', 'ending', 'running'];
 
 export const review = (
   { tickets, nodes, options, isPaused }: Situation,
@@ -132,22 +132,22 @@ export const review = (
   demand: Demand,
   progress: Progress,
 ): Review => {
-  const placeOf = placeFinder(queue, tickets);
-  const rank = (ticket: OpenTicket): number => SURPLUS_ORDER.indexOf(placeOf(ticket));
+  const stateOf = stateFinder(queue, tickets);
+  const rank = (ticket: OpenTicket): number => SURPLUS_ORDER.indexOf(stateOf(ticket));
   const valid = validOf(tickets).toSorted((a, b) => rank(a) - rank(b) || b.number - a.number);
   const surplus = valid.splice(0, Math.max(0, valid.length - nodes));
   const voidings: Voiding[] = surplus.map((ticket) => ({ ticket, returns: 'idle' }));
-  const isUnsure = (ticket: OpenTicket): boolean => ['missing', 'ending'].includes(placeOf(ticket));
+  const isUnsure = (ticket: OpenTicket): boolean => ['missing', 'ending'].includes(stateOf(ticket));
   const sure = valid.filter((ticket) => !isUnsure(ticket));
   const isShort = sure.length < Math.min(nodes, demand.atLeast ?? 0);
   const doubts: number[] = [];
   for (const ticket of valid) {
-    const place = placeOf(ticket);
+    const state = stateOf(ticket);
     const isOwn = progress.own.has(ticket.number);
     const isReplaced =
-      (ticket.options !== options && (place === 'waiting' || place === 'stuck')) ||
-      (place === 'stuck' && demand.replacesStuck === true && !isOwn);
-    if (isReplaced || (isPaused && place !== 'running' && place !== 'ending')) {
+      (ticket.options !== options && (state === 'waiting' || state === 'stuck')) ||
+      (state === 'stuck' && demand.replacesStuck === true && !isOwn);
+    if (isReplaced || (isPaused && state !== 'running' && state !== 'ending')) {
       voidings.push({ ticket, returns: 'due' });
       continue;
     }
@@ -156,7 +156,7 @@ export const review = (
     const isOwed = isInCharge && returnOf(ticket) !== null;
     const matters = isOwn ? ticket.id === null : isShort || isOwed;
     if (isPaused || !matters || !isUnsure(ticket)) continue;
-    const patienceMs = place === 'ending' ? ENDING_MS : MISSING_MS;
+    const patienceMs = state === 'ending' ? ENDING_MS : MISSING_MS;
     if (progress.doubtedMs(ticket.number) < patienceMs) doubts.push(ticket.number);
     else voidings.push({ ticket, returns: returnOf(ticket) });
   }

@@ -38,7 +38,7 @@ interface Instance {
 }
 
 /** The parallel environment, if any, and the queue instances that offer it. */
-interface Place {
+interface QueueChoice {
   readonly environment: string | null;
   readonly instances: readonly Instance[];
 }
@@ -162,7 +162,7 @@ const plainInstances = async (wanted: Wanted): Promise<Instance[]> => {
 };
 
 /** The first parallel environment that keeps all slots on one host, and has enough of them. */
-const parallelPlace = async (wanted: Wanted): Promise<Place | null> => {
+const parallelChoice = async (wanted: Wanted): Promise<QueueChoice | null> => {
   const names = await namesOf('-spl');
   const usual = names.filter((name) => USUAL_ENVIRONMENT.test(name));
   for (const environment of new Set([...usual, ...names])) {
@@ -199,7 +199,7 @@ const typedSlots = async (wanted: Wanted, [name = '', range = '']: string[]): Pr
  * A range gets as many slots as are free on one host. With an exclusive resource those are all.
  * Otherwise its lower end keeps the batch job from starting on a host that is nearly full.
  */
-const wholeNode = (wanted: Wanted, { environment, instances }: Place): Slots => {
+const wholeNode = (wanted: Wanted, { environment, instances }: QueueChoice): Slots => {
   const counts = instances.map(({ slots }) => slots);
   const [min, max] = [Math.min(...counts), Math.max(...counts)];
   // Memory and GPUs that are counted for each slot would grow with the range.
@@ -231,10 +231,10 @@ const slotsOf = async (wanted: Wanted): Promise<Slots> => {
   const isWholeNode = (request.cpus ?? request.gpus) === undefined;
   const single = { options: [], min: 1, instances };
   if (slots === 1 && (!isWholeNode || instances.every((each) => each.slots === 1))) return single;
-  const place = await parallelPlace(wanted);
-  if (place !== null && isWholeNode) return wholeNode(wanted, place);
-  if (place !== null)
-    return { ...place, options: [['-pe', place.environment ?? '', `${slots}`]], min: slots };
+  const choice = await parallelChoice(wanted);
+  if (choice !== null && isWholeNode) return wholeNode(wanted, choice);
+  if (choice !== null)
+    return { ...choice, options: [['-pe', choice.environment ?? '', `${slots}`]], min: slots };
   const lack =
     'no parallel environment keeps the slots of a job on one host (allocation_rule $pe_slots)';
   if (slots > 1)

@@ -26,7 +26,7 @@ import { chosenCluster, plan } from './slurm-plan.ts';
 import { outlookOf, type Outlook } from './slurm-reasons.ts';
 
 /** A number of a batch job, with the cluster that has it. */
-interface Place {
+interface JobAddress {
   readonly number: string;
   readonly cluster: string | undefined;
 }
@@ -35,10 +35,10 @@ interface Place {
 const clusterOf = ({ schema, cluster, options }: BatchJobs): string | undefined =>
   schema === 'flockstep-submission-v1' ? chosenCluster(options) : cluster;
 
-const idOf = (jobs: BatchJobs, { number, cluster }: Place): string =>
+const idOf = (jobs: BatchJobs, { number, cluster }: JobAddress): string =>
   isSeveral(clusterOf(jobs)) && cluster !== undefined ? `${number}.${cluster}` : number;
 
-const placeOf = (jobs: BatchJobs, id: string): Place => {
+const addressOf = (jobs: BatchJobs, id: string): JobAddress => {
   const [, number = id, cluster = clusterOf(jobs)] = /^(\d+)\.(.+)$/.exec(id) ?? [];
   return { number, cluster };
 };
@@ -47,10 +47,10 @@ const numbersByCluster = (
   jobs: BatchJobs,
   ids: readonly string[],
 ): [cluster: string | undefined, numbers: string[]][] => {
-  const places = ids.map((id) => placeOf(jobs, id));
-  return [...new Set(places.map(({ cluster }) => cluster))].map((cluster) => [
+  const addresses = ids.map((id) => addressOf(jobs, id));
+  return [...new Set(addresses.map(({ cluster }) => cluster))].map((cluster) => [
     cluster,
-    places.filter((place) => place.cluster === cluster).map(({ number }) => number),
+    addresses.filter((address) => address.cluster === cluster).map(({ number }) => number),
   ]);
 };
 
@@ -79,7 +79,7 @@ const submitCommand = (
 };
 
 /** Sites print notices around the id, and their wrappers may drop --parsable. */
-const placeIn = (lines: readonly string[]): Place | undefined => {
+const addressIn = (lines: readonly string[]): JobAddress | undefined => {
   const pattern = /^(?:Submitted batch job )?([0-9]{1,20})(?:(?:;| on cluster )([\w.-]{1,40}))?$/;
   const [, number, cluster] =
     lines.map((line) => pattern.exec(line.trim())).findLast(Boolean) ?? [];
@@ -110,7 +110,7 @@ const isRefusal = ({ details }: FlockstepError): boolean => {
   const isOfSbatch = /^(\S*sbatch: (error|fatal): |Try "sbatch --help")/.test(last);
   const hasEnded = status === 1 || status === 255;
   const isAnswered = !UNANSWERED.test(stderr) && !UNREADABLE.test(stderr);
-  return hasEnded && isOfSbatch && isAnswered && placeIn(lines) === undefined;
+  return hasEnded && isOfSbatch && isAnswered && addressIn(lines) === undefined;
 };
 
 const refusalKind: BatchSystem['refusalKind'] = (message) => {
@@ -159,7 +159,7 @@ const rowsOf = async (
 };
 
 /** Cancels a batch job that a site's wrapper or plugin has sent where no later command would look. */
-const checkCluster = async (jobs: BatchJobs, { number, cluster }: Place): Promise<void> => {
+const checkCluster = async (jobs: BatchJobs, { number, cluster }: JobAddress): Promise<void> => {
   const chosen = clusterOf(jobs);
   if (cluster === undefined || chosen === 'all' || chosen?.split(',').includes(cluster)) return;
   if (chosen === undefined) {
@@ -179,10 +179,10 @@ const submit: BatchSystem['submit'] = async (jobs, script, options) => {
   const lines = await ask(command, options.environment).catch((error: FlockstepError) => {
     throw isRefusal(error) ? asRefusal(error) : error;
   });
-  const place = placeIn(lines);
-  if (place === undefined) throw batchError(`sbatch printed no job id: ${lines.join('; ')}`);
-  await checkCluster(jobs, place);
-  return idOf(jobs, place);
+  const address = addressIn(lines);
+  if (address === undefined) throw batchError(`sbatch printed no job id: ${lines.join('; ')}`);
+  await checkCluster(jobs, address);
+  return idOf(jobs, address);
 };
 
 const STATES: Readonly<Record<string, BatchJob['state']>> = {
@@ -259,10 +259,10 @@ export const slurm: BatchSystem<'Slurm'> = {
   submit,
   refusalKind,
   exceedsMemoryLimit: async (jobs, id) => {
-    const { number, cluster } = placeOf(jobs, id);
+    const { number, cluster } = addressOf(jobs, id);
     return (await exceededResources(number, cluster)).includes('mem');
   },
-  ranOutOfMemory: (jobs, id) => logsOutOfMemory(jobs.options, placeOf(jobs, id).number),
+  ranOutOfMemory: (jobs, id) => logsOutOfMemory(jobs.options, addressOf(jobs, id).number),
   queue,
   queueOfUser,
   ownId,

@@ -15,7 +15,7 @@ import { realRandom } from '../../../host/process/random.ts';
 import { StageLayout } from '../../../base/records/output-layout.ts';
 import { escapeRawBytes } from '../../../base/strings/bytes.ts';
 import { awaitVisible, InputDirectories, Refusal } from '../input-directory.ts';
-import { readList, type ListPlace } from '../lists.ts';
+import { readList, type StepStorage } from '../lists.ts';
 import type { EarlierJob, Shared } from '../step.ts';
 import { firstAdded, firstChanged, listFiles, type SharedFile } from './files.ts';
 import { storedVersions, tagOf } from './versions.ts';
@@ -32,7 +32,7 @@ interface Prepared {
   readonly look: () => Promise<string | null>;
 }
 
-interface Run extends ListPlace {
+interface Run extends StepStorage {
   readonly selection: number;
   readonly output: string;
   readonly warn: (text: string) => void;

@@ -23,7 +23,7 @@ import { goesOn } from '../activity.ts';
 import { EarlierResults, type Conclusion } from '../earlier-results.ts';
 import { follow, type ScanContext } from '../following.ts';
 import { itemOfGroup, referencesOf, type Match } from '../items.ts';
-import { readList, storeList, type ListPlace } from '../lists.ts';
+import { readList, storeList, type StepStorage } from '../lists.ts';
 import { distinct, isUnfinished, problem } from '../problems.ts';
 import { recordOf, type Shared } from '../step.ts';
 import { digestOfShared, readShared, type SharedFile } from './files.ts';
@@ -117,7 +117,7 @@ const earlierVersion = async (
 /** A version keeps its digest while its files stay, because one from before 0.2.0 may cover checkpoints. */
 const versionOfPath = async (shared: Shared, context: ScanContext): Promise<Version> => {
   const { files, digest } = await readShared(shared.path);
-  const list = await storeList(context.place, files);
+  const list = await storeList(context.storage, files);
   const earlier = files[0]?.name === '.' ? null : await earlierVersion(shared, context);
   if (earlier === null || earlier.digest === digest) return { digest, list };
   const isSame = digestOfShared(shared.path, await earlier.files()) === digest;
@@ -127,7 +127,7 @@ const versionOfPath = async (shared: Shared, context: ScanContext): Promise<Vers
 const versionOfJob = async (
   results: EarlierResults,
   { problems, missing }: Conclusion,
-  place: ListPlace | null,
+  storage: StepStorage | null,
 ): Promise<Version | null> => {
   if (results.activity !== null && goesOn(results.activity)) return FUTURE;
   if (missing.length > 0 || isUnfinished(problems)) return null;
@@ -136,16 +136,16 @@ const versionOfJob = async (
   );
   const [only] = matches;
   if (only !== undefined && matches.length === 1) {
-    const list = await storeList(place, [{ folder: '', from: referencesOf(only) }]);
+    const list = await storeList(storage, [{ folder: '', from: referencesOf(only) }]);
     return { digest: hash('sha256', `${only[0].output}`), list };
   }
-  const { id, from } = await itemOfGroup({ name: 'all', parameters: [], matches }, [], place);
-  return { digest: id, list: from?.[0]?.list ?? (await storeList(place, [])) };
+  const { id, from } = await itemOfGroup({ name: 'all', parameters: [], matches }, [], storage);
+  return { digest: id, list: from?.[0]?.list ?? (await storeList(storage, [])) };
 };
 
 /** Null if the scan was ended. */
 const findVersions = async (context: ScanContext): Promise<Required<SharedVersions> | null> => {
-  const { step, place, persist, share, warn } = context;
+  const { step, storage, persist, share, warn } = context;
   const earlier = step.shared.map(({ job }) => job && new EarlierResults(job, 'origin', warn));
   const polls = follow(
     earlier.filter((each) => each !== null),
@@ -158,10 +158,10 @@ const findVersions = async (context: ScanContext): Promise<Required<SharedVersio
   for (const [at, shared] of step.shared.entries()) {
     const results = earlier[at] ?? null;
     const conclusion =
-      results && (await persist(() => results.conclude({ mayWrite: place !== null })));
+      results && (await persist(() => results.conclude({ mayWrite: storage !== null })));
     const version = await persist(() =>
       results && conclusion
-        ? versionOfJob(results, conclusion, place)
+        ? versionOfJob(results, conclusion, storage)
         : versionOfPath(shared, context),
     );
     if (conclusion !== null) conclusions.push(conclusion);
@@ -177,7 +177,7 @@ const findVersions = async (context: ScanContext): Promise<Required<SharedVersio
 
 /** Null until a master has stored them, and this host sees that. */
 export const storedVersions = (
-  { directory, epoch }: ListPlace,
+  { directory, epoch }: StepStorage,
   selection: number,
 ): Promise<SharedVersions | null> => {
   // A listing clears this client's cached absence of the name below it.
@@ -188,15 +188,15 @@ export const storedVersions = (
 
 /** Waits for the jobs of `--with`. Null if the scan was ended. */
 export const agreeOnVersions = async (context: ScanContext): Promise<SharedVersions | null> => {
-  const { step, place, job, persist } = context;
-  if (place === null) return findVersions(context);
+  const { step, storage, job, persist } = context;
+  if (storage === null) return findVersions(context);
   const selection = job?.selection ?? 0;
-  const stored = await persist(() => storedVersions(place, selection));
+  const stored = await persist(() => storedVersions(storage, selection));
   if (stored !== null) return stored;
   const found = await findVersions(context);
   if (found === null) return null;
-  const record = { ...recordOf(step, place.directory, found.with), end: found.end };
+  const record = { ...recordOf(step, storage.directory, found.with), end: found.end };
   return persist(() =>
-    storeFirstStep(place.directory, layout.sharedVersions(place.epoch, selection), record),
+    storeFirstStep(storage.directory, layout.sharedVersions(storage.epoch, selection), record),
   );
 };

@@ -4,7 +4,7 @@ import { idOf, signalGroupOf } from '../../../runner/explore/rules/bug-table.ts'
 import {
   folderOf,
   NO_TOTALS,
-  reportPlaceOf,
+  reportKeyOf,
   type KeptInput,
 } from '../../../base/records/exploration/entry.ts';
 import type { JobReader } from '../open.ts';
@@ -46,7 +46,7 @@ export class FoundInputs {
     if (finding?.signature === undefined) return null;
     const { kind, signal = null, signature } = finding;
     const path = `${folderOf(input)}/${item}`;
-    const report = reportPlaceOf(input);
+    const report = reportKeyOf(input);
     const latest = {
       reportPath: report && `${report.folder}/${report.name}`,
       isOfSanitizerBuild: finding.isOfSanitizerBuild === true,

@@ -19,7 +19,7 @@ import type { StoredListing } from '../../../base/records/generated/stored-listi
 import type { ItemState } from '../../../base/records/items/item.ts';
 import type { Transaction } from '../../../base/records/record-kinds.ts';
 import { readCorrectedValues, type CorrectedValues } from '../corrected-values.ts';
-import type { ResultsPlace } from '../locate.ts';
+import type { ResultsDirs } from '../locate.ts';
 import type { JobReader } from '../open.ts';
 import type { ItemResult, ResultsOptions } from './item-result.ts';
 import { Listing, ListingBuilder } from './listing.ts';
@@ -36,7 +36,7 @@ type Choice = (items: ItemTable) => Iterable<readonly [string, ItemState]>;
  * The options of `readResults`, for a job that `placeOfResults` has found. A listing has at least the
  * rows that they ask for.
  */
-export interface ListOptions extends ResultsPlace, Omit<ResultsOptions, keyof ResultsPlace> {
+export interface ListOptions extends ResultsDirs, Omit<ResultsOptions, keyof ResultsDirs> {
   /** The caller needs no done items. */
   readonly failedOnly?: boolean;
   /** Lists a retained result in place of its waiting or failed item. Default: `listsRetained`. */

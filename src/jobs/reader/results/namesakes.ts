@@ -4,7 +4,7 @@
  */
 import { keyOfName, type Publications } from '../../../runner/ledger/selection/published-names.ts';
 import { supersededAmong, type FileVersion } from './superseded.ts';
-import { placeOf, valuesOf } from '../../../base/records/items/values.ts';
+import { numberIn, valuesOf } from '../../../base/records/items/values.ts';
 import type { Sources } from '../../../base/records/record-kinds.ts';
 import type { ItemResult } from './item-result.ts';
 import type { Entry } from './sorted-rows.ts';
@@ -60,7 +60,7 @@ const namesakeOf = ({ row, selection, watchedNs }: Entry): Namesake => ({
   status: row.status,
   selection: selection ?? 0,
   startedAt: row.startedAt,
-  isVersion: selection !== null && placeOf(row.parameters) !== Infinity,
+  isVersion: selection !== null && numberIn(row.parameters) !== Infinity,
   watchedNs: BigInt(watchedNs ?? 0),
 });
 

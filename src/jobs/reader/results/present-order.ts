@@ -1,5 +1,5 @@
 /** Sorts rows by the positions that their inputs had in the last run (host/inputs/stored-order.ts). */
-import { PLACE } from '../../../base/records/items/values.ts';
+import { ITEM_NUMBER } from '../../../base/records/items/values.ts';
 import type { ItemResult } from './item-result.ts';
 import { mergeRuns, RowSorter } from './sorted-rows.ts';
 
@@ -18,7 +18,7 @@ export function* inPresentOrder(
   for (const row of rows) {
     const position = positionOf(row);
     if (position === undefined) continue;
-    const parameters = [{ name: PLACE, value: `${position}` }];
+    const parameters = [{ name: ITEM_NUMBER, value: `${position}` }];
     sorter.add({ row: { ...row, parameters }, rank: 0, selection: null, watchedNs: null });
   }
   const sorted = mergeRuns(sorter.runs());

@@ -12,7 +12,7 @@ import { openForReading } from '../../../host/fs/open.ts';
 import { attemptIn } from '../../../base/records/result.ts';
 import { readAllResults, latestOf } from '../../store/published.ts';
 import { LastLines } from '../logs/last-lines.ts';
-import { coordinationOf, hasResults, type ResultsPlace } from '../locate.ts';
+import { coordinationOf, hasResults, type ResultsDirs } from '../locate.ts';
 import { findJob, requireJob, type JobReader } from '../open.ts';
 import { listingOfJob, type ListOptions } from './job-listing.ts';
 import { Listing, ListingBuilder } from './listing.ts';
@@ -70,7 +70,7 @@ const readOutput = (options: ListOptions): Listing => {
 };
 
 /** Null if only the results are left: the records were removed or purged, or the job was retired. */
-export const jobOfResults = async ({ output, dir }: ResultsPlace): Promise<JobReader | null> => {
+export const jobOfResults = async ({ output, dir }: ResultsDirs): Promise<JobReader | null> => {
   if (dir === null || ((await findPurge(dir)) !== null && hasResults(output))) return null;
   const job = await findJob(dir);
   return job === null && hasResults(output) ? null : requireJob(job, dir, 'results');

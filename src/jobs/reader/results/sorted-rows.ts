@@ -5,7 +5,7 @@
  * merges the runs of the wanted statuses, and decodes one block of each at a time.
  */
 import { constants, deflateRawSync, inflateRawSync } from 'node:zlib';
-import { placeOf } from '../../../base/records/items/values.ts';
+import { numberIn } from '../../../base/records/items/values.ts';
 import { compareNames } from '../../../base/strings/name-order.ts';
 import type { ItemResult } from './item-result.ts';
 import { resultOf } from './rows.ts';
@@ -60,7 +60,7 @@ interface Keyed<T> {
 }
 
 const keyed = <T>({ row, rank }: Entry, value: T): Keyed<T> => ({
-  place: placeOf(row.parameters),
+  place: numberIn(row.parameters),
   name: row.name ?? '',
   rank,
   value,

@@ -3,7 +3,7 @@ import { shellLine } from '../../../base/template/expansion.ts';
 import type { Loss } from '../../../base/ports/store.ts';
 import { workingDirectory } from '../../../host/process/raw-bytes.ts';
 import { printable } from '../../../base/strings/words.ts';
-import { placeOfJob } from '../locate.ts';
+import { locateJob } from '../locate.ts';
 import type { JobReader } from '../open.ts';
 import { readStoredLine } from '../stored-line.ts';
 import { hasCalls } from './python-files.ts';
@@ -25,7 +25,7 @@ const lineOf = ({ directory, view }: JobReader, rerun: string): string | null =>
 export const remakeAdvice = (job: JobReader | null, name: string, state: Loss['state']): string => {
   if (job === null) return `run all of ${name} anew`;
   const rerun = state === 'freed' ? 'all' : 'changed';
-  const { output } = placeOfJob(job.directory.root);
+  const { output } = locateJob(job.directory.root);
   if (output !== null && hasCalls(output))
     return `run the Python script of ${name} with rerun="${rerun}"`;
   const line = lineOf(job, rerun);

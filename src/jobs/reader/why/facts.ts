@@ -25,7 +25,7 @@ import type {
 } from '../rules/why.ts';
 import type { LeaseSurvey } from '../../../runner/ledger/leases.ts';
 import { findJobOver, portsOf, type JobReader } from '../open.ts';
-import type { JobPlace } from '../locate.ts';
+import type { JobDirs } from '../locate.ts';
 import { commandsOf, notesOf, type RecentCommands } from './logs.ts';
 import { arrivedMasters, isGoneHere, masterFacts, watchMembers } from './masters.ts';
 import { recentDelays } from '../../../coordinator/proof/delays.ts';
@@ -62,7 +62,7 @@ const measureReadMs = (directory: RealDirectory): number => {
   return medianOf(times) ?? 0;
 };
 
-const spacesOf = ({ dir, output }: JobPlace): FreeSpace[] =>
+const spacesOf = ({ dir, output }: JobDirs): FreeSpace[] =>
   [dir, output].flatMap((path) => {
     if (path === null) return [];
     const { bytesFree, inodesFree } = spaceOf(path);
@@ -207,14 +207,14 @@ const jobFacts = async (job: JobReader, onStep: OnStep): Promise<JobDiagnosis> =
 
 /** `onJob` gets the job's reader, which has read the ledger by the time that this resolves. */
 export const gatherFacts = async (
-  place: JobPlace,
+  dirs: JobDirs,
   onStep: OnStep,
   onJob?: (job: JobReader) => void,
 ): Promise<Diagnosis> => {
-  onStep(`reading ${place.dir}`);
-  const directory = openCoordinationForReading(place.dir);
+  onStep(`reading ${dirs.dir}`);
+  const directory = openCoordinationForReading(dirs.dir);
   const readMs = measureReadMs(directory);
-  const spaces = spacesOf(place);
+  const spaces = spacesOf(dirs);
   const reader = await findJobOver({ ...portsOf(directory), isMissing: isGoneHere }, { onStep });
   if (reader !== null) onJob?.(reader);
   const view = reader?.view ?? null;
@@ -223,7 +223,7 @@ export const gatherFacts = async (
     reader === null ? null : jobFacts(reader, onStep),
   ]);
   return {
-    dir: place.dir,
+    dir: dirs.dir,
     run: view?.run ?? null,
     epoch: view?.epoch ?? null,
     facts: { readMs, spaces, arrived, job },

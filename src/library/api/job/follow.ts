@@ -16,7 +16,7 @@ import { inlineBytesOf, stagedOf, type Result } from '../../../base/records/resu
 import { awaitEnd } from '../status/wait.ts';
 import type { EndedResult, FollowOptions } from './types.ts';
 
-type Place = Readonly<Record<'dir' | 'output', string>>;
+type Dirs = Readonly<Record<'dir' | 'output', string>>;
 
 const POLL_MS = 250;
 const QUEUED_POLL_MS = 2_000;
@@ -124,7 +124,7 @@ async function* lateResults(
 }
 
 /** Yields the results until `over` aborts, and those of one more poll. */
-const resultsReader = ({ dir, output }: Place, { fields = false, signal }: FollowOptions) => {
+const resultsReader = ({ dir, output }: Dirs, { fields = false, signal }: FollowOptions) => {
   const directory = openCoordinationForReading(dir);
   const ports = portsOf(directory);
   const { clock } = ports;
@@ -154,18 +154,18 @@ const resultsReader = ({ dir, output }: Place, { fields = false, signal }: Follo
 
 /** `requests` counts the program's requests. One that it makes within the loop may revive the job. */
 export async function* followResults(
-  place: Place,
+  dirs: Dirs,
   options: FollowOptions,
   requests: () => number,
 ): AsyncGenerator<EndedResult, void, void> {
   const { signal, wait = true } = options;
-  const resultsUntil = resultsReader(place, options);
+  const resultsUntil = resultsReader(dirs, options);
   for (;;) {
     signal?.throwIfAborted();
     const before = requests();
     const over = new AbortController();
     const end = (): void => over.abort();
-    const verdict = wait ? awaitEnd(place.dir, { signal: over.signal }) : Promise.resolve(null);
+    const verdict = wait ? awaitEnd(dirs.dir, { signal: over.signal }) : Promise.resolve(null);
     const settled = verdict.then(end, end);
     signal?.addEventListener('abort', end);
     try {

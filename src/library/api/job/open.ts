@@ -3,7 +3,7 @@ import { statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { readClusterKey } from '../../../host/fs/cluster-key.ts';
 import { RealClock } from '../../../host/process/clock.ts';
-import { placeOfJob, type JobPlace } from '../../../jobs/reader/locate.ts';
+import { locateJob, type JobDirs } from '../../../jobs/reader/locate.ts';
 import { contentDigest } from '../../../base/records/content.ts';
 import { FlockstepError, refuseUsage } from '../../../base/errors/errors.ts';
 import type { Steering } from '../../../base/records/generated/steering.ts';
@@ -43,7 +43,7 @@ const waitingFor =
   };
 
 /** Root would leave files that the owner cannot use, and a library must not change the user. */
-const checkOwner = ({ dir }: JobPlace): void => {
+const checkOwner = ({ dir }: JobDirs): void => {
   if (process.geteuid?.() !== 0) return;
   const uid = statSync(join(dir, layout.marker), { throwIfNoEntry: false })?.uid ?? 0;
   if (uid !== 0)
@@ -54,7 +54,7 @@ const checkOwner = ({ dir }: JobPlace): void => {
 };
 
 /** Null if no inputs are named. */
-const hostOf = (inputs: JobInputs, place: { dir: string; output: string }): HostOptions | null => {
+const hostOf = (inputs: JobInputs, dirs: { dir: string; output: string }): HostOptions | null => {
   checkOptionNames(inputs, INPUT_OPTIONS);
   const { paths, values, list } = sourcesOf(inputs);
   const { include = [], exclude = [], retryFailed = false } = inputs;
@@ -65,7 +65,7 @@ const hostOf = (inputs: JobInputs, place: { dir: string; output: string }): Host
       : refuseUsage('add which inputs? Give input, eachLine, table, values, rows or retryFailed');
   const input = first === undefined ? null : paths.length > 1 ? paths : resolve(first);
   const copies = new Map([['-', { sha256: contentDigest(list), read: () => list }]]);
-  return { ...place, input, include, exclude, values, copies };
+  return { ...dirs, input, include, exclude, values, copies };
 };
 
 /**
@@ -84,10 +84,10 @@ export const openJob = async (directory: string, options: OpenJobOptions = {}): 
   if (typeof directory !== 'string') refuseUsage('openJob takes the path of an output directory');
   checkOptionNames(options, OPEN_OPTIONS);
   const { clusterKey, answerTimeoutMs = ANSWER_TIMEOUT_MS, onMessage: say = () => {} } = options;
-  const place = placeOfJob(directory, { dir: options.dir, warn: say });
-  const { dir } = place;
+  const dirs = locateJob(directory, { dir: options.dir, warn: say });
+  const { dir } = dirs;
   const output =
-    place.output ?? refuseUsage(`${dir} does not name its output directory: open that instead`);
+    dirs.output ?? refuseUsage(`${dir} does not name its output directory: open that instead`);
   const key = clusterKey === undefined ? null : readClusterKey(resolve(clusterKey));
   let requests = 0;
   const steer = async (
@@ -95,10 +95,10 @@ export const openJob = async (directory: string, options: OpenJobOptions = {}): 
     { signal }: Abortable = {},
   ): Promise<Steering> => {
     signal?.throwIfAborted();
-    checkOwner(place);
+    checkOwner(dirs);
     const withinAnswerTimeout = waitingFor(answerTimeoutMs, signal);
     const { record, lines } = await request(
-      await openSteerable(place, { key, withinAnswerTimeout, say }),
+      await openSteerable(dirs, { key, withinAnswerTimeout, say }),
     );
     requests += 1;
     for (const line of lines) say(line);
@@ -107,7 +107,7 @@ export const openJob = async (directory: string, options: OpenJobOptions = {}): 
   return {
     output,
     dir,
-    status: () => readStatus(place),
+    status: () => readStatus(dirs),
     follow: (given = {}) => followResults({ dir, output }, given, () => requests),
     wait: async (given = {}) => {
       const { exitCode, error, status } = await awaitEnd(dir, given);

@@ -5,7 +5,7 @@ import { lastSubmissionNumber } from '../../../jobs/batch/submission.ts';
 import type { RealDirectory } from '../../../host/fs/directory.ts';
 import { openCoordinationForReading } from '../../../host/fs/open.ts';
 import { FuzzerReader } from '../../../jobs/reader/exploration/fuzzers.ts';
-import type { JobPlace } from '../../../jobs/reader/locate.ts';
+import type { JobDirs } from '../../../jobs/reader/locate.ts';
 import { findJob, requireJob, type JobReader } from '../../../jobs/reader/open.ts';
 import { readState } from '../../../jobs/reader/state.ts';
 import { mayBeStep } from '../../../jobs/reader/step-record.ts';
@@ -42,7 +42,7 @@ const outdatedIn = async (
   return readOutdatedTexts(job, output);
 };
 
-export const readStatus = async ({ dir, output }: JobPlace): Promise<Status> => {
+export const readStatus = async ({ dir, output }: JobDirs): Promise<Status> => {
   const directory = openCoordinationForReading(dir);
   const job = await openUnlessQueued(directory);
   const isPaused = job === null && (await isPausedInQueue(directory));

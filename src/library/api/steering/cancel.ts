@@ -89,10 +89,10 @@ const store = async (
 ): Promise<
   Pick<Outcome, 'record' | 'confirmation'> & { found: ItemResult[]; isQueued: boolean }
 > => {
-  const { job, ports, place, directory } = steerable;
+  const { job, ports, dirs, directory } = steerable;
   const options = {
-    output: place.output ?? place.dir,
-    dir: place.dir,
+    output: dirs.output ?? dirs.dir,
+    dir: dirs.dir,
     lastLines: false,
     unfinished: true,
   };

@@ -20,7 +20,7 @@ import {
   type Confirmation,
 } from '../../../runner/steering/confirm.ts';
 import type { StoredLogs } from '../../../runner/steering/target.ts';
-import type { JobPlace } from '../../../jobs/reader/locate.ts';
+import type { JobDirs } from '../../../jobs/reader/locate.ts';
 import { findJob, portsOf, type JobPorts, type JobReader } from '../../../jobs/reader/open.ts';
 
 export const NO_MASTER = 'no master is alive';
@@ -39,7 +39,7 @@ export interface Requester {
 
 /** The directory of a job that this user may steer. */
 export interface Steerable extends Requester {
-  readonly place: JobPlace;
+  readonly dirs: JobDirs;
   readonly directory: RealDirectory;
   readonly ports: JobPorts;
   /** Null if no masters have met yet. */
@@ -47,17 +47,17 @@ export interface Steerable extends Requester {
 }
 
 /** Throws if this user may not write to the job, or lacks its key. */
-export const openSteerable = async (place: JobPlace, requester: Requester): Promise<Steerable> => {
+export const openSteerable = async (dirs: JobDirs, requester: Requester): Promise<Steerable> => {
   // Opening for writing alone would turn any empty directory into a coordination directory.
-  openCoordinationForReading(place.dir);
-  const directory = await openCoordinationDirectory(place.dir);
+  openCoordinationForReading(dirs.dir);
+  const directory = await openCoordinationDirectory(dirs.dir);
   const job = await findJob(directory);
   const key = job === null ? requester.key : keyFor(directory, job.view, requester.key);
-  return { ...requester, place, directory, ports: job?.ports ?? portsOf(directory), job, key };
+  return { ...requester, dirs, directory, ports: job?.ports ?? portsOf(directory), job, key };
 };
 
-export const tooEarly = ({ place, directory }: Steerable): FlockstepError => {
-  const where = place.output ?? place.dir;
+export const tooEarly = ({ dirs, directory }: Steerable): FlockstepError => {
+  const where = dirs.output ?? dirs.dir;
   const hasEnded = closedSubmissions(directory).includes(lastSubmissionNumber(directory));
   const text = hasEnded
     ? `the submission in ${where} has ended before any node began, so the request had no effect: submit it again first`
@@ -77,11 +77,11 @@ export const checkRelease = async ({ job, withinAnswerTimeout }: Steerable): Pro
 
 /** Waits for the effect of a stored request. Never rejects. */
 export const confirm = (
-  { ports, place, key, withinAnswerTimeout }: Steerable,
+  { ports, dirs, key, withinAnswerTimeout }: Steerable,
   record: StoredRequest,
   stored?: StoredLogs,
 ): Promise<Confirmation> => {
-  const { dir, output } = place;
+  const { dir, output } = dirs;
   const about = { epoch: record.state.epoch, directory: dir, output: output ?? dir, input: [] };
   let corpus: RealCorpus | undefined;
   const supersede = (item: string, token: number): Promise<void> =>

@@ -96,5 +96,5 @@ class Calls:
             "argv": saved.argv,
             "isVariant": saved.is_variant,
             "function": saved.record,
-            "arguments": plain or store.pack(dump_with_scope((args, kwargs), store, saved.places)),
+            "arguments": plain or store.pack(dump_with_scope((args, kwargs), store, saved.paths)),
         }

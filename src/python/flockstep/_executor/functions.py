@@ -12,7 +12,7 @@ from typing import Any, NamedTuple
 from .._flockstep_error import FlockstepError
 from .._inference.command_line import options_digest
 from .._inference.fingerprint import Fingerprint, combine
-from .._inference.module_variables import Place
+from .._inference.module_variables import KeyPath
 from .._inference.notices import Notices
 from .._inference.script_state import ScriptState, StateReader
 from .._inference.sources import source_digests
@@ -28,7 +28,7 @@ class Saved(NamedTuple):
     version: bytes
     record: str
     argv: str
-    places: dict[int, Place]
+    paths: dict[int, KeyPath]
     # An earlier executor of this script has submitted the same code with other values.
     is_variant: bool
 
@@ -82,13 +82,13 @@ class Functions:
         }
         if not is_initializer and not isinstance(function, DEFINITIONS):
             # A call may change a partial's arguments or a method's object, so each gets a copy.
-            function = dump_with_scope(function, self.store, state.places)
+            function = dump_with_scope(function, self.store, state.paths)
         record = self._store_record(function, used, state, ingredients)
 
         key = (self.store.folder, frozenset(program.items()), frozenset(used.names))
         SUBMITTED[key].add(version)
         is_variant = version not in self._earlier.get(key, [version])
-        return Saved(version, record, options_digest(), state.places, is_variant)
+        return Saved(version, record, options_digest(), state.paths, is_variant)
 
     def _store_record(
         self, function: Any, used: Fingerprint, state: ScriptState, ingredients: dict[str, object]
@@ -109,7 +109,7 @@ class Functions:
             "names": sorted(state.names),
             "calls_per_worker": self._calls_per_worker,
             "ingredients": {key: name_of(ascii(it).encode()) for key, it in ingredients.items()},
-            "pickle": dump_function((function, definitions, *changes), self.store, state.places),
+            "pickle": dump_function((function, definitions, *changes), self.store, state.paths),
         }
         # A record is known by its content, because different functions can share a fingerprint.
         return self.store.share(pickle.dumps(record, 4))

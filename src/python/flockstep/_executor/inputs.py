@@ -14,7 +14,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from .._inference.fingerprint import names_in
-from .._inference.module_variables import Place, value_at
+from .._inference.module_variables import KeyPath, value_at
 from .._inference.notices import print_notice
 from .._inference.value_parts import PartFingerprint
 from .._pickler import PROTOCOL, MainVariables, Pickler, dumps
@@ -55,11 +55,11 @@ class InputPickler(Pickler):
         file: io.BytesIO,
         scope: MainVariables | dict[str, Any],
         store: Store,
-        places: Mapping[int, Place],
+        paths: Mapping[int, KeyPath],
     ) -> None:
         super().__init__(file, scope)
         self._store = store
-        self._places = places
+        self._paths = paths
         # Holds each value too, because the id of a freed object is used again.
         self._references: dict[int, tuple[object, object]] = {}
 
@@ -81,8 +81,8 @@ class InputPickler(Pickler):
         return reduced
 
     def _refer_to_global(self, name: str, value: object) -> object:
-        if id(value) in self._places:
-            return "variable", self._places[id(value)]
+        if id(value) in self._paths:
+            return "variable", self._paths[id(value)]
         module = exporter_of(name, value)
         if module is None or is_own_module(module):
             return None
@@ -94,8 +94,8 @@ class InputPickler(Pickler):
         if id(value) in self._references:
             return self._references[id(value)][0]
         # An argument is a copy, unless it is a marker that has nothing but its identity.
-        if id(value) in self._places and (self.copies_main or type(value) is object):
-            return "variable", self._places[id(value)]
+        if id(value) in self._paths and (self.copies_main or type(value) is object):
+            return "variable", self._paths[id(value)]
         if type(value) is pickle.PickleBuffer and value.raw().nbytes >= SHARED_BYTES_MIN:
             return "buffer", ARRAY_PREFIX + self._store.share(value.raw()), value.raw().readonly
         if is_large_and_flat(value):
@@ -106,8 +106,8 @@ class InputPickler(Pickler):
 
 
 @functools.cache
-def first_digest_at(place: Place) -> bytes | None:
-    return PartFingerprint(value_at(place)).digest
+def first_digest_at(path: KeyPath) -> bytes | None:
+    return PartFingerprint(value_at(path)).digest
 
 
 class InputUnpickler(pickle.Unpickler):
@@ -131,18 +131,18 @@ class InputUnpickler(pickle.Unpickler):
         return self._loaded[reference]
 
 
-def dump_function(value: object, store: Store, places: Mapping[int, Place]) -> bytes:
-    """Copies the definitions of the script. `places` has the objects of modules, by their ids."""
+def dump_function(value: object, store: Store, paths: Mapping[int, KeyPath]) -> bytes:
+    """Copies the definitions of the script. `paths` has the objects of modules, by their ids."""
     file = io.BytesIO()
-    InputPickler(file, MainVariables(), store, places).dump(value)
+    InputPickler(file, MainVariables(), store, paths).dump(value)
     return file.getvalue()
 
 
-def dump_with_scope(value: object, store: Store, places: Mapping[int, Place]) -> bytes:
+def dump_with_scope(value: object, store: Store, paths: Mapping[int, KeyPath]) -> bytes:
     """Also gives the globals of the value's lambdas, to which a worker adds the initializer's."""
     file = io.BytesIO()
     scope: dict[str, Any] = {}
-    InputPickler(file, scope, store, places).dump((value, scope))
+    InputPickler(file, scope, store, paths).dump((value, scope))
     return file.getvalue()
 
 

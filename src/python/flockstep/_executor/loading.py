@@ -18,7 +18,7 @@ from typing import Any, ClassVar, Optional
 from .._inference.command_line import WatchedArgv
 from .._inference.file_watch import FileWatch, bound_arguments
 from .._inference.fingerprint import Fingerprint
-from .._inference.module_variables import UNSET, Place, exchange, value_at
+from .._inference.module_variables import UNSET, KeyPath, exchange, value_at
 from .._inference.script_logging import Description, apply_logging
 from .._inference.settings import apply_settings
 from .._inference.sources import find, source_digests
@@ -56,7 +56,7 @@ class Loaded:
         for module in record.get("modules", ()):
             importlib.import_module(module)
         self.function, definitions, *changes = load_input(record["pickle"], store)
-        self._assigned: dict[Place, object] = changes[0] if changes else {}
+        self._assigned: dict[KeyPath, object] = changes[0] if changes else {}
         self._settings: dict[str, object] = changes[1] if changes else {}
         specs = filter(None, map(find, record["sources"]))
         self.reach = Reach(
@@ -90,8 +90,8 @@ class Loaded:
         Loaded.active_record = self.reach.record
         for variable in self._suspended:
             self.assign(*variable)
-        for place, value in self._assigned.items():
-            owner, key = value_at(place[:-1]), place[-1]
+        for path, value in self._assigned.items():
+            owner, key = value_at(path[:-1]), path[-1]
             self._undo.callback(exchange, owner, key, exchange(owner, key, value))
         for name, text in self._environment.items():
             value = UNSET if text is None else text

@@ -25,7 +25,7 @@ from .._runtime_command import WORKER
 from .._user_code import is_library
 from .command_line import WatchedArgv
 from .fingerprint import mentioned_in
-from .module_variables import ModuleVariables, Place, State
+from .module_variables import ModuleVariables, KeyPath, State
 from .notices import Notices
 from .sources import drop_stale_bytecode
 from .value_parts import is_at_home
@@ -34,22 +34,22 @@ FRESH_IMPORT = "--fresh-import"
 
 
 class Imported(NamedTuple):
-    states: dict[Place, State]
+    states: dict[KeyPath, State]
     reads_argv: bool
     environment_names: set[str]
     ended_at: float
 
 
 class Comparison(NamedTuple):
-    assigned: list[Place]
-    # The places whose value is new at each import.
-    varying: list[Place]
+    assigned: list[KeyPath]
+    # The paths whose value is new at each import.
+    varying: list[KeyPath]
     reads_argv: bool = False
     # The environment variables that the modules read while they are imported.
     environment_names: Collection[str] = ()
 
 
-def import_order(variables: tuple[Place, ...]) -> list[str]:
+def import_order(variables: tuple[KeyPath, ...]) -> list[str]:
     """Importers come first, so that a cycle of imports is entered where the script entered it."""
     modules = {module for module, _ in variables}
     return [module for module in reversed(list(sys.modules)) if module in modules]
@@ -116,23 +116,23 @@ def running_script() -> Iterator[types.CodeType]:
         frame = frame.f_back
 
 
-def is_assigned_by_name(place: Place) -> bool:
+def is_assigned_by_name(path: KeyPath) -> bool:
     """Whether the script's running code assigns the name, or names a function that does."""
     names: set[str] = set()
     for code in running_script():
         names |= stored_by(code, "STORE_ATTR")
-        for value in map(vars(sys.modules[place[0]]).get, code.co_names):
+        for value in map(vars(sys.modules[path[0]]).get, code.co_names):
             if isinstance(value, types.FunctionType) and value.__code__.co_argcount > 0:
                 names |= stored_by(value.__code__, "STORE_GLOBAL")
-    return place[-1] in names
+    return path[-1] in names
 
 
-def is_within(place: Place, others: list[Place]) -> bool:
-    return any(place[:len(other)] == other for other in others)
+def is_within(path: KeyPath, others: list[KeyPath]) -> bool:
+    return any(path[:len(other)] == other for other in others)
 
 
 def differs(value: Any, now: State, imported: State | None) -> bool:
-    """Added keys are places of their own. A dictionary has an order, and attributes have none."""
+    """Added keys are paths of their own. A dictionary has an order, and attributes have none."""
     if imported is None or (now.digest, now.original) != (imported.digest, imported.original):
         return True
     if type(value) is dict:
@@ -148,8 +148,8 @@ class Assignments:
         self._imports: dict[object, list[Imported | None]] = {}
 
     def compare(self, now: ModuleVariables, sources: dict[str, str]) -> Comparison:
-        places = [place for place, value in now.values.items() if not is_at_home(place, value)]
-        if not places:
+        paths = [path for path, value in now.values.items() if not is_at_home(path, value)]
+        if not paths:
             return Comparison([], [])
         key = (now.variables, frozenset(sources.items()), *sys.argv)
         if key not in self._imports:
@@ -157,31 +157,31 @@ class Assignments:
         imports = self._imports[key]
         if (first := imports[0]) is None:
             return Comparison([], [])
-        assigned: list[Place] = []
-        varying: list[Place] = []
-        for place in places:
-            state = now.states[place]
-            if is_within(place, assigned + varying):
+        assigned: list[KeyPath] = []
+        varying: list[KeyPath] = []
+        for path in paths:
+            state = now.states[path]
+            if is_within(path, assigned + varying):
                 continue
             if state.original is not None and is_within(state.original, assigned):
-                assigned.append(place)
-            elif state.digest is None and is_assigned_by_name(place):
-                assigned.append(place)
-            elif differs(now.values[place], state, first.states.get(place)):
-                is_new = not is_assigned_by_name(place) and self._varies(now, place, first, imports)
-                (varying if is_new else assigned).append(place)
+                assigned.append(path)
+            elif state.digest is None and is_assigned_by_name(path):
+                assigned.append(path)
+            elif differs(now.values[path], state, first.states.get(path)):
+                is_new = not is_assigned_by_name(path) and self._varies(now, path, first, imports)
+                (varying if is_new else assigned).append(path)
         return Comparison(assigned, varying, first.reads_argv, first.environment_names)
 
     def _varies(
-        self, now: ModuleVariables, place: Place, first: Imported, imports: list[Imported | None]
+        self, now: ModuleVariables, path: KeyPath, first: Imported, imports: list[Imported | None]
     ) -> bool:
         if len(imports) == 1:
             # A time in whole seconds, as in the name of a log file, must differ too.
             time.sleep(max(0.0, first.ended_at + 1 - time.monotonic()))
             imports.append(self._import(now.variables))
-        return (imports[1] or first).states.get(place) != first.states.get(place)
+        return (imports[1] or first).states.get(path) != first.states.get(path)
 
-    def _import(self, variables: tuple[Place, ...]) -> Imported | None:
+    def _import(self, variables: tuple[KeyPath, ...]) -> Imported | None:
         modules = import_order(variables)
         with tempfile.TemporaryFile(buffering=0) as file, tempfile.TemporaryFile() as messages:
             pickle.dump((sys.path, sys.argv, modules, variables), file)

@@ -1,6 +1,6 @@
 """Finds the variables of the user's modules that a function can reach, and digests their parts.
 
-A *place* is a module's name, a variable's name, and the keys or attributes that lead to a part of
+A *path* is a module's name, a variable's name, and the keys or attributes that lead to a part of
 it. Small dictionaries and plain objects are split into parts, so that one part can be assigned in
 a worker while the others, such as a lock or the worker's own device, stay.
 """
@@ -17,7 +17,7 @@ from .._pickling import DEFINITIONS, has_identity
 from .._user_code import variables_of
 from .value_parts import INDIRECT, PARTS_MAX, PartFingerprint, parts_of
 
-Place = tuple[Any, ...]
+KeyPath = tuple[Any, ...]
 
 # The weight of a value is the number of its objects and kilobytes.
 LARGE_WEIGHT = 16_000
@@ -28,30 +28,30 @@ class State(NamedTuple):
     # None if the value cannot be pickled.
     digest: bytes | None
     keys: tuple[object, ...] = ()
-    # An earlier place of the same object.
-    original: Place | None = None
+    # An earlier path of the same object.
+    original: KeyPath | None = None
 
 
 class ModuleVariables:
-    def __init__(self, large: dict[Place, PartFingerprint]) -> None:
+    def __init__(self, large: dict[KeyPath, PartFingerprint]) -> None:
         """`large` keeps the digests of large values, which are not read again while it has them."""
         self._large = large
-        self.values: dict[Place, Any] = {}
-        self.states: dict[Place, State] = {}
-        self.places: dict[int, Place] = {}
+        self.values: dict[KeyPath, Any] = {}
+        self.states: dict[KeyPath, State] = {}
+        self.paths: dict[int, KeyPath] = {}
         self.definitions: list[Any] = []
         self.names: set[str] = set()
         self.modules: set[str] = set()
 
     @property
-    def variables(self) -> tuple[Place, ...]:
-        return tuple(place for place in self.values if len(place) == 2)
+    def variables(self) -> tuple[KeyPath, ...]:
+        return tuple(path for path in self.values if len(path) == 2)
 
-    def states_within(self, place: Place) -> list[State]:
-        state = self.states[place]
+    def states_within(self, path: KeyPath) -> list[State]:
+        state = self.states[path]
         if state.original is not None:
             return [state, self.states[state.original]]
-        return [state, *(it for key in state.keys for it in self.states_within((*place, key)))]
+        return [state, *(it for key in state.keys for it in self.states_within((*path, key)))]
 
     def reach(self, modules: Iterable[str], names: Iterable[str]) -> None:
         """Adds the variables with these names, and those that their code mentions."""
@@ -69,29 +69,29 @@ class ModuleVariables:
             ]
             if not found:
                 return
-            for place, value in found:
-                self.add(place, value)
+            for path, value in found:
+                self.add(path, value)
 
-    def add(self, variable: Place, whole: object) -> None:
-        waiting: list[tuple[Place, Any]] = [(variable, whole)]
-        for place, value in waiting:
-            self.values[place] = value
-            if has_identity(value) and self.places.setdefault(id(value), place) != place:
-                self.states[place] = State(b"alias", original=self.places[id(value)])
-            elif len(waiting) > PARTS_MAX or (parts := parts_of(place, value)) is None:
-                self.states[place] = State(self._digest(place, value))
+    def add(self, variable: KeyPath, whole: object) -> None:
+        waiting: list[tuple[KeyPath, Any]] = [(variable, whole)]
+        for path, value in waiting:
+            self.values[path] = value
+            if has_identity(value) and self.paths.setdefault(id(value), path) != path:
+                self.states[path] = State(b"alias", original=self.paths[id(value)])
+            elif len(waiting) > PARTS_MAX or (parts := parts_of(path, value)) is None:
+                self.states[path] = State(self._digest(path, value))
             else:
                 head = value if isinstance(value, DEFINITIONS) else type(value)
-                digest = self._digest(place, (head, getattr(head, "__bases__", None)))
-                self.states[place] = State(digest, tuple(parts))
-                waiting.extend(((*place, key), part) for key, part in parts.items())
+                digest = self._digest(path, (head, getattr(head, "__bases__", None)))
+                self.states[path] = State(digest, tuple(parts))
+                waiting.extend(((*path, key), part) for key, part in parts.items())
 
-    def _digest(self, place: Place, value: object) -> bytes | None:
-        part = self._large.get(place)
+    def _digest(self, path: KeyPath, value: object) -> bytes | None:
+        part = self._large.get(path)
         if part is None or part.value is not value:
             part = PartFingerprint(value)
             if part.weight > LARGE_WEIGHT:
-                self._large[place] = part
+                self._large[path] = part
         else:
             part.is_reused = True
         self.definitions += part.definitions.values()
@@ -104,13 +104,13 @@ def is_submodule(module: str, name: str, value: object) -> bool:
     return sys.modules.get(f"{module}.{name}", UNSET) is value
 
 
-def label_of(place: Place) -> str:
-    return ".".join(map(str, place))
+def label_of(path: KeyPath) -> str:
+    return ".".join(map(str, path))
 
 
-def value_at(place: Place) -> Any:
-    value: Any = importlib.import_module(place[0])
-    for key in place[1:]:
+def value_at(path: KeyPath) -> Any:
+    value: Any = importlib.import_module(path[0])
+    for key in path[1:]:
         value = value[key] if type(value) is dict else getattr(value, key)
     return value
 

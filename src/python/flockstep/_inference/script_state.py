@@ -14,7 +14,7 @@ from .._user_code import IMPORTING, is_own_module
 from .assignments import Assignments, Comparison, import_order, is_within, running_script
 from .command_line import options_digest
 from .fingerprint import ENVIRONMENT_NAMES, Fingerprint, combine
-from .module_variables import UNSET, ModuleVariables, Place, label_of
+from .module_variables import UNSET, ModuleVariables, KeyPath, label_of
 from .notices import Notices
 from .script_logging import Description, describe_logging
 from .settings import SETTINGS, changed_settings
@@ -29,7 +29,7 @@ class ScriptState:
     names: set[str] = dataclasses.field(default_factory=set)
     # A worker imports these before it assigns anything.
     modules: list[str] = dataclasses.field(default_factory=list)
-    assigned: dict[Place, Any] = dataclasses.field(default_factory=dict)
+    assigned: dict[KeyPath, Any] = dataclasses.field(default_factory=dict)
     # The functions and classes of the script that the assigned values use.
     definitions: list[Any] = dataclasses.field(default_factory=list)
     settings: dict[str, object] = dataclasses.field(default_factory=dict)
@@ -38,7 +38,7 @@ class ScriptState:
     # None stands for a variable that the script has removed.
     environment: dict[str, str | None] = dataclasses.field(default_factory=dict)
     # By id: the objects that a worker takes from its own modules.
-    places: dict[int, Place] = dataclasses.field(default_factory=dict)
+    paths: dict[int, KeyPath] = dataclasses.field(default_factory=dict)
     # Modules may cache what follows from these, so another value needs a new worker process.
     premises: dict[object, bytes] = dataclasses.field(default_factory=dict)
     # What enters the version, by its name in a notice.
@@ -50,9 +50,9 @@ def is_importable(module: str) -> bool:
     return is_own_module(module) and PathFinder.find_spec(module.partition(".")[0]) is not None
 
 
-def is_registry(place: Place, value: object) -> bool:
+def is_registry(path: KeyPath, value: object) -> bool:
     """A `singledispatch` function shows its registry, but uses the one in its closure."""
-    return place[2:] == ("registry",) and isinstance(value, types.MappingProxyType)
+    return path[2:] == ("registry",) and isinstance(value, types.MappingProxyType)
 
 
 def bytes_of_variable(value: str | None) -> bytes:
@@ -65,7 +65,7 @@ class StateReader:
         # A worker gets this before the initializer, whose own changes must then stay.
         self.initial = ScriptState()
         self._notices = notices
-        self._large: dict[Place, PartFingerprint] = {}
+        self._large: dict[KeyPath, PartFingerprint] = {}
         self._environment = dict(os.environ)
         self._given_environment = {
             os.fsdecode(name): os.fsdecode(value) for name, value in given_environment().items()
@@ -107,10 +107,10 @@ class StateReader:
 
     def check_large_values(self) -> None:
         """Says so if `submit` has relied on the digest of a value that has changed since."""
-        for place, part in list(self._large.items()):
+        for path, part in list(self._large.items()):
             if part.is_reused and PartFingerprint(part.value).digest != part.digest:
                 self._notices.say(
-                    f"the large value {label_of(place)} was changed in place, which later calls "
+                    f"the large value {label_of(path)} was changed in place, which later calls "
                     "of submit have not seen; assign a new object, or pass it as an argument"
                 )
         self._large.clear()
@@ -119,39 +119,39 @@ class StateReader:
         self, state: ScriptState, now: ModuleVariables, compared: Comparison
     ) -> None:
         state.premises.update(dict.fromkeys(now.variables, b""))
-        restored = [place for place in self.initial.assigned if place in now.values]
-        for place in dict.fromkeys(compared.assigned + restored):
-            label = f"the variable {label_of(place)}"
-            parts = now.states_within(place)
-            if any(part.digest is None for part in parts) or is_registry(place, now.values[place]):
-                if place[1] not in self.initial.names:
+        restored = [path for path in self.initial.assigned if path in now.values]
+        for path in dict.fromkeys(compared.assigned + restored):
+            label = f"the variable {label_of(path)}"
+            parts = now.states_within(path)
+            if any(part.digest is None for part in parts) or is_registry(path, now.values[path]):
+                if path[1] not in self.initial.names:
                     self._notices.say(
                         f"{label} cannot be pickled, so the workers lack what the script has "
                         "assigned to it; assign it in the initializer"
                     )
                 continue
             state.digests[label] = combine("parts", (ascii(tuple(it)).encode() for it in parts))
-            state.premises[place[:2]] += state.digests[label]
+            state.premises[path[:2]] += state.digests[label]
             if state.digests[label] != self.initial.digests.get(label):
-                state.assigned[place] = now.values[place]
-        varying = [place for place in compared.varying if not is_own_generator(now.values[place])]
-        for place in varying:
-            self._add_varying(state, place, now.values[place])
+                state.assigned[path] = now.values[path]
+        varying = [path for path in compared.varying if not is_own_generator(now.values[path])]
+        for path in varying:
+            self._add_varying(state, path, now.values[path])
         copied = [*state.assigned, *varying]
-        state.places = {key: it for key, it in now.places.items() if not is_within(it, copied)}
+        state.paths = {key: it for key, it in now.paths.items() if not is_within(it, copied)}
 
-    def _add_varying(self, state: ScriptState, place: Place, value: object) -> None:
+    def _add_varying(self, state: ScriptState, path: KeyPath, value: object) -> None:
         """No comparison shows whether the script has changed such a value."""
-        if place[1] in self.initial.names:
+        if path[1] in self.initial.names:
             return
-        if any(place[1] in code.co_names for code in running_script()):
-            state.assigned[place] = value
+        if any(path[1] in code.co_names for code in running_script()):
+            state.assigned[path] = value
             effect = "a change of it does not make stored results outdated"
-        elif place[-1] in state.names:
+        elif path[-1] in state.names:
             effect = "each worker has its own value, and not the script's"
         else:
             return
-        self._notices.say(f"{label_of(place)} differs at each import, so {effect}")
+        self._notices.say(f"{label_of(path)} differs at each import, so {effect}")
 
     def _add_settings(self, state: ScriptState) -> None:
         for name, value in changed_settings(self.initial.settings, self._notices.say).items():
@@ -185,9 +185,9 @@ class StateReader:
             return
         generators = {name for name in used.generators if name not in self.initial.names}
         generators.update(
-            label_of(place) for place in now.places.values()
-            if is_own_generator(now.values[place]) and place not in compared.varying
-            if place[-1] in now.names and place[-1] not in self.initial.names
+            label_of(path) for path in now.paths.values()
+            if is_own_generator(now.values[path]) and path not in compared.varying
+            if path[-1] in now.names and path[-1] not in self.initial.names
         )
         for name in sorted(generators):
             self._notices.say(

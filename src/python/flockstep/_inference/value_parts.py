@@ -21,7 +21,7 @@ INDIRECT = frozenset({"getattr", "vars", "globals", "eval", "exec", "__dict__", 
 
 
 class PartFingerprint(Fingerprint):
-    """Digests a module's functions without its globals, which have places of their own."""
+    """Digests a module's functions without its globals, which have paths of their own."""
 
     def __init__(self, value: object) -> None:
         super().__init__()
@@ -75,21 +75,21 @@ class PartFingerprint(Fingerprint):
         return super()._name(value)
 
 
-def is_at_home(place: tuple[Any, ...], value: Any) -> bool:
+def is_at_home(path: tuple[Any, ...], value: Any) -> bool:
     """Whether the value is a function or class where its module's source defines it."""
     if not isinstance(value, DEFINITIONS) or replaces_namesake(value):
         return False
-    return place == (value.__module__, *value.__qualname__.split("."))
+    return path == (value.__module__, *value.__qualname__.split("."))
 
 
-def parts_of(place: tuple[Any, ...], value: Any) -> Mapping[Any, object] | None:
+def parts_of(path: tuple[Any, ...], value: Any) -> Mapping[Any, object] | None:
     """None for a value that is compared and assigned as a whole."""
     kind = type(value)
     if kind is dict:
         is_small = len(value) <= KEYS_MAX and all(type(key) in (str, int) for key in value)
         return dict(value) if is_small else None
     if issubclass(kind, DEFINITIONS):
-        if kind is CachedFunction or kind is enum.EnumMeta or not is_at_home(place, value):
+        if kind is CachedFunction or kind is enum.EnumMeta or not is_at_home(path, value):
             return None
         parts = {
             name: part for name, part in vars(value).items()

@@ -43,12 +43,12 @@ export const countsOf = (states: readonly ShardState[]): LedgerCounts => {
 
 /** The lowest input position among the open items, or Infinity. */
 export const firstOpenIn = (states: readonly ShardState[]): number => {
-  let first = Math.min(...states.map(({ items }) => items.packed.firstPendingPlace()));
+  let first = Math.min(...states.map(({ items }) => items.packed.firstPendingPosition()));
   for (const { leased, committing, items } of states)
     for (const open of [leased, committing])
       for (const item of open) {
-        const place = positionOf(items.get(item) ?? {});
-        if (place < first) first = place;
+        const index = positionOf(items.get(item) ?? {});
+        if (index < first) first = index;
       }
   return first;
 };

@@ -7,7 +7,7 @@
  * The order is advice. A log may claim any pending item, and replay never consults the order.
  */
 import type { ItemState, Lease } from '../../../base/records/items/item.ts';
-import { placeOf } from '../../../base/records/items/values.ts';
+import { numberIn } from '../../../base/records/items/values.ts';
 
 export interface Priority {
   readonly rank: number;
@@ -21,7 +21,7 @@ const LAST = 2 ** 30 - 1;
 export const positionOf = ({
   position,
   parameters,
-}: Pick<Lease, 'position' | 'parameters'>): number => position ?? placeOf(parameters);
+}: Pick<Lease, 'position' | 'parameters'>): number => position ?? numberIn(parameters);
 
 type Ordered = Pick<
   ItemState,

@@ -18,7 +18,7 @@ import { isSnapshotItem, whySnapshotItem } from '../../../base/records/generated
 import { identityOf } from '../../../base/records/items/item-input.ts';
 import { nameDigest } from '../../../base/records/items/item-key.ts';
 import type { ItemState } from '../../../base/records/items/item.ts';
-import { placeOf } from '../../../base/records/items/values.ts';
+import { numberIn } from '../../../base/records/items/values.ts';
 import { merged } from '../../../base/errors/merged.ts';
 import { parseJson } from '../../../base/strings/json.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
@@ -34,15 +34,15 @@ const TEXT_BYTES_MAX = 2 ** 29 - 24;
 export const IDENTITY_AT = KEY_BYTES;
 const SELECTION_AT = IDENTITY_AT + 8;
 const TURN_AT = SELECTION_AT + 4;
-const PLACE_AT = TURN_AT + 4;
-const NAME_AT = PLACE_AT + 4;
+const NUMBER_AT = TURN_AT + 4;
+const NAME_AT = NUMBER_AT + 4;
 const LAST_PART_AT = NAME_AT + 2;
 const RANK_AT = LAST_PART_AT + 2;
 const FLAGS_AT = RANK_AT + 1;
 const LINE_AT = FLAGS_AT + 1;
 export const ROW_BYTES = LINE_AT + 1;
 
-const NO_PLACE = 0xffff_ffff;
+const NO_NUMBER = 0xffff_ffff;
 
 export const FLAG = {
   pending: 1,
@@ -168,13 +168,13 @@ export class Pack {
     const { rows, view } = this;
     const at = this.count * ROW_BYTES;
     const { rank, position } = priorityOf(state);
-    const place = placeOf(state.parameters);
+    const number = numberIn(state.parameters);
     const flags = flagsOf(state);
     rows.write(item, at, KEY_BYTES, 'hex');
     nameDigest(identityOf(state)).copy(rows, at + IDENTITY_AT, 0, SELECTION_AT - IDENTITY_AT);
     view.setUint32(at + SELECTION_AT, state.selection ?? 0);
     view.setUint32(at + TURN_AT, position);
-    view.setUint32(at + PLACE_AT, place < NO_PLACE ? place : NO_PLACE);
+    view.setUint32(at + NUMBER_AT, number < NO_NUMBER ? number : NO_NUMBER);
     view.setUint16(at + NAME_AT, hashOfName(state.name ?? ''));
     view.setUint16(at + LAST_PART_AT, lastPartHashOf(state));
     view.setUint8(at + RANK_AT, rank);
@@ -217,7 +217,7 @@ export class Pack {
   position(row: number): number | null {
     const turn = this.view.getUint32(row * ROW_BYTES + TURN_AT);
     if (isPosition(turn)) return turn;
-    return this.view.getUint32(row * ROW_BYTES + PLACE_AT) === NO_PLACE ? Infinity : null;
+    return this.view.getUint32(row * ROW_BYTES + NUMBER_AT) === NO_NUMBER ? Infinity : null;
   }
 
   nameHash(row: number): number {

@@ -151,7 +151,7 @@ export class PackedTable {
   }
 
   /** The lowest input position of the selection's pending items, or Infinity. */
-  firstPendingPlace(): number {
+  firstPendingPosition(): number {
     let first = Infinity;
     this.each(FLAG.pending, (pack, row, entry) => {
       if (pack.selection(row) >= this.selection)

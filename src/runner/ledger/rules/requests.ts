@@ -25,7 +25,7 @@ import { isMarkedWith } from './row-mark.ts';
 import {
   changedInput,
   isOutdated,
-  withPlaceOf,
+  withNumberOf,
   isSelected,
   isSetAside,
   operationFor,
@@ -382,7 +382,7 @@ const namingOf = (found: NewItem, draft: Draft, rule: RerunRule): Operation | nu
     return {
       kind,
       item,
-      ...inputOf(isRetry ? withPlaceOf(known, named) : named),
+      ...inputOf(isRetry ? withNumberOf(known, named) : named),
       token: known.grants,
       ...(known.phase === 'done' && retainsResult(item, named, rule) && { retains: true }),
     };

@@ -11,7 +11,7 @@
  */
 import { inputOf, withInput, type ItemInput } from '../../../base/records/items/item-input.ts';
 import type { ItemState, OperationOf, Parameters } from '../../../base/records/items/item.ts';
-import { PLACE, placeOf, valuesOf } from '../../../base/records/items/values.ts';
+import { ITEM_NUMBER, numberIn, valuesOf } from '../../../base/records/items/values.ts';
 import { positionOf } from './order.ts';
 import { editedFor, type Verdicts } from './verdict.ts';
 import { merged } from '../../../base/errors/merged.ts';
@@ -58,7 +58,7 @@ export interface RerunRule {
  */
 export const retainsResult = (key: string, found: ItemInput, rule: RerunRule): boolean =>
   rule.discardsResults !== true &&
-  (rule.numbers === undefined || rule.numbers.get(key) === placeOf(found.parameters));
+  (rule.numbers === undefined || rule.numbers.get(key) === numberIn(found.parameters));
 
 /** Whether the item runs again if it is finished. */
 export const isOutdated = (key: string, item: ItemState, rule: RerunRule): boolean => {
@@ -81,15 +81,15 @@ export const operationFor = (
 };
 
 /** A known item keeps its `{#}`, because commands name their output after it. */
-export const withPlaceOf = (known: ItemState, found: ItemInput): ItemInput => {
-  const place = known.parameters?.find(({ name }) => name === PLACE);
-  if (place === undefined || found.parameters === undefined) return found;
+export const withNumberOf = (known: ItemState, found: ItemInput): ItemInput => {
+  const number = known.parameters?.find(({ name }) => name === ITEM_NUMBER);
+  if (number === undefined || found.parameters === undefined) return found;
   const { position: _, ...others } = found;
   const position = positionOf(found);
   return {
     ...others,
-    parameters: [place, ...valuesOf(found.parameters)] as Parameters,
-    ...(position === Number(place.value) || position === Infinity ? {} : { position }),
+    parameters: [number, ...valuesOf(found.parameters)] as Parameters,
+    ...(position === Number(number.value) || position === Infinity ? {} : { position }),
   };
 };
 
@@ -99,7 +99,7 @@ export const withPlaceOf = (known: ItemState, found: ItemInput): ItemInput => {
  */
 export const changedInput = (known: ItemState, found: ItemInput): ItemInput | null => {
   if (hasResult(known)) return null;
-  const placed = withPlaceOf(known, found);
+  const placed = withNumberOf(known, found);
   const input = inputOf(known.rank === undefined ? placed : { rank: known.rank, ...placed });
   return JSON.stringify(input) === JSON.stringify(inputOf(known)) ? null : input;
 };

@@ -28,7 +28,7 @@ export const isSameReport = (a: WorkReport, b: WorkReport | null): boolean =>
  */
 export const shardOwner = (shard: number, size: number): number => shard % size;
 
-export interface Place {
+export interface ViewRank {
   readonly rank: number;
   readonly size: number;
   readonly view: number;
@@ -43,7 +43,7 @@ export const spreadOf = (number: number): number => (number * GOLDEN_RATIO) % 1;
  * The shard that a member prefers while it owns none. The view counts because masters that replace
  * others one at a time all join with the same rank.
  */
-export const sharedShard = ({ rank, view }: Place, shards: number): number =>
+export const sharedShard = ({ rank, view }: ViewRank, shards: number): number =>
   (rank + Math.floor(spreadOf(Math.max(0, view - 1)) * shards)) % shards;
 
 interface Sized {
@@ -65,12 +65,12 @@ export const areShardsQuiet = (
 export const hasReadOwnShards = (
   positions: readonly number[],
   knownPositions: readonly number[],
-  place: { readonly rank: number; readonly size: number },
+  viewRank: { readonly rank: number; readonly size: number },
 ): boolean =>
   positions.length === knownPositions.length &&
   knownPositions.every(
     (number, shard) =>
-      shardOwner(shard, place.size) !== place.rank || (positions[shard] ?? 0) >= number,
+      shardOwner(shard, viewRank.size) !== viewRank.rank || (positions[shard] ?? 0) >= number,
   );
 
 export const ownShardsReport = (states: readonly ShardState[]): OwnShardsReport => {
@@ -90,7 +90,7 @@ export const ownShardsReport = (states: readonly ShardState[]): OwnShardsReport 
 export const withUnreadPending = (
   report: WorkReport,
   knownPositions: readonly number[],
-  { rank, size }: Pick<Place, 'rank' | 'size'>,
+  { rank, size }: Pick<ViewRank, 'rank' | 'size'>,
 ): WorkReport => {
   const { home, positions } = report;
   if (home === undefined) return report;

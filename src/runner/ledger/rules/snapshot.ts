@@ -133,7 +133,7 @@ export function* encodeSnapshot(
   return Buffer.concat([header, ...chunks]);
 }
 
-type Place = Pick<ShardState, 'epoch' | 'shard' | 'shards'>;
+type ShardId = Pick<ShardState, 'epoch' | 'shard' | 'shards'>;
 
 export interface ParsedSnapshot extends ParsedLines {
   readonly header: Snapshot;
@@ -142,7 +142,7 @@ export interface ParsedSnapshot extends ParsedLines {
 /** Checks and parses a snapshot or a delta in steps. Returns the reason if it is invalid. */
 export function* parseSnapshot(
   bytes: Uint8Array,
-  { epoch, shard, shards }: Place,
+  { epoch, shard, shards }: ShardId,
   form: Form = TEXT,
 ): Generator<void, ParsedSnapshot | string> {
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
@@ -191,16 +191,16 @@ const refuse = (reason: string): Restored => ({ ok: false, reason });
 /** Restores a shard from a snapshot or an image, in steps. */
 export function* decodeSnapshot(
   bytes: Uint8Array,
-  place: Place,
+  shardId: ShardId,
   form: Form = TEXT,
 ): Generator<void, Restored> {
-  const parsed = yield* parseSnapshot(bytes, place, form);
+  const parsed = yield* parseSnapshot(bytes, shardId, form);
   if (typeof parsed === 'string') return refuse(parsed);
   const { header, items, packs, doneRows } = parsed;
   if (header.since !== undefined) return refuse('it holds only changes');
   if (form === TEXT && segmentStart(header.segment) !== header.number + 1)
     return refuse('the segment it names does not follow');
-  const state = emptyShard(place.epoch, place.shard, place.shards);
+  const state = emptyShard(shardId.epoch, shardId.shard, shardId.shards);
   yield* applySnapshot(state, parsed);
   const kept = packs.reduce((sum, { count }) => sum + count, items.size);
   if (state.items.notDone !== kept) return refuse('it names a packed item twice');

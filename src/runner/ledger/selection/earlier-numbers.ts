@@ -1,7 +1,7 @@
 /** Reads the `{#}` with which each finished item has run, which the row of a done item lacks. */
 import { pacer } from '../../../base/async/pacer.ts';
 import { withRetry } from '../../../base/async/retry-policy.ts';
-import { placeOf } from '../../../base/records/items/values.ts';
+import { numberIn } from '../../../base/records/items/values.ts';
 import { searchEnded } from '../ended-items.ts';
 import type { ShardState } from '../rules/ledger.ts';
 import type { LedgerPorts } from '../types.ts';
@@ -18,7 +18,7 @@ export const readNumbersInto = async (
       for (const { ending, state } of searchEnded(directory, shard, {
         onDamage: () => undefined,
       })) {
-        if (state !== null) numbers.set(ending.item, placeOf(ending.result.parameters));
+        if (state !== null) numbers.set(ending.item, numberIn(ending.result.parameters));
         await pace();
       }
     });

@@ -57,10 +57,10 @@ export const listDeltas = ({ ports, epoch }: ReaderContext, shard: number): Stre
  */
 export const isInLog = (
   { ports, epoch }: ReaderContext,
-  place: Pick<ShardState, 'shard' | 'segment'>,
+  shardId: Pick<ShardState, 'shard' | 'segment'>,
   { number, last }: Pick<ShardState, 'number' | 'last'>,
 ): boolean => {
-  const path = layout.transaction(epoch, place, number);
+  const path = layout.transaction(epoch, shardId, number);
   const bytes = unlessFailing(() => ports.directory.readFresh(path, TRANSACTION_BYTES_MAX));
   return bytes !== null && sealedDigest(bytes) === last;
 };

@@ -19,7 +19,7 @@ import {
   type Call,
   type MailName,
   type Principal,
-  type Place,
+  type SlotAddress,
 } from '../envelope.ts';
 import { check } from '../../../../base/errors/assert.ts';
 import {
@@ -192,10 +192,10 @@ const verdictOf = (
   const run = state.live.get(header.session)?.runs.get(header.slot);
   const kept = entry.slots[header.slot] ?? null;
   const record =
-    run?.place === undefined || run.place === null
+    run?.address === undefined || run.address === null
       ? kept
       : {
-          sequence: run.place.sequence,
+          sequence: run.address.sequence,
           state: 'running' as const,
           workDigest: run.workDigest,
           body: '',
@@ -228,19 +228,19 @@ const renew = (state: ReplierState, entry: SessionEntry, nowMs: number): void =>
   liveSession(state, entry.record.session).usedAtMs = nowMs;
 };
 
-const isApplying = (state: ReplierState, place: Place): boolean => {
+const isApplying = (state: ReplierState, address: SlotAddress): boolean => {
   if (state.table.pending.size === 0) return false;
-  const start = `${place.session}.${place.slot}.${place.sequence}.`;
+  const start = `${address.session}.${address.slot}.${address.sequence}.`;
   return [...state.table.pending.keys()].some((mark) => mark.startsWith(start));
 };
 
 const replay = (
   state: ReplierState,
   admitted: Admitted,
-  place: Place,
+  address: SlotAddress,
   verdict: Extract<Verdict, { kind: 'replay' | 'uncached' }>,
 ): Admission => {
-  if (isApplying(state, place)) return { kind: 'silent', reason: 'its effect is being applied' };
+  if (isApplying(state, address)) return { kind: 'silent', reason: 'its effect is being applied' };
   state.counters.replayed += 1;
   const steps = admitted.call.steps.slice(1);
   const body =
@@ -248,7 +248,7 @@ const replay = (
       ? openBody(verdict.body)
       : bodyWith(steps, STATUS.RETRY_UNCACHED_REP, 'executed before; the reply was not kept');
   check(body !== null, 'a cached body is valid');
-  const answer = replied(state, admitted.addressee, place, body);
+  const answer = replied(state, admitted.addressee, address, body);
   return { kind: 'answer', answer, isCached: verdict.kind === 'replay' };
 };
 
@@ -260,9 +260,9 @@ const admitInSession = (
 ): Admission => {
   const { call, addressee, mailName } = admitted;
   const { session, slot, sequence } = header;
-  const place = { session, slot, sequence };
+  const address = { session, slot, sequence };
   const refused = (status: Status): Admission =>
-    refuse(state, mailName, headerRefused(state, addressee, place, status));
+    refuse(state, mailName, headerRefused(state, addressee, address, status));
   if (call.from !== addressee.from) return refused(STATUS.CONN_NOT_BOUND);
   const entry = state.table.sessions.get(session);
   // Do not reveal that another requester's session exists.
@@ -274,16 +274,16 @@ const admitInSession = (
     case 'running':
       return { kind: 'silent', reason: 'it is being executed' };
     case 'in-doubt':
-      return refuse(state, mailName, inDoubt(state, addressee, place));
+      return refuse(state, mailName, inDoubt(state, addressee, address));
     case 'replay':
     case 'uncached':
       renew(state, entry, nowMs);
-      return replay(state, admitted, place, verdict);
+      return replay(state, admitted, address, verdict);
     case 'retired': {
       const changes = applyAndCollect(state, [
         { kind: 'slot', session, slot, record: verdict.next },
       ]);
-      const answer = headerRefused(state, addressee, place, STATUS.BADSLOT, changes);
+      const answer = headerRefused(state, addressee, address, STATUS.BADSLOT, changes);
       return refuse(state, mailName, answer);
     }
     case 'new': {

@@ -9,7 +9,7 @@ import {
   type ReplyBody,
   type ReplyHeader,
   type StepResult,
-  type Place,
+  type SlotAddress,
 } from '../envelope.ts';
 import type { Answer, GoneSession, ReplierState, ReplyFields, Addressee } from './state.ts';
 import {
@@ -53,16 +53,16 @@ const answer = (
  */
 const headerOf = (
   state: ReplierState,
-  place: Place,
+  address: SlotAddress,
   status: Status,
   isKnown = true,
 ): ReplyHeader => {
-  const record = isKnown ? state.table.sessions.get(place.session)?.record : undefined;
+  const record = isKnown ? state.table.sessions.get(address.session)?.record : undefined;
   return {
     status,
-    session: place.session,
-    slot: place.slot,
-    sequence: place.sequence,
+    session: address.session,
+    slot: address.slot,
+    sequence: address.sequence,
     highest: record?.enforcedHighest ?? 0,
     target: record?.targetHighest ?? 0,
     resizeGeneration: record?.resizeGeneration ?? 0,
@@ -101,7 +101,7 @@ export const acceptedWith = (
 export const headerRefused = (
   state: ReplierState,
   call: Addressee,
-  place: Place,
+  address: SlotAddress,
   status: Status,
   changes: readonly Change[] = [],
 ): Answer => {
@@ -112,7 +112,7 @@ export const headerRefused = (
     call,
     {
       accepted: SUCCESS,
-      header: headerOf(state, place, status, isKnown),
+      header: headerOf(state, address, status, isKnown),
     },
     changes,
   );
@@ -142,19 +142,19 @@ export const bodyRefused = (state: ReplierState, call: Addressee, body: ReplyBod
 export const inDoubt = (
   state: ReplierState,
   call: Addressee,
-  place: Place,
+  address: SlotAddress,
   changes: readonly Change[] = [],
-): Answer => headerRefused(state, call, place, STATUS.BADSESSION, changes);
+): Answer => headerRefused(state, call, address, STATUS.BADSESSION, changes);
 
 /** Builds the reply to a request that was executed, just now or before a retry. */
 export const replied = (
   state: ReplierState,
   call: Addressee,
-  place: Place | null,
+  address: SlotAddress | null,
   body: ReplyBody | null,
   changes: readonly Change[] = [],
   gone: readonly GoneSession[] = [],
 ): Answer => {
-  const header = place === null ? null : headerOf(state, place, STATUS.OK);
+  const header = address === null ? null : headerOf(state, address, STATUS.OK);
   return answer(state, 'reply', call, { accepted: SUCCESS, header, body }, changes, gone);
 };

@@ -137,7 +137,7 @@ const destroySession = (
   const args: unknown = step.arguments;
   if (!isStepDestroySession(args)) return statusOnly(step, STATUS.BADXDR, whyStepDestroySession());
   const { session, force } = args;
-  const isOwn = run.place?.session === session;
+  const isOwn = run.address?.session === session;
   if (isOwn && !isLast)
     return statusOnly(step, STATUS.NOT_ONLY_OP, 'its own session must end last');
   const record = state.table.sessions.get(session)?.record;

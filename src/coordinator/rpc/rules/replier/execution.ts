@@ -64,7 +64,7 @@ export const beginRun = (
   const run: Run = {
     ...addressee,
     principal,
-    place:
+    address:
       header === null
         ? null
         : { session: header.session, slot: header.slot, sequence: header.sequence },
@@ -82,20 +82,20 @@ export const beginRun = (
     isOutside: false,
     before: null,
   };
-  if (run.place !== null) liveSession(state, run.place.session).runs.set(run.place.slot, run);
+  if (run.address !== null) liveSession(state, run.address.session).runs.set(run.address.slot, run);
   return run;
 };
 
 /** Whether the session ended during the run, by a forced destroy or a restart of its requester. */
 const isGone = (state: ReplierState, run: Run): boolean =>
-  run.place !== null && state.live.get(run.place.session)?.runs.get(run.place.slot) !== run;
+  run.address !== null && state.live.get(run.address.session)?.runs.get(run.address.slot) !== run;
 
 /** The size that the body may have including the next step, and the status for exceeding it. */
 const roomFor = (
   state: ReplierState,
   run: Run,
 ): { readonly bytes: number; readonly status: Status } => {
-  const entry = run.place === null ? undefined : state.table.sessions.get(run.place.session);
+  const entry = run.address === null ? undefined : state.table.sessions.get(run.address.session);
   if (entry === undefined) return { bytes: Infinity, status: STATUS.REP_TOO_BIG };
   const { replyBytesMax, cachedReplyBytesMax } = entry.record.limits;
   const isLast = run.results.length + 1 >= run.steps.length;
@@ -153,7 +153,7 @@ export const nextStep = (state: ReplierState, run: Run, nowMs: number): StepToRu
     const shape = state.rules.shape(step.step);
     if (CONTROL_STEPS.has(step.step)) decideControl(state, run, step, nowMs);
     else if (step.step === 'sequence') refuseStep(state, run, STATUS.SEQUENCE_POS);
-    else if (shape === null || run.place === null)
+    else if (shape === null || run.address === null)
       refuseStep(state, run, STATUS.OP_ILLEGAL, `no such procedure: ${step.step}`);
     else {
       const reason = shape.checkArguments(step.arguments);
@@ -167,7 +167,7 @@ export const nextStep = (state: ReplierState, run: Run, nowMs: number): StepToRu
           procedure: step.step,
           effect: shape.effect,
           args: step.arguments,
-          mark: markOf(run.place, run.results.length, run.workDigest),
+          mark: markOf(run.address, run.results.length, run.workDigest),
         };
       }
     }
@@ -196,7 +196,7 @@ export const feed = (state: ReplierState, run: Run, step: StepToRun, fed: Outcom
 };
 
 const release = (state: ReplierState, run: Run): void => {
-  if (run.place !== null) state.live.get(run.place.session)?.runs.delete(run.place.slot);
+  if (run.address !== null) state.live.get(run.address.session)?.runs.delete(run.address.slot);
 };
 
 /**
@@ -207,15 +207,15 @@ export const finish = (state: ReplierState, run: Run, nowMs: number): Answer | n
   const status = run.results.at(-1)?.status ?? STATUS.OK;
   const body: ReplyBody = { status, results: run.results };
   state.counters.executed += 1;
-  if (run.place === null) {
+  if (run.address === null) {
     if (status === STATUS.OK) return replied(state, run, null, body, run.changes, run.gone);
     return { ...bodyRefused(state, run, body), changes: run.changes, gone: run.gone };
   }
-  const { session, slot, sequence } = run.place;
+  const { session, slot, sequence } = run.address;
   const endsItself = run.gone.some((gone) => gone.session === session);
   if (endsItself) {
     const changes = [...run.changes, ...applyAndCollect(state, run.prepared)];
-    return replied(state, run, run.place, body, changes, run.gone);
+    return replied(state, run, run.address, body, changes, run.gone);
   }
   const entry = isGone(state, run) ? undefined : state.table.sessions.get(session);
   if (entry === undefined) return null;
@@ -236,7 +236,7 @@ export const finish = (state: ReplierState, run: Run, nowMs: number): Answer | n
   liveSession(state, session).usedAtMs = nowMs;
   state.leases.set(entry.record.clientId, nowMs);
   const all = run.changes.length === 0 ? changes : [...run.changes, ...changes];
-  return replied(state, run, run.place, body, all, run.gone);
+  return replied(state, run, run.address, body, all, run.gone);
 };
 
 /**
@@ -246,10 +246,10 @@ export const finish = (state: ReplierState, run: Run, nowMs: number): Answer | n
 export const abandon = (state: ReplierState, run: Run): readonly Change[] => {
   check(!run.isOutside, 'a run that began an outside step is never abandoned');
   check(!run.isDeciding, 'a run that has changed the table is never abandoned');
-  if (run.place === null || isGone(state, run)) return [];
+  if (run.address === null || isGone(state, run)) return [];
   release(state, run);
   if (run.before === null) return [];
-  const { session, slot } = run.place;
+  const { session, slot } = run.address;
   return applyAndCollect(state, [{ kind: 'slot', session, slot, record: run.before }]);
 };
 
@@ -258,8 +258,8 @@ export const abandon = (state: ReplierState, run: Run): readonly Change[] => {
  * session dead.
  */
 export const doubt = (state: ReplierState, run: Run): Answer | null => {
-  if (run.place === null || isGone(state, run)) return null;
-  const { session, slot, sequence } = run.place;
+  if (run.address === null || isGone(state, run)) return null;
+  const { session, slot, sequence } = run.address;
   const entry = state.table.sessions.get(session);
   if (entry === undefined) return null;
   release(state, run);
@@ -268,7 +268,7 @@ export const doubt = (state: ReplierState, run: Run): Answer | null => {
     { kind: 'slot', session, slot, record },
     { kind: 'session', record: { ...entry.record, dead: true } },
   ]);
-  return inDoubt(state, run, run.place, changes);
+  return inDoubt(state, run, run.address, changes);
 };
 
 /** Records that the `marked` effect with this mark has been applied. */

@@ -70,7 +70,7 @@ export const afterUse = (state: ReplierState, entry: SessionEntry, run: Run): Ch
       ...retire(entry, record.targetHighest),
     ];
   const isFull =
-    run.place?.slot === record.targetHighest && record.enforcedHighest === record.targetHighest;
+    run.address?.slot === record.targetHighest && record.enforcedHighest === record.targetHighest;
   const ceiling = liveSession(state, record.session).growthCeiling;
   const wanted = Math.min(record.limits.slots - 1, ceiling) - record.targetHighest;
   if (!isFull || wanted <= 0) return [];

@@ -19,7 +19,7 @@ import type {
   Reply,
   ReplyBody,
   StepResult,
-  Place,
+  SlotAddress,
 } from '../envelope.ts';
 import type { SlotRecord } from './judge.ts';
 import type { Mark, Procedure } from '../procedure.ts';
@@ -114,7 +114,7 @@ export interface Addressee {
 export interface Run extends Addressee {
   readonly principal: Principal;
   /** Null for an opening. */
-  readonly place: Place | null;
+  readonly address: SlotAddress | null;
   readonly highest: number;
   readonly cacheThis: boolean;
   readonly acknowledgedGeneration: number;

@@ -199,11 +199,11 @@ const matchSlot = (
   out: Outstanding,
   reply: OpenedReply,
 ): Match => {
-  const place = { session: session.id, slot: index, sequence: out.sequence };
-  const match = matchAnswer(reply, place, out.sent);
+  const address = { session: session.id, slot: index, sequence: out.sequence };
+  const match = matchAnswer(reply, address, out.sent);
   if (match === 'fits' || out.original === null) return match;
   // During a probe, the answer to the original call may still arrive.
-  const former = matchAnswer(reply, place, out.original.sent);
+  const former = matchAnswer(reply, address, out.original.sent);
   if (former !== 'fits') return match;
   // Anything but success is the refusal that is being probed.
   return reply.header?.status === STATUS.OK ? former : 'ignored';

@@ -9,7 +9,7 @@ import {
   type CallStep,
   type OpenedReply,
   type ReplyBody,
-  type Place,
+  type SlotAddress,
 } from '../envelope.ts';
 import { isReplyBody } from '../../../../base/records/generated/reply-body.ts';
 import type { RequesterConfig, Sent } from './state.ts';
@@ -40,18 +40,18 @@ const isRpcRefusal = (reply: OpenedReply): boolean =>
 const isUnread = (reply: OpenedReply): boolean =>
   reply.header?.status === STATUS.REQ_TOO_BIG && reply.workDigest === '';
 
-export const matchAnswer = (reply: OpenedReply, place: Place | null, sent: Sent): Match => {
+export const matchAnswer = (reply: OpenedReply, address: SlotAddress | null, sent: Sent): Match => {
   if (isRpcRefusal(reply)) {
     const fits = reply.xid === sent.xid && ['', sent.workDigest].includes(reply.workDigest);
     return fits ? 'fits' : 'ignored';
   }
   const { header } = reply;
-  if (place === null) return header === null && isOf(reply, sent) ? 'fits' : 'ignored';
+  if (address === null) return header === null && isOf(reply, sent) ? 'fits' : 'ignored';
   if (header === null) return 'ignored';
   if (
-    header.session !== place.session ||
-    header.slot !== place.slot ||
-    header.sequence !== place.sequence
+    header.session !== address.session ||
+    header.slot !== address.slot ||
+    header.sequence !== address.sequence
   )
     return 'ignored';
   return isOf(reply, sent) || isUnread(reply) ? 'fits' : 'other-call';

@@ -12,7 +12,7 @@ import type {
   Principal,
   ReplyBody,
   StepResult,
-  Place,
+  SlotAddress,
 } from '../envelope.ts';
 import type { SessionLimits } from '../replier/table.ts';
 
@@ -65,7 +65,7 @@ export interface RequesterConfig {
 }
 
 /** What is known about a call whose outcome is `unknown`. */
-export interface Known extends Place {
+export interface Known extends SlotAddress {
   /** True if the call was certainly executed, but its reply was not cached. */
   readonly executed: boolean;
   /** The results of the steps that are known to have completed. */

@@ -4,7 +4,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { findItems } from '../../../src/jobs/reader/results/item-query.ts';
-import { placeAmong, placeOfJob, type NamedPlace } from '../../../src/jobs/reader/locate.ts';
+import { locateAmong, locateJob, type NamedDirs } from '../../../src/jobs/reader/locate.ts';
 import { linkJobDirectories } from '../../../src/host/fs/job-links.ts';
 import type { ItemState } from '../../../src/base/records/items/item.ts';
 import { layout } from '../../../src/base/records/layout.ts';
@@ -27,8 +27,8 @@ const jobIn = (dir: string, output: string): void => {
   linkJobDirectories(dir, output);
 };
 
-const found = (typed: string | undefined, named?: NamedPlace): (string | null)[] => {
-  const { dir, output } = placeOfJob(typed, named);
+const found = (typed: string | undefined, named?: NamedDirs): (string | null)[] => {
+  const { dir, output } = locateJob(typed, named);
   return [dir, output];
 };
 
@@ -49,7 +49,7 @@ test('a job is found from either of its directories, also where they stand apart
   linkJobDirectories(within, out);
   assert.deepEqual(found(out), [within, out]);
   for (const wrong of [folder('empty'), join(folder(), 'absent')])
-    assert.throws(() => placeOfJob(wrong), { code: 'E_DIRECTORY' });
+    assert.throws(() => locateJob(wrong), { code: 'E_DIRECTORY' });
 });
 
 test('the first word is the directory if a job is there, else an item', (context) => {
@@ -60,8 +60,8 @@ test('the first word is the directory if a job is there, else an item', (context
   context.after(() => process.chdir(before));
   process.chdir(folder());
   const among = (...words: string[]): unknown[] => {
-    const { place, rest } = placeAmong(words, {});
-    return [place.output, ...rest];
+    const { dirs, rest } = locateAmong(words, {});
+    return [dirs.output, ...rest];
   };
   assert.deepEqual(among(), [out]);
   assert.deepEqual(among('flockstep-out'), [out]);
@@ -69,7 +69,7 @@ test('the first word is the directory if a job is there, else an item', (context
   assert.deepEqual(among('a.txt'), [out, 'a.txt']);
   assert.throws(() => among('a.txt', 'b.txt'), goldenError(context, 'E_DIRECTORY'));
   assert.throws(
-    () => placeAmong(['a.txt', 'b.txt'], { dir: within }),
+    () => locateAmong(['a.txt', 'b.txt'], { dir: within }),
     goldenError(context, 'E_DIRECTORY'),
   );
   process.chdir(folder('empty'));
@@ -95,9 +95,9 @@ test('an item is found by name, its last part, values, place and id', () => {
     reason: '',
     ...more,
   });
-  const values = (place: string, speed: string): Partial<ItemState> => ({
+  const values = (dirs: string, speed: string): Partial<ItemState> => ({
     parameters: [
-      { name: '#', value: place },
+      { name: '#', value: dirs },
       { name: 'speed', value: speed },
       { name: 'seed', value: '1' },
     ],

@@ -1,5 +1,5 @@
 /**
- * A member's place in its group, and the view in which its program has last looked at it [P-300]. A program
+ * A member's rank and group, and the view in which its program has last read them [P-300]. A program
  * cuts its share by what it has read, so its first collective must not count a member that has joined since.
  */
 export interface Ranks {
@@ -9,7 +9,7 @@ export interface Ranks {
   readonly members: readonly string[];
 }
 
-export class Place {
+export class Membership {
   /** Reading this does not count as a look of the program. */
   current: Ranks = { view: 0, rank: 0, size: 1, members: [] };
   private viewOfRank: number | null = null;

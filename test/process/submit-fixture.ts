@@ -9,7 +9,7 @@ import { temporaryDirectory } from '../support/fs.ts';
 import { cleanEnvironment, type Ended } from '../support/processes.ts';
 import { imitateSlurm } from './imitated-slurm.ts';
 
-export interface Place {
+export interface SubmitFixture {
   readonly root: string;
   readonly run: (lines: string, status?: number) => SpawnSyncReturns<string>;
   /** Runs one `flockstep` command inside this process. Bash only splits the line into words. */
@@ -24,13 +24,13 @@ const NO_VARIABLES = Object.fromEntries(
 
 export const printed = ({ stdout, stderr }: Ended): string => stdout + stderr;
 
-export const setUp = (context: TestContext): Place => {
+export const setUp = (context: TestContext): SubmitFixture => {
   const root = temporaryDirectory(context);
   mkdirSync(join(root, 'in'));
   for (const name of ['in/a', 'in/b', 'submitted', 'queue', 'asked', 'ran'])
     writeFileSync(join(root, name), '');
   const env = imitateSlurm(root);
-  const run: Place['run'] = (lines, status = 0) => {
+  const run: SubmitFixture['run'] = (lines, status = 0) => {
     const ran = spawnSync('bash', ['-c', lines], {
       cwd: root,
       env,
@@ -41,7 +41,7 @@ export const setUp = (context: TestContext): Place => {
     assert.equal(ran.status, status, `${lines}\n${ran.stdout}${ran.stderr}`);
     return ran;
   };
-  const call: Place['call'] = async (line, status = 0, variables = {}) => {
+  const call: SubmitFixture['call'] = async (line, status = 0, variables = {}) => {
     const [program, ...words] = run(`words=(${line}); printf '%s\\0' "\${words[@]}"`)
       .stdout.split('\0')
       .slice(0, -1);

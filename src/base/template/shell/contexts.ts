@@ -12,13 +12,19 @@ import * as builtins from './builtins.ts';
 import { ARGUMENTS, Flow, INPUT, UNNAMED, givesText, outputOf, wordReading } from './flow.ts';
 import { codeAfterOption, readsScriptFromInput, remoteCommandIn } from './invocation.ts';
 import { isShell, scriptFilesIn, scriptsIn, startsShell } from './invocation.ts';
-import { LIMITS, duplicationLimit, refusingValue, type Limit, type Place } from './quoting.ts';
+import {
+  LIMITS,
+  duplicationLimit,
+  refusingValue,
+  type Limit,
+  type ShellContext,
+} from './quoting.ts';
 import { Scanner } from './scanner.ts';
 import { ANYTHING, EXPANDED, SLOT, isLiteral, sitesOf, variablesIn } from './syntax.ts';
 import type { Command, Redirection, Site, Word } from './syntax.ts';
 import { baseName } from '../../strings/paths.ts';
 
-const UNKNOWN: Place = { quoting: 'none', limits: [LIMITS.unknown] };
+const UNKNOWN: ShellContext = { quoting: 'none', limits: [LIMITS.unknown] };
 /** How deeply scripts may be nested. Each level multiplies the quotes around a path. */
 const DEPTH_MAX = 4;
 const ASSIGNMENT = /^([A-Za-z_]\w*)(?:\[(.*?)\])?\+?=/s;
@@ -72,7 +78,7 @@ class Uses {
   }
 
   /** The place of each SLOT. Limits are added to them until the whole script has been read. */
-  placesIn(script: string): Place[] {
+  contextsIn(script: string): ShellContext[] {
     const scanner = new Scanner(script, this.shell);
     scanner.scan();
     for (const name of scanner.functions) this.whole.flow.functions.add(name);
@@ -238,9 +244,9 @@ class Uses {
     this.mayBeCode(words);
     const sites: readonly Site[] = words.flatMap((word) => word.sites);
     const script = valuesOf(words).join(' ');
-    const places =
-      this.depth < DEPTH_MAX ? new Uses(shell, this.whole, this.depth + 1).placesIn(script) : [];
-    for (const [at, site] of sites.entries()) site.inner = places[at] ?? UNKNOWN;
+    const contexts =
+      this.depth < DEPTH_MAX ? new Uses(shell, this.whole, this.depth + 1).contextsIn(script) : [];
+    for (const [at, site] of sites.entries()) site.inner = contexts[at] ?? UNKNOWN;
     for (const site of words.flatMap((word) => word.enclosedSites)) site.inner = UNKNOWN;
   }
 
@@ -424,7 +430,7 @@ const limitByVariables = ({ flow, numeric, arrays, declared, unnamed }: Whole): 
 };
 
 /** The place of each SLOT in `script`, in their order. */
-export const placesIn = (script: string, shell: string): Place[] => {
+export const contextsIn = (script: string, shell: string): ShellContext[] => {
   const whole: Whole = {
     flow: new Flow(),
     numeric: new Set(),
@@ -433,9 +439,9 @@ export const placesIn = (script: string, shell: string): Place[] => {
     unnamed: [],
     hasAlias: false,
   };
-  const places = new Uses(shell, whole, 0).placesIn(script);
+  const contexts = new Uses(shell, whole, 0).contextsIn(script);
   limitByVariables(whole);
   whole.flow.applyLimits();
-  if (!whole.hasAlias) return places;
-  return places.map((place) => ({ ...place, limits: [...place.limits, LIMITS.aliased] }));
+  if (!whole.hasAlias) return contexts;
+  return contexts.map((context) => ({ ...context, limits: [...context.limits, LIMITS.aliased] }));
 };
