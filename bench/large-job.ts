@@ -155,7 +155,7 @@ export const makeLargeJob = async (
   const { ports, view: first } = await openJob(join(output, '.flockstep'), 'benchmark');
   const { epoch, view } = first;
   const { shards, incarnation } = await readJob(ports, epoch);
-  const member = { view, incarnation, members: [incarnation], selection: view, round: 1 };
+  const member = { view, incarnation, members: [incarnation], selection: view, revision: 1 };
   const ledger = new Ledger({ epoch, shards, ...member, isNamed: true, maxAttempts: 1 }, ports);
   await ledger.recover();
   await addItems(ledger, column, items);

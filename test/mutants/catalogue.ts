@@ -1781,7 +1781,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'older-job-loses-its-groups',
     file: 'library/api/passed-groups.ts',
-    text: 'round.sha256 === sha256',
+    text: 'revision.sha256 === sha256',
     replacement: 'false',
     tests: ['process/runner/passed-groups'],
   },
@@ -2767,7 +2767,7 @@ export const MUTANTS: readonly Mutant[] = [
     name: 'edited-program-of-a-quick-setup-is-missed',
     reverts: '42b817a4',
     file: 'runner/changes/verdicts.ts',
-    text: '!isRebuilt && isCovered &&',
+    text: '!isRebuilt &&\n    isCovered &&',
     replacement: '!isRebuilt &&',
     tests: ['process/runner/changed-files'],
     pattern: /an edited program of the setup/,
@@ -2784,8 +2784,8 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'readers-miss-mixed-versions-of-a-setup',
     file: 'runner/changes/verdicts.ts',
-    text: '!hasSetup(ofRound)',
-    replacement: 'hasSetup(ofRound)',
+    text: '!hasSetup(ofRevision)',
+    replacement: 'hasSetup(ofRevision)',
     tests: ['process/runner/changed-files'],
     pattern: /without running the setup/,
   },

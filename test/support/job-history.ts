@@ -155,7 +155,7 @@ export class JobHistory {
       maxAttempts: 2,
       keptItemsMin: 0,
       selection: this.selection,
-      round: view,
+      revision: view,
       outdated: new Set(this.world.chance(0.4) ? Array(view).keys() : []),
     };
     this.ledger = this.world.ledger(

@@ -22,7 +22,7 @@ export class History {
   readonly hasFiles: boolean;
   view = 0;
   #selection = 0;
-  #round = 1;
+  #revision = 1;
   #held: Lease[] = [];
   #afterLink = (): void => undefined;
 
@@ -92,9 +92,9 @@ export class History {
     const { world } = this;
     const view = ++this.view;
     if (view === 1 || world.chance(0.6)) this.#selection = view;
-    const outdated = new Set(world.chance(0.4) ? [this.#round++] : []);
+    const outdated = new Set(world.chance(0.4) ? [this.#revision++] : []);
     this.#held = [];
-    const run = { view, selection: this.#selection, round: this.#round, outdated };
+    const run = { view, selection: this.#selection, revision: this.#revision, outdated };
     const files = {
       snapshotEvery: world.chance(0.5) ? 4 : 1000,
       stretchBytes: 12_000,

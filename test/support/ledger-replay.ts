@@ -96,9 +96,9 @@ export class Replay {
     for (const key of ['number', 'selection', 'applied', 'members'] as const)
       assert.deepEqual(shard[key], this[key], key);
     for (const [item, state] of this.items) {
-      const { phase, grants, record, round, selection = 0 } = state;
+      const { phase, grants, record, round: revision, selection = 0 } = state;
       const kept =
-        phase === 'done' ? inSelection(doneState(grants, record, round), selection) : state;
+        phase === 'done' ? inSelection(doneState(grants, record, revision), selection) : state;
       assert.deepEqual(shard.items.get(item), kept);
     }
     assert.equal(shard.items.size, this.items.size);

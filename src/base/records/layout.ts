@@ -50,12 +50,14 @@ export const layout = {
   job: (epoch: string): SharedPath => `epochs/${epoch}/job.json`,
   /** The job's progress, as the root master of this view sees it. */
   overview: (epoch: string, view: number): SharedPath => `epochs/${epoch}/overview.${view}.json`,
-  /** See runner/ledger/rules/rounds.ts. */
-  rounds: (epoch: string): SharedPath => `epochs/${epoch}/rounds`,
-  round: (epoch: string, round: number): SharedPath => `epochs/${epoch}/rounds/${round}.json`,
-  roundEnd: (epoch: string, round: number): SharedPath => `epochs/${epoch}/rounds/${round}.ended`,
-  roundKept: (epoch: string, round: number, count: number): SharedPath =>
-    `epochs/${epoch}/rounds/${round}.kept.${count}`,
+  /** See runner/ledger/rules/revisions.ts. */
+  revisions: (epoch: string): SharedPath => `epochs/${epoch}/rounds`,
+  revision: (epoch: string, revision: number): SharedPath =>
+    `epochs/${epoch}/rounds/${revision}.json`,
+  revisionEnd: (epoch: string, revision: number): SharedPath =>
+    `epochs/${epoch}/rounds/${revision}.ended`,
+  revisionKept: (epoch: string, revision: number, count: number): SharedPath =>
+    `epochs/${epoch}/rounds/${revision}.kept.${count}`,
   /** See runner/changes/verdicts.ts. */
   dependenciesMark: (epoch: string): SharedPath => `epochs/${epoch}/rounds/versions`,
   doubtsMark: (epoch: string): SharedPath => `epochs/${epoch}/rounds/doubts`,

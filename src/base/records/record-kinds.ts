@@ -1,7 +1,7 @@
 /** The kinds of a job's sealed records. The build generates each from its schema. */
 import type { RecordKind } from './envelope.ts';
 import { FRAME as WRITTEN_FRAME, type Frame as WrittenFrame } from './generated/frame.ts';
-import type { Round } from './generated/round.ts';
+import type { Revision } from './generated/revision.ts';
 
 export { ABORT, type Abort } from './generated/abort.ts';
 export { ADDITION, type Addition } from './generated/addition.ts';
@@ -14,7 +14,7 @@ export { PROOF, type Proof } from './generated/proof.ts';
 export { QUEUE, type Queue } from './generated/queue.ts';
 export { RENEWAL_MANIFEST, type RenewalManifest } from './generated/renewal-manifest.ts';
 export { ROSTER, type Roster } from './generated/roster.ts';
-export { ROUND, type Round } from './generated/round.ts';
+export { REVISION, type Revision } from './generated/revision.ts';
 export { SOURCES, type Sources } from './generated/sources.ts';
 export { STORED_REQUEST, type StoredRequest } from './generated/stored-request.ts';
 export { SUBMISSION, type Submission } from './generated/submission.ts';
@@ -27,4 +27,4 @@ export { WANTED, type Wanted } from './generated/wanted.ts';
 export type Frame = Omit<WrittenFrame, 'calls'> & { calls: unknown };
 export const FRAME: RecordKind<Frame> = WRITTEN_FRAME;
 
-export type Program = NonNullable<Round['programs']>[number];
+export type Program = NonNullable<Revision['programs']>[number];

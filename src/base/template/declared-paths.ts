@@ -109,7 +109,7 @@ export const declaredPathsOf = (
 
 type DeclaringOptions = Omit<CommandSource, 'command'> & Pick<Declarations, 'items' | 'input'>;
 
-/** What a round stores of `--makes`. Undefined without that option. */
+/** What a revision stores of `--makes`. Undefined without that option. */
 export const declarationsOf = (options: DeclaringOptions): Declarations | undefined => {
   const { makes = [], placeholder, shared, hasOneItem, inputPrefixes, items, input } = options;
   if (makes.length === 0) return undefined;
@@ -155,26 +155,26 @@ export const declaredOfItems = (declared: Declarations): ((item: KnownItem) => D
 };
 
 /**
- * The declarations of the last round. A run without input options does not know what kind of items the
- * job has, so this prefers the latest round with the same `--makes` that knew it.
+ * The declarations of the last revision. A run without input options does not know what kind of items the
+ * job has, so this prefers the latest revision with the same `--makes` that knew it.
  */
 export const presentDeclarations = (
-  rounds: readonly { readonly declared?: Declarations }[],
+  revisions: readonly { readonly declared?: Declarations }[],
 ): Declarations | undefined => {
-  const last = rounds.at(-1)?.declared;
+  const last = revisions.at(-1)?.declared;
   const isSame = (other?: Declarations): boolean =>
     other?.makes.join('\0') === last?.makes.join('\0');
   return (
     last &&
-    (rounds.findLast(({ declared }) => declared?.items && isSame(declared))?.declared ?? last)
+    (revisions.findLast(({ declared }) => declared?.items && isSame(declared))?.declared ?? last)
   );
 };
 
-/** The paths that the last round declares for the item of an attempt. Null if it has no `--makes`. */
+/** The paths that the last revision declares for the item of an attempt. Null if it has no `--makes`. */
 export const declaredByAttempts = (
-  rounds: readonly { readonly declared?: Declarations }[],
+  revisions: readonly { readonly declared?: Declarations }[],
 ): ((result: AttemptResult, item?: string) => DeclaredPath[]) | null => {
-  const declared = presentDeclarations(rounds);
+  const declared = presentDeclarations(revisions);
   if (declared === undefined) return null;
   const expand = declaredOfItems(declared);
   return ({ content, name = null, origin, parameters = [] }, item = '') =>

@@ -105,7 +105,7 @@ export const slotsIn = (parsed: readonly Argument[]): Slot[] =>
   parsed.flat().filter((part) => typeof part !== 'string');
 
 /**
- * The words that identify a command, for rounds and among masters. Without these options
+ * The words that identify a command, for revisions and among masters. Without these options
  * they are the command itself, as stored jobs have it.
  */
 export const commandIdentity = (source: CommandSource): readonly string[] => {

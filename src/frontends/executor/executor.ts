@@ -15,7 +15,7 @@ import { openCoordinationDirectory, openOutputDirectory } from '../../host/fs/op
 import { findJob, portsOf, shareLedger } from '../../jobs/reader/open.ts';
 import { LedgerFollower } from '../../runner/ledger/follower.ts';
 import type { ShardState } from '../../runner/ledger/rules/ledger.ts';
-import { lastCommand } from '../../runner/ledger/selection/rounds.ts';
+import { lastCommand } from '../../runner/ledger/selection/revisions.ts';
 import { lastSelection } from '../../runner/ledger/selection/selections.ts';
 import { nextPollMs } from '../../coordinator/members/rules/pace.ts';
 import { deferred } from '../../base/async/queues.ts';

@@ -11,7 +11,7 @@ import { pathsUpFrom } from '../../base/strings/paths.ts';
 import { listNames } from '../../host/fs/read.ts';
 import { faultOfMade } from '../../host/inputs/paths/made-paths.ts';
 import { LedgerFollower } from '../../runner/ledger/follower.ts';
-import { readAllRounds } from '../../runner/ledger/selection/rounds.ts';
+import { readAllRevisions } from '../../runner/ledger/selection/revisions.ts';
 import { findJob, portsOf } from '../reader/open.ts';
 import { workingDirectoryOfJob } from '../reader/stored-line.ts';
 import { mayStillAppear } from './earlier-files.ts';
@@ -57,8 +57,8 @@ export class DeclaredOutputs {
     const reader = hasDeclared === true ? await findJob(job.directory) : null;
     const workingDirectory = reader && workingDirectoryOfJob(reader);
     if (reader === null || workingDirectory === null) return null;
-    const rounds = await readAllRounds(reader.ports, reader.view.epoch);
-    const [declared, declaredBy] = [presentDeclarations(rounds), declaredByAttempts(rounds)];
+    const revisions = await readAllRevisions(reader.ports, reader.view.epoch);
+    const [declared, declaredBy] = [presentDeclarations(revisions), declaredByAttempts(revisions)];
     if (declared === undefined || declaredBy === null) return null;
     return new DeclaredOutputs(job, workingDirectory, (result, item) => {
       const recorded = (result.made ?? []).map(({ template, name }) => ({ template, path: name }));

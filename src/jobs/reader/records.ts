@@ -6,7 +6,7 @@ import { evidenceName } from '../../coordinator/proof/rules/evidence.ts';
 import { layout } from '../../base/records/layout.ts';
 import {
   ABORT,
-  ROUND,
+  REVISION,
   VIEW,
   type Evidence,
   type Abort,
@@ -55,7 +55,7 @@ const evidenceOf = (directory: RealDirectory, epoch: string): Dated<Evidence>[] 
 export const hasViewsOf = (directory: RealDirectory, epoch: string): boolean =>
   numbered(directory, epoch, layout.views, VIEW).length > 0;
 
-/** `commands` has one entry per round, oldest first. */
+/** `commands` has one entry per revision, oldest first. */
 export const recordsOf = (
   directory: RealDirectory,
   epoch: string,
@@ -63,7 +63,7 @@ export const recordsOf = (
   views: numbered(directory, epoch, layout.views, VIEW),
   aborts: numbered(directory, epoch, layout.aborts, ABORT),
   evidence: evidenceOf(directory, epoch),
-  commands: numbered(directory, epoch, layout.rounds(epoch), ROUND).map(
+  commands: numbered(directory, epoch, layout.revisions(epoch), REVISION).map(
     ({ record }) => record.command,
   ),
 });

@@ -7,8 +7,8 @@ import { commandIdentity } from '../../base/template/template.ts';
 import { HOW_TO_PASS } from '../../base/template/unnamed-values.ts';
 import { isCoordination } from '../../jobs/reader/locate.ts';
 import { findJob } from '../../jobs/reader/open.ts';
-import { roundRequest } from '../../runner/ledger/rules/rounds.ts';
-import { readAllRounds } from '../../runner/ledger/selection/rounds.ts';
+import { revisionRequest } from '../../runner/ledger/rules/revisions.ts';
+import { readAllRevisions } from '../../runner/ledger/selection/revisions.ts';
 import { GNU_PARALLEL, mayLeaveGroups, splitOperands } from '../options/groups.ts';
 import type { Parsed } from '../options/parse.ts';
 import { coordinationPathOf } from '../options/settings.ts';
@@ -24,12 +24,12 @@ const AS_BEFORE =
 const hasRunWhole = async ({ operands, values }: Parsed, given?: string): Promise<boolean> => {
   const { placeholder, workdir } = values;
   const whole = commandIdentity({ command: operands, placeholder, workdir });
-  const { sha256 } = roundRequest(whole, [], null);
+  const { sha256 } = revisionRequest(whole, [], null);
   try {
     const dir = given ?? coordinationPathOf(values, workingDirectory());
     const job = isCoordination(dir) ? await findJob(dir) : null;
-    const rounds = job === null ? [] : await readAllRounds(job.ports, job.view.epoch);
-    return rounds.some((round) => round.sha256 === sha256);
+    const revisions = job === null ? [] : await readAllRevisions(job.ports, job.view.epoch);
+    return revisions.some((revision) => revision.sha256 === sha256);
   } catch (error) {
     // The master reports what is wrong with the job when it opens it.
     if (isExpectedFailure(error)) return false;

@@ -27,7 +27,7 @@ import { countsOf } from '../../runner/ledger/rules/counts.ts';
 import { changesIn, doubtsIn, type Change } from '../../runner/changes/rules/totals.ts';
 import type { ItemState, LedgerCounts } from '../../base/records/items/item.ts';
 import type { Job } from '../../base/records/record-kinds.ts';
-import { roundRequest } from '../../runner/ledger/rules/rounds.ts';
+import { revisionRequest } from '../../runner/ledger/rules/revisions.ts';
 import { numberIn } from '../../base/records/items/values.ts';
 import { followed, isCoordination } from '../../jobs/reader/locate.ts';
 import { findJob } from '../../jobs/reader/open.ts';
@@ -45,7 +45,7 @@ import { readHeldCancels } from '../../runner/steering/held-cancels.ts';
 import { readLogEnd, type LogEnd } from '../../runner/steering/log.ts';
 import { CorrectedInputs } from '../../runner/ledger/selection/corrected-inputs.ts';
 import type { MasterOptions } from '../../runner/master/options.ts';
-import { previewRound } from '../../runner/ledger/selection/rounds.ts';
+import { previewRevision } from '../../runner/ledger/selection/revisions.ts';
 import { PathComparison } from '../../host/inputs/paths/path-states.ts';
 import type { Doubts } from '../../runner/ledger/rules/verdict.ts';
 import {
@@ -71,7 +71,7 @@ import { judgeResults, type Judgement } from '../../runner/changes/judgement.ts'
 import type { JobPaths } from '../../runner/changes/rules/job-paths.ts';
 import { timeMarksOf } from '../../runner/changes/path-notices.ts';
 import { lineLimitsOf } from '../../runner/scheduler/attempt-limits.ts';
-import { abandonedRound, keptResults } from '../../runner/ledger/selection/abandoned-rerun.ts';
+import { abandonedRevision, keptResults } from '../../runner/ledger/selection/abandoned-rerun.ts';
 import { restoreRetained } from '../../runner/ledger/rules/retained.ts';
 
 export interface Names {
@@ -251,10 +251,15 @@ const findChanges = async (
 ): Promise<Judgement> => {
   const { command, rerun = null } = options;
   const programs = [...(await programsOf(command, options.workdir)), ...setupAsProgram(setup)];
-  const request = roundRequest(commandIdentity(options), programs, rerun, declarationsOf(options));
+  const request = revisionRequest(
+    commandIdentity(options),
+    programs,
+    rerun,
+    declarationsOf(options),
+  );
   return judgeResults(ports, states, {
     epoch,
-    rounds: (await previewRound(ports, epoch, request)).rounds,
+    revisions: (await previewRevision(ports, epoch, request)).revisions,
     files: new PathComparison().port,
     store: realStore(ports, inputs.output, { streamBytesMax: options.outputBytesMax }),
     faultOfMade,
@@ -265,11 +270,11 @@ const findChanges = async (
 const ownersIn = (
   ports: LedgerPorts,
   states: readonly ShardState[],
-  { rounds }: Judgement,
+  { revisions }: Judgement,
 ): DeclaredOwners =>
   new DeclaredOwners({
     ports,
-    rounds,
+    revisions,
     faultOfMade,
     absolute: resolve,
     readStates: async () => states,
@@ -290,10 +295,10 @@ const warnOfAbandonedRerun = async (
   ports: LedgerPorts,
   epoch: string,
   states: readonly ShardState[],
-  { rounds }: Judgement,
+  { revisions }: Judgement,
 ): Promise<void> => {
-  const round = await abandonedRound(ports, epoch, rounds);
-  const text = round === null ? null : keptResults(states, round).text;
+  const revision = await abandonedRevision(ports, epoch, revisions);
+  const text = revision === null ? null : keptResults(states, revision).text;
   if (text !== null) ports.log.warn({}, text);
 };
 

@@ -1,6 +1,6 @@
 /**
  * Finds out what each command has run on, for its attempt's record: programs that differ from those
- * of the round, the files that it names, and whether its input has changed meanwhile.
+ * of the revision, the files that it names, and whether its input has changed meanwhile.
  *
  * Guarantee: the files are looked at after the command has ended. Quick commands share one look
  * at the programs, for which their results wait, as they would for their transaction.
@@ -21,7 +21,7 @@ import { contentOf } from '../ledger/rules/requests.ts';
 
 export interface DependenciesContext {
   readonly port: DependenciesPort;
-  /** The programs of the current round. */
+  /** The programs of the current revision. */
   readonly programs: () => readonly Program[];
   /** Durably tells later runs that attempts of this job have dependencies, or may be in doubt. */
   readonly mark: (kind: Need) => Promise<void>;
@@ -122,7 +122,7 @@ export class DependencyRecorder {
 
   private differing(run: readonly Program[]): Program[] {
     const recorded = this.dependencies.programs();
-    // The round may be recorded before the setup, which can provide and rebuild programs.
+    // The revision may be recorded before the setup, which can provide and rebuild programs.
     const hasSetup = this.dependencies.port.setUp !== undefined;
     if (hasSetup)
       this.afterSetup ??= run.filter(

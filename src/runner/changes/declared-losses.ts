@@ -1,8 +1,8 @@
 /**
  * Finds the done items whose declared paths (`--makes`) are missing or have changed.
  *
- * The last round says what is declared. An attempt that ran before a declaration has no record of its
- * path. It is lost if the path is missing, has been written since the round that declared it, or a later
+ * The last revision says what is declared. An attempt that ran before a declaration has no record of its
+ * path. It is lost if the path is missing, has been written since the revision that declared it, or a later
  * attempt has had the same path.
  */
 import {
@@ -14,7 +14,7 @@ import { layout } from '../../base/records/layout.ts';
 import type { FoundEnding } from '../ledger/ended-items.ts';
 import type { Ending } from '../ledger/endings.ts';
 import type { ShardState } from '../ledger/rules/ledger.ts';
-import type { RoundRequest } from '../ledger/rules/rounds.ts';
+import type { RevisionRequest } from '../ledger/rules/revisions.ts';
 import { visitEndings } from './verdicts.ts';
 import type { FaultOfMade } from '../../base/ports/inputs.ts';
 import type { LostAttempts } from '../../base/ports/store.ts';
@@ -34,7 +34,7 @@ interface Judged {
   /** Whether the templates can be expanded, which needs a run that had both `--makes` and input options. */
   readonly isExpandable: boolean;
   /** The path on this host of the record of the first later revision that declares `template`. */
-  readonly declarationAfter: (round: number, template: string) => string;
+  readonly declarationAfter: (revision: number, template: string) => string;
 }
 
 class Judge {
@@ -49,7 +49,7 @@ class Judge {
   /** Why the attempt has lost the path of this template, or null. */
   async reasonOf(
     { item, result }: Ending,
-    round: number,
+    revision: number,
     template: string,
   ): Promise<string | null> {
     const { declaredBy, faultOf, isExpandable } = this.job;
@@ -69,7 +69,7 @@ class Judge {
         return `${escapeRawBytes(name)} was written again since`;
       const since = {
         ms: (result.startedAt ?? 0) + result.durationMs,
-        path: this.job.declarationAfter(round, template),
+        path: this.job.declarationAfter(revision, template),
       };
       const later = await faultOf({ name }, since);
       return later && `${escapeRawBytes(name)} ${later}`;
@@ -113,8 +113,8 @@ class Judge {
 
 export interface DeclaredSearch {
   readonly epoch: string;
-  /** All rounds of the job. The last one has the present declarations. */
-  readonly rounds: readonly RoundRequest[];
+  /** All revisions of the job. The last one has the present declarations. */
+  readonly revisions: readonly RevisionRequest[];
   readonly faultOf: FaultOfMade;
   /** For each shard, the last transaction whose endings count. Default: all that were read. */
   readonly until?: readonly number[];
@@ -125,9 +125,9 @@ export const withDeclaredLosses = async (
   stored: LostAttempts,
   ports: Ports,
   states: readonly ShardState[],
-  { epoch, rounds, faultOf, until = states.map(({ number }) => number) }: DeclaredSearch,
+  { epoch, revisions, faultOf, until = states.map(({ number }) => number) }: DeclaredSearch,
 ): Promise<LostAttempts> => {
-  const [declared, declaredBy] = [presentDeclarations(rounds), declaredByAttempts(rounds)];
+  const [declared, declaredBy] = [presentDeclarations(revisions), declaredByAttempts(revisions)];
   if (declared === undefined || declaredBy === null) return stored;
   const visit: Visit = (each) => visitEndings(ports, states, until, each);
   const judge = new Judge({
@@ -135,11 +135,11 @@ export const withDeclaredLosses = async (
     declaredBy,
     faultOf,
     isExpandable: declared.items !== undefined,
-    declarationAfter: (round, template) => {
-      const index = rounds.findIndex(
-        (each, at) => at >= round && each.declared?.makes.includes(template),
+    declarationAfter: (revision, template) => {
+      const index = revisions.findIndex(
+        (each, at) => at >= revision && each.declared?.makes.includes(template),
       );
-      return ports.directory.hostPath(layout.round(epoch, index + 1));
+      return ports.directory.hostPath(layout.revision(epoch, index + 1));
     },
   });
   const losses = new Map(stored);

@@ -12,7 +12,7 @@ import { declaredByAttempts } from '../../base/template/declared-paths.ts';
 import { pacer } from '../../base/async/pacer.ts';
 import { searchEnded, type FoundEnding } from '../ledger/ended-items.ts';
 import { shardOf, type ShardState } from '../ledger/rules/ledger.ts';
-import type { RoundRequest } from '../ledger/rules/rounds.ts';
+import type { RevisionRequest } from '../ledger/rules/revisions.ts';
 import { hasResult, isSelected } from '../ledger/rules/selection.ts';
 import type { LedgerPorts } from '../ledger/types.ts';
 
@@ -35,7 +35,7 @@ interface Owner extends Identity {
 
 export interface OwnersContext {
   readonly ports: Pick<LedgerPorts, 'directory' | 'clock'>;
-  readonly rounds: readonly RoundRequest[];
+  readonly revisions: readonly RevisionRequest[];
   readonly faultOfMade: FaultOfMade;
   readonly absolute: (name: string) => string;
   /** Resolves to the shards, read as far as this master knows them to go. */
@@ -77,7 +77,7 @@ export class DeclaredOwners {
 
   constructor(context: OwnersContext) {
     this.context = context;
-    this.declaredBy = declaredByAttempts(context.rounds);
+    this.declaredBy = declaredByAttempts(context.revisions);
   }
 
   /** `awaitListing` resolves once the run has reopened all items that it repeats. */
@@ -206,10 +206,10 @@ export class DeclaredOwners {
   private undeclared(
     item: string,
     result: AttemptResult,
-    { round = 0 }: ItemState,
+    { round: revision = 0 }: ItemState,
   ): Owner['made'][] {
-    const { rounds } = this.context;
-    if (rounds[round - 1]?.sha256 !== rounds.at(-1)?.sha256 || result.cause !== undefined)
+    const { revisions } = this.context;
+    if (revisions[revision - 1]?.sha256 !== revisions.at(-1)?.sha256 || result.cause !== undefined)
       return [];
     const own = this.declaredBy?.(result, item).filter(({ kind }) => kind === 'own') ?? [];
     return own.map(({ path }) => ({ name: path }));

@@ -7,7 +7,11 @@ import type { Verdict } from '../ledger/rules/verdict.ts';
 import type { FinishedFacts, Misfits } from './rules/finished.ts';
 import type { ShardState } from '../ledger/rules/ledger.ts';
 import { misfitOf, type LineLimits } from './rules/line-limits.ts';
-import { jobRoundOf, type JobRound, type RoundRequest } from '../ledger/rules/rounds.ts';
+import {
+  jobRevisionOf,
+  type JobRevision,
+  type RevisionRequest,
+} from '../ledger/rules/revisions.ts';
 import { changedLimits } from './limit-marks.ts';
 import { finishedItems } from './lost-items.ts';
 import { readVerdicts, visitEndings, type Comparison } from './verdicts.ts';
@@ -20,7 +24,7 @@ type Ports = Parameters<typeof visitEndings>[0];
 export interface LossSearch extends Pick<Comparison, 'until'> {
   readonly epoch: string;
   /** All revisions of the job. The last one describes the current command line. */
-  readonly rounds: readonly RoundRequest[];
+  readonly revisions: readonly RevisionRequest[];
   /** If this is undefined, stored results are not checked for losses. */
   readonly store: Pick<StorePort, 'findLosses'> | undefined;
   /** If this is undefined, declared paths are not checked for losses. */
@@ -33,7 +37,7 @@ export interface Today extends LossSearch, Pick<Comparison, 'programs' | 'onAtte
   readonly limits?: LineLimits | null;
 }
 
-export interface Judgement extends FinishedFacts, JobRound {
+export interface Judgement extends FinishedFacts, JobRevision {
   readonly paths: JobPaths;
   readonly verdicts: Map<string, Verdict>;
 }
@@ -83,14 +87,14 @@ export const judgeResults = async (
   states: readonly ShardState[],
   today: Today,
 ): Promise<Judgement> => {
-  const { rounds, files, programs, onAttempt } = today;
-  const declared = declaredByAttempts(rounds);
+  const { revisions, files, programs, onAttempt } = today;
+  const declared = declaredByAttempts(revisions);
   const until = untilOf(states, today);
   return {
-    ...jobRoundOf(rounds),
+    ...jobRevisionOf(revisions),
     losses: await findLosses(ports, states, today),
     ...(await readVerdicts(ports, states, {
-      rounds,
+      revisions,
       declared,
       ...files,
       programs,

@@ -43,9 +43,9 @@ const latestOf = (names: readonly string[]): { ms: number; text: string } =>
     .toSorted((a, b) => b.ms - a.ms)[0] ?? { ms: 0, text: OF_NO_LIMITS };
 
 const namesIn = async (directory: SharedDirectory, epoch: string): Promise<readonly string[]> =>
-  (await withRetry(directory, () => directory.listFresh(layout.rounds(epoch)))) ?? [];
+  (await withRetry(directory, () => directory.listFresh(layout.revisions(epoch)))) ?? [];
 
-/** Root calls this before it opens the round of a run. */
+/** Root calls this before it opens the revision of a run. */
 export const markLimits = async (
   { directory, clock }: Ports,
   epoch: string,

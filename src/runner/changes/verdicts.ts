@@ -10,7 +10,7 @@ import type { PathsNow } from '../../base/ports/inputs.ts';
 import { capabilityMark } from '../../base/records/capabilities.ts';
 import { layout } from '../../base/records/layout.ts';
 import { pathsOf } from '../../base/records/legacy/named-files.ts';
-import { upgradeRounds } from '../../base/records/legacy/rounds.ts';
+import { upgradeRevisions } from '../../base/records/legacy/revisions.ts';
 import {
   UNKNOWN_VERSION,
   type AttemptResult,
@@ -21,7 +21,7 @@ import { escapeRawBytes } from '../../base/strings/bytes.ts';
 import { isAtOrBelow } from '../../base/strings/paths.ts';
 import { searchEnded, type FoundEnding } from '../ledger/ended-items.ts';
 import { shardOf, type ShardState } from '../ledger/rules/ledger.ts';
-import type { RoundRequest } from '../ledger/rules/rounds.ts';
+import type { RevisionRequest } from '../ledger/rules/revisions.ts';
 import { exemptBy, PathRule, withDeclared } from './rules/path-rule.ts';
 import type { Verdict } from '../ledger/rules/verdict.ts';
 import { editedPrograms, hasSetup, isFromSetup } from '../ledger/rules/programs.ts';
@@ -32,12 +32,12 @@ import type { LedgerPorts } from '../ledger/types.ts';
 type Ports = Pick<LedgerPorts, 'directory' | 'clock' | 'log'>;
 
 export interface Comparison extends PathsNow {
-  /** All rounds of the job. The last one has the present command and programs. */
-  readonly rounds: readonly RoundRequest[];
+  /** All revisions of the job. The last one has the present command and programs. */
+  readonly revisions: readonly RevisionRequest[];
   /** What `--makes` now declares for the item of an attempt. */
   readonly declared:
     ((result: AttemptResult, item: string) => { path: string; kind: string }[]) | null;
-  /** The programs after `--setup`. Default: those of the last round, completed by `withLastSetup`. */
+  /** The programs after `--setup`. Default: those of the last revision, completed by `withLastSetup`. */
   readonly programs?: readonly Program[] | undefined;
   /** For each shard, the last transaction whose endings count. Default: all that were read. */
   readonly until?: readonly number[];
@@ -73,7 +73,7 @@ export const isMarked = async (
   epoch: string,
   kind: Mark = 'dependencies',
 ): Promise<boolean> => {
-  const folder = layout.rounds(epoch);
+  const folder = layout.revisions(epoch);
   const names = (await withRetry(directory, () => directory.listFresh(folder))) ?? [];
   return names.some((name) => `${folder}/${name}` === layout[`${kind}Mark`](epoch));
 };
@@ -127,10 +127,10 @@ const exemptIn = (
     kind === 'own' ? exemptBy(absolute(path), recorded, absolute) : [absolute(path)],
   );
 
-const dropsDeclaration = (rounds: readonly RoundRequest[]): boolean =>
-  rounds
+const dropsDeclaration = (revisions: readonly RevisionRequest[]): boolean =>
+  revisions
     .flatMap(({ declared }) => declared?.makes ?? [])
-    .some((template) => rounds.at(-1)?.declared?.makes.includes(template) !== true);
+    .some((template) => revisions.at(-1)?.declared?.makes.includes(template) !== true);
 
 /** The paths that an attempt has made under a `--makes` which the current command line no longer covers. */
 const noLongerDeclared = (
@@ -157,12 +157,12 @@ export const hasUnfinished = ({ items }: ShardState): boolean => {
  * version ran during the same period, because the setup may give each host its own build.
  */
 const withLastSetup = async (
-  ofRound: readonly Program[],
+  ofRevision: readonly Program[],
   ports: Ports,
   states: readonly ShardState[],
   until: readonly number[],
 ): Promise<readonly Program[]> => {
-  if (!hasSetup(ofRound)) return ofRound;
+  if (!hasSetup(ofRevision)) return ofRevision;
   const periods = new Map<string, { programs: Program[]; from: number; to: number }>();
   for (const shard of states)
     await visitEndings(ports, [shard], until, ({ ending: { result }, state }) => {
@@ -177,7 +177,7 @@ const withLastSetup = async (
     });
   const [newest, before] = [...periods.values()].toSorted((a, b) => b.to - a.to);
   const added = newest !== undefined && newest.from > (before?.to ?? 0) ? newest.programs : [];
-  return [...ofRound.filter((each) => !isFromSetup(each)), ...added];
+  return [...ofRevision.filter((each) => !isFromSetup(each)), ...added];
 };
 
 export interface ComparedResults {
@@ -195,28 +195,33 @@ export const readVerdicts = async (
   let isUnfinished: boolean | undefined;
   const rule = new PathRule(() => (isUnfinished ??= states.some(hasUnfinished)));
   const compared: ComparedResults = { verdicts, paths: new JobPaths(rule) };
-  const rounds = upgradeRounds(now.rounds);
+  const revisions = upgradeRevisions(now.revisions);
   const [first] = states;
-  const last = rounds.at(-1);
+  const last = revisions.at(-1);
   if (first === undefined || last === undefined || until.every((number) => number === 0))
     return compared;
   let { programs = last.programs } = now;
   const isRebuilt = editedPrograms(last.programs, programs).length > 0;
   // A revision that was stored after a quick `--setup` lists the setup's programs, and its attempts do not.
   const isCovered = programs.every(({ name }) => last.programs.some((each) => each.name === name));
-  if (!isRebuilt && isCovered && !dropsDeclaration(rounds) && !(await isMarked(ports, first.epoch)))
+  if (
+    !isRebuilt &&
+    isCovered &&
+    !dropsDeclaration(revisions) &&
+    !(await isMarked(ports, first.epoch))
+  )
     return compared;
   if (now.programs === undefined) programs = await withLastSetup(programs, ports, states, until);
   const open = new Map<string, ComparedAttempt>();
-  const roundOf = ({ state }: FoundEnding): typeof last | null => {
-    const round = rounds[(state?.round ?? 0) - 1];
-    return round?.sha256 === last.sha256 ? round : null;
+  const revisionOf = ({ state }: FoundEnding): typeof last | null => {
+    const revision = revisions[(state?.round ?? 0) - 1];
+    return revision?.sha256 === last.sha256 ? revision : null;
   };
   const compare = async (found: FoundEnding, recorded: readonly ComparedPath[]): Promise<void> => {
     const { item, token, result } = found.ending;
-    const round = roundOf(found);
+    const revision = revisionOf(found);
     await now.onAttempt?.(found, recorded);
-    if (round === null) return rule.noteWrites(recorded, null);
+    if (revision === null) return rule.noteWrites(recorded, null);
     const declared = exemptIn(found, recorded, now);
     compared.paths.noteUndeclared(noLongerDeclared(result, declared, now));
     const paths = withDeclared(recorded, declared, now.absolute);
@@ -225,7 +230,7 @@ export const readVerdicts = async (
     );
     const { round: number = 0, phase } = found.state ?? {};
     rule.noteWrites(paths, differing, number);
-    const edited = editedPrograms([...round.programs, ...(result.programs ?? [])], programs)
+    const edited = editedPrograms([...revision.programs, ...(result.programs ?? [])], programs)
       .concat(result.inputChanged === true ? [result.name ?? 'an input'] : [])
       .map((name) => escapeRawBytes(name));
     if (edited.length > 0 || isRebuilt || result.programs !== undefined)
@@ -238,7 +243,7 @@ export const readVerdicts = async (
       isSelected: isSelected(found.state ?? {}, selection),
     };
     if (differing.length + same.length + missing.length > 0)
-      open.set(item, { token, edited, differing, same, missing, round: number, ...state });
+      open.set(item, { token, edited, differing, same, missing, revision: number, ...state });
   };
   const batch: Promise<void>[] = [];
   await visitEndings(ports, states, until, async (...given) => {
@@ -247,7 +252,7 @@ export const readVerdicts = async (
   await Promise.all(batch);
   if (open.size > 0 && rule.needsReads)
     await visitEndings(ports, states, until, (found, paths) => {
-      if (roundOf(found) !== null)
+      if (revisionOf(found) !== null)
         rule.noteReads(found.ending.item, paths, found.state?.phase !== 'failed');
     });
   for (const found of verdictsOn(compared.paths, open)) verdicts.set(...found);

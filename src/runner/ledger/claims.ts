@@ -41,7 +41,7 @@ export interface ClaimContext {
   readonly host: string;
   readonly maxAttempts: number;
   readonly retryDelaysMs: readonly number[];
-  readonly round: number | undefined;
+  readonly revision: number | undefined;
   readonly clock: Clock;
   readonly members: () => ReadonlySet<string>;
   readonly owners: ShardOwners;
@@ -297,7 +297,7 @@ export class Claims {
   }
 
   async take(count: number, filter: ClaimFilter, isBulk = false): Promise<Lease[]> {
-    const { incarnation, owners, round, submit } = this.context;
+    const { incarnation, owners, revision, submit } = this.context;
     const isWanted = this.choiceOf(filter);
     const logs = owners.inOrder;
     const claimable = ({ state }: ShardLog, most: number): number =>
@@ -315,7 +315,7 @@ export class Claims {
       for (const [index, log] of found.entries()) {
         const share = Math.min(shares[index] ?? 0, REQUEST_OPERATIONS_MAX);
         if (share <= 0) continue;
-        const about = round === undefined ? {} : { round };
+        const about = revision === undefined ? {} : { revision };
         submitted.push(submit(log, { kind: 'claim', count: share, isWanted, ...about }));
       }
       if (submitted.length === 0) break;

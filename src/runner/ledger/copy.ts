@@ -38,7 +38,7 @@ interface CopiedRun {
   /** A number above every view of the job. */
   readonly view: number;
   readonly selection: number;
-  /** The rounds whose finished items run again. */
+  /** The revisions whose finished items run again. */
   readonly outdated: ReadonlySet<number>;
   readonly verdicts?: Verdicts | undefined;
 }

@@ -145,7 +145,7 @@ export class Ledger {
       host: options.host ?? '',
       retryDelaysMs: options.retryDelaysMs ?? [],
       maxAttempts: options.maxAttempts,
-      round: options.round,
+      revision: options.revision,
       clock: ports.clock,
       members: () => this.#members,
       owners: this.owners,

@@ -58,8 +58,8 @@ export interface LedgerOptions extends LedgerView {
   readonly opener?: LedgerOpener;
   /** Whether an input is identified by name and content. The default is content alone. */
   readonly isNamed?: boolean;
-  /** The job's current round, and the rounds whose finished items run again. */
-  readonly round?: number;
+  /** The job's current revision, and the revisions whose finished items run again. */
+  readonly revision?: number;
   readonly outdated?: ReadonlySet<number>;
   /** See `RerunRule`. */
   readonly retriesFailed?: boolean;

@@ -3,7 +3,7 @@
  * files.
  */
 import type { Ledger } from '../ledger/ledger.ts';
-import type { JobRound } from '../ledger/rules/rounds.ts';
+import type { JobRevision } from '../ledger/rules/revisions.ts';
 import { changesIn, doubtsIn } from '../changes/rules/totals.ts';
 import type { Verdict } from '../ledger/rules/verdict.ts';
 import { hasUnfinished, isMarked, markDependencies, readVerdicts } from '../changes/verdicts.ts';
@@ -50,7 +50,7 @@ export class Changes {
   private numbers: Map<string, number> | undefined;
   private readonly firstMembership: Membership;
   private readonly fatal: (error: unknown) => void;
-  private readonly round: () => JobRound;
+  private readonly revision: () => JobRevision;
   /** The last transaction of each shard before this master began to work. */
   private until: readonly number[] = [];
   private ledger: Ledger | null = null;
@@ -66,10 +66,14 @@ export class Changes {
   private wasInterrupted = false;
   private readonly reported = new Set<string>();
 
-  constructor(firstMembership: Membership, fatal: (error: unknown) => void, round: () => JobRound) {
+  constructor(
+    firstMembership: Membership,
+    fatal: (error: unknown) => void,
+    revision: () => JobRevision,
+  ) {
     this.firstMembership = firstMembership;
     this.fatal = fatal;
-    this.round = round;
+    this.revision = revision;
     const {
       ports: { versions, directory },
       view,
@@ -83,7 +87,7 @@ export class Changes {
     return (
       ports.versions && {
         port: ports.versions,
-        programs: () => this.round().rounds.at(-1)?.programs ?? [],
+        programs: () => this.revision().revisions.at(-1)?.programs ?? [],
         mark: (kind) => markDependencies(ports, view.epoch, kind),
         conflictOf: (lease, isOver) => this.conflictOf(lease, isOver),
         ...(awaitsSetup && { beforeScan: (signal: AbortSignal) => this.reloadAfterSetup(signal) }),
@@ -96,10 +100,10 @@ export class Changes {
   }
 
   /** The parts of the rule that `load` fills. Call this once, before `load`. */
-  rerunRule({ rounds }: JobRound): Pick<RerunRule, 'verdicts' | 'numbers'> {
+  rerunRule({ revisions }: JobRevision): Pick<RerunRule, 'verdicts' | 'numbers'> {
     const { options } = this.firstMembership;
     // An earlier command counts too, because the user may return to it.
-    const wasNumbered = rounds.some(({ command }) => command.includes('{#}'));
+    const wasNumbered = revisions.some(({ command }) => command.includes('{#}'));
     if (options.rerun !== undefined && (wasNumbered || usesNumber(options)))
       this.numbers = new Map();
     return { verdicts: this.verdicts, numbers: this.numbers };
@@ -141,7 +145,7 @@ export class Changes {
     this.verdicts.clear();
     for (const [item, verdict] of verdicts) {
       // A master that joins must not repeat what the others have run since they began.
-      const isOfRun = !ledger.isFounder && ledger.item(item)?.round === this.round().round;
+      const isOfRun = !ledger.isFounder && ledger.item(item)?.round === this.revision().revision;
       if (!isOfRun) this.verdicts.set(item, verdict);
     }
   }
@@ -179,11 +183,11 @@ export class Changes {
     if (await isMarked(ports, view.epoch, 'doubts')) {
       await ledger.catchUp(ledger.owners.knownPositions());
       // The files were compared when the run began, or when their commands ended.
-      const { rounds } = this.round();
+      const { revisions } = this.revision();
       const comparison = {
-        rounds,
+        revisions,
         programs: this.afterSetup,
-        declared: declaredByAttempts(rounds),
+        declared: declaredByAttempts(revisions),
         ...ports.versions.compare(),
         differing: async () => [],
       };
@@ -268,7 +272,7 @@ export class Changes {
   }
 
   private tell(ledger: Ledger, facts: Omit<FinishedFacts, 'losses'>): void {
-    for (const change of changesIn(ledger.states(), { ...this.round(), ...facts })) {
+    for (const change of changesIn(ledger.states(), { ...this.revision(), ...facts })) {
       const key = JSON.stringify([change.edited, change.misfits]);
       if (!this.reported.has(key))
         this.firstMembership.control.onEvent({ kind: 'command-changed', ...change });
@@ -287,7 +291,7 @@ export class Changes {
     const awaitsSetup = versions.setUp !== undefined && listed?.hasNothingToDo !== true;
     this.earlier = await judgeResults(ports, ledger.states(), {
       epoch: view.epoch,
-      rounds: this.round().rounds,
+      revisions: this.revision().revisions,
       files: versions.compare(),
       faultOfMade,
       store,
@@ -306,7 +310,7 @@ export class Changes {
     if (ledger === null || versions === undefined || this.isNewJob) return async () => null;
     this.owners ??= new DeclaredOwners({
       ports: firstMembership.ports,
-      rounds: this.round().rounds,
+      revisions: this.revision().revisions,
       faultOfMade: versions.faultOfMade,
       absolute: versions.compare().absolute,
       readStates: () => ledger.refresh().then(() => ledger.states()),

@@ -1,15 +1,15 @@
-/** Root's part in opening a job in a view: the job record, the round, the selection and the requests. */
+/** Root's part in opening a job in a view: the job record, the revision, the selection and the requests. */
 import { configurationDigest } from './configuration.ts';
 import { layout } from '../../base/records/layout.ts';
 import { SHARDS_MAX, shardsFor } from '../../base/records/limits.ts';
-import { roundRequest } from '../ledger/rules/rounds.ts';
+import { revisionRequest } from '../ledger/rules/revisions.ts';
 import type { RootValues } from '../../coordinator/members/agreement.ts';
 import { ensureJobRecord, warnOfUnusedIdentity } from '../ledger/selection/job-record.ts';
 import type { Membership } from './membership.ts';
 import type { Steering } from './steering.ts';
 import { markLimits } from '../changes/limit-marks.ts';
 import { lineLimitsOf } from '../scheduler/attempt-limits.ts';
-import { openRound } from '../ledger/selection/rounds.ts';
+import { openRevision } from '../ledger/selection/revisions.ts';
 import { beginSelection, checkContinued, lastSelection } from '../ledger/selection/selections.ts';
 import { commandIdentity } from '../../base/template/template.ts';
 import { declarationsOf } from '../../base/template/declared-paths.ts';
@@ -17,7 +17,7 @@ import { withRetry } from '../../base/async/retry-policy.ts';
 import { isLedgerDeferred, listShards } from '../ledger/deferred.ts';
 import { ledgerOpener } from '../steering/ledger-opener.ts';
 
-type Run = Required<Pick<RootValues, 'round' | 'selection'>>;
+type Run = Readonly<Record<'revision' | 'selection', number>>;
 
 const openSelection = async (membership: Membership): Promise<number> => {
   const { options, ports, view, isReturning = false } = membership;
@@ -41,17 +41,20 @@ const beginRun = async (membership: Membership): Promise<Run> => {
   const programs = (await ports.programs?.()) ?? [];
   const limits = ports.versions && lineLimitsOf(options);
   if (limits) await markLimits(ports, view.epoch, limits);
-  const request = roundRequest(
+  const request = revisionRequest(
     commandIdentity(options),
     programs,
     options.rerun ?? null,
     declarationsOf(options),
   );
-  return { round: await openRound(ports, { epoch: view.epoch, incarnation }, request), selection };
+  return {
+    revision: await openRevision(ports, { epoch: view.epoch, incarnation }, request),
+    selection,
+  };
 };
 
 /**
- * `running` is the round and selection that this master already works in. A root without them
+ * `running` is the revision and selection that this master already works in. A root without them
  * begins a run even in a changed view, because the founding masters may have died before they
  * recorded their command line.
  */
@@ -77,11 +80,11 @@ export const openAsRoot = async (
     defersLedger,
   });
   if (running === null) warnOfUnusedIdentity(job, options.oncePerContent, ports.log);
-  const { round, selection } = running ?? (await beginRun(membership));
+  const { revision, selection } = running ?? (await beginRun(membership));
   await steering.openAsRoot({ creator: job.incarnation, selection });
   // Shards without their entry remain if the opener has died, or if the log of requests was lost.
   const hasShards = (): boolean => listShards(ports.directory, job).length > 0;
   if (isLedgerDeferred(job) && (!defersLedger || (await withRetry(ports.directory, hasShards))))
     await ledgerOpener(ports, membership.requests).open(job, view.view);
-  return { shards: job.shards, round, selection };
+  return { shards: job.shards, round: revision, selection };
 };

@@ -19,7 +19,7 @@ import type { MasterLifecycle } from '../../coordinator/lifecycle/lifecycle.ts';
 import type { Membership } from './membership.ts';
 import { statisticsOf, withRefusedInputs } from './final-report.ts';
 import { openAsRoot } from './job-opening.ts';
-import { readRound } from '../ledger/selection/rounds.ts';
+import { readRevision } from '../ledger/selection/revisions.ts';
 import type { MasterEffect } from '../../coordinator/lifecycle/rules/lifecycle.ts';
 import { JobWork } from './job-work.ts';
 import { Steering } from './steering.ts';
@@ -87,8 +87,11 @@ export class JobRunner implements MemberWork {
     const { membership, job, steering } = this;
     const { ports, view } = membership;
     const opened = await fromRoot(() => openAsRoot(membership, job.opened?.run ?? null, steering));
-    const { shards, round = 1, selection = 0 } = opened;
-    job.open({ shards, selection, ...(await readRound(ports, view.epoch, round)) }, membership);
+    const { shards, round: revision = 1, selection = 0 } = opened;
+    job.open(
+      { shards, selection, ...(await readRevision(ports, view.epoch, revision)) },
+      membership,
+    );
     await steering.open();
   }
 

@@ -14,7 +14,7 @@ import type { CorpusPort } from '../../base/ports/corpus.ts';
 import type { HybridPort } from '../../base/ports/hybrid.ts';
 import type { WorkerEvents, WorkerPool } from '../../base/ports/workers.ts';
 import type { View } from '../../base/records/record-kinds.ts';
-import type { JobRound } from '../ledger/rules/rounds.ts';
+import type { JobRevision } from '../ledger/rules/revisions.ts';
 import { LatestFailures } from './latest-failures.ts';
 import { Ledger } from '../ledger/ledger.ts';
 import { warnOfAppeared } from '../changes/appeared-inputs.ts';
@@ -47,8 +47,8 @@ import { ledgerOpener } from '../steering/ledger-opener.ts';
 
 type Bring = NonNullable<WorkerEvents['bring']>;
 
-/** The round and selection that root chose for this run. */
-type Run = JobRound & { readonly selection: number };
+/** The revision and selection that root chose for this run. */
+type Run = JobRevision & { readonly selection: number };
 
 /** What a master has once the job is open. */
 interface OpenJob extends Explorers {
@@ -173,7 +173,7 @@ export class JobWork {
 
   /** Creates the ledger and the work layer on the first call. Later calls only update the run. */
   open({ shards, ...run }: { readonly shards: number } & Run, membership: Membership): void {
-    const { round, outdated, selection } = run;
+    const { revision, outdated, selection } = run;
     if (this.opened !== null) {
       const isOtherSelection = selection !== this.opened.run.selection;
       this.opened.run = run;
@@ -197,7 +197,7 @@ export class JobWork {
         maxAttempts: options.maxAttempts,
         retryDelaysMs: options.retryDelaysMs ?? [],
         host: membership.observation.identity?.host ?? '',
-        round,
+        revision,
         outdated,
         ...this.changes.rerunRule(run),
         selection,
@@ -479,7 +479,7 @@ export class JobWork {
   }
 
   /**
-   * Root only, when no item is left: completes the round, so that the same `--rerun` starts a new
+   * Root only, when no item is left: completes the revision, so that the same `--rerun` starts a new
    * one [P-160].
    */
   async endRun({ ports, view, options, incarnation }: Membership): Promise<void> {

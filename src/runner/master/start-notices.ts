@@ -3,10 +3,14 @@
  * what is left of an interrupted rerun.
  */
 import type { Ledger } from '../ledger/ledger.ts';
-import type { JobRound } from '../ledger/rules/rounds.ts';
+import type { JobRevision } from '../ledger/rules/revisions.ts';
 import { duration, plural } from '../../base/strings/words.ts';
 import type { Membership } from './membership.ts';
-import { abandonedRound, keptResults, markReported } from '../ledger/selection/abandoned-rerun.ts';
+import {
+  abandonedRevision,
+  keptResults,
+  markReported,
+} from '../ledger/selection/abandoned-rerun.ts';
 import { DESPITE_QUIET } from '../../base/ports/log.ts';
 
 export class StartNotices {
@@ -19,7 +23,7 @@ export class StartNotices {
   }
 
   /** Call this once the ledger is recovered. */
-  load(ledger: Ledger, round: JobRound): void {
+  load(ledger: Ledger, revision: JobRevision): void {
     this.stored = ledger.claims.waits.tokens();
     const { options, ports, view, incarnation, isReturning = false } = this.firstMembership;
     const beginsRun = ledger.isFounder || view.members[0]?.incarnation === incarnation;
@@ -32,7 +36,7 @@ export class StartNotices {
         {},
         `--retry-failed ${noEffect}; \`flockstep add --retry-failed\` runs its failed items again`,
       );
-    if (options.rerun !== undefined && options.rerun !== round.rounds.at(-1)?.rerun)
+    if (options.rerun !== undefined && options.rerun !== revision.revisions.at(-1)?.rerun)
       ports.log.warn(
         {},
         `--rerun ${options.rerun} ${noEffect}; give it again when that run has ended`,
@@ -40,14 +44,14 @@ export class StartNotices {
   }
 
   /** Root only, once a new selection is listed. */
-  async reportAbandonedRerun(ledger: Ledger, { rounds }: JobRound): Promise<void> {
+  async reportAbandonedRerun(ledger: Ledger, { revisions }: JobRevision): Promise<void> {
     const { ports, view } = this.firstMembership;
-    const round = await abandonedRound(ports, view.epoch, rounds);
-    if (round === null) return;
+    const revision = await abandonedRevision(ports, view.epoch, revisions);
+    if (revision === null) return;
     await ledger.catchUp(ledger.owners.knownPositions());
-    const kept = keptResults(ledger.states(), round);
+    const kept = keptResults(ledger.states(), revision);
     if (kept.text !== null) ports.log.warn(DESPITE_QUIET, kept.text);
-    await markReported(ports, view.epoch, round, kept);
+    await markReported(ports, view.epoch, revision, kept);
   }
 
   /** Root only, once all inputs are listed. */

@@ -8,7 +8,7 @@ interface Item {
   readonly source: string;
   /** Of the items with one slot, `results` lists the one that was named last. */
   readonly slot: string;
-  ending: { status: Row['status']; output: string; command: string; round: number } | null;
+  ending: { status: Row['status']; output: string; command: string; revision: number } | null;
   /** The result that the item keeps while it waits for its rerun. */
   kept: Item['ending'];
   /** A command has started on it in some run, or may have. */
@@ -20,14 +20,14 @@ export class Model {
   /** In the order in which they were last named. */
   private readonly items = new Map<string, Item>();
   private readonly selection = new Set<Item>();
-  private round = 0;
+  private revision = 0;
   /** The command and `--rerun` of the last run, if that was interrupted. */
   private interrupted: string | null = null;
 
   /** Selects the items of a run, and says what a dry run must say. */
   begin(request: Request, exists: (path: string) => boolean): Forecast {
     const { inputs, command, rerun, retryFailed } = request;
-    if (this.interrupted !== `${command} ${rerun}`) this.round += 1;
+    if (this.interrupted !== `${command} ${rerun}`) this.revision += 1;
     this.interrupted = `${command} ${rerun}`;
     if (inputs === null) {
       for (const item of this.having('failed')) if (retryFailed) item.ending = null;
@@ -52,7 +52,7 @@ export class Model {
     const item = this.having(undefined).find(({ input }) => input.label === label);
     if (item === undefined) throw new Error(`"${label}" was not allowed to run`);
     const { command, feedback, outcomeOf } = request;
-    item.ending = { ...outcomeOf(item.input), command, round: this.round };
+    item.ending = { ...outcomeOf(item.input), command, revision: this.revision };
     Object.assign(item, { kept: null, hasBegun: true });
     if (feedback) this.follow(item, request);
   }
@@ -118,7 +118,7 @@ export class Model {
   }
 
   private runsAgain({ ending }: Item, { rerun, retryFailed, command }: Request): boolean {
-    if (rerun === 'all' && ending?.round !== this.round) return true;
+    if (rerun === 'all' && ending?.revision !== this.revision) return true;
     if (rerun === 'changed' && ending?.command !== command) return true;
     return retryFailed && ending?.status === 'failed';
   }

@@ -249,12 +249,12 @@ test('a directory that all items name is looked up once, however many other path
   for (const paths of last.values()) assert.deepEqual(await differing(paths), []);
 });
 
-test('a write to a common directory casts no doubt on the attempts of a later round', () => {
+test('a write to a common directory casts no doubt on the attempts of a later revision', () => {
   const rule = new PathRule();
   const read = { name: 'db', directory: {} };
   rule.noteWrites([{ ...read, during: 'changed' }], [], 2);
   assert.deepEqual(
-    [1, 2, 3].map((round) => rule.judge(read, true, round)),
+    [1, 2, 3].map((revision) => rule.judge(read, true, revision)),
     ['doubted', 'doubted', 'directory'],
   );
 });

@@ -55,7 +55,7 @@ const finished = async (): Promise<ShardState> => {
   const state = emptyShard(EPOCH, 0, 1);
   const { submit } = ledgerCopy([state], { view: 1, selection: 1, outdated: new Set() }, silentLog);
   await submit(0, { kind: 'add', items: ALL });
-  await submit(0, { kind: 'claim', count: ALL.length, round: 1 });
+  await submit(0, { kind: 'claim', count: ALL.length, revision: 1 });
   for (const [index, { item }] of ALL.entries()) {
     const lease = { item, token: 1 };
     if (index === FAILED) await submit(0, { kind: 'fail', ...lease, reason: 'exit 1', limit: 1 });

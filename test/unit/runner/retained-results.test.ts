@@ -30,7 +30,7 @@ const open = async (
     incarnation: incarnationOf(view),
     view,
     selection: view,
-    round: view,
+    revision: view,
     ...options,
   });
   await ledger.recover();
@@ -94,9 +94,9 @@ for (const [what, keeps, happen] of EVENTS)
     assert.equal(restoreRetained(copy).has(item), keeps);
     const next = await open(world, 4);
     await next.add([INPUT]);
-    const { phase, grants, round } = next.item(item) ?? {};
+    const { phase, grants, round: revision } = next.item(item) ?? {};
     assert.equal(phase === 'done', keeps);
-    if (keeps) assert.deepEqual({ grants, round }, { grants: 2, round: 1 });
+    if (keeps) assert.deepEqual({ grants, round: revision }, { grants: 2, round: 1 });
     for (const state of [...copy, ...next.states()]) assert.equal(checkState(state), null);
   });
 

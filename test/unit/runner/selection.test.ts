@@ -15,10 +15,10 @@ import {
 } from '../../../src/runner/ledger/rules/ledger.ts';
 import { prepare } from '../../../src/runner/ledger/rules/requests.ts';
 import {
-  continuesRound,
-  jobRoundOf,
-  roundRequest,
-} from '../../../src/runner/ledger/rules/rounds.ts';
+  continuesRevision,
+  jobRevisionOf,
+  revisionRequest,
+} from '../../../src/runner/ledger/rules/revisions.ts';
 import {
   decodeSnapshot,
   difference,
@@ -151,20 +151,20 @@ test('position, time, rank, needs and features of an item survive a snapshot', (
   assert.deepEqual(digest, state.items.done.mark(0).subarray(4));
 });
 
-test('P-160: a round of an older format takes the programs of the next one with its words', () => {
+test('P-160: a revision of format 2 takes the programs of the next one with its words', () => {
   const request = (digest: string, rerun: 'changed' | null = null) =>
-    roundRequest(['./p'], [{ name: './p', sha256: digest.repeat(64) }], rerun);
+    revisionRequest(['./p'], [{ name: './p', sha256: digest.repeat(64) }], rerun);
   const { programs: _, ...old } = request('0');
-  assert.equal(continuesRound(old, request('a'), false), false, 'the programs are recorded');
-  assert.equal(jobRoundOf([old, request('a')]).changes.size, 0);
-  const { outdated, changes } = jobRoundOf([old, request('a'), request('b', 'changed')]);
+  assert.equal(continuesRevision(old, request('a'), false), false, 'the programs are recorded');
+  assert.equal(jobRevisionOf([old, request('a')]).changes.size, 0);
+  const { outdated, changes } = jobRevisionOf([old, request('a'), request('b', 'changed')]);
   assert.deepEqual(
     [...outdated].toSorted((a, b) => a - b),
     [0, 1, 2],
   );
   assert.deepEqual(changes.get(1)?.edited, ['./p']);
-  assert.equal(continuesRound(request('b', 'changed'), request('b', 'changed'), false), true);
-  assert.equal(continuesRound(request('b', 'changed'), request('b', 'changed'), true), false);
+  assert.equal(continuesRevision(request('b', 'changed'), request('b', 'changed'), false), true);
+  assert.equal(continuesRevision(request('b', 'changed'), request('b', 'changed'), true), false);
 });
 
 test('a dry run applies --rerun to the commit of a killed master', async () => {

@@ -204,7 +204,7 @@ test('a roll stands last, alone, and names the segment that follows', (t) => {
 
 test('the table of done items finds all of many, and tells what is not there', () => {
   const table = new DoneTable();
-  const unnamed = { round: 0, name: Buffer.alloc(16) };
+  const unnamed = { revision: 0, name: Buffer.alloc(16) };
   const idOf = (index: number): Buffer => Buffer.from(itemOf(index), 'hex');
   const count = 20_000;
   for (let index = 0; index < count; index++) {

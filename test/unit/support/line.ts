@@ -67,7 +67,14 @@ export const verdictOn = (
   differing: readonly ComparedPath[],
 ) => {
   const same = paths.filter((path) => !differing.includes(path));
-  const attempt = { token: 1, round: 0, isDone: true, isSelected: true, edited: [], missing: [] };
+  const attempt = {
+    token: 1,
+    revision: 0,
+    isDone: true,
+    isSelected: true,
+    edited: [],
+    missing: [],
+  };
   return job.verdictOn({ ...attempt, differing, same });
 };
 

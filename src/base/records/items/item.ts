@@ -1,5 +1,5 @@
 /** The types that describe an item and its lease. The rules that change them are in ledger/rules. */
-import type { Round } from '../generated/round.ts';
+import type { Revision } from '../generated/revision.ts';
 import type { Transaction } from '../generated/transaction.ts';
 import type { ItemInput } from './item-input.ts';
 
@@ -34,7 +34,7 @@ export type ComparedPath = NonNullable<AttemptResult['paths']>[number] & {
   readonly isOfEarlierRelease?: true;
 };
 
-/** What an attempt has run on, beyond what its round and its item say. */
+/** What an attempt has run on, beyond what its revision and its item say. */
 export type AttemptDependencies = Pick<
   AttemptResult,
   'programs' | 'namedFiles' | 'paths' | 'made' | 'inputChanged'
@@ -54,7 +54,7 @@ export const FROM_SETUP = ' (from --setup)';
 
 export type MadePath = NonNullable<AttemptResult['made']>[number];
 
-export type Declarations = NonNullable<Round['declared']>;
+export type Declarations = NonNullable<Revision['declared']>;
 
 export type Phase = 'pending' | 'leased' | 'committing' | 'done' | 'failed' | 'withdrawn';
 
@@ -82,8 +82,8 @@ export interface ItemState extends ItemInput {
   /** Why the last attempt failed, or ''. */
   readonly reason: string;
   /**
-   * The round in which the item last started. Absent if it never started, or started in format
-   * 1, which recorded no rounds.
+   * The revision in which the item last started, under its stored name. Absent if it never started, or
+   * started in format 1, which recorded no revisions.
    */
   readonly round?: number;
   /** The members that did not find the input. */

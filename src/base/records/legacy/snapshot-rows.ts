@@ -4,7 +4,7 @@
  *
  *   version   tag   tag with records   fields of a row
  *   1         d     r                  key (32) ‖ token (4)
- *   2 to 4    e     s                  key (32) ‖ token (4) ‖ round (4) ‖ identity digest (16)
+ *   2 to 4    e     s                  key (32) ‖ token (4) ‖ revision (4) ‖ identity digest (16)
  *
  * Each version appended fields, and zeros in them mean "not recorded". So the upgrade pads each row with
  * zeros.

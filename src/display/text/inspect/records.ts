@@ -24,7 +24,7 @@ import {
   type Job,
   type RenewalManifest,
   type Roster,
-  type Round,
+  type Revision,
   type Sources,
   type Transaction,
   type View,
@@ -149,14 +149,14 @@ export const describeCommandLine = ({ line }: CommandLine): Description =>
 export const describeRetiredResults = ({ epoch, current }: RetiredResults): Description =>
   description(plural(current, 'current result'), [fact('job', epoch)]);
 
-export const describeRound = (round: Round): Description =>
+export const describeRevision = (revision: Revision): Description =>
   description(
-    `${round.round}, ${round.rerun === null ? 'what is left' : `${round.rerun} items again`}`,
+    `${revision.round}, ${revision.rerun === null ? 'what is left' : `${revision.rerun} items again`}`,
     [
-      fact('job', round.epoch),
-      fact('command', round.command),
-      ...(round.declared?.makes ?? []).map((path) => fact('makes', path)),
-      fact('begun by', round.incarnation),
+      fact('job', revision.epoch),
+      fact('command', revision.command),
+      ...(revision.declared?.makes ?? []).map((path) => fact('makes', path)),
+      fact('begun by', revision.incarnation),
     ],
   );
 

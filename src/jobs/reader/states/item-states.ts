@@ -11,7 +11,7 @@ import { finishedState, type FinishedState } from '../../../runner/changes/rules
 import { shardOf } from '../../../runner/ledger/rules/ledger.ts';
 import { hasResult, isSelected } from '../../../runner/ledger/rules/selection.ts';
 import { lostText } from '../../../runner/changes/lost-items.ts';
-import { readAllRounds } from '../../../runner/ledger/selection/rounds.ts';
+import { readAllRevisions } from '../../../runner/ledger/selection/revisions.ts';
 import { findLosses, judgeResults, type LossSearch } from '../../../runner/changes/judgement.ts';
 import type { JobReader } from '../open.ts';
 import type { ItemResult } from '../results/item-result.ts';
@@ -19,7 +19,7 @@ import type { Listing } from '../results/listing.ts';
 import { workingDirectoryOfJob } from '../stored-line.ts';
 import { ContentIndex, isMarkedWhole } from '../../store/content-index.ts';
 import { REPLACED } from '../../store/lost-results.ts';
-import { mayBeOutdated, pathsOf, roundsNow, type PathOf } from './present-line.ts';
+import { mayBeOutdated, pathsOf, revisionsNow, type PathOf } from './present-line.ts';
 import { hasCalls, readCallVerdicts } from './python-files.ts';
 import { listStore } from '../../store/store-names.ts';
 import { realStore } from '../../store/store-port.ts';
@@ -43,16 +43,17 @@ const lossSearchOf = (
   job: JobReader,
   output: string | null,
   {
-    rounds,
+    revisions,
     pathOf,
     extendsIndex = false,
-  }: Pick<LossSearch, 'rounds'> & { pathOf: PathOf; extendsIndex?: boolean },
+  }: Pick<LossSearch, 'revisions'> & { pathOf: PathOf; extendsIndex?: boolean },
 ): LossSearch => {
   // If the job's working directory is only a guess, every path of `--makes` might seem to be missing.
-  const seesDeclared = rounds.at(-1)?.declared !== undefined && workingDirectoryOfJob(job) !== null;
+  const seesDeclared =
+    revisions.at(-1)?.declared !== undefined && workingDirectoryOfJob(job) !== null;
   return {
     epoch: job.view.epoch,
-    rounds,
+    revisions,
     store: output === null ? undefined : realStore(job.ports, output, { extendsIndex }),
     faultOfMade: seesDeclared
       ? (made, since) => faultOfMade({ ...made, name: pathOf(made.name) }, since)
@@ -66,8 +67,8 @@ export const readLostText = async (
   output: string | null,
 ): Promise<string | null> => {
   const { states } = await job.ledger();
-  const rounds = await readAllRounds(job.ports, job.view.epoch);
-  const search = lossSearchOf(job, output, { rounds, pathOf: pathsOf(job) });
+  const revisions = await readAllRevisions(job.ports, job.view.epoch);
+  const search = lossSearchOf(job, output, { revisions, pathOf: pathsOf(job) });
   return lostText(job.ports, states, await findLosses(job.ports, states, search));
 };
 
@@ -82,10 +83,10 @@ export const readItemStates = async (
 ): Promise<ItemStates> => {
   const { ports } = job;
   const pathOf = pathsOf(job, workingDirectory);
-  const rounds = await roundsNow(job, pathOf);
+  const revisions = await revisionsNow(job, pathOf);
   const { states, shards } = await job.ledger();
   const facts = await judgeResults(ports, states, {
-    ...lossSearchOf(job, output, { rounds, pathOf, extendsIndex }),
+    ...lossSearchOf(job, output, { revisions, pathOf, extendsIndex }),
     // This host may not see all that the masters see.
     files: { ...new PathComparison(pathOf).port, isGone: undefined },
   });
@@ -135,8 +136,8 @@ const isKnownUpToDate = async (
  * change, only a run sees that of a setup, and a live master replaces the result anyway.
  */
 const mayBeUndone = async (job: JobReader): Promise<boolean> => {
-  const rounds = await readAllRounds(job.ports, job.view.epoch);
-  const last = rounds.findLast(({ rerun }) => rerun !== null);
+  const revisions = await readAllRevisions(job.ports, job.view.epoch);
+  const last = revisions.findLast(({ rerun }) => rerun !== null);
   if (last?.rerun !== 'changed' || hasSetup(last.programs ?? [])) return false;
   return !(await job.members()).members.some(({ alive }) => alive);
 };

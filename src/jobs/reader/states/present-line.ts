@@ -9,9 +9,9 @@ import type { Program } from '../../../base/records/record-kinds.ts';
 import { forgetRenewedNames } from '../../../host/fs/name-cache.ts';
 import { exactEnvironment } from '../../../host/process/raw-bytes.ts';
 import { locateProgram } from '../../../host/process/locate-program.ts';
-import { jobRoundOf, type RoundRequest } from '../../../runner/ledger/rules/rounds.ts';
+import { jobRevisionOf, type RevisionRequest } from '../../../runner/ledger/rules/revisions.ts';
 import { changedLimits } from '../../../runner/changes/limit-marks.ts';
-import { readAllRounds } from '../../../runner/ledger/selection/rounds.ts';
+import { readAllRevisions } from '../../../runner/ledger/selection/revisions.ts';
 import { isMarked } from '../../../runner/changes/verdicts.ts';
 import type { JobReader } from '../open.ts';
 import { workingDirectoryOfJob } from '../stored-line.ts';
@@ -36,9 +36,9 @@ export const pathsOf = (job: JobReader, workingDirectory = '.'): PathOf => {
   return (name) => (name.startsWith('/') ? name : `${base}/${name}`);
 };
 
-/** The rounds of the job, and a last one with the programs as they are now. */
-export const roundsNow = async (job: JobReader, pathOf: PathOf): Promise<RoundRequest[]> => {
-  const recorded = await readAllRounds(job.ports, job.view.epoch);
+/** The revisions of the job, and a last one with the programs as they are now. */
+export const revisionsNow = async (job: JobReader, pathOf: PathOf): Promise<RevisionRequest[]> => {
+  const recorded = await readAllRevisions(job.ports, job.view.epoch);
   // A call does not depend on its worker's command, which changes with a move or an upgrade.
   const stored = isWorkerCommand(recorded.at(-1)?.command ?? '') ? [] : recorded;
   const last = stored.at(-1);
@@ -52,7 +52,8 @@ export const roundsNow = async (job: JobReader, pathOf: PathOf): Promise<RoundRe
 export const mayBeOutdated = async (job: JobReader): Promise<boolean> => {
   const { ports, view } = job;
   if (await isMarked(ports, view.epoch)) return true;
-  const rounds = await roundsNow(job, pathsOf(job));
-  if (jobRoundOf(rounds).changes.size > 0 || rounds.at(-1)?.declared !== undefined) return true;
+  const revisions = await revisionsNow(job, pathsOf(job));
+  if (jobRevisionOf(revisions).changes.size > 0 || revisions.at(-1)?.declared !== undefined)
+    return true;
   return (await changedLimits(ports, view.epoch)) !== null;
 };

@@ -8,7 +8,7 @@ import { RESIDENT_MARK } from '../../../base/template/resident.ts';
 import type { RealDirectory } from '../../../host/fs/directory.ts';
 import { writeHint } from '../../../host/fs/job-links.ts';
 import { openForReading } from '../../../host/fs/open.ts';
-import { lastCommand } from '../../../runner/ledger/selection/rounds.ts';
+import { lastCommand } from '../../../runner/ledger/selection/revisions.ts';
 import { namesOf, textsOf } from '../../options/job-spec.ts';
 import type { Parsed } from '../../options/parse.ts';
 import { AGENT_COMMAND, type Settings } from '../../options/settings.ts';

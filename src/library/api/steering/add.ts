@@ -5,7 +5,7 @@ import { FlockstepError, refuseUsage } from '../../../base/errors/errors.ts';
 import type { ControlAdded } from '../../../base/records/generated/control-added.ts';
 import { whyUnreadable } from '../../../base/records/items/needs.ts';
 import { plural } from '../../../base/strings/words.ts';
-import { lastCommand } from '../../../runner/ledger/selection/rounds.ts';
+import { lastCommand } from '../../../runner/ledger/selection/revisions.ts';
 import { predictAdd } from '../../../runner/steering/add.ts';
 import { readLogEnd, type Appended } from '../../../runner/steering/log.ts';
 import { storeAdd, storeRetry } from '../../../runner/steering/store.ts';

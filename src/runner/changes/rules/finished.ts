@@ -1,7 +1,7 @@
 /** The state of a finished item. Runs and all readers take it from `finishedState`. */
 import type { ItemState } from '../../../base/records/items/item.ts';
 import type { Loss, LostAttempts } from '../../../base/ports/store.ts';
-import type { CommandChange, JobRound } from '../../ledger/rules/rounds.ts';
+import type { CommandChange, JobRevision } from '../../ledger/rules/revisions.ts';
 import { editedFor, type Verdicts } from '../../ledger/rules/verdict.ts';
 
 export type FinishedState =
@@ -10,7 +10,7 @@ export type FinishedState =
 /** The items whose last attempt would have ended differently under the current limits, with its token and why. */
 export type Misfits = ReadonlyMap<string, { readonly token: number; readonly reason: string }>;
 
-export interface FinishedFacts extends Pick<JobRound, 'changes'> {
+export interface FinishedFacts extends Pick<JobRevision, 'changes'> {
   readonly verdicts: Verdicts;
   readonly losses: LostAttempts;
   readonly misfits: Misfits;

@@ -15,7 +15,7 @@ export interface ComparedAttempt extends Verdict {
   readonly isDone: boolean;
   /** The item is in the selection, so its doubts concern the user. */
   readonly isSelected: boolean;
-  readonly round: number;
+  readonly revision: number;
   readonly differing: readonly ComparedPath[];
   /** The unchanged paths that `PathRule` must still classify. */
   readonly same: readonly ComparedPath[];
@@ -58,13 +58,13 @@ export class JobPaths {
 
   /** Call this once the rule has noted all attempts. */
   verdictOn(attempt: ComparedAttempt): Required<Verdict> {
-    const { token, isDone, isSelected, round, differing, same, missing } = attempt;
+    const { token, isDone, isSelected, revision, differing, same, missing } = attempt;
     const edited = new Set(attempt.edited);
     const doubted = new Set<string>();
     const unlisted = new Set<string>();
     for (const path of [...differing, ...same]) {
       const differs = differing.includes(path);
-      const reason = this.rule.judge(path, differs, round);
+      const reason = this.rule.judge(path, differs, revision);
       const name = escapeRawBytes(path.name);
       if (reason === 'edited' || (differs && classOf(reason) === 'compared')) edited.add(name);
       if (!isDone) continue;

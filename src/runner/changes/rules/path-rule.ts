@@ -79,7 +79,7 @@ export const isWithin = (paths: ReadonlySet<string>, name: string): boolean => {
  *    command.
  *
  * A directory is edited if it differs. It is in doubt instead if it is not the item's own and a command
- * has written to it in the attempt's round or later, and it is output if a command has created it.
+ * has written to it in the attempt's revision or later, and it is output if a command has created it.
  */
 export class PathRule {
   private readonly isUnfinished: () => boolean;
@@ -96,8 +96,8 @@ export class PathRule {
   private readonly asLeft = new Set<string>();
   /** The places in which a done item has a file that stayed the same while its command ran. */
   private readonly placesLeftAlone = new Set<string>();
-  /** For each directory, the last round in which the last attempt of an item has written to it. */
-  private readonly writtenInRound = new Map<string, number>();
+  /** For each directory, the last revision in which the last attempt of an item has written to it. */
+  private readonly writtenInRevision = new Map<string, number>();
 
   /** False while no path has changed under a command, so that `noteReads` would decide nothing. */
   needsReads = false;
@@ -114,7 +114,7 @@ export class PathRule {
   noteWrites(
     paths: readonly ComparedPath[],
     differing: readonly ComparedPath[] | null,
-    round = 0,
+    revision = 0,
   ): void {
     for (const path of paths) {
       const { name, during, place } = path;
@@ -133,7 +133,7 @@ export class PathRule {
       this.needsReads ||= during === 'changed';
       this.written.set(name, null);
       if (path.directory !== undefined)
-        this.writtenInRound.set(name, Math.max(this.writtenInRound.get(name) ?? 0, round));
+        this.writtenInRevision.set(name, Math.max(this.writtenInRevision.get(name) ?? 0, revision));
     }
   }
 
@@ -151,9 +151,9 @@ export class PathRule {
 
   /**
    * Says why the path is compared, output, in doubt or not compared. An attempt is outdated if a path that
-   * is compared `differs` from its record. `round` is that of the attempt.
+   * is compared `differs` from its record. `revision` is that of the attempt.
    */
-  judge(path: ComparedPath, differs: boolean, round = 0): Reason {
+  judge(path: ComparedPath, differs: boolean, revision = 0): Reason {
     const { name, during, place, directory } = path;
     const namers = this.written.get(name);
     const isWritten = namers !== undefined;
@@ -162,9 +162,9 @@ export class PathRule {
     if (directory !== undefined) {
       if (isWritten && !isOwn && this.isCreated(name)) return 'created';
       if (directory.unlisted === true) return this.isCreated(name) ? 'created' : 'large-directory';
-      // Compare rounds, because the writer may be an item that no run names any more. `--rerun all` does
+      // Compare revisions, because the writer may be an item that no run names any more. `--rerun all` does
       // not repeat such an item, so its record would keep the directory in doubt for ever.
-      const isWrittenSince = round <= (this.writtenInRound.get(name) ?? -1);
+      const isWrittenSince = revision <= (this.writtenInRevision.get(name) ?? -1);
       // The files that have changed in the directory of an item have entries of their own.
       return isWrittenSince && !isOwn && (differs || place === undefined) ? 'doubted' : 'directory';
     }

@@ -1,7 +1,7 @@
 /** Sums up the changes and the doubts over all results of a selection. */
 import { compareNames } from '../../../base/strings/name-order.ts';
 import { shardOf, type ShardState } from '../../ledger/rules/ledger.ts';
-import type { CommandChange, JobRound } from '../../ledger/rules/rounds.ts';
+import type { CommandChange, JobRevision } from '../../ledger/rules/revisions.ts';
 import { hasResult, isSelected } from '../../ledger/rules/selection.ts';
 import type { Doubts, Verdicts } from '../../ledger/rules/verdict.ts';
 import { whyOutdated, type FinishedFacts } from './finished.ts';
@@ -22,16 +22,16 @@ const MISFITS_SHOWN = 3;
  */
 export const changesIn = (
   states: readonly ShardState[],
-  facts: Omit<FinishedFacts, 'losses'> & Pick<JobRound, 'rounds'>,
+  facts: Omit<FinishedFacts, 'losses'> & Pick<JobRevision, 'revisions'>,
 ): Change[] => {
-  const { changes, verdicts, misfits, rounds } = facts;
+  const { changes, verdicts, misfits, revisions } = facts;
   if (changes.size + verdicts.size + misfits.size === 0) return [];
   const ofCommands = { finished: 0, latest: 0, commands: new Set<string>() };
   const ofEdits = { finished: 0, edited: new Set<string>() };
   const ofLimits = { finished: 0, reasons: new Set<string>() };
   for (const { items, selection } of states)
     for (const [item, state] of items.started()) {
-      const { phase, round = 0 } = state;
+      const { phase, round: revision = 0 } = state;
       const isFinished = phase === 'done' || phase === 'committing' || phase === 'failed';
       const why =
         isFinished && isSelected(state, selection) ? whyOutdated(item, state, facts) : null;
@@ -39,7 +39,7 @@ export const changesIn = (
       if ('change' in why) {
         ofCommands.finished += 1;
         ofCommands.commands.add(why.change.before);
-        ofCommands.latest = Math.max(ofCommands.latest, round);
+        ofCommands.latest = Math.max(ofCommands.latest, revision);
       } else if ('edited' in why) {
         ofEdits.finished += 1;
         for (const name of why.edited) ofEdits.edited.add(name);
@@ -49,7 +49,7 @@ export const changesIn = (
       }
     }
   const { finished, latest, commands } = ofCommands;
-  const present = { before: rounds.at(-1)?.command ?? '', commands: 1 };
+  const present = { before: revisions.at(-1)?.command ?? '', commands: 1 };
   const reasons = [...ofLimits.reasons].toSorted(compareNames).slice(0, MISFITS_SHOWN);
   return [
     { before: changes.get(latest)?.before ?? '', edited: [], finished, commands: commands.size },

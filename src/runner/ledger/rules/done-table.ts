@@ -1,7 +1,7 @@
 /**
  * The done items of one shard, in pages of bytes:
  *
- *   row of 60 bytes    key (32) ‖ token (4) ‖ round (4) ‖ digest of its identity (16)
+ *   row of 60 bytes    key (32) ‖ token (4) ‖ revision (4) ‖ digest of its identity (16)
  *                      ‖ 1 + index of its record, or 0 (4)
  *   mark of 12 bytes   selection (4) ‖ digest of size and modification time (8)
  *   8 bytes            in a hash index that is between 3/8 and 3/4 full
@@ -20,8 +20,8 @@ import { HashIndex, hashOfKey, isSameKey, KEY_BYTES, keyView, viewOf } from './h
 import { MARK_BYTES } from './row-mark.ts';
 
 export const RECORD_BYTES = 32;
-const ROUND_AT = KEY_BYTES + 4;
-const NAME_AT = ROUND_AT + 4;
+const REVISION_AT = KEY_BYTES + 4;
+const NAME_AT = REVISION_AT + 4;
 const NAME_END = NAME_AT + NAME_DIGEST_BYTES;
 const ROW_BYTES = NAME_END + 4;
 /** A file has the row up to its identity, then the mark, and then any record digest. */
@@ -92,8 +92,8 @@ export interface DoneRow {
   readonly token: number;
   /** Null if the item has no result. */
   readonly record: Uint8Array | null;
-  /** 0 if the item ran in format 1, which recorded no rounds. */
-  readonly round: number;
+  /** 0 if the item ran in format 1, which recorded no revisions. */
+  readonly revision: number;
   /**
    * The digest of the identity. Zeros for an item without a name, and for a file that a command
    * wrote.
@@ -152,11 +152,11 @@ export class DoneTable {
   }
 
   /** Returns false and changes nothing if the item already has a row with this token. */
-  add({ id, token, record, round, name }: DoneRow): boolean {
+  add({ id, token, record, revision, name }: DoneRow): boolean {
     check(token <= TOKEN_MAX, 'a token of a done item fits its row');
     newRow.set(id);
     newRow.writeUInt32BE(token, KEY_BYTES);
-    newRow.writeUInt32BE(round, ROUND_AT);
+    newRow.writeUInt32BE(revision, REVISION_AT);
     newRow.set(name, NAME_AT);
     if (record !== null) newRow.set(record, STORED_ROW_BYTES);
     const { count } = this;
@@ -175,7 +175,7 @@ export class DoneTable {
       id: row.subarray(0, KEY_BYTES),
       token: row.readUInt32BE(KEY_BYTES),
       record: record < 0 ? null : this.records.at(record),
-      round: row.readUInt32BE(ROUND_AT),
+      revision: row.readUInt32BE(REVISION_AT),
       name: row.subarray(NAME_AT, NAME_END),
     };
   }
@@ -186,12 +186,12 @@ export class DoneTable {
   }
 
   /** Like `row`, but several times as fast, because it makes no views. `record` is hex, or ''. */
-  ending(entry: number): { token: number; round: number; record: string } {
+  ending(entry: number): { token: number; revision: number; record: string } {
     const [page, at] = [this.rows.pageOf(entry), this.rows.offsetOf(entry)];
     const record = this.recordOf(entry);
     return {
       token: page.getUint32(at + KEY_BYTES),
-      round: page.getUint32(at + ROUND_AT),
+      revision: page.getUint32(at + REVISION_AT),
       record: record < 0 ? '' : this.records.at(record).toString('hex'),
     };
   }

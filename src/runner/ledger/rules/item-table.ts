@@ -29,7 +29,7 @@ const NO_IDENTITY = nameDigest(null);
 const HASHES_WITHOUT_IDENTITY = [0, ADDED_BY_PROGRAM.readUInt32BE(0)];
 
 /** The state of a done item, with defaults for the fields that a row does not store. */
-export const doneState = (token: number, record: string, round = 0): ItemState => ({
+export const doneState = (token: number, record: string, revision = 0): ItemState => ({
   phase: 'done',
   name: null,
   bytes: 0,
@@ -40,7 +40,7 @@ export const doneState = (token: number, record: string, round = 0): ItemState =
   owner: '',
   record,
   reason: '',
-  ...(round === 0 ? {} : { round }),
+  ...(revision === 0 ? {} : { round: revision }),
 });
 
 /** The keys of the items in one phase. */
@@ -200,8 +200,8 @@ export class ItemTable {
   lastResult(item: string): ItemState | undefined {
     const entry = this.done.find(item);
     if (entry < 0) return undefined;
-    const { token, record, round } = this.done.ending(entry);
-    return inSelection(doneState(token, record, round), this.selectionOf(item));
+    const { token, record, revision } = this.done.ending(entry);
+    return inSelection(doneState(token, record, revision), this.selectionOf(item));
   }
 
   /** The `lastResult` of an item that retains it (retained.ts). A leased item has none, as it may have started. */
@@ -320,12 +320,12 @@ export class ItemTable {
 
   private setDone(item: string, state: ItemState): void {
     const record = state.record === '' ? null : Buffer.from(state.record, 'hex');
-    const { grants: token, round = 0 } = state;
+    const { grants: token, round: revision = 0 } = state;
     const isFromProgram = state.adopted && state.parent === null;
     const name = isFromProgram
       ? ADDED_BY_PROGRAM
       : nameDigest(state.adopted ? null : identityOf(state));
-    this.done.add({ id: Buffer.from(item, 'hex'), token, record, round, name });
+    this.done.add({ id: Buffer.from(item, 'hex'), token, record, revision, name });
     writeMark(this.done.mark(this.done.find(item)), state);
   }
 
@@ -341,9 +341,9 @@ export class ItemTable {
   }
 
   private doneAt(entry: number): ItemState {
-    const { token, record, round } = this.done.ending(entry);
+    const { token, record, revision } = this.done.ending(entry);
     const selection = this.done.selection(entry);
-    const state = doneState(token, record, round);
+    const state = doneState(token, record, revision);
     return selection === 0 ? state : Object.assign(state, { selection });
   }
 }

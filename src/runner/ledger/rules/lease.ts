@@ -129,7 +129,12 @@ const withoutDelay = (item: ItemState): ItemState => {
   return others;
 };
 
-export const claimItem = (item: ItemState, token: number, actor: Actor, round?: number): Step => {
+export const claimItem = (
+  item: ItemState,
+  token: number,
+  actor: Actor,
+  revision?: number,
+): Step => {
   if (item.phase !== 'pending') return 'not-pending';
   if (token !== nextToken(item)) return 'wrong-token';
   return merged(withoutDelay(item), {
@@ -137,7 +142,7 @@ export const claimItem = (item: ItemState, token: number, actor: Actor, round?: 
     grants: token,
     attempts: item.attempts + 1,
     owner: actor.incarnation,
-    ...(round === undefined ? {} : { round }),
+    ...(revision === undefined ? {} : { round: revision }),
   });
 };
 

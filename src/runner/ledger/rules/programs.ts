@@ -1,4 +1,4 @@
-/** Compares the programs that rounds and attempts have recorded. */
+/** Compares the programs that revisions and attempts have recorded. */
 import { ABSENT_PROGRAM, FROM_SETUP, SETUP_PROGRAM } from '../../../base/records/items/item.ts';
 import type { Program } from '../../../base/records/record-kinds.ts';
 

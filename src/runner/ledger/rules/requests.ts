@@ -107,7 +107,7 @@ export type Request =
   | {
       readonly kind: 'claim';
       readonly count: number;
-      readonly round?: number;
+      readonly revision?: number;
       /** The default accepts every item. */
       readonly isWanted?: Choice;
     }
@@ -456,7 +456,7 @@ const prepareRetry = (
 
 const prepareClaim = (
   draft: Draft,
-  { count, round, isWanted = () => true }: Extract<Request, { kind: 'claim' }>,
+  { count, revision, isWanted = () => true }: Extract<Request, { kind: 'claim' }>,
   operations: Operation[],
 ): Outcome => {
   const chosen: (readonly [string, ItemState])[] = [];
@@ -472,7 +472,7 @@ const prepareClaim = (
       kind: 'claim',
       item,
       token,
-      ...(round === undefined ? {} : { round }),
+      ...(revision === undefined ? {} : { round: revision }),
     };
     check(draft.apply(operation) === null, 'a pending item can be claimed');
     operations.push(operation);

@@ -40,7 +40,7 @@ export const selectItem = (
 
 /** Which finished items a run repeats. */
 export interface RerunRule {
-  /** Finished items that last started in one of these rounds run again. */
+  /** Finished items that last started in one of these revisions run again. */
   readonly outdated?: ReadonlySet<number> | undefined;
   /** The exceptions to `outdated`. */
   readonly verdicts?: Verdicts | undefined;

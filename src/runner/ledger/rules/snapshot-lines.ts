@@ -3,7 +3,7 @@
  *
  *   item lines    one flockstep-snapshot-item-v7 for an item that is not done
  *   pack lines    the tag `p` and a pack of such items (pack.ts)
- *   done lines    `f` and rows: key (32) ‖ token (4) ‖ round (4) ‖ identity digest (16) ‖ mark (12),
+ *   done lines    `f` and rows: key (32) ‖ token (4) ‖ revision (4) ‖ identity digest (16) ‖ mark (12),
  *                 or `t` and the same rows, each followed by its record digest (32)
  *
  * An item that was done more than once has several rows. The row with the highest token counts,

@@ -5,43 +5,44 @@
  */
 import { withRetry } from '../../../base/async/retry-policy.ts';
 import { layout } from '../../../base/records/layout.ts';
-import type { Round } from '../../../base/records/record-kinds.ts';
+import type { Revision } from '../../../base/records/record-kinds.ts';
 import { plural } from '../../../base/strings/words.ts';
 import type { Ledger } from '../ledger.ts';
 import type { ShardState } from '../rules/ledger.ts';
 import { hasRetained } from '../rules/retained.ts';
-import type { JobRound, RoundRequest } from '../rules/rounds.ts';
+import type { JobRevision, RevisionRequest } from '../rules/revisions.ts';
 import { isSelected } from '../rules/selection.ts';
 import type { LedgerPorts } from '../types.ts';
-import { endRound, openRound } from './rounds.ts';
+import { endRevision, openRevision } from './revisions.ts';
 
 type Ports = Pick<LedgerPorts, 'directory' | 'clock'>;
 
-interface AbandonedRound {
-  readonly round: number;
+interface AbandonedRevision {
+  readonly revision: number;
   /** The most kept results that a run has reported. */
   readonly reported: number;
 }
 
-/** The last round with `--rerun all`, if another round has followed before its end. */
-export const abandonedRound = async (
+/** The last revision with `--rerun all`, if another revision has followed before its end. */
+export const abandonedRevision = async (
   { directory }: Ports,
   epoch: string,
-  rounds: readonly RoundRequest[],
-): Promise<AbandonedRound | null> => {
-  const round = rounds.findLastIndex(({ rerun }) => rerun === 'all') + 1;
-  if (round === 0 || round === rounds.length) return null;
-  const names = (await withRetry(directory, () => directory.listFresh(layout.rounds(epoch)))) ?? [];
-  if (names.includes(`${round}.ended`)) return null;
-  const mark = new RegExp(`^${round}\\.kept\\.([0-9]+)$`);
+  revisions: readonly RevisionRequest[],
+): Promise<AbandonedRevision | null> => {
+  const revision = revisions.findLastIndex(({ rerun }) => rerun === 'all') + 1;
+  if (revision === 0 || revision === revisions.length) return null;
+  const names =
+    (await withRetry(directory, () => directory.listFresh(layout.revisions(epoch)))) ?? [];
+  if (names.includes(`${revision}.ended`)) return null;
+  const mark = new RegExp(`^${revision}\\.kept\\.([0-9]+)$`);
   return {
-    round,
+    revision,
     reported: Math.max(0, ...names.map((name) => Number(mark.exec(name)?.[1] ?? 0))),
   };
 };
 
 interface KeptResults {
-  /** The results of the selection that are older than the round. */
+  /** The results of the selection that are older than the revision. */
   readonly count: number;
   /** Whether the job has such results outside the selection. */
   readonly hasOthers: boolean;
@@ -51,13 +52,13 @@ interface KeptResults {
 
 export const keptResults = (
   states: readonly ShardState[],
-  { round, reported }: AbandonedRound,
+  { revision, reported }: AbandonedRevision,
 ): KeptResults => {
   let count = 0;
   let hasOthers = false;
   for (const { items, selection } of states)
     for (const [, state] of items.doneWhere()) {
-      if ((state.round ?? 0) >= round) continue;
+      if ((state.round ?? 0) >= revision) continue;
       if (isSelected(state, selection)) count += 1;
       else hasOthers = true;
     }
@@ -70,30 +71,31 @@ export const keptResults = (
 export const markReported = async (
   ports: Ports,
   epoch: string,
-  { round }: AbandonedRound,
+  { revision }: AbandonedRevision,
   { count, hasOthers, text }: KeptResults,
 ): Promise<void> => {
-  if (!hasOthers) await endRound(ports, epoch, round);
+  if (!hasOthers) await endRevision(ports, epoch, revision);
   else if (text !== null)
-    await ports.directory.makeDirectory(layout.roundKept(epoch, round, count));
+    await ports.directory.makeDirectory(layout.revisionKept(epoch, revision, count));
 };
 
 /**
- * Ends the round of a rerun that has no open item left. If failed items of a `--rerun all` retain their
- * results, a plain round follows instead, so that the rerun counts as abandoned and is not continued.
+ * Ends the revision of a rerun that has no open item left. If failed items of a `--rerun all` retain their
+ * results, a plain revision follows instead, so that the rerun counts as abandoned and is not continued.
  */
 export const endRerun = async (
   ports: Ports,
-  writer: Pick<Round, 'epoch' | 'incarnation'>,
-  { round, rounds }: JobRound,
+  writer: Pick<Revision, 'epoch' | 'incarnation'>,
+  { revision, revisions }: JobRevision,
   ledger: Ledger,
 ): Promise<void> => {
-  const last = rounds.at(-1);
+  const last = revisions.at(-1);
   const mayRetain = last?.rerun === 'all' && ledger.counts().failed > 0;
   if (mayRetain) await ledger.catchUp(ledger.owners.knownPositions());
-  if (!mayRetain || !ledger.states().some(hasRetained)) return endRound(ports, writer.epoch, round);
+  if (!mayRetain || !ledger.states().some(hasRetained))
+    return endRevision(ports, writer.epoch, revision);
   const { command, sha256, programs = [], declared } = last;
-  await openRound(ports, writer, {
+  await openRevision(ports, writer, {
     command,
     sha256,
     programs,

@@ -1,0 +1,99 @@
+/**
+ * The rules of revisions. A revision is one command, with the programs that it names, applied to the
+ * items of a job.
+ *
+ * The same command line continues an interrupted `--rerun` in its revision, so each item runs again
+ * only once. An edit of a program is not detected if it precedes the first run that recorded the
+ * programs.
+ */
+import { createHash } from 'node:crypto';
+import type { Revision, Program } from '../../../base/records/record-kinds.ts';
+import { upgradeRevisions } from '../../../base/records/legacy/revisions.ts';
+import { escapeRawBytes } from '../../../base/strings/bytes.ts';
+import { editedPrograms } from './programs.ts';
+
+/** The part of a revision's record that a run's command line determines. */
+export type RevisionRequest = Pick<
+  Revision,
+  'command' | 'sha256' | 'programs' | 'rerun' | 'declared'
+>;
+
+/** How the command of an earlier revision differs from the current one. */
+export interface CommandChange {
+  /** The text of the earlier command. */
+  readonly before: string;
+  /** The programs whose content differs. Empty if the arguments of the command differ. */
+  readonly edited: readonly string[];
+}
+
+export interface JobRevision {
+  readonly revision: number;
+  /** All revisions up to this one, oldest first. */
+  readonly revisions: readonly RevisionRequest[];
+  /** The revisions whose finished items run again in this one. */
+  readonly outdated: ReadonlySet<number>;
+  /** The earlier revisions that had another command, by number. */
+  readonly changes: ReadonlyMap<number, CommandChange>;
+}
+
+const COMMAND_TEXT_MAX = 1024;
+
+export const revisionRequest = (
+  command: readonly string[],
+  programs: readonly Program[],
+  rerun: Revision['rerun'],
+  declared?: Revision['declared'],
+): RevisionRequest => {
+  const text = escapeRawBytes(command.join(' ')).replaceAll('\0', '');
+  return {
+    command: text.length > COMMAND_TEXT_MAX ? `${text.slice(0, COMMAND_TEXT_MAX)} …` : text,
+    sha256: createHash('sha256').update(JSON.stringify(command)).digest('hex'),
+    programs: [...programs],
+    rerun,
+    ...(declared && { declared }),
+  };
+};
+
+const changeOf = (earlier: RevisionRequest, present: RevisionRequest): CommandChange | null => {
+  const before = earlier.command;
+  if (earlier.sha256 !== present.sha256) return { before, edited: [] };
+  const edited = editedPrograms(earlier.programs ?? [], present.programs ?? []);
+  return edited.length === 0 ? null : { before, edited };
+};
+
+/**
+ * Whether a run continues the last revision. `hasEnded` is true if that revision had no open item left.
+ */
+export const continuesRevision = (
+  last: RevisionRequest,
+  request: RevisionRequest,
+  hasEnded: boolean,
+): boolean => {
+  if (changeOf(last, request) !== null || last.rerun !== request.rerun) return false;
+  // A changed `--makes` outdates no result. It still needs a new revision, because readers take the
+  // declarations from the last one.
+  if (last.declared?.makes.join('\0') !== request.declared?.makes.join('\0')) return false;
+  if (request.rerun !== null) return !hasEnded;
+  // Begin a new revision to record programs that the last one lacks, so that their next edit is
+  // detected.
+  return (last.programs?.length ?? 0) >= (request.programs?.length ?? 0);
+};
+
+/** Describes the last of `revisions`, which are all revisions of a job, oldest first. */
+export const jobRevisionOf = (revisions: readonly RevisionRequest[]): JobRevision => {
+  const present = revisions.at(-1);
+  const outdated = new Set<number>();
+  const changes = new Map<number, CommandChange>();
+  if (present === undefined) return { revision: 0, revisions, outdated, changes };
+  // Revision 0 holds the items of format 1, which recorded no command.
+  if (present.rerun !== null) outdated.add(0);
+  for (const [index, earlier] of [...upgradeRevisions(revisions).entries()]
+    .slice(0, -1)
+    .toReversed()) {
+    const change = changeOf(earlier, present);
+    if (change !== null) changes.set(index + 1, change);
+    if (present.rerun === 'all' || (present.rerun === 'changed' && change !== null))
+      outdated.add(index + 1);
+  }
+  return { revision: revisions.length, revisions, outdated, changes };
+};

@@ -1,0 +1,106 @@
+/**
+ * The records of a job's revisions (runner/ledger/rules/revisions.ts). The root master writes them, and every
+ * master reads them.
+ */
+import type { Clock } from '../../../base/ports/clock.ts';
+import type { SharedDirectory } from '../../../base/ports/directory.ts';
+import { sealRecord } from '../../../base/records/envelope.ts';
+import { layout } from '../../../base/records/layout.ts';
+import { REVISION, type Revision } from '../../../base/records/record-kinds.ts';
+import {
+  continuesRevision,
+  jobRevisionOf,
+  type JobRevision,
+  type RevisionRequest,
+} from '../rules/revisions.ts';
+import { withRetry } from '../../../base/async/retry-policy.ts';
+import { readRecord } from '../../../base/async/record-reader.ts';
+import { highestNumber } from '../../../base/records/segment.ts';
+import { capabilityMark } from '../../../base/records/capabilities.ts';
+
+type Ports = { readonly directory: SharedDirectory; readonly clock: Clock };
+
+/** The highest revision number, and whether a run with this request continues that revision. */
+const lastRevision = async (
+  ports: Ports,
+  epoch: string,
+  request: RevisionRequest,
+): Promise<{ last: number; isContinued: boolean }> => {
+  const { directory } = ports;
+  const names =
+    (await withRetry(directory, () => directory.listFresh(layout.revisions(epoch)))) ?? [];
+  const last = highestNumber(names, /^[1-9][0-9]{0,9}\.json$/);
+  if (last === 0) return { last, isContinued: false };
+  const record = await readRecord(ports, layout.revision(epoch, last), REVISION);
+  return { last, isContinued: continuesRevision(record, request, names.includes(`${last}.ended`)) };
+};
+
+const readRevisions = async (ports: Ports, epoch: string, last: number): Promise<Revision[]> => {
+  const revisions: Revision[] = [];
+  for (let number = 1; number <= last; number++)
+    revisions.push(await readRecord(ports, layout.revision(epoch, number), REVISION));
+  return revisions;
+};
+
+/**
+ * Continues or creates the revision of a run, and returns its number. Only the root master calls this.
+ */
+export const openRevision = async (
+  ports: Ports,
+  { epoch, incarnation }: Pick<Revision, 'epoch' | 'incarnation'>,
+  request: RevisionRequest,
+): Promise<number> => {
+  const { directory } = ports;
+  await directory.makeDirectory(layout.revisions(epoch));
+  if (request.declared !== undefined)
+    await directory.makeDirectory(capabilityMark('declared-paths'));
+  for (;;) {
+    const { last, isContinued } = await lastRevision(ports, epoch, request);
+    if (isContinued) return last;
+    const revision = last + 1;
+    const record = { schema: REVISION.schema, epoch, round: revision, ...request, incarnation };
+    const { outcome } = await directory.createOnce(
+      layout.revision(epoch, revision),
+      sealRecord(record),
+    );
+    if (outcome === 'created') return revision;
+  }
+};
+
+export const readRevision = async (
+  ports: Ports,
+  epoch: string,
+  revision: number,
+): Promise<JobRevision> => jobRevisionOf(await readRevisions(ports, epoch, revision));
+
+/** The revision that `openRevision` would open. Writes nothing. */
+export const previewRevision = async (
+  ports: Ports,
+  epoch: string,
+  request: RevisionRequest,
+): Promise<JobRevision> => {
+  const { last, isContinued } = await lastRevision(ports, epoch, request);
+  const revisions = await readRevisions(ports, epoch, last);
+  return jobRevisionOf(isContinued ? revisions : [...revisions, request]);
+};
+
+/**
+ * Records that the revision has no open items, so that a later run with the same `--rerun` begins a
+ * new revision.
+ */
+export const endRevision = (ports: Ports, epoch: string, revision: number): Promise<void> =>
+  ports.directory.makeDirectory(layout.revisionEnd(epoch, revision));
+
+const lastNumber = ({ directory }: Ports, epoch: string): number =>
+  highestNumber(directory.listFresh(layout.revisions(epoch)) ?? [], /^[1-9][0-9]{0,9}\.json$/);
+
+export const readAllRevisions = (ports: Ports, epoch: string): Promise<Revision[]> =>
+  readRevisions(ports, epoch, lastNumber(ports, epoch));
+
+/** The command of the last revision, as it is shown to people. */
+export const lastCommand = async (ports: Ports, epoch: string): Promise<string> => {
+  const last = lastNumber(ports, epoch);
+  return last === 0
+    ? ''
+    : (await readRecord(ports, layout.revision(epoch, last), REVISION)).command;
+};
