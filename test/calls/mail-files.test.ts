@@ -59,7 +59,7 @@ test('real: only regular files of the right name are mail; the rest is set aside
     );
   }));
 
-test('real: bells leave the frame when everything else needs the room', () =>
+test('real: announcements leave the frame when everything else needs the room', () =>
   realWorld(async (subjects) => {
     const { a, b } = subjects;
     const name = `${randomSession()}.0.1`;
@@ -67,7 +67,7 @@ test('real: bells leave the frame when everything else needs the room', () =>
     await heard(subjects, b, 'call', name);
     const payload = { text: 'p'.repeat(3_000) };
     const patch = { contribution: { token: 'a'.repeat(64), phase: 'x', payload, ahead: [] } };
-    assert.ok(a.own.fits(patch), 'bells make way');
+    assert.ok(a.own.fits(patch), 'announcements make way');
     a.own.update(patch);
     a.own.flush();
     b.peers.pollAll();

@@ -59,11 +59,11 @@ const CASES: Record<string, (subjects: Subjects) => Promise<void>> = {
         b.own.beat();
         return find(a, 'reply', name) === undefined && find(b, 'call', name) === undefined;
       },
-      'nothing rings any more',
+      'nothing is announced any more',
     );
   },
 
-  'a reply rings only as long as its call does, and again when the call comes back': async (
+  'a reply is announced only as long as its call is, and again when the call comes back': async (
     subjects,
   ) => {
     const { a, b, ports } = subjects;
@@ -238,7 +238,7 @@ const CASES: Record<string, (subjects: Subjects) => Promise<void>> = {
     assert.equal(announcedTo(a).length, 0);
   },
 
-  'an endpoint rings itself without files or frames': async ({ a, files }) => {
+  'an endpoint calls itself without files or frames': async ({ a, files }) => {
     const name = `${randomSession()}.0.1`;
     await a.mail.post('rank-0', 'call', name, large('self'));
     const call = find(a, 'call', name);
@@ -252,7 +252,7 @@ const CASES: Record<string, (subjects: Subjects) => Promise<void>> = {
     assert.equal(find(a, 'call', name), undefined);
   },
 
-  'what was set aside is not announced again while its bell goes on': async (subjects) => {
+  'what was set aside is not announced again while its announcement goes on': async (subjects) => {
     const { a, b, files } = subjects;
     const session = randomSession();
     for (const [slot, make] of [small, large].entries()) {
@@ -287,7 +287,7 @@ const CASES: Record<string, (subjects: Subjects) => Promise<void>> = {
     assert.deepEqual(subjects.files(), []);
   },
 
-  'closing takes own files away and stops the bells': async (subjects) => {
+  'closing takes own files away and stops the announcements': async (subjects) => {
     const { a, b, files } = subjects;
     const name = `${randomSession()}.0.1`;
     await a.mail.post('rank-1', 'call', name, large('x'));

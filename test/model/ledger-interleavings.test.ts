@@ -130,7 +130,7 @@ const told = (writer: WriterState, outcome: Outcome): Partial<WriterState> => {
   return { counter };
 };
 
-/** A doorbell: a writer reads one transaction further, without writing. */
+/** A reported position: a writer reads one transaction further, without writing. */
 const ring = (global: Global, index: number): Global | null => {
   const writer = global.writers[index];
   if (!writer || writer.prepared !== null || writer.read >= global.log.length) return null;

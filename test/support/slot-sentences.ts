@@ -39,8 +39,8 @@ export const SENTENCES: Readonly<Record<string, readonly string[]>> = {
   'P-232': ['RSZ-OLD-NOTICE', 'RSZ-ZERO'],
   'P-233': ['LSE-RENEW', 'LSE-RUNNING', 'LSE-EXPIRE', 'LSE-CLOCK'],
   'P-234': ['BND-NOISE', 'FIL-RETURN'],
-  'P-240': ['test/calls/bells.test.ts', 'test/calls/mail.test.ts'],
-  'P-241': ['test/calls/bells.test.ts', 'test/calls/mail.test.ts', 'FIL-LISTING'],
+  'P-240': ['test/calls/announcements.test.ts', 'test/calls/mail.test.ts'],
+  'P-241': ['test/calls/announcements.test.ts', 'test/calls/mail.test.ts', 'FIL-LISTING'],
   'P-242': ['ENV-AUTH', 'test/calls/authentication.test.ts'],
   'P-243': ['ENV-DIRECTION', 'SEQ-BADSESSION'],
 };

@@ -11,7 +11,7 @@ import type { View } from '../../base/records/record-kinds.ts';
 import { isLeaving, stopOf, type StopRequest } from './rules/lifecycle.ts';
 import { allLeave } from '../members/rules/view-change.ts';
 import { PollBackoff } from '../members/poll-backoff.ts';
-import type { RootBell } from '../members/bell.ts';
+import type { RootWakeup } from '../members/wakeup-file.ts';
 import { largeViewPollMsOf, paceOf } from '../members/pace.ts';
 import { ROOT_SILENT_MS } from '../rpc/index.ts';
 import { Quiescence } from './quiescence.ts';
@@ -47,7 +47,7 @@ interface LoopContext extends ViewParts {
   /** True while calls are being exchanged. */
   readonly hasCalls: () => boolean;
   readonly monitor: ViewMonitor;
-  readonly wakeupFile: RootBell;
+  readonly wakeupFile: RootWakeup;
 }
 
 export type LoopEnd =
@@ -243,7 +243,7 @@ export class MainLoop {
     ]);
     const isAfterSilence = this.backoff.note(now, news, change?.expectsNews === true);
     if (isAfterSilence && (this.isWaitingForPeers || this.hasIdleWorkers))
-      this.context.wakeupFile.ring();
+      this.context.wakeupFile.wakeRoot();
   }
 
   /** This master's current quiescence state, as reported to callers. */

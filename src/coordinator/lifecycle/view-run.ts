@@ -25,7 +25,7 @@ import { deferred } from '../../base/async/queues.ts';
 import { handledElsewhere } from '../../base/errors/expected-failures.ts';
 import { agree, exchangeError } from '../members/agreement.ts';
 import { controlProcedures, type MailPace, CallService } from '../rpc/index.ts';
-import { RootBell } from '../members/bell.ts';
+import { RootWakeup } from '../members/wakeup-file.ts';
 import { Examiner } from '../proof/examiner.ts';
 import { failedProof } from '../proof/failed-proof.ts';
 import type { MasterLifecycle, ProvedView } from './lifecycle.ts';
@@ -55,7 +55,7 @@ export class ViewRun implements ProvedView {
   readonly membership: MemberContext;
   readonly prover: Prover;
   readonly monitor: ViewMonitor;
-  private readonly wakeupFile: RootBell;
+  private readonly wakeupFile: RootWakeup;
   private readonly lifecycle: MasterLifecycle;
   private readonly change: ViewChange | null;
   private loop: MainLoop | null = null;
@@ -87,7 +87,7 @@ export class ViewRun implements ProvedView {
             past: lifecycle.past,
             checkRoots: () => this.checkRoots(),
           });
-    this.wakeupFile = new RootBell(
+    this.wakeupFile = new RootWakeup(
       membership.ports.directory,
       membership.view,
       membership.incarnation,

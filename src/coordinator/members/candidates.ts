@@ -7,7 +7,7 @@
  * is still alive when the new view exists; the view then changes again.
  */
 import { messageOf } from '../../base/errors/errors.ts';
-import { takeBells } from './bell.ts';
+import { takeWakeupFiles } from './wakeup-file.ts';
 import { invitationPath, invitationsIn } from './invitation.ts';
 import { isIncarnation } from '../../base/records/ids.ts';
 import { layout } from '../../base/records/layout.ts';
@@ -26,7 +26,7 @@ import { hasEnded } from './rules/register.ts';
  * Interval between listings of the roster: a little less than root's loop period of about a second.
  */
 const LISTING_MS = 800;
-/** How long root polls quickly after finding a candidate or a bell. */
+/** How long root polls quickly after finding a candidate or a wake-up file. */
 const ANSWER_MS = 2_000;
 /** Upper bound of the exponential backoff for unreadable candidates. */
 const RETRY_MS_MAX = 30_000;
@@ -54,7 +54,7 @@ export class Candidates {
   >();
   private readonly past: PastMembers;
   private listedAtMs = Number.NEGATIVE_INFINITY;
-  /** When a new candidate or a bell was last found. */
+  /** When a new candidate or a wake-up file was last found. */
   private newsAtMs: number = Number.NEGATIVE_INFINITY;
 
   constructor(ports: ControlPorts, own: OwnRegister, view: View, past: PastMembers) {
@@ -66,7 +66,7 @@ export class Candidates {
   }
 
   /**
-   * True shortly after a new candidate or a bell was found, when a register is likely to change.
+   * True shortly after a new candidate or a wake-up file was found, when a register is likely to change.
    */
   get expectsNews(): boolean {
     return this.ports.clock.now() - this.newsAtMs < ANSWER_MS;
@@ -144,7 +144,7 @@ export class Candidates {
         'masters that want to join cannot be listed yet',
       );
     }
-    if (takeBells(this.ports.directory, this.view.run, names ?? [])) this.newsAtMs = now;
+    if (takeWakeupFiles(this.ports.directory, this.view.run, names ?? [])) this.newsAtMs = now;
     this.removeOldInvitations(names ?? []);
     const unknown = (names ?? [])
       .map((name) => (name.endsWith('.json') ? name.slice(0, -5) : ''))

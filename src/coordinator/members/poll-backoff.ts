@@ -3,7 +3,7 @@
  * [P-188].
  */
 
-/** After this much silence root polls rarely, so a member with news rings its bell [P-189]. */
+/** After this much silence root polls rarely, so a member with news creates its wake-up file [P-189]. */
 const SILENCE_MS = 8_000;
 
 export class PollBackoff {

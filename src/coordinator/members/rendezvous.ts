@@ -13,7 +13,7 @@ import { foundedBy, isRetirement, latestViewNumber, rankIn, type Member } from '
 import { layout } from '../../base/records/layout.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { stoppedEarly } from './events.ts';
-import { ring } from './bell.ts';
+import { wakeRoot } from './wakeup-file.ts';
 import {
   RosterReader,
   NO_TOKEN,
@@ -48,7 +48,7 @@ const announce = async (context: RendezvousContext): Promise<Roster> => {
   // id.
   await directory.createOnce(layout.rosterRecord(roster.run, roster.incarnation), bytes);
   if (roster.rank === 0 && roster.size > MASTERS_INLINE_MAX)
-    await ring(directory, roster.run, roster.incarnation);
+    await wakeRoot(directory, roster.run, roster.incarnation);
   return JSON.parse(Buffer.from(bytes).toString('utf8')) as Roster;
 };
 

@@ -34,7 +34,7 @@ import {
   type Member,
 } from './rules/view.ts';
 import { layout } from '../../base/records/layout.ts';
-import { isBell, incarnationOfBell } from './bell.ts';
+import { isWakeupFile, incarnationOfWakeup } from './wakeup-file.ts';
 import { invitationsIn, type Invitation } from './invitation.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';
 import { isLost } from './pace.ts';
@@ -322,13 +322,13 @@ export class RosterReader {
   private async readRoster(): Promise<void> {
     const { directory, roster } = this.context;
     const names = directory.listFresh(layout.roster(roster.run)) ?? [];
-    const ringing = new Set(names.filter(isBell).map(incarnationOfBell));
+    const waking = new Set(names.filter(isWakeupFile).map(incarnationOfWakeup));
     this.invitations = invitationsIn(names);
     this.announced = names.length - this.invitations.length;
     for (const name of names) {
       const incarnation = name.endsWith('.json') ? name.slice(0, -5) : '';
       if (!isIncarnation(incarnation) || this.rosters.has(incarnation)) continue;
-      if (this.isFollowing && !ringing.has(incarnation)) continue;
+      if (this.isFollowing && !waking.has(incarnation)) continue;
       if (this.joinsLargeView && incarnation !== this.root?.incarnation) continue;
       const path = layout.rosterRecord(roster.run, incarnation);
       const record = await readUnlessRemoved(

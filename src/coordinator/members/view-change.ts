@@ -109,7 +109,7 @@ export class ViewChange {
     return this.sinceMs !== null || this.joinSinceMs !== null;
   }
 
-  /** True shortly after a new candidate or a bell was found. */
+  /** True shortly after a new candidate or a wake-up file was found. */
   get expectsNews(): boolean {
     return this.candidates.expectsNews;
   }

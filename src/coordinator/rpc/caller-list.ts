@@ -10,7 +10,7 @@ import type { Frame } from '../../base/records/record-kinds.ts';
 import type { Peers } from '../members/peers.ts';
 import type { OwnRegister } from '../members/register.ts';
 import { rankOfEndpoint } from './folders.ts';
-import { bellOfPairs, calledEndpoints, PAIRS_MAX, type Pair } from './rules/callers.ts';
+import { announcementOfPairs, calledEndpoints, PAIRS_MAX, type Pair } from './rules/callers.ts';
 
 const LISTED_MS = 2_000;
 /** This name sorts before all mail endpoints, so the list gets its space in the frame first. */
@@ -84,7 +84,7 @@ export class CallerList {
   private encode(roomBytes: number): string {
     const { paired } = this;
     if (paired.length === 0) return '';
-    const text = JSON.stringify([bellOfPairs(this.own.current.incarnation, paired)]);
+    const text = JSON.stringify([announcementOfPairs(this.own.current.incarnation, paired)]);
     return text.length <= roomBytes ? text : '';
   }
 }

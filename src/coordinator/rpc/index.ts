@@ -2,7 +2,7 @@
 export { checker, type ControlHooks, controlProcedures } from './control.ts';
 export { rankOfEndpoint } from './folders.ts';
 export { describeJournal, describeLife, describeOutbox } from './inspect/journal.ts';
-export { bellFacts, describeCall, describeReply } from './inspect/mail.ts';
+export { announcementFacts, describeCall, describeReply } from './inspect/mail.ts';
 export { KeptState, type ApplyEffect } from './procedure-state.ts';
 export type { MailPace } from './mail.ts';
 export {

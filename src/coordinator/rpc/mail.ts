@@ -1,10 +1,10 @@
 /**
  * Carries mail between the masters of a view. The sender's register announces each piece with a
- * bell. Small envelopes travel inside the register, and larger ones as files (folders.ts).
+ * announcement. Small envelopes travel inside the register, and larger ones as files (folders.ts).
  *
  * A call is announced until it is withdrawn. An answer is announced only while its call is, so a
- * received answer takes no space. Bells never displace other fields of a frame, and a peer's
- * malformed bells are ignored.
+ * received answer takes no space. Announcements never displace other fields of a frame, and a peer's
+ * malformed announcements are ignored.
  *
  * The mail of a rank ends with its view, and neither sends nor receives once the master may no longer
  * act. It finds mail from processes outside the view by periodic listings. The mail of a member, whose
@@ -13,14 +13,14 @@
  */
 import { FlockstepError, messageOf } from '../../base/errors/errors.ts';
 import {
-  chooseBells,
+  chooseAnnouncements,
   envelopeText,
-  readBells,
+  readAnnouncements,
   inlineEnvelope,
   isCrowded,
-  type Bell,
+  type MailAnnouncement,
   type WaitingMail,
-} from './rules/bells.ts';
+} from './rules/announcements.ts';
 import { HEARTBEAT_MS } from '../../base/records/limits.ts';
 import { isIncarnation } from '../../base/records/ids.ts';
 import type { Frame } from '../../base/records/record-kinds.ts';
@@ -65,10 +65,10 @@ export interface MailPace {
   readonly callers: readonly number[] | null;
 }
 
-/** The bells for this endpoint in one peer's newest frame. */
-interface PeerBells {
+/** The announcements for this endpoint in one peer's newest frame. */
+interface PeerAnnouncements {
   readonly frame: Frame;
-  readonly bells: ReadonlyMap<string, Bell>;
+  readonly entries: ReadonlyMap<string, MailAnnouncement>;
 }
 
 /** Another master of the view, whose register announces its mail. */
@@ -105,10 +105,10 @@ export interface RegisterMailContext extends FoldersContext {
   readonly partners?: Partners | null;
 }
 
-const bellKey = ({ kind, name }: { readonly kind: MailKind; readonly name: string }): string =>
+const entryKey = ({ kind, name }: { readonly kind: MailKind; readonly name: string }): string =>
   `${kind} ${name}`;
 
-const keyOf = (each: Announcement): string => `${each.from} ${bellKey(each)}`;
+const keyOf = (each: Announcement): string => `${each.from} ${entryKey(each)}`;
 
 /** Whether both list the same keys in the same order. */
 const areSame = (a: Iterable<string>, b: Iterable<string>): boolean =>
@@ -124,7 +124,7 @@ export class RegisterMail implements ReplierMail {
   private readonly isOfMember: boolean;
   private senders: Senders;
   private readonly posted = new PostedMail();
-  private readonly peerBells = new Map<string, PeerBells>();
+  private readonly incoming = new Map<string, PeerAnnouncements>();
   /** Mail that was set aside. It is hidden until its sender stops announcing it. */
   private readonly ignored = new Set<string>();
   /** Answers that were posted while this member might not act. */
@@ -169,7 +169,7 @@ export class RegisterMail implements ReplierMail {
       idleMs: () => this.hastened(this.pace.pollMs),
       readsQuickly: () => context.readsQuickly?.() ?? true,
     });
-    context.own.setCallAnnouncer((roomBytes) => this.encodeBells(roomBytes), this.endpoint);
+    context.own.setCallAnnouncer((roomBytes) => this.encodeAnnouncements(roomBytes), this.endpoint);
   }
 
   /** Whether mail was sent or received recently, so that more is likely. */
@@ -207,8 +207,8 @@ export class RegisterMail implements ReplierMail {
   /** Moves a member's mail to the next view. Call `pollRegisters` before, for the last answers. */
   setSenders(senders: Senders): void {
     this.senders = senders;
-    for (const endpoint of this.peerBells.keys())
-      if (!senders.has(endpoint)) this.peerBells.delete(endpoint);
+    for (const endpoint of this.incoming.keys())
+      if (!senders.has(endpoint)) this.incoming.delete(endpoint);
     this.waiting.note();
   }
 
@@ -229,7 +229,7 @@ export class RegisterMail implements ReplierMail {
   async delivered(untilMs: number): Promise<void> {
     const { clock } = this.context;
     const isAwaited = (): boolean => {
-      this.collectBells();
+      this.collectAnnouncements();
       const isCalled = ({ peer, name }: Posted): boolean =>
         this.outside.some((call) => call.from === peer && call.name === name);
       return this.posted.all.some(
@@ -292,8 +292,8 @@ export class RegisterMail implements ReplierMail {
     if (mail?.kind === 'call')
       this.waiting.answeredAfter(this.context.clock.now() - mail.postedAtMs);
     this.ignored.delete(keyOf({ from: to, kind, name }));
-    // If no mail waits for space in either frame, the next heartbeat removes the bell soon enough.
-    const isPeerFull = kind === 'call' && isCrowded(this.peerBells.get(to)?.frame.calls);
+    // If no mail waits for space in either frame, the next heartbeat removes the announcement soon enough.
+    const isPeerFull = kind === 'call' && isCrowded(this.incoming.get(to)?.frame.calls);
     if (this.isFrameFull || isPeerFull) this.context.own.update({});
     // Only a rank's mailbox can have the files of an earlier process.
     if (!(mail?.hasFile ?? !this.isOfMember)) return;
@@ -305,10 +305,10 @@ export class RegisterMail implements ReplierMail {
 
   announced(): readonly Announcement[] {
     if (this.isStopped) return [];
-    this.collectBells();
+    this.collectAnnouncements();
     const found: Announcement[] = [];
-    for (const [from, { bells }] of this.peerBells)
-      for (const { kind, name } of bells.values()) found.push({ from, kind, name });
+    for (const [from, { entries }] of this.incoming)
+      for (const { kind, name } of entries.values()) found.push({ from, kind, name });
     for (const mail of this.posted.all)
       if (mail.peer === this.endpoint && !this.held.has(mail))
         found.push({ from: mail.peer, kind: mail.kind, name: mail.name });
@@ -388,7 +388,7 @@ export class RegisterMail implements ReplierMail {
       const mail = this.posted.to(from, kind, name);
       return mail?.name === name ? mail.text : null;
     }
-    const envelope = this.peerBells.get(from)?.bells.get(bellKey(announcement))?.envelope ?? null;
+    const envelope = this.incoming.get(from)?.entries.get(entryKey(announcement))?.envelope ?? null;
     return envelope === null ? null : envelopeText(envelope);
   }
 
@@ -399,17 +399,17 @@ export class RegisterMail implements ReplierMail {
   private shouldAnnounce(mail: Posted): boolean {
     const { peer, kind, name } = mail;
     if (!this.senders.has(peer) || this.held.has(mail)) return false;
-    return kind === 'call' || this.peerBells.get(peer)?.bells.has(`call ${name}`) === true;
+    return kind === 'call' || this.incoming.get(peer)?.entries.has(`call ${name}`) === true;
   }
 
-  private encodeBells(roomBytes: number): string {
+  private encodeAnnouncements(roomBytes: number): string {
     const wanted = this.posted.all.filter((mail) => this.shouldAnnounce(mail));
-    const { ringing, needsFile, waiting } = chooseBells(wanted, roomBytes);
+    const { announced, needsFile, waiting } = chooseAnnouncements(wanted, roomBytes);
     this.isFrameFull = waiting.length > 0;
-    this.lastAnnounced = new Set(ringing.map(({ mail }) => mail));
-    for (const { mail, bell } of ringing) if (bell.envelope !== null) mail.staysInline = true;
+    this.lastAnnounced = new Set(announced.map(({ mail }) => mail));
+    for (const { mail, entry } of announced) if (entry.envelope !== null) mail.staysInline = true;
     for (const mail of needsFile) this.spill(mail);
-    return ringing.length === 0 ? '' : JSON.stringify(ringing.map(({ bell }) => bell));
+    return announced.length === 0 ? '' : JSON.stringify(announced.map(({ entry }) => entry));
   }
 
   /**
@@ -455,17 +455,17 @@ export class RegisterMail implements ReplierMail {
       // The main loop handles unreadable registers.
       unlessFailing(poll);
     }
-    this.collectBells();
+    this.collectAnnouncements();
   }
 
   private readOf(partners: Partners, registers: readonly PeerRegister[]): void {
     partners.read(registers, pollUnlessFailing);
-    this.collectBells();
+    this.collectAnnouncements();
   }
 
   private async readDue(partners: Partners, sinceMs: number): Promise<void> {
     await partners.readDue(sinceMs, pollUnlessFailing);
-    if (!this.isClosed) this.collectBells();
+    if (!this.isClosed) this.collectAnnouncements();
   }
 
   private keepPartner(endpoint: string): void {
@@ -473,13 +473,13 @@ export class RegisterMail implements ReplierMail {
     if (sender !== undefined) this.context.partners?.keep(sender.rank);
   }
 
-  /** Collects the bells from the newest frames, including frames that other code has read. */
-  private collectBells(): void {
+  /** Collects the announcements from the newest frames, including frames that other code has read. */
+  private collectAnnouncements(): void {
     let hasChanged = false;
     for (const [endpoint, { frame }] of this.senders)
-      if (this.updateBells(endpoint, frame())) hasChanged = true;
-    for (const [endpoint, { bells }] of this.peerBells)
-      if (bells.size > 0) this.keepPartner(endpoint);
+      if (this.updateAnnouncements(endpoint, frame())) hasChanged = true;
+    for (const [endpoint, { entries }] of this.incoming)
+      if (entries.size > 0) this.keepPartner(endpoint);
     for (const { peer } of this.posted.all) this.keepPartner(peer);
     if (!this.isOfMember) this.listOutsideIfDue(this.context.clock.now());
     if (!hasChanged) return;
@@ -488,11 +488,11 @@ export class RegisterMail implements ReplierMail {
     if (this.hasUnannouncedMail()) this.context.own.update({});
   }
 
-  /** Returns true if the peer's bells for this endpoint have changed. */
-  private updateBells(endpoint: string, frame: Frame | null): boolean {
-    const before = this.peerBells.get(endpoint);
+  /** Returns true if the peer's announcements for this endpoint have changed. */
+  private updateAnnouncements(endpoint: string, frame: Frame | null): boolean {
+    const before = this.incoming.get(endpoint);
     if (frame === null || frame === before?.frame) return false;
-    const { bells, malformed } = readBells(frame.calls, this.endpoint);
+    const { entries, malformed } = readAnnouncements(frame.calls, this.endpoint);
     if (malformed > 0 && !this.hasWarned) {
       this.hasWarned = true;
       this.context.log.warn(
@@ -500,9 +500,9 @@ export class RegisterMail implements ReplierMail {
         'malformed mail announcements are ignored',
       );
     }
-    const peerBells = { frame, bells: new Map(bells.map((bell) => [bellKey(bell), bell])) };
-    this.peerBells.set(endpoint, peerBells);
-    return !areSame(peerBells.bells.keys(), before?.bells.keys() ?? []);
+    const incoming = { frame, entries: new Map(entries.map((entry) => [entryKey(entry), entry])) };
+    this.incoming.set(endpoint, incoming);
+    return !areSame(incoming.entries.keys(), before?.entries.keys() ?? []);
   }
 
   /**
@@ -517,8 +517,8 @@ export class RegisterMail implements ReplierMail {
 
   private forgetIgnored(): void {
     const announced = new Set<string>();
-    for (const [from, { bells }] of this.peerBells)
-      for (const key of bells.keys()) announced.add(`${from} ${key}`);
+    for (const [from, { entries }] of this.incoming)
+      for (const key of entries.keys()) announced.add(`${from} ${key}`);
     for (const key of this.ignored)
       if (!key.startsWith(`${this.endpoint} `) && !announced.has(key)) this.ignored.delete(key);
   }

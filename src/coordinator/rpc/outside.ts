@@ -2,7 +2,7 @@
  * One call to root from a process that is no member of the view [P-244].
  *
  * The caller has no register, so its mail travels as files in a mailbox of its own. Root lists
- * mailboxes only rarely, so the caller also rings the bell in the roster while it waits. Root is
+ * mailboxes only rarely, so the caller also creates a wake-up file in the roster while it waits. Root is
  * addressed by its rank: if it dies, its successor finds the call.
  */
 import { layout } from '../../base/records/layout.ts';
@@ -18,7 +18,7 @@ import type {
 } from '../../base/ports/mail.ts';
 import type { Random } from '../../base/ports/random.ts';
 import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
-import { bellPath, ring } from '../members/bell.ts';
+import { wakeupPath, wakeRoot } from '../members/wakeup-file.ts';
 import { nextPollMs } from '../members/rules/pace.ts';
 import { endpointOfRank, MailFolders, stemOf } from './folders.ts';
 import { Requester } from './requester.ts';
@@ -26,7 +26,7 @@ import { resultOf, type CallResult } from './service.ts';
 import { CREDENTIAL } from './rules/authentication.ts';
 
 const ROOT = endpointOfRank(0);
-const RING_MS = 1_000;
+const WAKE_MS = 1_000;
 const POLL = { leastMs: 20, mostMs: 500 };
 const FOLDERS = ['calls', 'replies', 'refusals'];
 
@@ -59,9 +59,9 @@ class OutsideMail implements MailPort {
   private readonly mailbox: string;
   private readonly folders: MailFolders;
   private readonly posted = new Set<string>();
-  private readonly rungRuns = new Set<string>();
+  private readonly wokenRuns = new Set<string>();
   private readonly closing = new AbortController();
-  private ringing: Promise<void> = Promise.resolve();
+  private waking: Promise<void> = Promise.resolve();
   private postedAtMs = 0;
 
   constructor(ports: OutsidePorts, call: OutsideCall) {
@@ -76,18 +76,18 @@ class OutsideMail implements MailPort {
   /** Creates the folders for answers too, so that this client never caches them as absent. */
   async open(): Promise<void> {
     for (const name of FOLDERS) await this.ports.directory.makeDirectory(`${this.mailbox}/${name}`);
-    this.ringing = this.keepRinging();
+    this.waking = this.keepWaking();
   }
 
-  private async keepRinging(): Promise<void> {
+  private async keepWaking(): Promise<void> {
     const { directory, clock } = this.ports;
     const { signal } = this.closing;
     while (!signal.aborted) {
       const run = this.call.run();
-      this.rungRuns.add(run);
-      // Without the bell, root finds the call with its next periodic listing.
-      await ring(directory, run, this.id).catch(ignoreFailure);
-      await clock.sleep(RING_MS, signal);
+      this.wokenRuns.add(run);
+      // Without the wake-up file, root finds the call with its next periodic listing.
+      await wakeRoot(directory, run, this.id).catch(ignoreFailure);
+      await clock.sleep(WAKE_MS, signal);
     }
   }
 
@@ -133,8 +133,8 @@ class OutsideMail implements MailPort {
   async close(): Promise<void> {
     const { directory } = this.ports;
     this.closing.abort();
-    await this.ringing;
-    for (const run of this.rungRuns) await directory.remove(bellPath(run, this.id));
+    await this.waking;
+    for (const run of this.wokenRuns) await directory.remove(wakeupPath(run, this.id));
     for (const folder of directory.listFresh(this.mailbox) ?? []) {
       const path = `${this.mailbox}/${folder}`;
       for (const name of directory.listFresh(path) ?? []) await directory.remove(`${path}/${name}`);

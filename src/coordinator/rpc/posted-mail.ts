@@ -1,5 +1,5 @@
 /** The mail that an endpoint has posted and not yet withdrawn, oldest first. */
-import type { WaitingMail } from './rules/bells.ts';
+import type { WaitingMail } from './rules/announcements.ts';
 import type { MailKind } from '../../base/ports/mail.ts';
 import { stemOf } from './folders.ts';
 

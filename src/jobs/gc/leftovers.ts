@@ -8,7 +8,7 @@
  */
 import { incarnationsIn } from '../reader/liveness.ts';
 import { hasEnded } from '../../coordinator/members/rules/register.ts';
-import { incarnationOfBell, isBell } from '../../coordinator/members/bell.ts';
+import { incarnationOfWakeup, isWakeupFile } from '../../coordinator/members/wakeup-file.ts';
 import { invitationPath, invitationsIn } from '../../coordinator/members/invitation.ts';
 import { memberOf } from '../../coordinator/members/rules/view.ts';
 import { readRecordOnce } from '../../base/async/record-reader.ts';
@@ -80,8 +80,8 @@ const planMasters = (plan: Plan, found: Survey, latest: Latest): void => {
     const names = directory.listFresh(layout.roster(run)) ?? [];
     for (const invitation of invitationsIn(names))
       if (invitation.view < latest.view) plan.remove(invitationPath(run, invitation));
-    for (const name of names.filter(isBell))
-      if (former.has(incarnationOfBell(name))) plan.remove(`${layout.roster(run)}/${name}`);
+    for (const name of names.filter(isWakeupFile))
+      if (former.has(incarnationOfWakeup(name))) plan.remove(`${layout.roster(run)}/${name}`);
     for (const name of names)
       if (name.endsWith('.json') && former.has(stemOf(name)))
         plan.remove(`${layout.roster(run)}/${name}`);

@@ -1,7 +1,7 @@
 /**
  * Makes a master obey the log of requests, in every stage and view [P-244 to P-249].
  *
- * Root lists the log periodically and when a command rings, applies the requests on items, and says in
+ * Root lists the log periodically and when a command wakes it, applies the requests on items, and says in
  * its register how far it has come. The other masters follow that register, which they read anyway.
  * They list the log themselves while root is silent or the view does not work, and after a stall.
  */

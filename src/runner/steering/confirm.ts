@@ -15,7 +15,7 @@ import {
 } from '../../base/records/record-kinds.ts';
 import { readRecord } from '../../base/async/record-reader.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
-import { bellPath, ring } from '../../coordinator/members/bell.ts';
+import { wakeupPath, wakeRoot } from '../../coordinator/members/wakeup-file.ts';
 import { nextPollMs } from '../../coordinator/members/rules/pace.ts';
 import { isRetirement, latestViewNumber, rankIn } from '../../coordinator/members/rules/view.ts';
 import type { LedgerPorts } from '../ledger/types.ts';
@@ -29,7 +29,7 @@ import { storedSelector, storedTarget, type StoredLogs, type SteeredLedger } fro
 export const REQUEST_PROCEDURE = 'flockstep.request';
 
 const POLL = { leastMs: 25, mostMs: 1_000 };
-const RING_MS = 1_000;
+const WAKE_MS = 1_000;
 const RETRY_MS = 250;
 
 /** The masters have ended without the request, even if one was seen alive. */
@@ -143,23 +143,24 @@ class Confirmer {
     const { run } = view;
     const hasObeyed = ({ steering }: Frame): boolean => (steering?.obeyed ?? 0) >= position;
     const awaitsEnd = request.kind === 'stop' && request.now;
-    const bell = random.hex(16);
-    let rungAtMs = Number.NEGATIVE_INFINITY;
+    const wakeupId = random.hex(16);
+    let wokenAtMs = Number.NEGATIVE_INFINITY;
     for (;;) {
       this.unconfirmed = this.watch.countAwaited(view, hasObeyed);
       this.hasAnswer ||= this.unconfirmed === 0 && !this.watch.isOver(view);
       const isDone = awaitsEnd ? this.watch.isOver(view) : this.unconfirmed === 0;
       if (isDone || signal.aborted) break;
-      if (clock.now() - rungAtMs >= RING_MS) {
-        rungAtMs = clock.now();
-        // Without the bell, root finds the request with its next periodic listing.
-        await ring(directory, run, bell).catch(ignoreFailure);
+      if (clock.now() - wokenAtMs >= WAKE_MS) {
+        wokenAtMs = clock.now();
+        // Without the wake-up file, root finds the request with its next periodic listing.
+        await wakeRoot(directory, run, wakeupId).catch(ignoreFailure);
       }
       await this.pause();
       view = withoutDropped(view, await this.latestView());
     }
-    // A leftover bell must not hide the outcome. Root or `gc` removes it.
-    if (rungAtMs >= this.sinceMs) await directory.remove(bellPath(run, bell)).catch(ignoreFailure);
+    // A leftover wake-up file must not hide the outcome. Root or `gc` removes it.
+    if (wokenAtMs >= this.sinceMs)
+      await directory.remove(wakeupPath(run, wakeupId)).catch(ignoreFailure);
     return this.unconfirmed === 0 ? { hasEnded: this.watch.isOver(view) } : null;
   }
 

@@ -207,12 +207,12 @@ describe('registers', () => {
     const path = join(temporaryDirectory(context), 'rings.json');
     const name = `${SESSION}.3.7`;
     const envelope = JSON.parse(callOf()) as object;
-    const bells = [
+    const entries = [
       { peer: 'rank-0', kind: 'call', name, envelope },
       { peer: 'rank-2', kind: 'reply', name: `${SESSION}.0.1`, envelope: null },
       { peer: 'rank-2' },
     ];
-    writeFileSync(path, registerOf(4, 5, bells));
+    writeFileSync(path, registerOf(4, 5, entries));
     const file = await lookedAt(context, path);
     assert.equal(file.exitCode, 0);
     const rings = file.facts.filter((one) => one.name === 'rings').map(({ text }) => text);

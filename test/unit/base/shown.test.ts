@@ -135,7 +135,7 @@ test('a register that has no room leaves out what people are shown, and nothing 
   assert.deepEqual([frameOf().work, shown], [rest, word], 'the exchange comes first');
   assert.deepEqual(frameOf().contribution, contribution);
   own.setCallAnnouncer((room) =>
-    room > 1_000 ? '' : assert.fail('bells have the room of what is shown'),
+    room > 1_000 ? '' : assert.fail('announcements have the room of what is shown'),
   );
   own.note({ contribution: null });
   own.flush();

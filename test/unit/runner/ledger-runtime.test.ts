@@ -315,7 +315,7 @@ test('a directory that says created though another transaction stands is not bel
       directory: {
         ...ports.directory,
         createOnce: async (path, bytes) => {
-          // The victim reads what stands there by its doorbell, while the answer is under way.
+          // The victim reads what stands there after a report of its position, while the answer is under way.
           await honest.add([newItem(0)]);
           await victim.catchUp(honest.positions());
           await ports.directory.createOnce(path, bytes);

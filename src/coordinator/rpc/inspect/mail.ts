@@ -17,10 +17,10 @@ import {
   type Reply,
 } from '../rules/envelope.ts';
 import { isVerified, principalOf, VERIFIER } from '../rules/authentication.ts';
-import { envelopeText } from '../rules/bells.ts';
-import { pairsOfBell } from '../rules/callers.ts';
+import { envelopeText } from '../rules/announcements.ts';
+import { announcedPairs } from '../rules/callers.ts';
 import { acceptName, authName, REJECT, rejectName, STATUS, statusName } from '../rules/status.ts';
-import { isBell } from '../../../base/records/generated/bell.ts';
+import { isMailAnnouncement } from '../../../base/records/generated/mail-announcement.ts';
 import type { Frame } from '../../../base/records/record-kinds.ts';
 import { isReplyBody, type ReplyBody } from '../../../base/records/generated/reply-body.ts';
 import {
@@ -230,7 +230,7 @@ export const describeReply = (reply: Reply, context: InspectContext): Descriptio
   };
 };
 
-const BELLS_SHOWN = 16;
+const ENTRIES_SHOWN = 16;
 
 interface Announcement {
   readonly peer: string;
@@ -245,7 +245,7 @@ const announcedBy = (
   each: unknown,
   frame: Pick<Frame, 'epoch' | 'rank'>,
 ): readonly (Announcement | null)[] => {
-  if (isBell(each)) {
+  if (isMailAnnouncement(each)) {
     const { peer, kind, name, envelope } = each;
     return [{ peer, kind, name, text: envelope === null ? null : envelopeText(envelope) }];
   }
@@ -271,19 +271,19 @@ const announcementFact = (announced: Announcement | null, context: InspectContex
   return fact('rings', `${head}: ${description.headline}${faults}`);
 };
 
-export const bellFacts = (
+export const announcementFacts = (
   frame: Pick<Frame, 'epoch' | 'rank' | 'calls'>,
   context: InspectContext,
 ): OptionalFact[] => {
   if (!Array.isArray(frame.calls)) return [];
   const entries = frame.calls as readonly unknown[];
-  const pairs = entries.flatMap((each) => pairsOfBell(each) ?? []);
-  const mail = entries.filter((each) => pairsOfBell(each) === null);
+  const pairs = entries.flatMap((each) => announcedPairs(each) ?? []);
+  const mail = entries.filter((each) => announcedPairs(each) === null);
   const announced = mail.flatMap((each) => announcedBy(each, frame));
   return [
-    ...pairs.slice(0, BELLS_SHOWN).map(([from, to]) => fact('names', `rank ${from} calls ${to}`)),
-    moreFact(pairs.length, BELLS_SHOWN, 'callers'),
-    ...announced.slice(0, BELLS_SHOWN).map((each) => announcementFact(each, context)),
-    moreFact(announced.length, BELLS_SHOWN, 'bells'),
+    ...pairs.slice(0, ENTRIES_SHOWN).map(([from, to]) => fact('names', `rank ${from} calls ${to}`)),
+    moreFact(pairs.length, ENTRIES_SHOWN, 'callers'),
+    ...announced.slice(0, ENTRIES_SHOWN).map((each) => announcementFact(each, context)),
+    moreFact(announced.length, ENTRIES_SHOWN, 'bells'),
   ];
 };

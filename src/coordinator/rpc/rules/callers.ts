@@ -1,10 +1,13 @@
 /**
  * Root's list of who calls whom, from which a member learns whose register it must read [P-305].
  *
- * The list travels as a bell for an endpoint that no master has. Masters before 0.2.0 ignore
- * such a bell, whereas they would take a frame with a new field for damaged.
+ * The list travels as an announcement for an endpoint that no master has. Masters before 0.2.0 ignore
+ * such an announcement, whereas they would take a frame with a new field for damaged.
  */
-import { isBell, type Bell } from '../../../base/records/generated/bell.ts';
+import {
+  isMailAnnouncement,
+  type MailAnnouncement,
+} from '../../../base/records/generated/mail-announcement.ts';
 import { isCallers } from '../../../base/records/generated/callers.ts';
 
 /** The ranks of a caller and of the member that it calls. */
@@ -15,7 +18,7 @@ const ENDPOINT = 'all';
 
 const entriesOf = (calls: unknown): readonly unknown[] => (Array.isArray(calls) ? calls : []);
 
-export const bellOfPairs = (root: string, pairs: Pair[]): Bell => ({
+export const announcementOfPairs = (root: string, pairs: Pair[]): MailAnnouncement => ({
   peer: ENDPOINT,
   kind: 'call',
   name: `${root}.0`,
@@ -23,18 +26,20 @@ export const bellOfPairs = (root: string, pairs: Pair[]): Bell => ({
 });
 
 /** Null unless this entry of a frame's `calls` is root's list. */
-export const pairsOfBell = (entry: unknown): readonly Pair[] | null =>
-  isBell(entry) && entry.peer === ENDPOINT && isCallers(entry.envelope)
+export const announcedPairs = (entry: unknown): readonly Pair[] | null =>
+  isMailAnnouncement(entry) && entry.peer === ENDPOINT && isCallers(entry.envelope)
     ? (entry.envelope.pairs as readonly (readonly number[])[] as readonly Pair[])
     : null;
 
 /** The ranks that call the member `rank`, by the `calls` of root's frame. */
 export const callersOf = (calls: unknown, rank: number): number[] =>
   entriesOf(calls)
-    .flatMap((entry) => pairsOfBell(entry) ?? [])
+    .flatMap((entry) => announcedPairs(entry) ?? [])
     .filter(([, callee]) => callee === rank)
     .map(([caller]) => caller);
 
 /** The endpoints for which the `calls` of a member's frame announce a call. */
 export const calledEndpoints = (calls: unknown): string[] =>
-  entriesOf(calls).flatMap((entry) => (isBell(entry) && entry.kind === 'call' ? entry.peer : []));
+  entriesOf(calls).flatMap((entry) =>
+    isMailAnnouncement(entry) && entry.kind === 'call' ? entry.peer : [],
+  );

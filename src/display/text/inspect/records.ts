@@ -35,7 +35,7 @@ import type { DeclaredOutput } from '../../../base/records/generated/declared-ou
 import type { ProofDelays } from '../../../base/records/generated/proof-delays.ts';
 import type { Result } from '../../../base/records/result.ts';
 import { viewFault } from '../../../coordinator/members/rules/view.ts';
-import { bellFacts } from '../../../coordinator/rpc/index.ts';
+import { announcementFacts } from '../../../coordinator/rpc/index.ts';
 import {
   fact,
   short,
@@ -361,7 +361,7 @@ const frameFacts = (frame: Frame, context: InspectContext): OptionalFact[] => {
     renewal && fact('renewal', 'a proof is asked for'),
     stop && fact('stop', `asked to ${stop.kind}`),
     failure && fact('failure', `${failure.code}: ${failure.text}`),
-    ...bellFacts(frame, context),
+    ...announcementFacts(frame, context),
   ];
 };
 

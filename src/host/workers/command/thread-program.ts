@@ -9,7 +9,7 @@ export const SPAWN_PROGRAM = `
 const { spawn } = require('node:child_process');
 const { parentPort, receiveMessageOnPort, workerData } = require('node:worker_threads');
 
-const { doorbell } = workerData;
+const { wakeFlag } = workerData;
 const requests = [];
 const children = new Set();
 // The event loop runs until these commands have ended.
@@ -44,13 +44,13 @@ const start = ({ id, argv, cwd, environment, stdio }) => {
 
 const serve = () => {
   for (;;) {
-    Atomics.store(doorbell, 0, 0);
+    Atomics.store(wakeFlag, 0, 0);
     const request = requests.shift() ?? receiveMessageOnPort(parentPort)?.message;
     if (request?.kind === 'start') start(request);
     else if (request?.kind === 'reap') {
       if (children.has(request.id)) awaited.add(request.id);
     } else if (awaited.size > 0) return;
-    else Atomics.wait(doorbell, 0, 0);
+    else Atomics.wait(wakeFlag, 0, 0);
   }
 };
 

@@ -54,13 +54,13 @@ interface Command {
 
 class SpawnThread {
   readonly commands = new Map<number, Command>();
-  private readonly doorbell = new Int32Array(new SharedArrayBuffer(4));
+  private readonly wakeFlag = new Int32Array(new SharedArrayBuffer(4));
   private readonly worker: Worker;
 
   constructor(onLost: () => void) {
     this.worker = new Worker(SPAWN_PROGRAM, {
       eval: true,
-      workerData: { doorbell: this.doorbell },
+      workerData: { wakeFlag: this.wakeFlag },
       env: {},
       execArgv: [],
       resourceLimits: { codeRangeSizeMb: CODE_RANGE_MB },
@@ -74,8 +74,8 @@ class SpawnThread {
 
   send(request: Request): void {
     this.worker.postMessage(request, []);
-    Atomics.store(this.doorbell, 0, 1);
-    Atomics.notify(this.doorbell, 0);
+    Atomics.store(this.wakeFlag, 0, 1);
+    Atomics.notify(this.wakeFlag, 0);
   }
 
   /** Reads the wait status of every command that has ended, then lets the thread reap them. */

@@ -1,20 +1,23 @@
 /**
- * A bell is an entry in a master's register that announces one piece of mail. Bells are state and
+ * An announcement is an entry in a master's register that stands for one piece of mail. Announcements are state and
  * not events: each appears in every frame until its mail is withdrawn.
  *
- * Whenever two bells fit, the oldest call and the oldest answer are announced [P-241]. So no mail
- * starves, and two masters that call each other cannot deadlock. A malformed bell is ignored and
- * does not invalidate its frame. Bells are unordered.
+ * Whenever two announcements fit, the oldest call and the oldest answer are announced [P-241]. So no mail
+ * starves, and two masters that call each other cannot deadlock. A malformed announcement is ignored and
+ * does not invalidate its frame. Announcements are unordered.
  */
-import { isBell, type Bell } from '../../../base/records/generated/bell.ts';
+import {
+  isMailAnnouncement,
+  type MailAnnouncement,
+} from '../../../base/records/generated/mail-announcement.ts';
 import { parseJson, jsonTextOf } from '../../../base/strings/json.ts';
 
-export type { Bell };
+export type { MailAnnouncement };
 
 /** A piece of mail that is to be announced. */
 export interface WaitingMail {
   readonly peer: string;
-  readonly kind: Bell['kind'];
+  readonly kind: MailAnnouncement['kind'];
   readonly name: string;
   /** The envelope as an object if it may travel inside a frame, or null if it needs a file. */
   readonly envelope: object | null;
@@ -25,21 +28,21 @@ export interface WaitingMail {
   readonly staysInline?: boolean;
 }
 
-/** A frame with more bells than this is treated as having none. */
-export const BELLS_MAX = 4096;
+/** A frame with more announcements than this is treated as having none. */
+export const ANNOUNCEMENTS_MAX = 4096;
 
 /** This many fit into CALL_ROOM_BYTES beside root's list of callers, and further ones may not. */
-const CROWDED_BELLS = 80;
+const CROWDED_ENTRIES = 80;
 
 export const isCrowded = (calls: unknown): boolean =>
-  Array.isArray(calls) && calls.length >= CROWDED_BELLS;
+  Array.isArray(calls) && calls.length >= CROWDED_ENTRIES;
 
 const KEYS_BYTES = '{"peer":"","kind":"","name":"","envelope":},'.length;
 const NO_ENVELOPE_BYTES = 'null'.length;
 /** The brackets of the list. */
 const LIST_BYTES = 2;
 
-const bellBytes = (mail: WaitingMail, envelopeBytes: number): number =>
+const entryBytes = (mail: WaitingMail, envelopeBytes: number): number =>
   KEYS_BYTES + mail.peer.length + mail.kind.length + mail.name.length + envelopeBytes;
 
 /**
@@ -55,11 +58,11 @@ export const inlineEnvelope = (text: string): object | null => {
 /** The inverse of `inlineEnvelope`. */
 export const envelopeText = (envelope: object): string => JSON.stringify(envelope);
 
-export interface BellChoice<M extends WaitingMail> {
-  readonly ringing: readonly { readonly mail: M; readonly bell: Bell }[];
-  /** Mail that is announced once it has a file. Space for its bell is reserved. */
+export interface AnnouncementChoice<M extends WaitingMail> {
+  readonly announced: readonly { readonly mail: M; readonly entry: MailAnnouncement }[];
+  /** Mail that is announced once it has a file. Space for its announcement is reserved. */
   readonly needsFile: readonly M[];
-  /** Mail whose bell does not fit. */
+  /** Mail whose announcement does not fit. */
   readonly waiting: readonly M[];
 }
 
@@ -78,53 +81,54 @@ const byPriority = <M extends WaitingMail>(mail: readonly M[]): readonly M[] => 
  * Chooses the mail to announce in `roomBytes` of a frame. `mail` must be ordered oldest first. The
  * choice is made afresh for each frame, so newer mail never blocks older mail.
  */
-export const chooseBells = <M extends WaitingMail>(
+export const chooseAnnouncements = <M extends WaitingMail>(
   mail: readonly M[],
   roomBytes: number,
-): BellChoice<M> => {
-  const ringing: { mail: M; bell: Bell }[] = [];
+): AnnouncementChoice<M> => {
+  const announced: { mail: M; entry: MailAnnouncement }[] = [];
   const needsFile: M[] = [];
   const waiting: M[] = [];
   let leftBytes = roomBytes - LIST_BYTES;
-  // An inline envelope gets at most half the space, so that an answer's bell fits beside the oldest
+  // An inline envelope gets at most half the space, so that an answer's announcement fits beside the oldest
   // call.
   const inlineBytesMax = Math.floor(leftBytes / 2);
-  // Mail without a bell waits until other mail is withdrawn, which takes longer than to write its file.
-  let laterBytes = mail.reduce((sum, each) => sum + bellBytes(each, NO_ENVELOPE_BYTES), 0);
+  // Mail without an announcement waits until other mail is withdrawn, which takes longer than to write its file.
+  let laterBytes = mail.reduce((sum, each) => sum + entryBytes(each, NO_ENVELOPE_BYTES), 0);
   for (const each of byPriority(mail)) {
     const { peer, kind, name, envelope } = each;
-    const inlineBytes = bellBytes(each, each.bytes);
-    const plainBytes = bellBytes(each, NO_ENVELOPE_BYTES);
+    const inlineBytes = entryBytes(each, each.bytes);
+    const plainBytes = entryBytes(each, NO_ENVELOPE_BYTES);
     laterBytes -= plainBytes;
     const freeBytes = each.staysInline === true ? leftBytes : leftBytes - laterBytes;
     if (envelope !== null && inlineBytes <= Math.min(inlineBytesMax, freeBytes)) {
       leftBytes -= inlineBytes;
-      ringing.push({ mail: each, bell: { peer, kind, name, envelope } });
-    } else if (plainBytes > leftBytes || ringing.length >= BELLS_MAX) waiting.push(each);
+      announced.push({ mail: each, entry: { peer, kind, name, envelope } });
+    } else if (plainBytes > leftBytes || announced.length >= ANNOUNCEMENTS_MAX) waiting.push(each);
     else {
       leftBytes -= plainBytes;
-      if (each.hasFile) ringing.push({ mail: each, bell: { peer, kind, name, envelope: null } });
+      if (each.hasFile) announced.push({ mail: each, entry: { peer, kind, name, envelope: null } });
       else needsFile.push(each);
     }
   }
-  return { ringing, needsFile, waiting };
+  return { announced, needsFile, waiting };
 };
 
-export interface ReceivedBells {
-  /** The bells for one endpoint, without duplicates. */
-  readonly bells: readonly Bell[];
+export interface ReceivedAnnouncements {
+  /** The announcements for one endpoint, without duplicates. */
+  readonly entries: readonly MailAnnouncement[];
   /** The number of malformed entries. */
   readonly malformed: number;
 }
 
-/** Extracts the bells for the endpoint `to` from the `calls` field of a peer's frame. */
-export const readBells = (calls: unknown, to: string): ReceivedBells => {
-  if (calls === null || calls === undefined) return { bells: [], malformed: 0 };
-  if (!Array.isArray(calls) || calls.length > BELLS_MAX) return { bells: [], malformed: 1 };
-  const bells = new Map<string, Bell>();
+/** Extracts the announcements for the endpoint `to` from the `calls` field of a peer's frame. */
+export const readAnnouncements = (calls: unknown, to: string): ReceivedAnnouncements => {
+  if (calls === null || calls === undefined) return { entries: [], malformed: 0 };
+  if (!Array.isArray(calls) || calls.length > ANNOUNCEMENTS_MAX)
+    return { entries: [], malformed: 1 };
+  const entries = new Map<string, MailAnnouncement>();
   let malformed = 0;
   for (const each of calls as readonly unknown[])
-    if (!isBell(each)) malformed += 1;
-    else if (each.peer === to) bells.set(`${each.kind} ${each.name}`, each);
-  return { bells: [...bells.values()], malformed };
+    if (!isMailAnnouncement(each)) malformed += 1;
+    else if (each.peer === to) entries.set(`${each.kind} ${each.name}`, each);
+  return { entries: [...entries.values()], malformed };
 };

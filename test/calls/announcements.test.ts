@@ -1,15 +1,15 @@
-/** Doorbells: what is rung in which room, and what a frame may carry without harm. */
+/** Announcements: what is announced in which room, and what a frame may carry without harm. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
 import {
-  BELLS_MAX,
-  chooseBells,
+  ANNOUNCEMENTS_MAX,
+  chooseAnnouncements,
   envelopeText,
-  readBells,
+  readAnnouncements,
   inlineEnvelope,
   type WaitingMail,
-} from '../../src/coordinator/rpc/rules/bells.ts';
+} from '../../src/coordinator/rpc/rules/announcements.ts';
 import { sealText } from '../../src/base/records/envelope.ts';
 import {
   newFrameState,
@@ -45,23 +45,29 @@ const arbitraryMail: fc.Arbitrary<readonly WaitingMail[]> = fc
   )
   .map((all) => all.map((each, index) => mail(index, each)));
 
-test('what is rung fits the room, and each piece of mail is in exactly one list', () => {
+test('what is announced fits the room, and each piece of mail is in exactly one list', () => {
   fc.assert(
     fc.property(arbitraryMail, fc.integer({ min: -500, max: 6_000 }), (waiting, room) => {
-      const choice = chooseBells(waiting, room);
-      const bells = choice.ringing.map(({ bell }) => bell);
-      if (bells.length > 0)
-        assert.ok(Buffer.byteLength(JSON.stringify(bells)) <= room, `${bells.length} in ${room}`);
+      const choice = chooseAnnouncements(waiting, room);
+      const entries = choice.announced.map(({ entry }) => entry);
+      if (entries.length > 0)
+        assert.ok(
+          Buffer.byteLength(JSON.stringify(entries)) <= room,
+          `${entries.length} in ${room}`,
+        );
       const all = [
-        ...choice.ringing.map((each) => each.mail),
+        ...choice.announced.map((each) => each.mail),
         ...choice.needsFile,
         ...choice.waiting,
       ];
       assert.deepEqual(new Set(all), new Set(waiting));
       assert.equal(all.length, waiting.length);
       for (const each of choice.needsFile) assert.equal(each.hasFile, false);
-      for (const { mail: rung, bell } of choice.ringing)
-        assert.ok(bell.envelope !== null || rung.hasFile, 'nothing is rung that cannot be read');
+      for (const { mail: chosen, entry } of choice.announced)
+        assert.ok(
+          entry.envelope !== null || chosen.hasFile,
+          'nothing is announced that cannot be read',
+        );
     }),
   );
 });
@@ -70,9 +76,9 @@ test('nobody starves: what came first has its place or its file whatever comes b
   fc.assert(
     fc.property(arbitraryMail, arbitraryMail, (first, later) => {
       const room = 400;
-      const before = chooseBells(first, room);
+      const before = chooseAnnouncements(first, room);
       const kept = [...later].map((each, index) => ({ ...each, name: nameOf(1_000 + index) }));
-      const after = chooseBells([...first, ...kept], room);
+      const after = chooseAnnouncements([...first, ...kept], room);
       const oldestCall = first.find(({ kind }) => kind === 'call');
       const oldestAnswer = first.find(({ kind }) => kind !== 'call');
       for (const oldest of [oldestCall, oldestAnswer])
@@ -82,40 +88,40 @@ test('nobody starves: what came first has its place or its file whatever comes b
       const answers = first.filter(({ kind }) => kind !== 'call');
       if (answers.length === first.length) {
         const laterAnswers = kept.filter(({ kind }) => kind !== 'call');
-        for (const { mail: rung, bell } of before.ringing)
-          Object.assign(rung, { staysInline: bell.envelope !== null });
-        const again = chooseBells([...first, ...laterAnswers], room);
-        for (const { mail: rung } of before.ringing)
-          assert.ok(again.ringing.some((each) => each.mail === rung));
+        for (const { mail: chosen, entry } of before.announced)
+          Object.assign(chosen, { staysInline: entry.envelope !== null });
+        const again = chooseAnnouncements([...first, ...laterAnswers], room);
+        for (const { mail: chosen } of before.announced)
+          assert.ok(again.announced.some((each) => each.mail === chosen));
       }
     }),
   );
 });
 
-test('a register full of calls still rings an answer: two masters never block each other', () => {
+test('a register full of calls still announces an answer: two masters never block each other', () => {
   const calls = Array.from({ length: 40 }, (_, index) => mail(index, { hasFile: true }));
   const reply = mail(99, { kind: 'reply', hasFile: true });
-  const { ringing, waiting } = chooseBells([...calls, reply], 600);
-  assert.ok(ringing.some((each) => each.mail === reply));
-  assert.ok(ringing.some((each) => each.mail === calls[0]));
+  const { announced, waiting } = chooseAnnouncements([...calls, reply], 600);
+  assert.ok(announced.some((each) => each.mail === reply));
+  assert.ok(announced.some((each) => each.mail === calls[0]));
   assert.ok(waiting.length > 0);
 });
 
-test('envelopes leave room for the bells of all later mail, unless they stay inline', () => {
+test('envelopes leave room for the announcements of all later mail, unless they stay inline', () => {
   const replies = Array.from({ length: 20 }, (_, index) =>
     mail(index, { kind: 'reply', bytes: 900 }),
   );
-  const { ringing, needsFile, waiting } = chooseBells(replies, 5_000);
-  assert.deepEqual([ringing.length, needsFile.length, waiting.length], [3, 17, 0]);
+  const { announced, needsFile, waiting } = chooseAnnouncements(replies, 5_000);
+  assert.deepEqual([announced.length, needsFile.length, waiting.length], [3, 17, 0]);
   const staying = replies.map((each) => ({ ...each, staysInline: true }));
-  assert.equal(chooseBells(staying, 5_000).ringing.length, 5);
+  assert.equal(chooseAnnouncements(staying, 5_000).announced.length, 5);
 });
 
 test('mail without a file is asked for one when it does not fit as a whole', () => {
   const large = mail(0, { bytes: 900 });
-  assert.deepEqual(chooseBells([large], 1_000).needsFile, [large]);
-  assert.equal(chooseBells([large], 2_200).ringing.length, 1);
-  assert.deepEqual(chooseBells([large], 50).waiting, [large]);
+  assert.deepEqual(chooseAnnouncements([large], 1_000).needsFile, [large]);
+  assert.equal(chooseAnnouncements([large], 2_200).announced.length, 1);
+  assert.deepEqual(chooseAnnouncements([large], 50).waiting, [large]);
 });
 
 const frame = (calls: unknown): FrameBody => ({
@@ -145,10 +151,10 @@ test('the text of an envelope survives its way through a frame byte for byte, or
       const envelope = inlineEnvelope(text);
       if (envelope === null) return;
       inside += 1;
-      const bell = { peer: 'rank-1', kind: 'call', name: nameOf(0), envelope };
-      const heard = readBells(through([bell]), 'rank-1');
+      const entry = { peer: 'rank-1', kind: 'call', name: nameOf(0), envelope };
+      const heard = readAnnouncements(through([entry]), 'rank-1');
       assert.deepEqual(
-        heard.bells.map((each) => envelopeText(each.envelope ?? {})),
+        heard.entries.map((each) => envelopeText(each.envelope ?? {})),
         [text],
       );
     }),
@@ -165,22 +171,22 @@ test('sealed text always comes out as it went in: it may travel inside', () => {
   );
 });
 
-test('a frame with the text of its bells is the frame with the bells', () => {
+test('a frame with the text of its announcements is the frame with the announcements', () => {
   fc.assert(
     fc.property(
       fc.array(fc.dictionary(fc.string(), fc.jsonValue({ maxDepth: 3 })), { maxLength: 5 }),
       fc.nat(),
       (bodies, sequence) => {
         const envelopes = bodies.filter((body) => !Object.hasOwn(body, 'digest'));
-        const bells = envelopes.map((body, index) => ({
+        const entries = envelopes.map((body, index) => ({
           peer: 'rank-1',
           kind: 'call',
           name: nameOf(index),
           envelope: index % 3 === 2 ? null : (JSON.parse(sealText(body)) as object),
         }));
         const text = frameText({ ...frame(null), sequence });
-        const spliced = withCallsText(text, sequence, JSON.stringify(bells));
-        const whole = { ...frame(bells), sequence };
+        const spliced = withCallsText(text, sequence, JSON.stringify(entries));
+        const whole = { ...frame(entries), sequence };
         assert.equal(spliced, JSON.stringify(whole));
         const line = encodeText(spliced, 65_536, Buffer.alloc(65_536));
         assert.deepEqual(line, encodeLine(whole, 65_536));
@@ -209,7 +215,7 @@ test('text that would come out otherwise does not travel inside', () => {
   assert.notEqual(inlineEnvelope('{"__proto__":{"a":1},"b":"\\ud800"}'), null);
 });
 
-test('wrong bells ring nobody, are counted, and leave their frame and its other bells whole', () => {
+test('wrong announcements are ignored, are counted, and leave their frame and its other announcements whole', () => {
   const good = { peer: 'rank-1', kind: 'call', name: nameOf(3), envelope: null };
   const wrong: unknown[] = [
     null,
@@ -225,18 +231,18 @@ test('wrong bells ring nobody, are counted, and leave their frame and its other 
     { ...good, envelope: 'text' },
     { peer: 'rank-1', kind: 'call', name: nameOf(3) },
   ];
-  const heard = readBells(through([...wrong, good]), 'rank-1');
+  const heard = readAnnouncements(through([...wrong, good]), 'rank-1');
   assert.equal(heard.malformed, wrong.length);
-  assert.deepEqual(heard.bells, [good]);
+  assert.deepEqual(heard.entries, [good]);
   for (const calls of ['x', 7, true, {}, { length: 3 }])
-    assert.deepEqual(readBells(through(calls), 'rank-1'), { bells: [], malformed: 1 });
-  assert.deepEqual(readBells(through(null), 'rank-1'), { bells: [], malformed: 0 });
-  const many = Array.from({ length: BELLS_MAX + 1 }, () => good);
-  assert.deepEqual(readBells(many, 'rank-1'), { bells: [], malformed: 1 });
+    assert.deepEqual(readAnnouncements(through(calls), 'rank-1'), { entries: [], malformed: 1 });
+  assert.deepEqual(readAnnouncements(through(null), 'rank-1'), { entries: [], malformed: 0 });
+  const many = Array.from({ length: ANNOUNCEMENTS_MAX + 1 }, () => good);
+  assert.deepEqual(readAnnouncements(many, 'rank-1'), { entries: [], malformed: 1 });
 });
 
-test('only bells for the endpoint are heard, each once', () => {
-  const bell = { peer: 'rank-1', kind: 'reply', name: nameOf(1), envelope: null };
-  const heard = readBells([bell, bell, { ...bell, peer: 'rank-2' }], 'rank-1');
-  assert.deepEqual(heard, { bells: [bell], malformed: 0 });
+test('only announcements for the endpoint are heard, each once', () => {
+  const entry = { peer: 'rank-1', kind: 'reply', name: nameOf(1), envelope: null };
+  const heard = readAnnouncements([entry, entry, { ...entry, peer: 'rank-2' }], 'rank-1');
+  assert.deepEqual(heard, { entries: [entry], malformed: 0 });
 });
