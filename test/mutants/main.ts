@@ -24,7 +24,7 @@ const CONTROL_LIMIT_S = 600;
 /** When tests count as hung, given their time without the mutant. Their own limits come first. */
 const hangSeconds = (controlMs: number): number => 90 + 3 * Math.ceil(controlMs / 1000);
 
-interface Verdict {
+interface MutantResult {
   readonly kind: 'caught' | 'survived' | 'error';
   readonly text: string;
 }
@@ -62,7 +62,7 @@ const runControl = async (file: string, pattern: RegExp | undefined): Promise<nu
 /** Mutants that name the same tests share one control. */
 const controls = new Map<string, Promise<number>>();
 
-const judge = async (mutant: Mutant, mutated: string): Promise<Verdict> => {
+const judge = async (mutant: Mutant, mutated: string): Promise<MutantResult> => {
   const pattern = flags['whole-files'] ? undefined : mutant.pattern;
   const options = { pattern, signal: stop.signal };
   try {

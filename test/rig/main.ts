@@ -35,7 +35,7 @@ const LOCK_RIGS = [
   'bindfs-no-forwarding',
 ];
 
-type Verdict = 'passed' | 'FAILED' | 'skipped' | 'interrupted';
+type ScenarioResult = 'passed' | 'FAILED' | 'skipped' | 'interrupted';
 
 interface Options {
   readonly depths: readonly Depth[];
@@ -54,10 +54,10 @@ const startsOf = ({ depths, only }: Options): { depth: Depth; only: readonly str
 const examine = async (
   spec: RigSpec,
   options: Options,
-): Promise<{ verdict: Verdict; text: string }> => {
+): Promise<{ verdict: ScenarioResult; text: string }> => {
   const reason = reasonToSkip(spec);
   if (reason !== false) return { verdict: 'skipped', text: reason };
-  let verdict: Verdict = 'passed';
+  let verdict: ScenarioResult = 'passed';
   const hasJobs = spec.expected.kind !== 'refused';
   for (const { depth, only } of startsOf(options)) {
     if (depth !== 'full' && depth !== 'short' && depth !== 'locks' && !hasJobs) continue;

@@ -65,9 +65,9 @@ const stateOf = ({ published, failed, remaining, incomplete }: Report): string =
   `${published} done${failed === 0 ? '' : `, ${failed} failed`}, ` +
   openText(remaining, incomplete);
 
-type Verdict = readonly ['red' | 'green' | 'yellow', string, string?];
+type Headline = readonly ['red' | 'green' | 'yellow', string, string?];
 
-const verdictOf = ({ earlier = 0, ...whole }: Report): Verdict => {
+const headlineOf = ({ earlier = 0, ...whole }: Report): Headline => {
   const report = { ...whole, items: whole.items - earlier, published: whole.published - earlier };
   const { error, exitCode, failed, items, published } = report;
   if (error !== null) {
@@ -107,7 +107,7 @@ const limitEndsText = ({ limitEnds }: TextContext): string => {
 
 const headline = (report: Report, context: TextContext): string => {
   const { colour } = context;
-  const [how, verdict, more = ''] = verdictOf(report);
+  const [how, verdict, more = ''] = headlineOf(report);
   const counts = more + limitEndsText(context);
   return `${paint('flockstep', 'bold', colour)}: ${paint(verdict, how, colour)}${counts} ${timeOf(report)}`;
 };

@@ -37,9 +37,9 @@ interface LeasedStage extends TakenLease {
 const isFolder = (staged: string): boolean =>
   dirname(staged) === STAGE_DIRECTORY && isOutFolder(basename(staged));
 
-type Verdict = 'stays' | 'leased' | 'goes';
+type StageDecision = 'stays' | 'leased' | 'goes';
 
-const verdictOf = ({ ledger }: Survey, { item, token }: TakenLease): Verdict => {
+const decisionFor = ({ ledger }: Survey, { item, token }: TakenLease): StageDecision => {
   const state = ledger?.states[shardOf(item, ledger.shards)]?.items.get(item);
   if (state === undefined || token > state.grants) return 'stays';
   if (token < state.grants) return 'goes';
@@ -136,7 +136,7 @@ export const planStages = (plan: Plan, found: Survey, retired: ReadonlySet<strin
     const owner = stageOwnerOf(basename(folder));
     return owner === stageOwnerOf(epoch) || retiredOwners.has(owner);
   };
-  const judge = (staged: string): Verdict => {
+  const judge = (staged: string): StageDecision => {
     // A process may still print these files after its master has ended, and no record says when it is
     // done. So they stay until the job is retired.
     if (dirname(staged) === PRINT_DIRECTORY) return isRetiring ? 'goes' : 'stays';
@@ -147,15 +147,15 @@ export const planStages = (plan: Plan, found: Survey, retired: ReadonlySet<strin
     if (name === null) return 'stays';
     if (name.owner !== '' && name.owner !== stageOwnerOf(epoch))
       return retiredOwners.has(name.owner) ? 'goes' : 'stays';
-    const verdict = verdictOf(found, name);
-    return isRetiring && (name.owner !== '' || verdict === 'leased') ? 'goes' : verdict;
+    const decision = decisionFor(found, name);
+    return isRetiring && (name.owner !== '' || decision === 'leased') ? 'goes' : decision;
   };
   const leased: LeasedStage[] = [];
   for (const staged of found.staged) {
-    const [verdict, path] = [judge(staged), output.hostPath(staged)];
-    if (verdict === 'goes') plan.add(() => removeTree(path, plan.budget), { kind: 'sweep', path });
+    const [decision, path] = [judge(staged), output.hostPath(staged)];
+    if (decision === 'goes') plan.add(() => removeTree(path, plan.budget), { kind: 'sweep', path });
     const name = parseStageName(basename(staged));
-    if (verdict === 'leased' && name !== null) leased.push({ ...name, path });
+    if (decision === 'leased' && name !== null) leased.push({ ...name, path });
   }
   planLeased(plan, found, leased);
   for (const staged of found.staged)

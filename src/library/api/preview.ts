@@ -47,7 +47,7 @@ import { CorrectedInputs } from '../../runner/ledger/selection/corrected-inputs.
 import type { MasterOptions } from '../../runner/master/options.ts';
 import { previewRevision } from '../../runner/ledger/selection/revisions.ts';
 import { PathComparison } from '../../host/inputs/paths/path-states.ts';
-import type { Doubts } from '../../runner/ledger/rules/verdict.ts';
+import type { Doubts } from '../../runner/ledger/rules/rerun-verdict.ts';
 import {
   checkContinued,
   lastSelection,

@@ -3,7 +3,7 @@ import type { FaultOfMade, PathsNow } from '../../base/ports/inputs.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
 import type { LostAttempts, StorePort } from '../../base/ports/store.ts';
 import { declaredByAttempts } from '../../base/template/declared-paths.ts';
-import type { Verdict } from '../ledger/rules/verdict.ts';
+import type { RerunVerdict } from '../ledger/rules/rerun-verdict.ts';
 import type { FinishedFacts, Misfits } from './rules/finished.ts';
 import type { ShardState } from '../ledger/rules/ledger.ts';
 import { misfitOf, type LineLimits } from './rules/line-limits.ts';
@@ -39,7 +39,7 @@ export interface Today extends LossSearch, Pick<Comparison, 'programs' | 'onAtte
 
 export interface Judgement extends FinishedFacts, JobRevision {
   readonly paths: JobPaths;
-  readonly verdicts: Map<string, Verdict>;
+  readonly verdicts: Map<string, RerunVerdict>;
 }
 
 const untilOf = (states: readonly ShardState[], { until }: LossSearch): readonly number[] =>

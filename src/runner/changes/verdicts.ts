@@ -23,7 +23,7 @@ import { searchEnded, type FoundEnding } from '../ledger/ended-items.ts';
 import { shardOf, type ShardState } from '../ledger/rules/ledger.ts';
 import type { RevisionRequest } from '../ledger/rules/revisions.ts';
 import { exemptBy, PathRule, withDeclared } from './rules/path-rule.ts';
-import type { Verdict } from '../ledger/rules/verdict.ts';
+import type { RerunVerdict } from '../ledger/rules/rerun-verdict.ts';
 import { editedPrograms, hasSetup, isFromSetup } from '../ledger/rules/programs.ts';
 import { JobPaths, type ComparedAttempt } from './rules/job-paths.ts';
 import { isSelected } from '../ledger/rules/selection.ts';
@@ -109,7 +109,7 @@ export const visitEndings = async (
 function* verdictsOn(
   paths: JobPaths,
   open: ReadonlyMap<string, ComparedAttempt>,
-): Generator<[string, Verdict]> {
+): Generator<[string, RerunVerdict]> {
   for (const [item, attempt] of open) {
     const verdict = paths.verdictOn(attempt);
     const { edited, doubted, unlisted, gone } = verdict;
@@ -183,7 +183,7 @@ const withLastSetup = async (
 export interface ComparedResults {
   readonly paths: JobPaths;
   /** Has only the items whose state does not follow from their revision alone. */
-  readonly verdicts: Map<string, Verdict>;
+  readonly verdicts: Map<string, RerunVerdict>;
 }
 
 export const readVerdicts = async (
@@ -191,7 +191,7 @@ export const readVerdicts = async (
   states: readonly ShardState[],
   { until = states.map(({ number }) => number), ...now }: Comparison,
 ): Promise<ComparedResults> => {
-  const verdicts = new Map<string, Verdict>();
+  const verdicts = new Map<string, RerunVerdict>();
   let isUnfinished: boolean | undefined;
   const rule = new PathRule(() => (isUnfinished ??= states.some(hasUnfinished)));
   const compared: ComparedResults = { verdicts, paths: new JobPaths(rule) };

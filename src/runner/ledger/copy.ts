@@ -6,7 +6,7 @@ import { invariant } from '../../base/errors/assert.ts';
 import { applyTransaction, type ShardState } from './rules/ledger.ts';
 import { prepare, type Outcome, type Request, type Writer } from './rules/requests.ts';
 import { isOutdated } from './rules/selection.ts';
-import type { Verdicts } from './rules/verdict.ts';
+import type { RerunVerdicts } from './rules/rerun-verdict.ts';
 import { TRANSACTION, type Transaction } from '../../base/records/record-kinds.ts';
 import type { Log } from '../../base/ports/log.ts';
 import type { SelectorLedger } from './selection/selector.ts';
@@ -40,7 +40,7 @@ interface CopiedRun {
   readonly selection: number;
   /** The revisions whose finished items run again. */
   readonly outdated: ReadonlySet<number>;
-  readonly verdicts?: Verdicts | undefined;
+  readonly verdicts?: RerunVerdicts | undefined;
 }
 
 /** Changes `states` in place. */

@@ -8,7 +8,7 @@ import type { Random } from '../../base/ports/random.ts';
 import type { Phase, LeaseRefusal } from '../../base/records/items/item.ts';
 import type { ShardState } from './rules/ledger.ts';
 import type { HeldCancel, Outcome, Request } from './rules/requests.ts';
-import type { Verdicts } from './rules/verdict.ts';
+import type { RerunVerdicts } from './rules/rerun-verdict.ts';
 import type { Transaction, Job } from '../../base/records/record-kinds.ts';
 
 export interface LedgerPorts {
@@ -63,7 +63,7 @@ export interface LedgerOptions extends LedgerView {
   readonly outdated?: ReadonlySet<number>;
   /** See `RerunRule`. */
   readonly retriesFailed?: boolean;
-  readonly verdicts?: Verdicts | undefined;
+  readonly verdicts?: RerunVerdicts | undefined;
   readonly numbers?: ReadonlyMap<string, number> | undefined;
   /** The cancels that wait for their items, by name. Null if the job never had any. */
   readonly heldCancels?: () => Promise<ReadonlyMap<string, HeldCancel>> | null;

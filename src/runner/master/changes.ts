@@ -5,7 +5,7 @@
 import type { Ledger } from '../ledger/ledger.ts';
 import type { JobRevision } from '../ledger/rules/revisions.ts';
 import { changesIn, doubtsIn } from '../changes/rules/totals.ts';
-import type { Verdict } from '../ledger/rules/verdict.ts';
+import type { RerunVerdict } from '../ledger/rules/rerun-verdict.ts';
 import { hasUnfinished, isMarked, markDependencies, readVerdicts } from '../changes/verdicts.ts';
 import { doubtsTexts } from '../changes/rules/doubts.ts';
 import { newerNeighbours } from '../changes/newer-neighbours.ts';
@@ -45,7 +45,7 @@ export interface Listed {
 
 export class Changes {
   /** With `--rerun changed`, filled before any input is selected. */
-  private readonly verdicts = new Map<string, Verdict>();
+  private readonly verdicts = new Map<string, RerunVerdict>();
   /** The `{#}` of each done item. Filled before any input is selected, in a rerun whose commands use it. */
   private numbers: Map<string, number> | undefined;
   private readonly firstMembership: Membership;
@@ -179,7 +179,7 @@ export class Changes {
   async reportDoubts(ledger: Ledger): Promise<void> {
     const { ports, view } = this.firstMembership;
     if (ports.versions === undefined) return;
-    const all = [this.earlier?.verdicts ?? new Map<string, Verdict>()];
+    const all = [this.earlier?.verdicts ?? new Map<string, RerunVerdict>()];
     if (await isMarked(ports, view.epoch, 'doubts')) {
       await ledger.catchUp(ledger.owners.knownPositions());
       // The files were compared when the run began, or when their commands ended.
@@ -192,7 +192,7 @@ export class Changes {
         differing: async () => [],
       };
       const { verdicts: own } = await readVerdicts(ports, ledger.states(), comparison);
-      const isNew = ([item, { token, doubted }]: [string, Verdict]): boolean =>
+      const isNew = ([item, { token, doubted }]: [string, RerunVerdict]): boolean =>
         doubted !== undefined && this.earlier?.verdicts.get(item)?.token !== token;
       const verdicts = new Map([...own].filter(isNew));
       this.tell(ledger, { verdicts, changes: new Map(), misfits: new Map() });

@@ -6,7 +6,7 @@ import type {
   SlotLimits,
   SlotRecord,
   SlotRequest,
-  Verdict,
+  SlotDecision,
 } from '../../../src/coordinator/rpc/rules/replier/judge.ts';
 
 /** One durable act of the replier for a request, or the end of its publishing. */
@@ -29,7 +29,7 @@ export type PlanStep =
   | 'returned';
 
 export interface Judged {
-  readonly verdict: Verdict;
+  readonly verdict: SlotDecision;
   /** What a broken replier writes although the verdict has no next record. */
   readonly stored?: SlotRecord;
 }

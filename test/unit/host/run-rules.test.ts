@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import {
   STARTING_RUN,
   stepRun,
-  verdictOf,
+  terminationFlagsOf,
   type RunEvent,
   type RunState,
 } from '../../../src/host/workers/rules/run.ts';
@@ -22,7 +22,9 @@ const OVERDUE: RunEvent = { kind: 'leftovers-overdue', nowMs: 5 };
 const after = (...events: RunEvent[]): RunState => events.reduce(stepRun, STARTING_RUN);
 
 const verdicts = (...events: RunEvent[]): string[] =>
-  Object.entries(verdictOf(after(STARTED, ...events))).flatMap(([name, is]) => (is ? [name] : []));
+  Object.entries(terminationFlagsOf(after(STARTED, ...events))).flatMap(([name, is]) =>
+    is ? [name] : [],
+  );
 
 test('a command has timed out or is stopped only if the signal has reached it', () => {
   assert.deepEqual(verdicts(LEADER_ENDED), []);

@@ -40,7 +40,7 @@ import { nameIn, type Roster } from '../rosters.ts';
 import type { AgentMessageOf, AgentRequestOf } from '../../wire/messages.ts';
 import { groupFailure, type Wait } from '../../wire/wait.ts';
 import { finishedNotice, Leader, type Begun } from './leader.ts';
-import { verdictOf, type Failure, type Standing, type Verdict } from './meeting.ts';
+import { verdictOf, type Failure, type Standing, type MeetingVerdict } from './meeting.ts';
 
 export type Instruction = AgentMessageOf<'iterated'>['instruction'];
 export type Report = AgentRequestOf<'iterate'>;
@@ -211,7 +211,7 @@ export class Computation {
 
   private async meet(
     setback: Setback | null,
-  ): Promise<{ roster: Roster; standings: Standing[]; verdict: Verdict }> {
+  ): Promise<{ roster: Roster; standings: Standing[]; verdict: MeetingVerdict }> {
     const { collectives } = this.context;
     const { failure, damaged } = setback ?? {};
     const { caller, used } = this.begun;
@@ -344,7 +344,7 @@ export class Computation {
 
   /** A failure without a name is the agent's own, and no exception of the program. */
   private async failWith(
-    { rank, failure }: Verdict & { kind: 'failed' },
+    { rank, failure }: MeetingVerdict & { kind: 'failed' },
     roster: Roster,
   ): Promise<Instruction> {
     const { name, code } = failure;

@@ -6,7 +6,7 @@ import type { Program } from './records.ts';
 export type Standing = Extract<IterationMessage, { type: 'standing' }>;
 export type Failure = NonNullable<Standing['failure']>;
 
-export type Verdict =
+export type MeetingVerdict =
   /** All run the same program, and compute the next round. */
   | { readonly kind: 'compute'; readonly program: Program }
   /** Another member must leave or catch up first. */
@@ -17,7 +17,7 @@ export type Verdict =
   | { readonly kind: 'failed'; readonly rank: number; readonly failure: Failure };
 
 /** `standings` are by rank. The oldest member has the lowest rank, so a running program prevails. */
-export const verdictOf = (standings: readonly Standing[], own: Standing): Verdict => {
+export const verdictOf = (standings: readonly Standing[], own: Standing): MeetingVerdict => {
   const failures = standings.flatMap(({ failure }, rank) => (failure ? { rank, failure } : []));
   // A member that cannot read the state fails the others' collective, and all go back to an earlier state.
   const isDamaged = standings.some(({ damaged }) => damaged !== undefined);

@@ -1,6 +1,6 @@
 /** `results`: lists the outcome of each input as a table or as data, or prints or exports the outputs. */
 import { doubtsTexts } from '../../../runner/changes/rules/doubts.ts';
-import type { Doubts } from '../../../runner/ledger/rules/verdict.ts';
+import type { Doubts } from '../../../runner/ledger/rules/rerun-verdict.ts';
 import { refuseUsage } from '../../../base/errors/errors.ts';
 import { wantsColour } from '../../../display/text/format.ts';
 import { openResults, type QueuedJob } from '../../../jobs/batch/queued-job.ts';

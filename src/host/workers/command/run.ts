@@ -15,7 +15,7 @@ import type { Usage } from '../../../base/records/items/item.ts';
 import {
   STARTING_RUN,
   stepRun,
-  verdictOf,
+  terminationFlagsOf,
   type RunEvent,
   type RunState,
   type StopCause,
@@ -373,7 +373,7 @@ export class CommandRun {
     const end: RunEnd = {
       exitStatus: this.leader?.exitStatus ?? null,
       signal: this.leader?.signal ?? null,
-      ...verdictOf(this.state),
+      ...terminationFlagsOf(this.state),
       interruptedBy: this.interruption?.signal ?? null,
       isOutputClosed: this.isOutputClosed,
       startError: this.startError,

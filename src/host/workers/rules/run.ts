@@ -79,10 +79,12 @@ export const stepRun = (state: RunState, event: RunEvent): RunState => {
   }
 };
 
-type Verdict = 'exceededMemory' | 'timedOut' | 'isStopped' | 'leftoversKilled';
+type TerminationFlag = 'exceededMemory' | 'timedOut' | 'isStopped' | 'leftoversKilled';
 
 /** What the termination means for the command's result. At most one field is true. */
-export const verdictOf = ({ termination }: RunState): Readonly<Record<Verdict, boolean>> => ({
+export const terminationFlagsOf = ({
+  termination,
+}: RunState): Readonly<Record<TerminationFlag, boolean>> => ({
   exceededMemory: termination?.cause === 'memory' && termination.hasCutShort,
   timedOut: termination?.cause === 'timeout' && termination.hasCutShort,
   isStopped: termination?.cause === 'stop' && termination.hasCutShort,

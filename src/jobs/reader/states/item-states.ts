@@ -2,7 +2,7 @@
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { LostAttempts } from '../../../base/ports/store.ts';
-import type { Doubts } from '../../../runner/ledger/rules/verdict.ts';
+import type { Doubts } from '../../../runner/ledger/rules/rerun-verdict.ts';
 import { faultOfMade } from '../../../host/inputs/paths/made-paths.ts';
 import { PathComparison } from '../../../host/inputs/paths/path-states.ts';
 import { countsOf } from '../../../runner/ledger/rules/counts.ts';

@@ -19,7 +19,7 @@ import {
   type PathState,
 } from '../../../host/inputs/paths/path-states.ts';
 import { shardOf, type ShardState } from '../../../runner/ledger/rules/ledger.ts';
-import type { Verdict, Verdicts } from '../../../runner/ledger/rules/verdict.ts';
+import type { RerunVerdict, RerunVerdicts } from '../../../runner/ledger/rules/rerun-verdict.ts';
 import { errnoOf } from '../../../base/errors/errors.ts';
 import {
   ignoreFailure,
@@ -289,8 +289,8 @@ export const hasCalls = (output: string): boolean => existsNow(join(output, PYTH
 export const readCallVerdicts = async (
   output: string | null,
   states: readonly ShardState[],
-): Promise<Verdicts> => {
-  const verdicts = new Map<string, Verdict>();
+): Promise<RerunVerdicts> => {
+  const verdicts = new Map<string, RerunVerdict>();
   if (output === null || !hasCalls(output)) return verdicts;
   const files = new PythonFiles(output, () => states);
   const judge = async ({ item, token, fields }: DoneCall): Promise<void> => {

@@ -29,7 +29,7 @@ const CONFIRM_MS = 3_000;
 
 const ASKS_AGAIN = '`flockstep resume` asks for nodes';
 
-interface Verdict {
+interface WaitOutcome {
   readonly exitCode: number;
   readonly error: FlockstepError | null;
   /** True if no master or `submit` that is just starting can change this outcome. */
@@ -40,12 +40,12 @@ interface Verdict {
   readonly refusal?: string;
 }
 
-const failure = (code: string, text: string, isFinal = false): Verdict => {
+const failure = (code: string, text: string, isFinal = false): WaitOutcome => {
   const error = new FlockstepError(knownCode(code), text);
   return { exitCode: error.exitCode, error, isFinal };
 };
 
-const verdictOfJob = ({ state, items, abort, epoch, group }: Status): Verdict => {
+const outcomeOfJob = ({ state, items, abort, epoch, group }: Status): WaitOutcome => {
   if (state === 'done') return { exitCode: items.failed > 0 ? 1 : 0, error: null, isFinal: true };
   if (epoch === null) return failure('E_DIRECTORY', 'no job has begun in this directory');
   if (abort !== null) return failure(abort.code, abort.text);
@@ -71,17 +71,17 @@ const stuckStepOf = ({ from }: Status): string | undefined =>
   from?.steps.find(({ state }) => state === 'stuck')?.name;
 
 /** Null while root's batch job may still be exporting. */
-const verdictOfExport = async (submission: StoredSubmission): Promise<Verdict | null> => {
+const outcomeOfExport = async (submission: StoredSubmission): Promise<WaitOutcome | null> => {
   const { running, trouble } = await allocationsOf(submission);
   if (running > 0 || trouble !== undefined) return null;
   return failure('E_EXPORT', 'all items have ended, but the batch job ended during the export');
 };
 
 /** Null while allocations may still do the work. */
-const verdictOfSubmission = async (
+const outcomeOfSubmission = async (
   submission: StoredSubmission,
   status: Status,
-): Promise<Verdict | null> => {
+): Promise<WaitOutcome | null> => {
   const view = status.view ?? 0;
   const isDone = status.state === 'done' && view > submission.record.view;
   const end = await submission.readEnd();
@@ -90,7 +90,7 @@ const verdictOfSubmission = async (
     // An exploration without items may have been waiting for its fuzzers.
     const wasStoppedTooLate =
       isDone && end.code === 'E_INTERRUPTED' && status.campaign === undefined;
-    if (hasRunSince || wasStoppedTooLate) return verdictOfJob(status);
+    if (hasRunSince || wasStoppedTooLate) return outcomeOfJob(status);
     if (end.code !== '') return failure(end.code, end.text, true);
     if (await hasWorkAfter(submission, end, status))
       return failure('E_INTERRUPTED', `work has come after the last allocation; ${ASKS_AGAIN}`);
@@ -101,7 +101,7 @@ const verdictOfSubmission = async (
     };
   }
   if (isDone && submission.isClosedForExport && !(await submission.isOvertaken()))
-    return verdictOfExport(submission);
+    return outcomeOfExport(submission);
   if (!isDone && !submission.isClosed && (await submission.isPaused())) return null;
   const allocations = await allocationsOf(submission, 0);
   if (areAllStuck(allocations)) return failure('E_BATCH', stuckText(allocations));
@@ -111,7 +111,7 @@ const verdictOfSubmission = async (
   const { lastEnd } = allocations;
   // Root closes the submission, and records the end a moment later unless it dies.
   if (isDone && (lastEnd !== undefined || submission.isClosed))
-    return { ...verdictOfJob(status), isFinal: false };
+    return { ...outcomeOfJob(status), isFinal: false };
   if (lastEnd === undefined || submission.tickets.isSubmitting) return null;
   const last = await submission.lastEndOfStart();
   if (allocations.isDeferred === true) {
@@ -122,16 +122,16 @@ const verdictOfSubmission = async (
     };
   }
   const code = last?.code ?? (view > submission.record.view ? 'E_INTERRUPTED' : 'E_BATCH');
-  const verdict = failure(code, `no allocation is left: ${lastEnd}`);
+  const outcome = failure(code, `no allocation is left: ${lastEnd}`);
   const isUnexplained = (await submission.tickets.read()).open.length > 0;
-  return isUnexplained ? { ...verdict, confirmMs: MISSING_MS } : verdict;
+  return isUnexplained ? { ...outcome, confirmMs: MISSING_MS } : outcome;
 };
 
 /** Reads everything afresh, because the follower's state may be some seconds old. Null if the job goes on. */
 const judge = async (
   { directory, submission }: StatusFollower,
   areMastersOver: (job: JobReader) => boolean,
-): Promise<(Verdict & { status: Status }) | null> => {
+): Promise<(WaitOutcome & { status: Status }) | null> => {
   const job = await findJob(directory);
   const state = job === null ? null : await readState(job);
   if (state?.phase === 'running') return null;
@@ -139,25 +139,25 @@ const judge = async (
     state !== null && job?.hasLedger() === true ? statusOf(state) : statusBeforeJob(false);
   const from = await readEarlierSteps(directory);
   const status = from === null ? own : { ...own, from };
-  const verdict =
-    submission === null ? verdictOfJob(status) : await verdictOfSubmission(submission, status);
-  if (verdict === null) return null;
+  const outcome =
+    submission === null ? outcomeOfJob(status) : await outcomeOfSubmission(submission, status);
+  if (outcome === null) return null;
   // A silent master may go on within its TTL, unless the batch system says that its allocation is gone.
   const restsOnSilence =
-    !verdict.isFinal && state?.phase === 'resumable' && (submission?.isClosed ?? true);
+    !outcome.isFinal && state?.phase === 'resumable' && (submission?.isClosed ?? true);
   if (restsOnSilence && job !== null && !areMastersOver(job)) return null;
-  const hasSubmittedEnd = submission !== null && verdict.isFinal;
+  const hasSubmittedEnd = submission !== null && outcome.isFinal;
   const hasArrivals =
     !hasSubmittedEnd && (await arrivedMasters(directory, job?.view ?? null)).length > 0;
   if (hasArrivals) return null;
-  const error = verdict.error ?? (from && errorOf(await problemsBefore(directory)));
+  const error = outcome.error ?? (from && errorOf(await problemsBefore(directory)));
   const hasRefused = job !== null && (await readRefusal(directory, job.view.epoch)) !== null;
   const refusal = hasRefused ? await refusalIn(await readActivity(directory)) : null;
   return {
-    ...verdict,
+    ...outcome,
     ...(refusal !== null && { refusal }),
     error,
-    exitCode: error?.exitCode ?? Math.max(verdict.exitCode, refusal === null ? 0 : 1),
+    exitCode: error?.exitCode ?? Math.max(outcome.exitCode, refusal === null ? 0 : 1),
     status: statusWithSteps(own, from),
   };
 };
@@ -179,7 +179,7 @@ interface Waiter {
 export const awaitEnd = async (
   dir: string,
   { onStatus, signal }: Waiter,
-): Promise<Verdict & { status: Status }> => {
+): Promise<WaitOutcome & { status: Status }> => {
   const follower = new StatusFollower(dir);
   const clock = new RealClock();
   /** A verdict that is not final yet: when it was first reached, and for which submission. */
@@ -193,13 +193,13 @@ export const awaitEnd = async (
     const { status } = follower;
     const isToJudge =
       mayHaveEnded(status) || (status.state === 'queued' && stuckStepOf(status) !== undefined);
-    const verdict = isToJudge ? await judge(follower, areMastersOver) : null;
+    const outcome = isToJudge ? await judge(follower, areMastersOver) : null;
     const nowMs = performance.now();
     const { submission } = follower;
-    if (verdict === null || doubtful?.submission !== submission) doubtful = null;
-    const hasHeld = doubtful !== null && nowMs - doubtful.sinceMs >= (verdict?.confirmMs ?? 0);
-    if (verdict !== null && (verdict.isFinal || hasHeld)) return verdict;
-    if (verdict !== null) doubtful ??= { sinceMs: nowMs, submission };
+    if (outcome === null || doubtful?.submission !== submission) doubtful = null;
+    const hasHeld = doubtful !== null && nowMs - doubtful.sinceMs >= (outcome?.confirmMs ?? 0);
+    if (outcome !== null && (outcome.isFinal || hasHeld)) return outcome;
+    if (outcome !== null) doubtful ??= { sinceMs: nowMs, submission };
     if (!isToJudge) onStatus?.(status);
     else follower.askAgain();
     await clock.sleep(isToJudge ? CONFIRM_MS : POLL_MS, signal);

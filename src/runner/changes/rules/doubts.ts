@@ -1,7 +1,7 @@
 /** Builds the warnings about paths whose changes may have gone unnoticed in the results of a job. */
 import { DIRECTORY_NAMES_MAX } from '../../../base/records/limits.ts';
 import { fewNames } from '../../../base/strings/words.ts';
-import type { Doubts } from '../../ledger/rules/verdict.ts';
+import type { Doubts } from '../../ledger/rules/rerun-verdict.ts';
 
 /** `line` names the command line of the job. */
 export const doubtsTexts = ({ doubted, unlisted, gone }: Doubts, line = 'the line'): string[] =>

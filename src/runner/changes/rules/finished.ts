@@ -2,7 +2,7 @@
 import type { ItemState } from '../../../base/records/items/item.ts';
 import type { Loss, LostAttempts } from '../../../base/ports/store.ts';
 import type { CommandChange, JobRevision } from '../../ledger/rules/revisions.ts';
-import { editedFor, type Verdicts } from '../../ledger/rules/verdict.ts';
+import { editedFor, type RerunVerdicts } from '../../ledger/rules/rerun-verdict.ts';
 
 export type FinishedState =
   { readonly state: 'up-to-date' } | { readonly state: 'outdated'; readonly reason: string } | Loss;
@@ -11,7 +11,7 @@ export type FinishedState =
 export type Misfits = ReadonlyMap<string, { readonly token: number; readonly reason: string }>;
 
 export interface FinishedFacts extends Pick<JobRevision, 'changes'> {
-  readonly verdicts: Verdicts;
+  readonly verdicts: RerunVerdicts;
   readonly losses: LostAttempts;
   readonly misfits: Misfits;
 }
@@ -63,7 +63,7 @@ export const finishedState = (
 };
 
 /** The verdicts by which `--rerun changed` runs every item that is outdated or lost. */
-export const rerunVerdicts = ({ verdicts, losses, misfits }: FinishedFacts): Verdicts => {
+export const rerunVerdicts = ({ verdicts, losses, misfits }: FinishedFacts): RerunVerdicts => {
   const all = new Map(verdicts);
   for (const [item, { token, reason }] of misfits) all.set(item, { token, edited: [reason] });
   for (const [item, { token, loss }] of losses)

@@ -6,12 +6,12 @@ import type { FoundPath, PathKind } from '../../../base/ports/inputs.ts';
 import type { ComparedPath } from '../../../base/records/items/item.ts';
 import { escapeRawBytes } from '../../../base/strings/bytes.ts';
 import { EXPANDED } from '../../../base/template/shell/syntax.ts';
-import type { Verdict } from '../../ledger/rules/verdict.ts';
+import type { RerunVerdict } from '../../ledger/rules/rerun-verdict.ts';
 import { classOf, type ClassifiedPath, type Reason } from './path-classes.ts';
 import { isWithin, PathRule } from './path-rule.ts';
 
 /** The last attempt of an item, compared with the files that are there now. */
-export interface ComparedAttempt extends Verdict {
+export interface ComparedAttempt extends RerunVerdict {
   readonly isDone: boolean;
   /** The item is in the selection, so its doubts concern the user. */
   readonly isSelected: boolean;
@@ -57,7 +57,7 @@ export class JobPaths {
   }
 
   /** Call this once the rule has noted all attempts. */
-  verdictOn(attempt: ComparedAttempt): Required<Verdict> {
+  verdictOn(attempt: ComparedAttempt): Required<RerunVerdict> {
     const { token, isDone, isSelected, revision, differing, same, missing } = attempt;
     const edited = new Set(attempt.edited);
     const doubted = new Set<string>();

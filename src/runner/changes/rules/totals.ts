@@ -3,7 +3,7 @@ import { compareNames } from '../../../base/strings/name-order.ts';
 import { shardOf, type ShardState } from '../../ledger/rules/ledger.ts';
 import type { CommandChange, JobRevision } from '../../ledger/rules/revisions.ts';
 import { hasResult, isSelected } from '../../ledger/rules/selection.ts';
-import type { Doubts, Verdicts } from '../../ledger/rules/verdict.ts';
+import type { Doubts, RerunVerdicts } from '../../ledger/rules/rerun-verdict.ts';
 import { whyOutdated, type FinishedFacts } from './finished.ts';
 
 export interface Change extends CommandChange {
@@ -59,7 +59,10 @@ export const changesIn = (
 };
 
 /** The doubts about the results of the selection. */
-export const doubtsIn = (states: readonly ShardState[], ...all: readonly Verdicts[]): Doubts => {
+export const doubtsIn = (
+  states: readonly ShardState[],
+  ...all: readonly RerunVerdicts[]
+): Doubts => {
   const found = {
     doubted: new Set<string>(),
     unlisted: new Set<string>(),

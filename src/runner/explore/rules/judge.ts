@@ -70,7 +70,7 @@ export interface Policy {
   readonly reserveRoom: number;
 }
 
-export interface Verdict {
+export interface BatchVerdict {
   /** The parts of the entry that would follow the map, without the discards. */
   readonly entry: Pick<CoverageEntry, 'inputs' | 'features' | 'totals' | 'bugs'>;
   readonly discards: Discards;
@@ -297,7 +297,7 @@ export const judge = (
   map: CoverageMap,
   candidates: readonly Candidate[],
   policy: Policy,
-): Verdict => {
+): BatchVerdict => {
   const draft = new Draft(map, policy);
   for (const candidate of candidates) {
     draft.take(candidate);

@@ -13,7 +13,7 @@ import { inputOf, withInput, type ItemInput } from '../../../base/records/items/
 import type { ItemState, OperationOf, Parameters } from '../../../base/records/items/item.ts';
 import { ITEM_NUMBER, numberIn, valuesOf } from '../../../base/records/items/values.ts';
 import { positionOf } from './order.ts';
-import { editedFor, type Verdicts } from './verdict.ts';
+import { editedFor, type RerunVerdicts } from './rerun-verdict.ts';
 import { merged } from '../../../base/errors/merged.ts';
 
 export const isSelected = (item: Pick<ItemState, 'selection'>, selection: number): boolean =>
@@ -43,7 +43,7 @@ export interface RerunRule {
   /** Finished items that last started in one of these revisions run again. */
   readonly outdated?: ReadonlySet<number> | undefined;
   /** The exceptions to `outdated`. */
-  readonly verdicts?: Verdicts | undefined;
+  readonly verdicts?: RerunVerdicts | undefined;
   /** Items that failed in an earlier selection run again. */
   readonly retriesFailed?: boolean | undefined;
   /** A done item that runs again does not retain its result. */

@@ -31,7 +31,7 @@ export interface Draw {
   readonly isBrief: boolean;
 }
 
-export interface Verdict {
+export interface CheckResult {
   readonly violations: string[];
   /** How often each case that the program knows has occurred. */
   readonly cases: Record<string, number>;
@@ -66,7 +66,7 @@ export class Stage {
     this.random = new SeededRandom(`program ${seed}`);
   }
 
-  static async run(draw: Draw): Promise<Verdict> {
+  static async run(draw: Draw): Promise<CheckResult> {
     const stage = new Stage(draw);
     const { violations, cases } = stage;
     const overdue = new Promise<TestCluster>((resolve) => (stage.onStart = resolve))

@@ -37,7 +37,7 @@ import {
   isStepSequence,
   type StepSequence,
 } from '../../../../base/records/generated/step-sequence.ts';
-import { judge, type Verdict } from './judge.ts';
+import { judge, type SlotDecision } from './judge.ts';
 import {
   liveSession,
   applyAndCollect,
@@ -181,12 +181,12 @@ const admitOpening = (state: ReplierState, admitted: Admitted, nowMs: number): A
   return answer.as === 'reply' ? { kind: 'answer', answer } : refuse(state, mailName, answer);
 };
 
-const verdictOf = (
+const decisionOf = (
   state: ReplierState,
   admitted: Admitted,
   header: StepSequence,
   entry: SessionEntry,
-): Verdict => {
+): SlotDecision => {
   const { call, addressee, bytes } = admitted;
   const { limits, enforcedHighest } = entry.record;
   const run = state.live.get(header.session)?.runs.get(header.slot);
@@ -238,18 +238,18 @@ const replay = (
   state: ReplierState,
   admitted: Admitted,
   address: SlotAddress,
-  verdict: Extract<Verdict, { kind: 'replay' | 'uncached' }>,
+  decision: Extract<SlotDecision, { kind: 'replay' | 'uncached' }>,
 ): Admission => {
   if (isApplying(state, address)) return { kind: 'silent', reason: 'its effect is being applied' };
   state.counters.replayed += 1;
   const steps = admitted.call.steps.slice(1);
   const body =
-    verdict.kind === 'replay'
-      ? openBody(verdict.body)
+    decision.kind === 'replay'
+      ? openBody(decision.body)
       : bodyWith(steps, STATUS.RETRY_UNCACHED_REP, 'executed before; the reply was not kept');
   check(body !== null, 'a cached body is valid');
   const answer = replied(state, admitted.addressee, address, body);
-  return { kind: 'answer', answer, isCached: verdict.kind === 'replay' };
+  return { kind: 'answer', answer, isCached: decision.kind === 'replay' };
 };
 
 const admitInSession = (
@@ -267,10 +267,10 @@ const admitInSession = (
   const entry = state.table.sessions.get(session);
   // Do not reveal that another requester's session exists.
   if (entry?.record.requester !== addressee.from) return refused(STATUS.BADSESSION);
-  const verdict = verdictOf(state, admitted, header, entry);
-  switch (verdict.kind) {
+  const decision = decisionOf(state, admitted, header, entry);
+  switch (decision.kind) {
     case 'refused':
-      return refused(verdict.status);
+      return refused(decision.status);
     case 'running':
       return { kind: 'silent', reason: 'it is being executed' };
     case 'in-doubt':
@@ -278,10 +278,10 @@ const admitInSession = (
     case 'replay':
     case 'uncached':
       renew(state, entry, nowMs);
-      return replay(state, admitted, address, verdict);
+      return replay(state, admitted, address, decision);
     case 'retired': {
       const changes = applyAndCollect(state, [
-        { kind: 'slot', session, slot, record: verdict.next },
+        { kind: 'slot', session, slot, record: decision.next },
       ]);
       const answer = headerRefused(state, addressee, address, STATUS.BADSLOT, changes);
       return refuse(state, mailName, answer);
@@ -295,7 +295,7 @@ const admitInSession = (
       const isOutside = run.steps.some(({ step }) => state.rules.shape(step)?.effect === 'outside');
       if (isOutside) run.before = entry.slots[slot] ?? null;
       const intent = isOutside
-        ? applyAndCollect(state, [{ kind: 'slot', session, slot, record: verdict.next }])
+        ? applyAndCollect(state, [{ kind: 'slot', session, slot, record: decision.next }])
         : [];
       return { kind: 'execute', run, intent };
     }

@@ -192,7 +192,7 @@ export const createSession = (
   const fault = argumentFault(args);
   if (fault !== null) return statusOnly(step, fault);
   const workDigest = creationDigestOf(args);
-  const verdict = judge(client.creation, CREATION_LIMITS, {
+  const decision = judge(client.creation, CREATION_LIMITS, {
     slot: 0,
     sequence: args.sequence,
     highest: 0,
@@ -202,13 +202,16 @@ export const createSession = (
     bytes: 0,
     replyBytesMin: 0,
   });
-  if (verdict.kind === 'refused') return statusOnly(step, verdict.status);
-  if (verdict.kind === 'replay') {
-    const kept = openBody(verdict.body)?.results[0];
+  if (decision.kind === 'refused') return statusOnly(step, decision.status);
+  if (decision.kind === 'replay') {
+    const kept = openBody(decision.body)?.results[0];
     check(kept !== undefined, 'a cached result of create-session is valid');
     return withoutChanges(kept);
   }
-  check(verdict.kind === 'new', 'creation is decided at once: never running, uncached or in doubt');
+  check(
+    decision.kind === 'new',
+    'creation is decided at once: never running, uncached or in doubt',
+  );
   // DELAY neither advances the slot nor is cached, so the same request may be sent again.
   if (state.isDelaying) return statusOnly(step, STATUS.DELAY);
   const made = confirmAndCreate(state, run, step, client, args, nowMs);
@@ -216,7 +219,7 @@ export const createSession = (
   const moved: ClientRecord = {
     ...client,
     confirmed: made.confirmed,
-    creation: { ...verdict.next, state: 'done', body },
+    creation: { ...decision.next, state: 'done', body },
   };
   return {
     result: made.result,

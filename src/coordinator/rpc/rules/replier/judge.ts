@@ -3,7 +3,7 @@
  * order of checks [P-201]. It also serves the one-slot table of session creation.
  *
  * Only the verdicts `new` and `retired` carry a next record, so a refused request cannot advance a
- * slot. No verdict depends on an xid, a time, a name, or on which of two sequence ids is greater.
+ * slot. No decision depends on an xid, a time, a name, or on which of two sequence ids is greater.
  */
 import { STATUS, type Status } from '../status.ts';
 import { SEQUENCE_BEFORE_FIRST, successor } from '../sequence.ts';
@@ -49,7 +49,7 @@ export interface SlotLimits {
   readonly enforcedHighest: number;
 }
 
-/** The fields of a request that the verdict depends on. */
+/** The fields of a request that the decision depends on. */
 export interface SlotRequest {
   readonly slot: number;
   readonly sequence: number;
@@ -64,7 +64,7 @@ export interface SlotRequest {
   readonly replyBytesMin: number;
 }
 
-export type Verdict =
+export type SlotDecision =
   /**
    * Execute the request. `next` is the slot's record while it runs, and the only one that may be
    * written for it.
@@ -88,10 +88,10 @@ export type Verdict =
   | { readonly kind: 'retired'; readonly next: SlotRecord }
   | { readonly kind: 'refused'; readonly status: Status };
 
-const refused = (status: Status): Verdict => ({ kind: 'refused', status });
+const refused = (status: Status): SlotDecision => ({ kind: 'refused', status });
 
 /** Judges a request that repeats the slot's last sequence id. */
-const judgeRetry = (record: SlotRecord, request: SlotRequest): Verdict => {
+const judgeRetry = (record: SlotRecord, request: SlotRequest): SlotDecision => {
   // An unused slot has no request to retry, so its initial sequence id counts as misordered.
   if (record.workDigest === '') return refused(STATUS.SEQ_MISORDERED);
   if (record.workDigest !== request.workDigest) return refused(STATUS.SEQ_FALSE_RETRY);
@@ -120,7 +120,7 @@ export const judge = (
   record: SlotRecord | null,
   limits: SlotLimits,
   request: SlotRequest,
-): Verdict => {
+): SlotDecision => {
   if (request.operations > limits.operationsMax) return refused(STATUS.TOO_MANY_OPS);
   if (request.bytes > limits.requestBytesMax) return refused(STATUS.REQ_TOO_BIG);
   if (record === null || request.slot >= limits.slots) return refused(STATUS.BADSLOT);

@@ -12,18 +12,18 @@ export interface Doubts {
 }
 
 /** Whether the attempt with this token is outdated. An attempt without one is judged by its revision alone. */
-export interface Verdict extends Partial<Doubts> {
+export interface RerunVerdict extends Partial<Doubts> {
   readonly token: number;
   /** The programs and files that differ now. Empty if the result is up to date. */
   readonly edited: readonly string[];
 }
 
 /** The verdict on each item. */
-export type Verdicts = ReadonlyMap<string, Verdict>;
+export type RerunVerdicts = ReadonlyMap<string, RerunVerdict>;
 
 /** The programs and files edited since the item's last attempt. Undefined if only its revision is compared. */
 export const editedFor = (
-  verdicts: Verdicts | undefined,
+  verdicts: RerunVerdicts | undefined,
   item: string,
   { grants }: Pick<ItemState, 'grants'>,
 ): readonly string[] | undefined => {
