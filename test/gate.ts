@@ -78,7 +78,7 @@ const MECHANISMS: Readonly<Record<string, Entry>> = {
   'pinned processors': ['process/host/processors', /--pin stays within/],
   'memory limits and retries': ['process/runner/retries', /items that need 50 MB/],
   'declared paths': ['process/runner/declared-paths', /a mirror tree stays right/],
-  'paths that are not compared': ['process/runner/standing-property'],
+  'paths that are not compared': ['process/runner/path-class-property'],
   'watched inputs': ['process/runner/watch', /new files become items/],
   'revoked leases': ['process/runner/leases', /a lease of a running job/],
   'a full disk': ['fault/run-no-space', /row 24/],

@@ -2597,7 +2597,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'host/inputs/paths/dependencies.ts',
     text: '({ path }) => tidy(textOfBytes(path))',
     replacement: '({ name }) => tidy(name)',
-    tests: ['process/host/standing-property'],
+    tests: ['process/host/path-class-property'],
     pattern: /seed 3$/,
   },
   {
@@ -2605,7 +2605,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'base/template/file-words.ts',
     text: 'holdsOutputs && isOnlyMade()',
     replacement: 'holdsOutputs',
-    tests: ['process/host/standing-property'],
+    tests: ['process/host/path-class-property'],
     pattern: /seed 0$/,
   },
   {
@@ -2613,7 +2613,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'host/inputs/paths/made-paths.ts',
     text: '{ isWhole: true }',
     replacement: '{ isWhole: false }',
-    tests: ['process/host/standing-property'],
+    tests: ['process/host/path-class-property'],
     pattern: /seed 0$/,
   },
   {

@@ -171,8 +171,8 @@ export class World {
     await this.#delay(life);
     const parent = path.slice(0, path.lastIndexOf('/'));
     if (!this.directories.has(parent)) throw new FlockstepError('E_STORE', `link ${path}: ENOENT`);
-    const standing = this.files.get(path);
-    if (standing === undefined) {
+    const existing = this.files.get(path);
+    if (existing === undefined) {
       if (this.space <= 0) throw new FlockstepError('E_NO_SPACE', `write ${path}: ENOSPC`);
       this.space--;
       this.files.set(path, { bytes, born: this.operations });
@@ -181,7 +181,7 @@ export class World {
     await this.#delay(life);
     if (this.chance(this.faults.failedReply))
       throw new FlockstepError('E_STORE', `link ${path}: EIO`);
-    if (standing !== undefined) return { outcome: 'exists', bytes: standing.bytes };
+    if (existing !== undefined) return { outcome: 'exists', bytes: existing.bytes };
     // The call succeeded, its answer did not come, and its repetition found the name taken.
     return this.chance(this.faults.lostReply)
       ? { outcome: 'exists', bytes }

@@ -35,8 +35,8 @@ export const assertOneWinnerEach = async (
     raceElsewhere(directory.root, 'two', count, environment),
   ]);
   for (let number = 0; number < count; number++) {
-    const standing = readFileSync(directory.hostPath(`views/${number}`), 'utf8');
-    assert.equal(standing, `${first[number]} ${number}\n`);
+    const existing = readFileSync(directory.hostPath(`views/${number}`), 'utf8');
+    assert.equal(existing, `${first[number]} ${number}\n`);
     assert.equal(first[number], second[number], 'both name the same winner');
   }
   assert.deepEqual(directory.listFresh('tmp'), []);

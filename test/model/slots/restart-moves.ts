@@ -57,12 +57,12 @@ export class Moves {
 
   #push(action: string, isFault: boolean, change: Partial<World>, kinds: readonly string[]): void {
     const state = { ...this.#world, ...change };
-    this.list.push({ action, isFault, state, kinds: [...kinds, ...standing(state)] });
+    this.list.push({ action, isFault, state, kinds: [...kinds, ...classesOf(state)] });
   }
 }
 
 /** Kinds that can be read off a state. */
-const standing = (world: World): string[] => {
+const classesOf = (world: World): string[] => {
   const kinds: string[] = [];
   for (let operation = 1; operation < world.effects.length; operation++) {
     const effects = world.effects[operation] ?? 0;

@@ -284,8 +284,8 @@ export class Client {
     },
     createOnce: async (path, bytes): Promise<CreateOnceOutcome> => {
       this.#operation();
-      const standing = this.#disk.files.get(path);
-      if (standing !== undefined) return { outcome: 'exists', bytes: standing.content };
+      const existing = this.#disk.files.get(path);
+      if (existing !== undefined) return { outcome: 'exists', bytes: existing.content };
       this.#disk.create(path, bytes);
       return { outcome: 'created' };
     },

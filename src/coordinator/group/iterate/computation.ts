@@ -40,7 +40,7 @@ import { nameIn, type Roster } from '../rosters.ts';
 import type { AgentMessageOf, AgentRequestOf } from '../../wire/messages.ts';
 import { groupFailure, type Wait } from '../../wire/wait.ts';
 import { finishedNotice, Leader, type Begun } from './leader.ts';
-import { verdictOf, type Failure, type Standing, type MeetingVerdict } from './meeting.ts';
+import { verdictOf, type Failure, type MemberStatus, type MeetingVerdict } from './meeting.ts';
 
 export type Instruction = AgentMessageOf<'iterated'>['instruction'];
 export type Report = AgentRequestOf<'iterate'>;
@@ -121,7 +121,7 @@ export class Computation {
     const isOnItsOwn = !isFounder || rosters.first.ids.length === 1;
     let isOver = isOnItsOwn && (yield* this.takeFinished(0));
     while (!isOver) {
-      const { roster, standings, verdict } = await this.meet(setback);
+      const { roster, statuses, verdict } = await this.meet(setback);
       setback = null;
       if (verdict.kind === 'failed') return await this.failWith(verdict, roster);
       if (verdict.kind === 'refused') this.refuse(verdict.difference);
@@ -130,8 +130,8 @@ export class Computation {
         if (!isOver) this.refuse('not finished a computation that they have left behind');
       } else if (verdict.kind === 'compute') {
         this.program = verdict.program;
-        this.compareMembers(roster, standings);
-        const damaged = standings.flatMap((each) => each.damaged ?? []);
+        this.compareMembers(roster, statuses);
+        const damaged = statuses.flatMap((each) => each.damaged ?? []);
         setback = yield* this.compute(roster, damaged);
         if (setback !== null) this.cancelOperations();
         isOver = setback === null || this.holdsLastState(setback);
@@ -171,11 +171,11 @@ export class Computation {
   }
 
   /** Members that were started together share their output, so rank 0 warns for them. */
-  private compareMembers(roster: Roster, standings: readonly Standing[]): void {
+  private compareMembers(roster: Roster, statuses: readonly MemberStatus[]): void {
     const { rosters, isFounder } = this.context;
     if (isFounder && roster.ids[0] !== rosters.ownId) return;
     for (const [rank, id] of roster.ids.entries())
-      this.begun.used.compareWithMember(nameIn(roster, id), standings[rank]?.used);
+      this.begun.used.compareWithMember(nameIn(roster, id), statuses[rank]?.used);
   }
 
   /**
@@ -211,7 +211,7 @@ export class Computation {
 
   private async meet(
     setback: Setback | null,
-  ): Promise<{ roster: Roster; standings: Standing[]; verdict: MeetingVerdict }> {
+  ): Promise<{ roster: Roster; statuses: MemberStatus[]; verdict: MeetingVerdict }> {
     const { collectives } = this.context;
     const { failure, damaged } = setback ?? {};
     const { caller, used } = this.begun;
@@ -225,7 +225,7 @@ export class Computation {
         throw error;
       }
       const roster = collectives.former;
-      const own: Standing = {
+      const own: MemberStatus = {
         type: 'standing',
         program: this.program,
         ...(caller && { caller, used: used.values }),
@@ -234,9 +234,9 @@ export class Computation {
       };
       try {
         const payloads = await this.exchange('iterate', own, roster);
-        const standings = payloads.map((payload) => checked(payload, 'standing'));
+        const statuses = payloads.map((payload) => checked(payload, 'standing'));
         this.isDisturbed = false;
-        return { roster, standings, verdict: verdictOf(standings, own) };
+        return { roster, statuses, verdict: verdictOf(statuses, own) };
       } catch (error) {
         if (!isConsequence(error)) throw error;
       }

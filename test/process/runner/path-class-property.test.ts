@@ -1,4 +1,4 @@
-/** A run applies the rules that process/host/standing-property.test.ts tries on random lines. */
+/** A run applies the rules that process/host/path-class-property.test.ts tries on random lines. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { DIRECTORY_NAMES_MAX } from '../../../src/base/records/limits.ts';
