@@ -73,10 +73,10 @@ export const openCountingMount = async (
   const words = ['bindfs', ...OPTIONS, ...(isCounting ? ['-d'] : []), ...more, back, point];
   const mount = await openMount(words, back, point);
   if (typeof mount === 'string') return `bindfs: ${mount}`;
-  const told = mount.log;
+  const reported = mount.log;
   const counts = (): Map<string, number> => {
     const found = new Map<string, number>();
-    for (const [, kind = ''] of readFileSync(told, 'latin1').matchAll(REQUEST))
+    for (const [, kind = ''] of readFileSync(reported, 'latin1').matchAll(REQUEST))
       found.set(kind, (found.get(kind) ?? 0) + 1);
     return found;
   };
@@ -85,7 +85,7 @@ export const openCountingMount = async (
     count: () => [...counts().values()].reduce((sum, each) => sum + each, 0),
     counts,
     readBytes: () =>
-      [...readFileSync(told, 'latin1').matchAll(READ)].reduce(
+      [...readFileSync(reported, 'latin1').matchAll(READ)].reduce(
         (sum, [, bytes]) => sum + Number(bytes),
         0,
       ),

@@ -152,8 +152,8 @@ const take = ({ seen, scratch }: Ground, words: readonly string[]): Taken => {
   );
   if (error !== undefined) throw error;
   if (status !== 0) {
-    const told = readFileSync(errors, 'utf8').slice(-1000);
-    throw new Error(`${words.join(' ')} ended with ${status}: ${told}`);
+    const reported = readFileSync(errors, 'utf8').slice(-1000);
+    throw new Error(`${words.join(' ')} ended with ${status}: ${reported}`);
   }
   const [seconds = 0, user = 0, system = 0] = stderr.trim().split(' ').map(Number);
   return { seconds, processorMs: 1000 * (user + system) };
@@ -206,10 +206,10 @@ const forItem = (items: number, count: (items: number) => number): number => {
 const TRACE = ['-f', '--seccomp-bpf', '-c', '-e', 'trace=fsync,fdatasync', '-o'];
 
 const countSyncs = (ground: Ground, contestant: Contestant, items: number): number => {
-  const told = join(ground.scratch, 'syncs');
-  run(ground, contestant, items, { before: ['strace', ...TRACE, told] });
+  const reported = join(ground.scratch, 'syncs');
+  run(ground, contestant, items, { before: ['strace', ...TRACE, reported] });
   // Columns: % time, seconds, usecs/call, calls, errors (may be blank), name.
-  const total = readFileSync(told, 'utf8')
+  const total = readFileSync(reported, 'utf8')
     .split('\n')
     .find((line) => line.endsWith(' total'));
   return Number(total?.trim().split(/\s+/)[3] ?? 0);

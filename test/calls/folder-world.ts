@@ -20,7 +20,7 @@ import {
 } from '../../src/testing/sim/index.ts';
 import { journalEffects, testProcedures } from './procedures.ts';
 import { fileLevelOf, scriptLevelOf } from './folder-levels.ts';
-import { MailboxFiles, toldIn } from './mailbox-files.ts';
+import { MailboxFiles, reportedIn } from './mailbox-files.ts';
 import { ScriptedMail } from './scripted-mail.ts';
 import {
   REPLIER,
@@ -31,7 +31,7 @@ import {
   type RowWorld,
   type ScriptLevel,
   type SlotLook,
-  type Told,
+  type SeenAnswer,
   type Totals,
   type WorldOptions,
 } from './world.ts';
@@ -233,13 +233,13 @@ export class FolderWorld extends MailboxFiles implements RowWorld {
     this.foreign.add(text);
   }
 
-  async told(from: string, name: string): Promise<Told | null> {
+  async answerTo(from: string, name: string): Promise<SeenAnswer | null> {
     const mailbox = {
       text: (kind: 'reply' | 'refusal', stem: string) => this.file(from, kind, stem),
-      open: (kind: 'reply' | 'refusal', text: string) => this.openTold(kind, text),
+      open: (kind: 'reply' | 'refusal', text: string) => this.openAnswer(kind, text),
       isForeign: (reply: string) => this.foreign.has(reply),
     };
-    return toldIn(mailbox, name);
+    return reportedIn(mailbox, name);
   }
 
   /** The call goes; the replier sees that and takes back what answered it. */
@@ -384,7 +384,7 @@ export class FolderWorld extends MailboxFiles implements RowWorld {
     return this.state;
   }
 
-  private openTold(as: Told['as'], text: string): Told {
+  private openAnswer(as: SeenAnswer['as'], text: string): SeenAnswer {
     const opened = openReply(text);
     assert(opened.ok, opened.ok ? '' : opened.reason);
     return { as, reply: opened.value };

@@ -7,7 +7,7 @@ import { SimulatedCrash, simulate, type SimulatedWorld } from '../../src/testing
 const PATH = 'epochs/e/call-journals/rank-0';
 
 /** What was acknowledged; `begun` are lines that may be there or not. */
-interface Told {
+interface Reported {
   kept: string[];
   begun: string[];
   lives: number[];
@@ -16,7 +16,7 @@ interface Told {
 /** A life of a writer that stops for ever at the `count`-th act of this name. */
 const live = async (
   world: SimulatedWorld,
-  told: Told,
+  reported: Reported,
   stop: { readonly point: string; readonly count: number; readonly how: 'kill' | 'power' } | null,
 ): Promise<boolean> => {
   const master = world.createMaster({ client: 0 });
@@ -40,19 +40,19 @@ const live = async (
     const found = [...(lines[start]?.slice(4).split(',') ?? []), ...lines.slice(start + 1)].filter(
       (line) => line !== '',
     );
-    assert(!told.lives.includes(life), 'no life twice');
-    told.lives.push(life);
-    assert.deepEqual(found.slice(0, told.kept.length), told.kept, 'what was told is there');
-    const rest = found.slice(told.kept.length);
-    assert.deepEqual(rest, told.begun.slice(0, rest.length), 'and nothing that nobody wrote');
-    told.kept = found;
-    told.begun = [];
+    assert(!reported.lives.includes(life), 'no life twice');
+    reported.lives.push(life);
+    assert.deepEqual(found.slice(0, reported.kept.length), reported.kept, 'what was told is there');
+    const rest = found.slice(reported.kept.length);
+    assert.deepEqual(rest, reported.begun.slice(0, rest.length), 'and nothing that nobody wrote');
+    reported.kept = found;
+    reported.begun = [];
     const append = async (...names: string[]): Promise<void> => {
-      told.begun.push(...names);
+      reported.begun.push(...names);
       await journal.append(names);
-      told.kept.push(...told.begun.splice(0, names.length));
+      reported.kept.push(...reported.begun.splice(0, names.length));
     };
-    const snapshot = (): Promise<void> => journal.replace([`all:${told.kept.join(',')}`]);
+    const snapshot = (): Promise<void> => journal.replace([`all:${reported.kept.join(',')}`]);
     await snapshot();
     await append(`${life}a`, `${life}b`);
     await append(`${life}c`);
@@ -80,12 +80,12 @@ for (const how of ['kill', 'power'] as const)
       let stops = 0;
       for (let seed = 0; seed < 8; seed += 1)
         await simulate({ seed: `${point}-${seed}` }, async (world) => {
-          const told: Told = { kept: [], begun: [], lives: [] };
-          await live(world, told, null);
+          const reported: Reported = { kept: [], begun: [], lives: [] };
+          await live(world, reported, null);
           for (const count of [0, 1, 0, 2])
-            if (await live(world, told, { point, count, how })) stops += 1;
-          await live(world, told, null);
-          await live(world, told, null);
+            if (await live(world, reported, { point, count, how })) stops += 1;
+          await live(world, reported, null);
+          await live(world, reported, null);
         });
       assert(stops > 0, 'the act was met');
     });

@@ -18,7 +18,7 @@ import {
 import { ACCEPT, statusName, STATUS, type Status } from '../../src/coordinator/rpc/rules/status.ts';
 import type { Call } from '../../src/base/records/generated/call.ts';
 import type { ReplyBody } from '../../src/base/records/generated/reply-body.ts';
-import { REPLIER, type RowWorld, type Told } from './world.ts';
+import { REPLIER, type RowWorld, type SeenAnswer } from './world.ts';
 
 export type CallFields = Omit<Call, 'digest'>;
 
@@ -95,39 +95,39 @@ export class Peer {
   }
 
   /** Posts, lets the replier work, and looks; what was told stays there. */
-  async tell(name: string, text: string): Promise<Told | null> {
+  async tell(name: string, text: string): Promise<SeenAnswer | null> {
     await this.world.post(this.endpoint, name, text);
     await this.world.settle();
-    return this.world.told(this.endpoint, name);
+    return this.world.answerTo(this.endpoint, name);
   }
 
   /** The same, and takes what was told. */
-  async ask(name: string, text: string): Promise<Told> {
-    let told = await this.tell(name, text);
-    if (told === null) {
+  async ask(name: string, text: string): Promise<SeenAnswer> {
+    let answer = await this.tell(name, text);
+    if (answer === null) {
       // Text that looks torn is looked at again.
       await this.world.advance(this.world.growMs + 1);
       await this.world.settle();
-      told = await this.world.told(this.endpoint, name);
+      answer = await this.world.answerTo(this.endpoint, name);
     }
-    assert(told !== null, `an answer to ${name}`);
+    assert(answer !== null, `an answer to ${name}`);
     await this.world.withdraw(this.endpoint, name);
-    return told;
+    return answer;
   }
 
   async silence(name: string, text: string): Promise<void> {
     assert.equal(await this.tell(name, text), null, 'no answer');
   }
 
-  opening(name: string, args: object, change: Partial<CallFields> = {}): Promise<Told> {
+  opening(name: string, args: object, change: Partial<CallFields> = {}): Promise<SeenAnswer> {
     return this.ask(this.openingName(), this.text([step(name, args)], change));
   }
 
-  exchange(owner: string, verifier = '0', flags = 0): Promise<Told> {
+  exchange(owner: string, verifier = '0', flags = 0): Promise<SeenAnswer> {
     return this.opening('exchange-id', { owner, verifier: hex32(verifier), flags });
   }
 
-  create(clientId: string, sequence: number, asked: Asked = {}): Promise<Told> {
+  create(clientId: string, sequence: number, asked: Asked = {}): Promise<SeenAnswer> {
     return this.opening('create-session', creation(clientId, sequence, asked));
   }
 
@@ -208,7 +208,7 @@ export class Session {
     sequence: number,
     steps: readonly CallStep[] = [],
     change: HeaderChange = {},
-  ): Promise<Told> {
+  ): Promise<SeenAnswer> {
     return this.peer.ask(this.name(slot, sequence), this.text(slot, sequence, steps, change));
   }
 
@@ -221,8 +221,8 @@ export class Session {
   ): Promise<ReplyBody> {
     const digest = this.peer.digestOf(steps);
     const before = await this.peer.world.effects(digest);
-    const told = await this.ask(slot, sequence, steps, change);
-    const body = okBody(told);
+    const answer = await this.ask(slot, sequence, steps, change);
+    const body = okBody(answer);
     const { step: first } = steps[0] ?? { step: '' };
     if (first === 'counter.add')
       assert.equal(await this.peer.world.effects(digest), before + steps.length, 'executed once');
@@ -234,21 +234,21 @@ export class Session {
 
 // --- observations -------------------------------------------------------------------------------
 
-export const bodyOf = (told: Told): ReplyBody => {
-  assert(told.reply.body !== null, `a body: ${JSON.stringify(told.reply)}`);
-  return told.reply.body as ReplyBody;
+export const bodyOf = (answer: SeenAnswer): ReplyBody => {
+  assert(answer.reply.body !== null, `a body: ${JSON.stringify(answer.reply)}`);
+  return answer.reply.body as ReplyBody;
 };
 
 /** A settled reply whose header is fine, whatever its steps say. */
-export const okBody = (told: Told): ReplyBody => {
-  assert.equal(told.as, 'reply', JSON.stringify(told.reply));
-  assert.equal(told.reply.accepted?.status, ACCEPT.SUCCESS);
-  assert.equal(told.reply.header?.status, STATUS.OK);
-  return bodyOf(told);
+export const okBody = (answer: SeenAnswer): ReplyBody => {
+  assert.equal(answer.as, 'reply', JSON.stringify(answer.reply));
+  assert.equal(answer.reply.accepted?.status, ACCEPT.SUCCESS);
+  assert.equal(answer.reply.header?.status, STATUS.OK);
+  return bodyOf(answer);
 };
 
-export const resultOf = (told: Told): object => {
-  const body = bodyOf(told);
+export const resultOf = (answer: SeenAnswer): object => {
+  const body = bodyOf(answer);
   assert.equal(statusName(body.status), 'OK', JSON.stringify(body));
   const last = body.results.at(-1)?.result;
   assert(typeof last === 'object' && last !== null, 'a result');
@@ -256,25 +256,25 @@ export const resultOf = (told: Told): object => {
 };
 
 /** The header was refused so. */
-export const headerSays = (told: Told, status: Status): void => {
-  assert.equal(told.as, 'refusal', JSON.stringify(told.reply));
-  assert.equal(statusName(told.reply.header?.status ?? -1), statusName(status));
+export const headerSays = (answer: SeenAnswer, status: Status): void => {
+  assert.equal(answer.as, 'refusal', JSON.stringify(answer.reply));
+  assert.equal(statusName(answer.reply.header?.status ?? -1), statusName(status));
 };
 
 /** The last step that ran ended so. */
-export const bodySays = (told: Told, status: Status): ReplyBody => {
-  const body = bodyOf(told);
+export const bodySays = (answer: SeenAnswer, status: Status): ReplyBody => {
+  const body = bodyOf(answer);
   assert.equal(statusName(body.status), statusName(status), JSON.stringify(body));
   return body;
 };
 
-export const acceptSays = (told: Told, status: number): void => {
-  assert.equal(told.as, 'refusal');
-  assert.equal(told.reply.accepted?.status, status, JSON.stringify(told.reply));
+export const acceptSays = (answer: SeenAnswer, status: number): void => {
+  assert.equal(answer.as, 'refusal');
+  assert.equal(answer.reply.accepted?.status, status, JSON.stringify(answer.reply));
 };
 
 /** Reply body identical, byte for byte. */
-export const sameBody = (a: Told, b: Told): void =>
+export const sameBody = (a: SeenAnswer, b: SeenAnswer): void =>
   assert.equal(JSON.stringify(b.reply.body), JSON.stringify(a.reply.body), 'the same body');
 
 const looks = async (session: Session): Promise<string> => {

@@ -2,7 +2,7 @@
 import { parseMailName } from '../../src/coordinator/rpc/rules/envelope.ts';
 import { layout } from '../../src/base/records/layout.ts';
 import { SHARED_ROOT, type SimulatedWorld } from '../../src/testing/sim/index.ts';
-import { REPLIER, type Told } from './world.ts';
+import { REPLIER, type SeenAnswer } from './world.ts';
 
 const FOLDERS = { call: 'calls', reply: 'replies', refusal: 'refusals' } as const;
 type Kind = keyof typeof FOLDERS;
@@ -11,14 +11,14 @@ type Kind = keyof typeof FOLDERS;
  * What stands in the mailbox for a call: its reply, or the refusal of its slot unless that answers
  * another call of the slot.
  */
-export const toldIn = (
+export const reportedIn = (
   mailbox: {
     readonly text: (kind: 'reply' | 'refusal', name: string) => string | null;
-    readonly open: (kind: 'reply' | 'refusal', text: string) => Told;
+    readonly open: (kind: 'reply' | 'refusal', text: string) => SeenAnswer;
     readonly isForeign: (reply: string) => boolean;
   },
   name: string,
-): Told | null => {
+): SeenAnswer | null => {
   const reply = mailbox.text('reply', name);
   if (reply !== null && !mailbox.isForeign(reply)) return mailbox.open('reply', reply);
   const parsed = parseMailName(name);
@@ -26,10 +26,10 @@ export const toldIn = (
     parsed?.kind === 'slot' ? `${parsed.session}.${parsed.slot}` : `${parsed?.tag ?? ''}.o`;
   const text = mailbox.text('refusal', stem);
   if (text === null) return null;
-  const told = mailbox.open('refusal', text);
-  const sequence = told.reply.header?.sequence;
+  const answer = mailbox.open('refusal', text);
+  const sequence = answer.reply.header?.sequence;
   const isOther = parsed?.kind === 'slot' && sequence !== undefined && sequence !== parsed.sequence;
-  return isOther ? null : told;
+  return isOther ? null : answer;
 };
 
 export class MailboxFiles {

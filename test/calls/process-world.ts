@@ -27,7 +27,7 @@ import type { MailKind } from '../../src/base/ports/mail.ts';
 import { openReply } from '../../src/coordinator/rpc/rules/envelope.ts';
 import { layout } from '../../src/base/records/layout.ts';
 import { ChildLink } from './child-link.ts';
-import { toldIn } from './mailbox-files.ts';
+import { reportedIn } from './mailbox-files.ts';
 import type { Look, ReplierPlan } from './replier-child.ts';
 import type { Shim } from '../fault/shim.ts';
 import { realFileLevel } from './process-files.ts';
@@ -41,7 +41,7 @@ import {
   type RowWorld,
   type ScriptLevel,
   type SlotLook,
-  type Told,
+  type SeenAnswer,
   type Totals,
   type WorldOptions,
 } from './world.ts';
@@ -138,13 +138,13 @@ export class ProcessWorld implements RowWorld {
     this.foreign.add(text);
   }
 
-  async told(from: string, name: string): Promise<Told | null> {
+  async answerTo(from: string, name: string): Promise<SeenAnswer | null> {
     const mailbox = {
       text: (kind: 'reply' | 'refusal', stem: string) => this.text(from, kind, stem),
-      open: (kind: 'reply' | 'refusal', text: string) => this.openTold(kind, text),
+      open: (kind: 'reply' | 'refusal', text: string) => this.openAnswer(kind, text),
       isForeign: (reply: string) => this.foreign.has(reply),
     };
-    return toldIn(mailbox, name);
+    return reportedIn(mailbox, name);
   }
 
   async withdraw(from: string, name: string): Promise<void> {
@@ -332,7 +332,7 @@ export class ProcessWorld implements RowWorld {
       .reduce((sum, count) => sum + count, 0);
   }
 
-  private openTold(as: Told['as'], text: string): Told {
+  private openAnswer(as: SeenAnswer['as'], text: string): SeenAnswer {
     const opened = openReply(text);
     assert(opened.ok, opened.ok ? '' : opened.reason);
     return { as, reply: opened.value };

@@ -24,7 +24,7 @@ import {
   type PostOptions,
   type RowWorld,
   type SlotLook,
-  type Told,
+  type SeenAnswer,
   type Totals,
   type WorldOptions,
 } from './world.ts';
@@ -64,7 +64,7 @@ export class PureWorld implements RowWorld {
   readonly #lying: Mail[] = [];
   readonly #executing = new Set<Mail>();
   readonly #commits: (readonly Change[])[] = [];
-  readonly #published = new Map<string, Told>();
+  readonly #published = new Map<string, SeenAnswer>();
   #state: ReplierState;
   #nowMs = 5_000;
   #life = 0;
@@ -150,19 +150,19 @@ export class PureWorld implements RowWorld {
     const body = signed({ ...reply, verifier: { flavor: 0, body: '' } }, key);
     const opened = openReply(sealReply(body));
     assert(opened.ok, opened.ok ? '' : opened.reason);
-    const told = { as: answer.as, reply: opened.value };
-    this.#published.set(this.#place(answer.as, answer.to, answer.name), told);
+    const received = { as: answer.as, reply: opened.value };
+    this.#published.set(this.#place(answer.as, answer.to, answer.name), received);
     if (answer.as === 'reply') this.#unpublish('refusal', answer.to, answer.name);
   }
 
   /** A refusal of a slot replaces the one before it. */
-  #place(as: Told['as'], from: string, name: string): string {
+  #place(as: SeenAnswer['as'], from: string, name: string): string {
     const parsed = parseMailName(name);
     if (as === 'reply' || parsed?.kind !== 'slot') return `${as} ${from} ${name}`;
     return `${as} ${from} ${parsed.session}.${parsed.slot}`;
   }
 
-  #unpublish(as: Told['as'], from: string, name: string): void {
+  #unpublish(as: SeenAnswer['as'], from: string, name: string): void {
     const hadOne = this.#published.delete(this.#place(as, from, name));
     if (hadOne && as === 'refusal') this.#functions.refusalWithdrawn(this.#state, from, name);
   }
@@ -320,7 +320,7 @@ export class PureWorld implements RowWorld {
     // A replier is never given what lies among replies.
   }
 
-  async told(from: string, name: string): Promise<Told | null> {
+  async answerTo(from: string, name: string): Promise<SeenAnswer | null> {
     const reply = this.#published.get(this.#place('reply', from, name));
     if (reply !== undefined) return reply;
     const refusal = this.#published.get(this.#place('refusal', from, name));

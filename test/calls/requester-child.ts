@@ -17,7 +17,7 @@ import type {
 import { ChildClock, rest } from './child-clock.ts';
 import { serve } from './child-link.ts';
 import { PRINCIPAL, type CallWish } from './requester-world.ts';
-import { ToldMail, type MailAct } from './told-mail.ts';
+import { RecordingMail, type MailAct } from './recording-mail.ts';
 
 export interface RequesterPlan {
   readonly root: string;
@@ -44,7 +44,7 @@ let outcomes: { id: number; outcome: CallOutcome }[] = [];
 let resumed: CallOutcome[] = [];
 
 const { root, epoch, timing, outbox } = plan;
-const mail = new ToldMail({
+const mail = new RecordingMail({
   epoch,
   endpoint: 'rank-1',
   directory: new RealDirectory(root),
@@ -76,7 +76,7 @@ const controllers = new Map<number, AbortController>();
 
 const tell = (): Rested => {
   const { nextMs } = clock;
-  const told: Rested = {
+  const answer: Rested = {
     nowMs: clock.now(),
     nextMs: nextMs === Infinity ? null : nextMs,
     acts: mail.takeActs(),
@@ -85,7 +85,7 @@ const tell = (): Rested => {
     counters: requester.counters,
   };
   [outcomes, resumed] = [[], []];
-  return told;
+  return answer;
 };
 
 serve({

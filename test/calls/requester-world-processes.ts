@@ -35,7 +35,7 @@ import {
   type RequesterWorld,
   type WorldWish,
 } from './requester-world.ts';
-import type { MailAct } from './told-mail.ts';
+import type { MailAct } from './recording-mail.ts';
 
 const TURNS_MAX = 10_000;
 

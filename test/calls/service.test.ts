@@ -251,8 +251,8 @@ test('a master that was silent for too long publishes no reply when it wakes', (
     );
     assert.ok(frames.length > 1, 'it wrote its register after it woke');
     // Slot 0 was used for the second time; the reply to the first may still stand there.
-    const told = frames.filter((text) => /"kind":"reply","name":"[0-9a-f]{32}\.0\.2"/.test(text));
-    assert.equal(told.length, 0, `it told its reply ${told.length} times`);
+    const answer = frames.filter((text) => /"kind":"reply","name":"[0-9a-f]{32}\.0\.2"/.test(text));
+    assert.equal(answer.length, 0, `it told its reply ${answer.length} times`);
     assert.equal((await call).kind, 'unknown');
     // Nobody has gone on without it.
     assert.equal(outcomeOf(await sleeper.exit).exitCode, 0);

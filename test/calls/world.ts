@@ -45,7 +45,7 @@ export const WORLD_DEFAULTS = {
 export const REPLIER = 'rank-0';
 
 /** What was published for one call. */
-export interface Told {
+export interface SeenAnswer {
   readonly as: 'reply' | 'refusal';
   readonly reply: Reply;
 }
@@ -148,7 +148,7 @@ export interface RowWorld {
   /** Lets the replier work until nothing more happens without time or a gate. */
   settle(): Promise<void>;
   /** What stands published for this call, or null. */
-  told(from: string, name: string): Promise<Told | null>;
+  answerTo(from: string, name: string): Promise<SeenAnswer | null>;
   /** The requester has taken its answer: call, reply and refusal go. */
   withdraw(from: string, name: string): Promise<void>;
 

@@ -215,9 +215,9 @@ describe('two mounts that lie', { skip: lyingMissing, concurrency: 3 }, () => {
       );
       const winners = outcomes.filter(({ outcome }) => outcome === 'created');
       assert.equal(winners.length, 1, path);
-      const told = outcomes.flatMap((each) => (each.outcome === 'created' ? [] : [each.bytes]));
+      const reported = outcomes.flatMap((each) => (each.outcome === 'created' ? [] : [each.bytes]));
       const stands = readFileSync(join(pair.backing, 'd', path));
-      for (const bytes of told) assert.equal(Buffer.compare(bytes, stands), 0);
+      for (const bytes of reported) assert.equal(Buffer.compare(bytes, stands), 0);
     }
     const places = [pair.a.point, pair.b.point];
     const ground = makeGround(test, ITEMS);

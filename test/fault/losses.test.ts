@@ -86,8 +86,8 @@ describe('all masters at once', { skip: !isTraceable() && 'strace traces nothing
         [],
       );
       if (job.name !== 'client') return;
-      const told = recording.acts.findLastIndex(({ text }) => text === 'write told') + 1;
-      const { crash } = caseAt(withoutSyncs(recording), told, 'power');
+      const reported = recording.acts.findLastIndex(({ text }) => text === 'write told') + 1;
+      const { crash } = caseAt(withoutSyncs(recording), reported, 'power');
       const scratch = makeScratch();
       try {
         const faults = (await judge(job, crash, join(scratch, 'job'))).join('\n');
@@ -104,10 +104,10 @@ describe('all masters at once', { skip: !isTraceable() && 'strace traces nothing
 
   it('flat files and an unlisted {out} keep their names at any call after they were told', async () => {
     const cases = casesOf(await recordJob(keptNames), LOSSES, SEED);
-    assert.equal(Math.max(...cases.map(({ crash }) => crash.told.items.size)), 2);
+    assert.equal(Math.max(...cases.map(({ crash }) => crash.reported.items.size)), 2);
     for (const { crash, last, loss } of cases) {
       const names = [...crash.left.keys()].map((path) => basename(path));
-      const missing = [...crash.told.items].filter((name) => !names.includes(name));
+      const missing = [...crash.reported.items].filter((name) => !names.includes(name));
       assert.deepEqual(missing, [], `after ${last}, with the loss ${loss}`);
     }
   });

@@ -40,10 +40,10 @@ const assertEnd = async (
   const exits = await Promise.race([ending, world.sleep(TTL_MS / 2).then(() => null)]);
   assert.ok(exits !== null, `${name}: a master still waits`);
   const ends = exits.map(outcomeOf);
-  const told = `${name}: ${ends.map(({ error }) => error?.message).join(' | ')}`;
-  assert.deepEqual(new Set(ends.map(({ exitCode }) => exitCode)), new Set([75]), told);
+  const reported = `${name}: ${ends.map(({ error }) => error?.message).join(' | ')}`;
+  assert.deepEqual(new Set(ends.map(({ exitCode }) => exitCode)), new Set([75]), reported);
   const reporting = ends.filter(({ rank, othersGoOn }) => rank === 0 && othersGoOn !== true);
-  assert.equal(reporting.length, 1, told);
+  assert.equal(reporting.length, 1, reported);
 };
 
 const play = async (seed: number): Promise<void> => {

@@ -85,7 +85,7 @@ export class Crowd {
   }
 
   /** Until each of these has told such an event. */
-  async told(masters: readonly Started[], kind: MasterEvent['kind']): Promise<void> {
+  async reported(masters: readonly Started[], kind: MasterEvent['kind']): Promise<void> {
     const untilMs = this.world.now + WAIT_MS_MAX;
     for (const master of masters)
       while (eventsOf(master, kind).length === 0) {

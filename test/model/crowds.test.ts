@@ -53,9 +53,9 @@ test('P-155: a founder or a joiner that lists what root has listed does not read
       const read = kinds.get('ledger readFresh') ?? 0;
       assert.ok(read < SHARDS_MAX, `client ${client} read ${read} transactions`);
     };
-    await crowd.told(crowd.found(SIZE), 'imported');
+    await crowd.reported(crowd.found(SIZE), 'imported');
     assertImported(LAST, ofFounder, 200);
-    await crowd.told(crowd.join(1), 'imported');
+    await crowd.reported(crowd.join(1), 'imported');
     assertImported(SIZE, ofJoiner, 0);
   }));
 
@@ -93,11 +93,11 @@ test('P-186: when root and the next five are lost, not each of a crowd reads all
     const kinds: Kinds = new Map();
     const crowd = new Crowd(world, { items: 40, itemMs: 5_000, around: watching(LAST, kinds) });
     const founders = crowd.found(SIZE);
-    await crowd.told(founders, 'imported');
+    await crowd.reported(founders, 'imported');
     for (const { master } of founders.slice(0, 6)) master.kill();
     const lostMs = world.now;
     kinds.clear();
-    await crowd.told(founders.slice(6), 'view');
+    await crowd.reported(founders.slice(6), 'view');
     assert.ok(world.now - lostMs < 2 * DEFAULTS.memberTtlMs, `${world.now - lostMs} ms`);
     const read = kinds.get('register readFresh') ?? 0;
     assert.ok(read < 300, `${read} registers were read`);
@@ -112,11 +112,11 @@ test('P-175: commands begin while the lock of the next view is proved', () =>
   inWorld(async (world) => {
     const crowd = new Crowd(world, { items: 200, itemMs: 100 });
     const founders = crowd.found(2);
-    await crowd.told(founders, 'imported');
+    await crowd.reported(founders, 'imported');
     const joiners = crowd.join(6);
-    await crowd.told(founders, 'view');
+    await crowd.reported(founders, 'view');
     const before = crowd.starts.length;
-    await crowd.told(joiners, 'qualified');
+    await crowd.reported(joiners, 'qualified');
     assert.ok(crowd.starts.length - before >= 4, `${crowd.starts.length - before} commands`);
     await crowd.ended();
     assert.equal(crowd.starts.length, 200);
@@ -179,12 +179,12 @@ test('P-192: the eviction from a crowd waits for a slow probation, but not for o
         client < SIZE ? ports : stallingProof(ports, client === SIZE ? 10_000 : 600_000),
     });
     const founders = crowd.found(SIZE);
-    await crowd.told(founders, 'imported');
+    await crowd.reported(founders, 'imported');
     founders[LAST]?.master.kill();
     const lostMs = world.now + DEFAULTS.memberTtlMs;
     await world.sleep(DEFAULTS.memberTtlMs - 6_000);
     crowd.join(2);
-    await crowd.told(founders.slice(0, 1), 'view');
+    await crowd.reported(founders.slice(0, 1), 'view');
     const [view] = eventsOf(founders[0], 'view');
     assert.deepEqual([view?.evicted.length, view?.joined.length], [1, 1]);
     assert.ok(world.now - lostMs < DEFAULTS.memberTtlMs / 2, `${world.now - lostMs} ms`);

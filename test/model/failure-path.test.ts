@@ -85,8 +85,8 @@ for (const [name, operations] of UNREADABLE)
         assert.ok(atMs - BREAK_MS <= BOUND_MS, `${atMs - BREAK_MS} ms, bound ${BOUND_MS}`);
       }
       for (const master of masters) {
-        const told = only('renewals', master);
-        assert.equal(told.length, 1, 'metrics are told once');
+        const reported = only('renewals', master);
+        assert.equal(reported.length, 1, 'metrics are told once');
       }
     });
   });

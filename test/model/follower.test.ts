@@ -63,7 +63,7 @@ class Consumer {
   private readonly history: JobHistory;
   private follower: LedgerFollower;
   /** The last ending of each ended item. Null after a stored position, from which a change may repeat. */
-  private told: Map<string, string> | null = new Map();
+  private reported: Map<string, string> | null = new Map();
 
   constructor(history: JobHistory) {
     this.history = history;
@@ -75,7 +75,7 @@ class Consumer {
       from?: FollowPosition;
     };
     this.follower = new LedgerFollower(this.history.ports(), { from });
-    this.told = null;
+    this.reported = null;
   }
 
   async poll(most = Infinity): Promise<number> {
@@ -86,11 +86,11 @@ class Consumer {
       if (change.kind === 'ended') {
         const { token, status, isCurrent, ending } = change;
         assert.notEqual(
-          before && this.told?.get(item),
+          before && this.reported?.get(item),
           `${status} ${token}`,
           'an ending is reported once',
         );
-        this.told?.set(item, `${status} ${token}`);
+        this.reported?.set(item, `${status} ${token}`);
         this.known.set(item, { token, status, isCurrent, ending });
       } else if (change.kind !== 'selection') this.known.delete(item);
       else if (before !== undefined)

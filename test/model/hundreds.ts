@@ -60,18 +60,18 @@ export const runHundreds = (
       calls.clear();
     };
     const founders = crowd.found(masters);
-    await reach('all have met', crowd.told(founders, 'joined'));
-    await reach('the lock is proved', crowd.told(founders, 'qualified'));
-    await reach('the inputs are added', crowd.told(founders, 'imported'));
-    await reach('the proof is renewed', crowd.told(founders, 'renewed'));
+    await reach('all have met', crowd.reported(founders, 'joined'));
+    await reach('the lock is proved', crowd.reported(founders, 'qualified'));
+    await reach('the inputs are added', crowd.reported(founders, 'imported'));
+    await reach('the proof is renewed', crowd.reported(founders, 'renewed'));
     for (const each of founders) assert.equal(eventsOf(each, 'renewed')[0]?.verified, true);
     // From all over the view, so that the ranks of the others change.
     const step = Math.floor(masters / lost);
     const victims = Array.from({ length: lost }, (_, index) => 3 + index * step);
     for (const victim of victims) founders[victim]?.master.kill();
     const joiners = crowd.join(joining);
-    await reach('the next view stands', crowd.told(joiners, 'joined'));
-    await reach('its lock is proved', crowd.told(joiners, 'qualified'));
+    await reach('the next view stands', crowd.reported(joiners, 'joined'));
+    await reach('its lock is proved', crowd.reported(joiners, 'qualified'));
     await reach('all have ended', crowd.ended());
     const { starts, starters } = crowd;
     const ran = starters.filter((client) => client < masters && !victims.includes(client)).length;

@@ -88,7 +88,7 @@ const advance = (search: Search, global: Global, index: number): Global | null =
     const [outcome] = prepared.outcomes;
     assert.ok(outcome);
     if (prepared.operations.length === 0)
-      return { ...global, writers: replace(global.writers, index, told(writer, outcome)) };
+      return { ...global, writers: replace(global.writers, index, reported(writer, outcome)) };
     const body = {
       schema: TRANSACTION.schema,
       epoch,
@@ -113,11 +113,11 @@ const advance = (search: Search, global: Global, index: number): Global | null =
       writers: replace(global.writers, index, { prepared: null, read: transaction.number }),
     };
   const log = [...global.log.slice(0, transaction.number - 1), transaction];
-  const changes = { ...told(writer, outcome), prepared: null, read: transaction.number };
+  const changes = { ...reported(writer, outcome), prepared: null, read: transaction.number };
   return { log, writers: replace(global.writers, index, changes) };
 };
 
-const told = (writer: WriterState, outcome: Outcome): Partial<WriterState> => {
+const reported = (writer: WriterState, outcome: Outcome): Partial<WriterState> => {
   const counter = writer.counter + 1;
   if (outcome.kind === 'claim')
     return {

@@ -62,14 +62,14 @@ test('root tells at once that it writes less often from now on', () =>
       around: (ports) => ({ ...ports, readsQuickly: () => world.now < quickUntilMs }),
     });
     const { directory, clock } = world.createMaster({ client: 0, name: 'observer' }).ports;
-    const toldMs = async (): Promise<number> => {
+    const reportedMs = async (): Promise<number> => {
       const view = await latestView({ directory, clock });
       return view === null ? 0 : (readOverview(directory, view)?.overview.beatMs ?? 0);
     };
     await world.sleep(quickUntilMs - 100);
-    assert.equal(await toldMs(), 250);
+    assert.equal(await reportedMs(), 250);
     // Root turns so often, at least.
     await world.sleep(1_700);
-    assert.equal(await toldMs(), TTL_MS / 8);
+    assert.equal(await reportedMs(), TTL_MS / 8);
     await exit;
   }));

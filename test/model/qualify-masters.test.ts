@@ -92,8 +92,8 @@ test('two clients: verified on every master, each generation told and kept once'
       assert.equal(summary.visibility?.measurements.length, 6);
     }
     for (const { events } of masters) {
-      const told = events.filter(({ kind }) => kind === 'renewals');
-      assert.equal(told.length, 1);
+      const reported = events.filter(({ kind }) => kind === 'renewals');
+      assert.equal(reported.length, 1);
     }
     const audit = auditOf(world);
     assert.deepEqual(audit.findings, []);

@@ -67,17 +67,19 @@ test('a change of view: told once all the same, earlier views apart', async () =
     const stayed = masters.slice(0, 2);
     for (const { exit } of stayed) assert.equal(outcomeOf(await exit).exitCode, 0);
     for (const each of stayed) {
-      const told = metricsOf(each);
-      assert.ok(told);
-      assert.deepEqual([told.attempts, told.failures], [Number(told.generation), 0]);
-      assert.ok(told.attempts > 0);
-      const { views, attempts, successes, failures, totalElapsedSeconds } = told.earlier;
+      const reported = metricsOf(each);
+      assert.ok(reported);
+      assert.deepEqual([reported.attempts, reported.failures], [Number(reported.generation), 0]);
+      assert.ok(reported.attempts > 0);
+      const { views, attempts, successes, failures, totalElapsedSeconds } = reported.earlier;
       assert.equal(views, 1);
       assert.ok(successes > 2, `${successes} renewals before the view changed`);
       assert.equal(attempts, successes + failures);
       assert.ok(totalElapsedSeconds > 0);
       const renewed = each.events.filter(({ kind }) => kind === 'renewed').length;
-      assert.ok(renewed <= attempts + told.attempts && renewed >= successes + told.successes);
+      assert.ok(
+        renewed <= attempts + reported.attempts && renewed >= successes + reported.successes,
+      );
     }
   });
 });

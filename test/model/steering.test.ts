@@ -149,10 +149,10 @@ const requestIn = (trouble: Trouble): Promise<CallResult['kind']> =>
     assert.notEqual(answer.kind, 'refused', 'a master is left to answer');
     assert.ok(isAdd || (state?.grants ?? 0) <= 2, 'at most one cancellation has used a token');
     if (answer.kind === 'unknown') return answer.kind;
-    const told = isAdd
+    const reported = isAdd
       ? { added: 1, open: 0, done: 0, failed: 0 }
       : { outcomes: ['cancelled-running'] };
-    assert.deepEqual(resultIn(answer), told, 'the answer is that of the only execution');
+    assert.deepEqual(resultIn(answer), reported, 'the answer is that of the only execution');
     assert.ok(
       isAdd ? state !== undefined : state?.cancelled,
       'the ledger has what the answer says',

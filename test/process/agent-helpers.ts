@@ -12,12 +12,12 @@ import type { AgentRequest } from '../../src/base/records/generated/agent-reques
 
 export const main = resolve(import.meta.dirname, '../../src/cli/main.js');
 
-type Told<T extends AgentMessage['type']> = Extract<AgentMessage, { type: T }>;
+type Reported<T extends AgentMessage['type']> = Extract<AgentMessage, { type: T }>;
 
 /** One agent and the client's end of its lines. Every message is checked against its schema. */
 export class AgentProcess {
   readonly child: ChildProcess;
-  readonly told: AgentMessage[] = [];
+  readonly reported: AgentMessage[] = [];
   readonly ended: Promise<number | null>;
   /** What it said on standard error. */
   words = '';
@@ -61,23 +61,23 @@ export class AgentProcess {
   }
 
   /** The next message of a type that nobody has taken yet. */
-  async next<T extends AgentMessage['type']>(type: T): Promise<Told<T>> {
+  async next<T extends AgentMessage['type']>(type: T): Promise<Reported<T>> {
     const found = await this.until((message) => message.type === type);
-    this.told.splice(this.told.indexOf(found), 1);
-    return found as Told<T>;
+    this.reported.splice(this.reported.indexOf(found), 1);
+    return found as Reported<T>;
   }
 
   has(type: AgentMessage['type']): boolean {
-    return this.told.some((message) => message.type === type);
+    return this.reported.some((message) => message.type === type);
   }
 
   private async until(fits: (message: AgentMessage) => boolean): Promise<AgentMessage> {
     for (;;) {
-      const found = this.told.find(fits);
+      const found = this.reported.find(fits);
       if (found !== undefined) return found;
       if (this.child.exitCode !== null && this.child.stdout?.readableEnded === true)
         throw new Error(
-          `the agent has ended; ${this.words} ${JSON.stringify(this.told.slice(-5))}`,
+          `the agent has ended; ${this.words} ${JSON.stringify(this.reported.slice(-5))}`,
         );
       await new Promise<void>((wake) => this.waiting.add(wake));
     }
@@ -90,7 +90,7 @@ export class AgentProcess {
       const message: unknown = JSON.parse(line);
       if (!isAgentMessage(message)) throw new Error(`${whyAgentMessage()}: ${line}`);
       this.seen += 1;
-      if (message.type !== 'progress') this.told.push(message);
+      if (message.type !== 'progress') this.reported.push(message);
     }
     this.wake();
   }
@@ -141,7 +141,7 @@ export const startAgents = async (
 /** Works on every item until the job ends; what it did is returned by item. */
 export const workOff = async (
   agent: AgentProcess,
-  work: (item: Told<'item'>) => { stdout?: string; failed?: string } = () => ({}),
+  work: (item: Reported<'item'>) => { stdout?: string; failed?: string } = () => ({}),
 ): Promise<string[]> => {
   const done: string[] = [];
   agent.say({ type: 'claim', count: 1 });
@@ -155,5 +155,5 @@ export const workOff = async (
   }
 };
 
-export const writeOut = (item: Told<'item'>, name: string, text: string): void =>
+export const writeOut = (item: Reported<'item'>, name: string, text: string): void =>
   writeFileSync(join(item.out, name), text);

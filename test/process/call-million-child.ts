@@ -24,7 +24,7 @@ export interface Found {
   readonly pieces: number;
 }
 
-export interface MillionTold {
+export interface MillionReport {
   readonly early: Found;
   readonly late: Found;
   readonly elapsedMs: number;

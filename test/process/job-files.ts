@@ -38,7 +38,7 @@ export const printedIn = (
       .toSorted(([a], [b]) => (a < b ? -1 : 1)),
   );
 
-export interface Told {
+export interface Reported {
   readonly status: number | null;
   readonly report: Report;
   /** Standard error. */
@@ -54,7 +54,7 @@ export const runWords = (
 export const runToEnd = async (
   ground: Pick<Ground, 'input' | 'output'>,
   more: readonly string[],
-): Promise<Told> => {
+): Promise<Reported> => {
   const ended = await command(runWords(ground, more));
   return { status: ended.status, report: reportIn(ended), words: ended.stderr };
 };

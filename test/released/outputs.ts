@@ -211,7 +211,7 @@ const addAgent = async (context: TestContext, fields: Fields): Promise<void> => 
   const settled = await agent.next('settled');
   agent.say({ type: 'claim', count: 1 });
   assert.equal(await agent.ended, 0, agent.words);
-  for (const message of [item, settled, ...agent.told])
+  for (const message of [item, settled, ...agent.reported])
     addValue(fields, `agent(${message.type})`, message);
 };
 

@@ -99,12 +99,12 @@ test('a command gets its words and variables, and a script reads what it publish
   }
 
   const coordination = join(output, '.flockstep');
-  const told = async (...more: string[]): Promise<Record<string, unknown>> => {
+  const reported = async (...more: string[]): Promise<Record<string, unknown>> => {
     const { status, stdout, stderr } = await flockstep(context, [...more, '--json']).ended;
     assert.equal(status, 0, stderr);
     return JSON.parse(stdout) as Record<string, unknown>;
   };
-  const logs = await told('logs', '--output', output, sha256('bad').slice(0, 8));
+  const logs = await reported('logs', '--output', output, sha256('bad').slice(0, 8));
   assert.deepEqual(missingFields(samples['logs'], logs), []);
   const executions = logs['executions'] as { output: { stream: string; base64: string }[] }[];
   assert.deepEqual(
@@ -113,11 +113,13 @@ test('a command gets its words and variables, and a script reads what it publish
     ),
     [[['stderr', 'reason\n']], [['stderr', 'reason\n']]],
   );
-  const { errors } = (await told('explain')) as { errors: { code: string; exitCode: number }[] };
+  const { errors } = (await reported('explain')) as {
+    errors: { code: string; exitCode: number }[];
+  };
   const statuses = Object.fromEntries(errors.map(({ code, exitCode }) => [code, exitCode]));
   assert.deepEqual({ ...statuses, ...STATUSES }, statuses);
   assert.deepEqual(missingFields(samples['explain'], { schema: '', errors }), []);
-  assert.equal((await told('verify', coordination, '--output', output))['findingsCount'], 0);
+  assert.equal((await reported('verify', coordination, '--output', output))['findingsCount'], 0);
 });
 
 const STATUSES = {

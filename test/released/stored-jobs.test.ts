@@ -34,7 +34,10 @@ interface StoredJob {
   /** A command line in the folder of the job. */
   readonly flockstep: (words: readonly string[], stdin?: string) => Promise<Ended>;
   /** What a command says as JSON. */
-  readonly told: (words: readonly string[], status?: number) => Promise<Record<string, unknown>>;
+  readonly reported: (
+    words: readonly string[],
+    status?: number,
+  ) => Promise<Record<string, unknown>>;
 }
 
 const ARCHIVES: Readonly<Record<string, string>> = {
@@ -59,7 +62,7 @@ const open = (context: TestContext, name: string): StoredJob => {
     output: join(path, 'out'),
     coordination: join(path, 'out/.flockstep'),
     flockstep: run,
-    told: async (words, status = 0) => {
+    reported: async (words, status = 0) => {
       const ended = await run([...words, '--json']);
       assert.equal(ended.status, status, `${words[0]}: ${ended.stderr}`);
       return JSON.parse(ended.stdout) as Record<string, unknown>;
@@ -120,10 +123,10 @@ const checkEnd = async (job: StoredJob, published: number, failed: number): Prom
   const { coordination } = job;
   const items = published + failed;
   const [status, leases, verification, logs] = await Promise.all([
-    job.told(['status', coordination]),
-    job.told(['leases', 'list', coordination]),
-    job.told(['verify', coordination, '--output', job.output]),
-    job.told(['logs', '--output', job.output, '07.txt']),
+    job.reported(['status', coordination]),
+    job.reported(['leases', 'list', coordination]),
+    job.reported(['verify', coordination, '--output', job.output]),
+    job.reported(['logs', '--output', job.output, '07.txt']),
   ]);
   assert.equal(status['state'], 'done');
   const counts = { items, pending: 0, leased: 0, committing: 0, done: published, failed };
@@ -186,15 +189,15 @@ describe('jobs that release 818a2a4 stored', { concurrency: 2 }, () => {
   it('killed: who held what is told before it is run again', async (context) => {
     const job = open(context, 'killed');
     const { coordination } = job;
-    const told: Record<string, Record<string, unknown>> = {
-      status: await job.told(['status', coordination], 1),
-      leases: await job.told(['leases', 'list', coordination]),
-      verify: await job.told(['verify', coordination, '--output', job.output]),
-      logs: await job.told(['logs', '--output', job.output, '12.txt']),
-      inspect: await job.told(['inspect', join(coordination, 'views/1.json')]),
-      gc: await job.told(['gc', '--dir', coordination, '--output', 'out', '--member-ttl', '2']),
+    const reported: Record<string, Record<string, unknown>> = {
+      status: await job.reported(['status', coordination], 1),
+      leases: await job.reported(['leases', 'list', coordination]),
+      verify: await job.reported(['verify', coordination, '--output', job.output]),
+      logs: await job.reported(['logs', '--output', job.output, '12.txt']),
+      inspect: await job.reported(['inspect', join(coordination, 'views/1.json')]),
+      gc: await job.reported(['gc', '--dir', coordination, '--output', 'out', '--member-ttl', '2']),
     };
-    for (const [command, report] of Object.entries(told))
+    for (const [command, report] of Object.entries(reported))
       assert.deepEqual(missingFields(samples[command], report, command), []);
   });
 
@@ -216,9 +219,9 @@ describe('jobs that release 818a2a4 stored', { concurrency: 2 }, () => {
     await checkRun(job, ended, [36, 4]);
     assert.deepEqual(publishedFiles(job), before);
     const gc = ['gc', '--dir', job.coordination, '--output', 'out', '--member-ttl', '2', '--yes'];
-    await job.told(gc);
-    assert.deepEqual((await job.told(['verify', job.coordination]))['findings'], []);
-    await job.told([...gc, '--retire']);
+    await job.reported(gc);
+    assert.deepEqual((await job.reported(['verify', job.coordination]))['findings'], []);
+    await job.reported([...gc, '--retire']);
     assert.equal((await job.flockstep(['status', job.coordination])).status, 69);
     assert.deepEqual(publishedFiles(job), before);
   });
@@ -251,7 +254,7 @@ describe('jobs that release 818a2a4 stored', { concurrency: 2 }, () => {
       results.map(({ stdout }) => stdout.text ?? '').toSorted(),
       expected.toSorted(),
     );
-    const verification = await job.told(['verify', job.coordination, '--output', 'out']);
+    const verification = await job.reported(['verify', job.coordination, '--output', 'out']);
     assert.deepEqual([verification['items'], verification['findings']], [44, []]);
   });
 
@@ -269,7 +272,7 @@ describe('jobs that release 818a2a4 stored', { concurrency: 2 }, () => {
     for (const name of ['killed', 'tickets']) {
       const job = open(context, name);
       const paths = recordsOf(job);
-      const inspection = await job.told(['inspect', ...paths]);
+      const inspection = await job.reported(['inspect', ...paths]);
       const files = inspection['files'] as { path: string; exitCode: number; findings: string[] }[];
       assert.deepEqual(
         files.map(({ path, exitCode, findings }) => [path, exitCode, findings]),
@@ -281,14 +284,14 @@ describe('jobs that release 818a2a4 stored', { concurrency: 2 }, () => {
   it('a register that rings calls tells them, with verifiers that hold', async (context) => {
     const key = join(mkdtempSync(join(tmpdir(), 'flockstep-key-')), 'key');
     context.after(() => rmSync(dirname(key), { recursive: true }));
-    const told = async (secret: string): Promise<string[]> => {
+    const reported = async (secret: string): Promise<string[]> => {
       writeFileSync(key, secret, { mode: 0o600 });
       const words = ['inspect', '--json', '--cluster-key', key];
       const { stdout } = await command([...words, join(folder, 'register-with-calls.txt')]);
       const [file] = (JSON.parse(stdout) as { files: { facts: Fact[] }[] }).files;
       return (file?.facts ?? []).filter(({ name }) => name === 'rings').map(({ text }) => text);
     };
-    const rings = await told('a cluster key of thirty-two bytes');
+    const rings = await reported('a cluster key of thirty-two bytes');
     assert.deepEqual(
       rings.map((text) => text.replaceAll(/[0-9a-f]{12,}/g, '…')),
       [
@@ -302,7 +305,7 @@ describe('jobs that release 818a2a4 stored', { concurrency: 2 }, () => {
         ),
       ],
     );
-    for (const text of await told('another key of thirty-two bytes or so'))
+    for (const text of await reported('another key of thirty-two bytes or so'))
       assert.match(text, /DOES NOT HOLD: its verifier/);
   });
 

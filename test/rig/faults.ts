@@ -136,7 +136,7 @@ const patiently = (
   const until = async (ended: Promise<Ended>): Promise<Ended | null> => {
     let [seen, atMs] = [progress(), performance.now()];
     let end: Ended | null = null;
-    void ended.then((told) => (end = told));
+    void ended.then((reported) => (end = reported));
     while (end === null && performance.now() - atMs < HEALED_SECONDS_MAX * 1_000) {
       await sleep(200);
       const now = progress();
@@ -243,14 +243,14 @@ const violationsOf = (
  * other causes.
  */
 const detectionOf = (
-  told: readonly MasterEnd[],
+  reported: readonly MasterEnd[],
   about: {
     readonly viewSeconds: number | null;
     readonly killed: readonly string[];
     readonly untilSeconds: number;
   },
 ): number | null => {
-  const ends = told
+  const ends = reported
     .filter(({ client, status }) => !about.killed.includes(client) && status !== 0)
     .map(({ seconds, forcedAfterSeconds }) => forcedAfterSeconds ?? seconds);
   const signs = about.viewSeconds === null ? ends : [...ends, about.viewSeconds];
@@ -284,7 +284,7 @@ export const runFault = async (
     { masters, progress: () => witnessed(rig.clients, job.name).length },
   );
   const viewAtMs = await views.stop();
-  const told = ends.map((end, index) => {
+  const reported = ends.map((end, index) => {
     const forcedAtMs = masters[index]?.forcedAtMs() ?? null;
     return endOf(rig.clients[index]?.name ?? '', { end, forcedAtMs }, fromMs);
   });
@@ -295,10 +295,14 @@ export const runFault = async (
   const ownSeconds = (healed ?? 0) + boundSeconds;
   const forcedSeconds = Math.max(ownSeconds, forcedBoundSeconds);
   const suspendedSeconds = 2 * ttlSeconds + MEMBERSHIP_DEFAULTS.clusterTimeoutMs / 1_000;
-  const violations = violationsOf(told, killed, { ownSeconds, forcedSeconds, suspendedSeconds });
-  const isForced = told.some(({ status }) => status === FORCED);
+  const violations = violationsOf(reported, killed, {
+    ownSeconds,
+    forcedSeconds,
+    suspendedSeconds,
+  });
+  const isForced = reported.some(({ status }) => status === FORCED);
   const untilSeconds = isForced ? forcedSeconds : ownSeconds;
-  const detectedAfterSeconds = detectionOf(told, {
+  const detectedAfterSeconds = detectionOf(reported, {
     viewSeconds: viewAtMs === null ? null : rounded(viewAtMs - fromMs),
     killed,
     untilSeconds,
@@ -322,7 +326,7 @@ export const runFault = async (
     healedAfterSeconds: healed,
     detectedAfterSeconds,
     ...times,
-    masters: told,
+    masters: reported,
     publishedBeforeResume: after.before,
     executedAgain: after.again,
     resumes: after.resumes,

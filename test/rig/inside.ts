@@ -131,8 +131,9 @@ const examine = async (
     const refusal = await step('refused', () => seeRefusal(rig, expected));
     const doctor = await step('doctor', () => seeDoctor(rig));
     // Whoever is refused must hear why, from the refusal itself or from the doctor.
-    const told = refusal.namesCause || doctor.findings.some((code) => expected.cause.test(code));
-    if (!told) throw new Error(`neither names ${expected.cause}: ${refusal.message}`);
+    const reported =
+      refusal.namesCause || doctor.findings.some((code) => expected.cause.test(code));
+    if (!reported) throw new Error(`neither names ${expected.cause}: ${refusal.message}`);
     return { ...facts, refusal, doctor };
   }
   if (options.depth === 'faults')

@@ -28,16 +28,16 @@ const tryOption = async (
   const job = { ...tree, name: `lock-${option}`, options };
   const masters = await startMasters(rig.clients, job, option);
   const ends = await Promise.all(masters.map(({ ended }) => ended));
-  const told = `--lock ${option}: ${ends.map(lastWords).join(' | ')}`;
+  const reported = `--lock ${option}: ${ends.map(lastWords).join(' | ')}`;
   const statuses = ends.map(({ status }) => status);
   const kind = EXPECTED[expected.kind][option];
   if (kind === null) {
-    assert.deepEqual(statuses, [REFUSED, REFUSED], told);
-    if ('cause' in expected) assert.match(told, expected.cause);
-    if (option === 'auto') assert.match(told, /--lock names/);
+    assert.deepEqual(statuses, [REFUSED, REFUSED], reported);
+    if ('cause' in expected) assert.match(reported, expected.cause);
+    if (option === 'auto') assert.match(reported, /--lock names/);
     return `exit ${REFUSED}`;
   }
-  assert.deepEqual(statuses, [0, 0], told);
+  assert.deepEqual(statuses, [0, 0], reported);
   const report = ends[0] === undefined ? null : reportIn(ends[0]);
   assert.deepEqual(
     [report?.lock, report?.verified, report?.clients, report?.published],

@@ -167,13 +167,13 @@ export const seeRefusal = async (
   const from = performance.now();
   const ends = await qualify(rig, { renewals: 0, joinSeconds: 20 });
   const [first] = ends as [Ended];
-  const told = ends.map((end) => qualificationIn(end)?.error?.message ?? lastWords(end));
-  assert.deepEqual(statuses(ends), [status, status], told.join(' | '));
+  const reported = ends.map((end) => qualificationIn(end)?.error?.message ?? lastWords(end));
+  assert.deepEqual(statuses(ends), [status, status], reported.join(' | '));
   return {
     status,
-    message: told[0] ?? '',
+    message: reported[0] ?? '',
     seconds: seconds(first.endedAtMs - from),
-    namesCause: told.some((text) => cause.test(text)),
+    namesCause: reported.some((text) => cause.test(text)),
   };
 };
 

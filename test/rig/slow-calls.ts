@@ -117,12 +117,12 @@ const looking =
 const threaded =
   (name: string, call: Call): Call =>
   (target, ...rest) => {
-    const told = rest.pop();
-    if (typeof told !== 'function') return call(target, ...rest, told);
+    const reported = rest.pop();
+    if (typeof reported !== 'function') return call(target, ...rest, reported);
     const fromMs = performance.now();
     return call(target, ...rest, (...result: unknown[]): unknown => {
       noteTime(name, target, fromMs);
-      return (told as (...values: unknown[]) => unknown)(...result);
+      return (reported as (...values: unknown[]) => unknown)(...result);
     });
   };
 
@@ -133,11 +133,11 @@ const promised = (
 ): Call =>
   async function (this: unknown, target, ...rest) {
     const fromMs = performance.now();
-    const told = targetOf(this, target);
+    const reported = targetOf(this, target);
     try {
       return await call.call(this, target, ...rest);
     } finally {
-      noteTime(name, told, fromMs);
+      noteTime(name, reported, fromMs);
     }
   };
 

@@ -228,9 +228,9 @@ for (let block = 0; block < BLOCKS; block += 1) {
     await exchange();
     const saw = await rawRounds(way);
     // Blind for one is blind for both.
-    const told = (await exchange({ saw })) as readonly { readonly saw?: boolean }[];
+    const reported = (await exchange({ saw })) as readonly { readonly saw?: boolean }[];
     const raw = raws.get(way);
-    if (raw !== undefined) raw.isBlind = !told.every((each) => each.saw === true);
+    if (raw !== undefined) raw.isBlind = !reported.every((each) => each.saw === true);
   }
   await exchange();
   for (let count = 0; count < ROUNDS; count += 1) await timed(times.exchange, () => exchange());

@@ -76,8 +76,8 @@ export const runListings = (seed: number, tally: ListingsTally): Promise<void> =
     if (isDeadly) tally.deaths += 1;
     else if (isQuiet) {
       tally.quiet += 1;
-      const told = listings.told().map((each) => JSON.stringify(each));
-      assert.equal(new Set(told).size, 1, `masters tell of one import: ${told.join(' ')}`);
+      const reported = listings.reported().map((each) => JSON.stringify(each));
+      assert.equal(new Set(reported).size, 1, `masters tell of one import: ${reported.join(' ')}`);
     }
     if (outcomes.some(({ exitCode }) => exitCode === 1)) tally.failures += 1;
   });

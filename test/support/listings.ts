@@ -145,7 +145,7 @@ export class Listings {
   }
 
   /** What each master that lived to the end told of the import. */
-  told(): { found: number; added: number }[][] {
+  reported(): { found: number; added: number }[][] {
     return this.listers
       .filter(({ master }) => master.alive)
       .map(({ events }) =>

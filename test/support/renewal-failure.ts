@@ -34,13 +34,13 @@ export const breakJob = async (context: TestContext, broken: Break): Promise<Job
   const { output } = job;
   const publishedAtFailure = await job.resultsAtFailure(output);
   const statuses = await job.end();
-  const told = job.tell();
+  const reported = job.tell();
 
-  assert.deepEqual(statuses, Array(job.masters.length).fill(70), told);
+  assert.deepEqual(statuses, Array(job.masters.length).fill(70), reported);
   for (const { outcome } of job.masters) {
-    assert.match(outcome.error?.message ?? '', broken.text, told);
+    assert.match(outcome.error?.message ?? '', broken.text, reported);
     assert.equal(outcome.summary?.syntheticTopology, true);
-    assert.equal(outcome.summary?.verified, false, told);
+    assert.equal(outcome.summary?.verified, false, reported);
   }
 
   // A fault within a generation may make it time out. Root then begins a view, which counts anew.
@@ -58,15 +58,15 @@ export const breakJob = async (context: TestContext, broken: Break): Promise<Job
     assert.equal(
       outcome.summary?.generation,
       first[0],
-      `the summary tells the failed generation\n${told}`,
+      `the summary tells the failed generation\n${reported}`,
     );
-  for (const each of counts) assert.deepEqual(each, first, told);
+  for (const each of counts) assert.deepEqual(each, first, reported);
   const [generation, inFlight, attempts, successes, failures] = first;
   // A new view has generations of its own. After a timeout, its first proof (generation 0) fails.
   const least = job.masters.some((each) => each.events('view').length > 0) ? 0 : 2;
-  assert.ok(Number(generation) >= least, `generation ${generation}\n${told}`);
+  assert.ok(Number(generation) >= least, `generation ${generation}\n${reported}`);
   const tried = Math.max(1, Number(generation));
-  assert.deepEqual([inFlight, attempts, successes, failures], ['0', tried, tried - 1, 1], told);
+  assert.deepEqual([inFlight, attempts, successes, failures], ['0', tried, tried - 1, 1], reported);
 
   // A process that was killed is gone a moment after its master.
   await waitUntil(() => job.processes().length === 0, 'the processes of the job to be gone').catch(

@@ -14,7 +14,7 @@ type Stored = LogEntry & { readonly command: Command };
 const storedIn = ({ log }: History): Stored[] =>
   log.filter((entry): entry is Stored => entry.command !== null);
 
-const told = ({ command: { name, intent, end }, position, atMs }: Stored): string =>
+const reported = ({ command: { name, intent, end }, position, atMs }: Stored): string =>
   `${name} (${intent.kind}, stored as ${position} at ${atMs.toFixed(0)}, ` +
   `status ${end?.status} at ${end?.atMs.toFixed(0)})`;
 
@@ -47,7 +47,7 @@ const assertNoStarts = (history: History, { obeyedWithinMs }: Bounds): void => {
       const isPaused = kind === 'pause' && atMs < (ending?.atMs ?? Infinity);
       assert.ok(
         !isStopped && !isPaused,
-        `${master.name} started a command at ${atMs.toFixed(0)}, after ${told(entry)}`,
+        `${master.name} started a command at ${atMs.toFixed(0)}, after ${reported(entry)}`,
       );
     }
   }
@@ -139,7 +139,7 @@ const assertItemEffects = (history: History, inputs: readonly string[], bounds: 
     const happened = steps.map(({ kind, atMs, phase }) => `${atMs.toFixed(0)} ${kind}: ${phase}`);
     assert.fail(
       `the requests do not explain item ${item.slice(0, 8)}: ${happened.join(', ')}\n` +
-        requests.map(told).join('\n'),
+        requests.map(reported).join('\n'),
     );
   }
 };

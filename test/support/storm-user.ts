@@ -97,11 +97,11 @@ export class StormUser {
     const before = this.requestsOf(kind);
     const { status, stdout, stderr } = await this.run(words, isKilled);
     const stored = this.requestsOf(kind) - before;
-    const told = `${words.join(' ')} ended ${status} and stored ${stored}: ${stdout}${stderr}`;
+    const reported = `${words.join(' ')} ended ${status} and stored ${stored}: ${stdout}${stderr}`;
     // Root also stores a resume, when the job ends during a pause.
-    assert.ok(stored <= (kind === 'resume' ? 2 : 1), told);
+    assert.ok(stored <= (kind === 'resume' ? 2 : 1), reported);
     if (status === null) return { isStored: stored > 0, answer: null };
-    assert.ok((stored > 0 ? [0, 1] : [2, 75]).includes(status), told);
+    assert.ok((stored > 0 ? [0, 1] : [2, 75]).includes(status), reported);
     const answer = stored > 0 ? (JSON.parse(stdout) as Steering) : null;
     return { isStored: stored > 0, answer: answer?.confirmed === true ? answer : null };
   }
@@ -166,11 +166,11 @@ export class StormUser {
 
   /** `done` are the names of the inputs that have a result. */
   assertEffects(done: readonly string[]): void {
-    const told = this.history.join(', ');
+    const reported = this.history.join(', ');
     for (const { member, starts } of this.stopped)
       this.assertStartsNothing(member, starts, 'the stop');
     const isCertain = (name: string): boolean => this.expected.get(name) !== null;
     const wanted = [...this.expected.keys()].filter((name) => this.expected.get(name) === true);
-    assert.deepEqual(done.filter(isCertain).toSorted(), wanted.toSorted(), told);
+    assert.deepEqual(done.filter(isCertain).toSorted(), wanted.toSorted(), reported);
   }
 }

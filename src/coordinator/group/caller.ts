@@ -30,11 +30,11 @@ export class Caller {
   /** Throws E_USAGE if there is no such member. Every other failure is an answer. */
   async call(request: Call, signal: AbortSignal): Promise<Answer> {
     const { rosters, store } = this.context;
-    const { id, peer, procedure, toldView } = request;
+    const { id, peer, procedure, toldView: notifiedView } = request;
     const given = { json: request.arguments, packed: request.packed };
     let member: string;
     try {
-      member = rosters.recipient(procedure, peer, { toldView }, FIXED_IDS);
+      member = rosters.recipient(procedure, peer, { notifiedView }, FIXED_IDS);
     } catch (error) {
       store.discard([given]);
       if (!isFlockstepError(error) || error.code !== 'E_EXCHANGE') throw error;

@@ -334,7 +334,7 @@ export class Collectives {
     const { ids, hosts } = this.expectation.agreed ?? former;
     this.expectation.agreed = rosters.at(view);
     this.expectation.notifiedView = view;
-    rosters.tell(view);
+    rosters.markNotified(view);
     return {
       rank: members.indexOf(rosters.ownId),
       size: members.length,

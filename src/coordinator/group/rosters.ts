@@ -47,7 +47,7 @@ export class Rosters {
   view: number;
   private readonly departures: Departures;
   private readonly history: Roster[];
-  private toldView: number;
+  private notifiedView: number;
 
   constructor(ownId: string, view: View, departures: Departures) {
     this.ownId = ownId;
@@ -56,7 +56,7 @@ export class Rosters {
     this.current = this.first;
     this.history = [this.first];
     this.view = view.view;
-    this.toldView = view.view;
+    this.notifiedView = view.view;
   }
 
   get rank(): number {
@@ -93,14 +93,14 @@ export class Rosters {
    * The ranks that the program knows. `clientView` is the last view that the client had heard of when it
    * sent its request, which may be older than the last one that this agent has told it.
    */
-  told(clientView = Infinity): Roster {
-    const roster = this.at(Math.min(this.toldView, clientView));
+  known(clientView = Infinity): Roster {
+    const roster = this.at(Math.min(this.notifiedView, clientView));
     return roster.growth.latest ?? roster;
   }
 
   /** The ranks of a communicator's view, or else those that the program knows. */
   meant(view: number | undefined): Roster {
-    return view === undefined ? this.told() : this.at(view);
+    return view === undefined ? this.known() : this.at(view);
   }
 
   /** `peer` is a rank, the endpoint of a rank, or an id. Undefined if the roster has no such rank. */
@@ -110,8 +110,8 @@ export class Rosters {
   }
 
   /** From now on, ranks are those of this view. */
-  tell(view = this.view): void {
-    this.toldView = view;
+  markNotified(view = this.view): void {
+    this.notifiedView = view;
   }
 
   /** The words for how these members have left the view, such as "has finished" or "are gone". */
@@ -123,7 +123,7 @@ export class Rosters {
 
   /** Tells the program the current ranks, and returns the failure that says how they came about. */
   viewFailure(what: string, known: Roster, remedy = ''): FlockstepError {
-    this.tell();
+    this.markNotified();
     const gone = known.ids.filter((id) => !this.has(id));
     const { length } = this.current.ids;
     const first = gone.slice(0, 3).map((id) => nameIn(known, id));
@@ -142,7 +142,7 @@ export class Rosters {
     id: string,
     how: string,
   ): FlockstepError {
-    this.tell();
+    this.markNotified();
     const now = `; this member now has rank ${this.rank} of ${this.current.ids.length}`;
     return groupFailure(
       'view',
@@ -150,11 +150,11 @@ export class Rosters {
     );
   }
 
-  /** The members that have gone, and of whose loss the program has been told. */
-  get toldLosses(): string[] {
-    const told = this.at(this.toldView);
-    const before = this.history.filter(({ view }) => view < told.view).flatMap(({ ids }) => ids);
-    return [...new Set(before)].filter((id) => !told.ids.includes(id));
+  /** The members that have gone, and of whose loss the program has been notified. */
+  get knownLosses(): string[] {
+    const known = this.at(this.notifiedView);
+    const before = this.history.filter(({ view }) => view < known.view).flatMap(({ ids }) => ids);
+    return [...new Set(before)].filter((id) => !known.ids.includes(id));
   }
 
   /**
@@ -164,11 +164,11 @@ export class Rosters {
   recipient(
     what: string,
     given: number | string,
-    ranks: { readonly view?: number | undefined; readonly toldView?: number | undefined },
+    ranks: { readonly view?: number | undefined; readonly notifiedView?: number | undefined },
     remedyForShift: string,
   ): string {
     const peer = rankOf(given);
-    const known = ranks.view === undefined ? this.told(ranks.toldView) : this.at(ranks.view);
+    const known = ranks.view === undefined ? this.known(ranks.notifiedView) : this.at(ranks.view);
     if (typeof peer === 'string') {
       if (!this.has(peer))
         throw groupFailure('view', `${what}: member ${peer} ${this.departureOf(peer)}`);

@@ -149,7 +149,7 @@ export class Senders {
   }
 
   private nobodyLeft(why: string): Error {
-    this.context.rosters.tell();
+    this.context.rosters.markNotified();
     return groupFailure('view', `receive: nobody is left who could send, because ${why}`);
   }
 }

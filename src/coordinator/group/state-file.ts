@@ -27,7 +27,7 @@ type State = Omit<MemberState, 'schema' | 'at' | 'waits'> & { readonly waits: re
 const partnerOf = (rosters: Rosters, request: GroupOperation): string | undefined => {
   if (request.type === 'exchange' || request.type === 'recover' || request.type === 'iterate')
     return undefined;
-  if (request.type === 'call') return rosters.idOf(request.peer, rosters.told(request.toldView));
+  if (request.type === 'call') return rosters.idOf(request.peer, rosters.known(request.toldView));
   const peer = request.member ?? (request.type === 'send' ? request.to : request.from);
   return peer === undefined ? undefined : rosters.idOf(peer, rosters.meant(request.view));
 };
@@ -105,7 +105,7 @@ export class StateFile {
     await this.running;
     if (isInterrupted) return;
     if (this.written !== null) await this.remove(this.written.path);
-    const lost = this.context.rosters.toldLosses;
+    const lost = this.context.rosters.knownLosses;
     if (lost.length > 0) await this.removeStatesOf((id) => lost.includes(id));
   }
 
@@ -180,7 +180,7 @@ export class StateFile {
     if (claimSinceMs !== null)
       waits.push({ type: 'claim', members: [], count: 1, sinceMs: claimSinceMs });
     const isWaiting = idleMs >= LASTING_MS && waits.length > 0;
-    const [roster = rosters.told()] = lasting.flatMap(({ request }) =>
+    const [roster = rosters.known()] = lasting.flatMap(({ request }) =>
       request.type === 'send' || request.type === 'receive' || request.type === 'probe'
         ? rosters.meant(request.view)
         : [],

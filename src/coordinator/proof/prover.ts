@@ -203,8 +203,8 @@ export class Prover {
       const { failedGeneration } = this;
       own.update({ failure: { failedGeneration, code: localCode, text: localError } });
     }
-    const told = [...this.known.values()].map(({ lock = 'flock' }) => lock);
-    const wishes = [this.context.membership.lock.wish, ...told];
+    const reported = [...this.known.values()].map(({ lock = 'flock' }) => lock);
+    const wishes = [this.context.membership.lock.wish, ...reported];
     let attemptBeganMs: number | null = beganMs;
     const outcome = await proveSomeKind(this.context.membership, wishes, (attempt) => {
       // The first attempt shares its deadline with the exchange of facts; a second has its own.
@@ -214,7 +214,7 @@ export class Prover {
     });
     const lock = outcome.lock ?? 'flock';
     // A kind that one member insists on is decided too, so that no probation passes with another.
-    const isDecided = outcome.verified || told.some((wish) => wish !== 'auto');
+    const isDecided = outcome.verified || reported.some((wish) => wish !== 'auto');
     if (outcome.clean) this.context.membership.lock.adopt(lock, isDecided);
     if (isTimeoutText(outcome.error)) this.timedOut = true;
     const result = this.withCause(outcome);

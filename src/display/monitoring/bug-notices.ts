@@ -2,12 +2,12 @@
  * The event `bug` of `--notify-bugs`. One command runs at a time, and the bugs that are found meanwhile
  * share the next one, so that many bugs neither start many commands nor delay the end of the run.
  */
-import type { Told } from '../../base/records/generated/told.ts';
+import type { MasterMessage } from '../../base/records/generated/master-message.ts';
 import { campaignLines, findingsHint, newBugsText } from '../text/campaign.ts';
 import type { Notice } from './notify.ts';
 import { SerialQueue } from '../../base/async/queues.ts';
 
-type Found = Omit<Extract<Told, { kind: 'bug' }>, 'schema' | 'kind'>;
+type Found = Omit<Extract<MasterMessage, { kind: 'bug' }>, 'schema' | 'kind'>;
 
 const noticeOf = ({ count, done, failed, left, campaign }: Found, output: string): Notice => {
   const { id = '', title = '' } = campaign.newestBug ?? {};

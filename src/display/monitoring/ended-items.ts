@@ -19,7 +19,7 @@ import type {
   SettledLease,
   Settlement,
 } from '../../base/ports/workers.ts';
-import type { Told } from '../../base/records/generated/told.ts';
+import type { MasterMessage } from '../../base/records/generated/master-message.ts';
 import { outputLayout, PRINT_DIRECTORY } from '../../base/records/output-layout.ts';
 import type { MasterEvent } from '../../coordinator/members/events.ts';
 import { createMarkers, type MasterId, type OutputFlag } from './output-gaps.ts';
@@ -41,7 +41,7 @@ export const flagsOf = ({ print, joblog }: OutputWishes): OutputFlag[] => [
   ...(joblog === null ? [] : (['joblog'] as const)),
 ];
 
-export type EndedCommand = Extract<Told, { kind: 'ended' }>;
+export type EndedCommand = Extract<MasterMessage, { kind: 'ended' }>;
 type Stream = EndedCommand['stdout'];
 
 /**
@@ -70,7 +70,7 @@ interface Ended {
 }
 
 interface Receiver {
-  readonly onMessage: (told: Told) => void;
+  readonly onMessage: (message: MasterMessage) => void;
 }
 
 export class EndedItems implements AttemptListener {

@@ -82,26 +82,28 @@ const conditionOf = ({ state, silentSeconds }: Member, isPlural = false): string
 /** Writes sentences that follow each wait to the member that it is for. Each member appears once. */
 class Explanation {
   private readonly group: Group;
-  private readonly untold: Set<Member>;
+  private readonly remaining: Set<Member>;
 
   constructor(group: Group) {
     this.group = group;
-    this.untold = new Set(group.members);
+    this.remaining = new Set(group.members);
   }
 
   sentences(): string[] {
     const sentences: string[] = [];
-    while (this.untold.size > 0 && sentences.length < SENTENCES_MAX)
+    while (this.remaining.size > 0 && sentences.length < SENTENCES_MAX)
       sentences.push(sentence(this.tellAlike()));
-    if (this.untold.size > 0)
-      sentences.push(`\`flockstep status\` lists the ${plural(this.untold.size, 'other member')}.`);
+    if (this.remaining.size > 0)
+      sentences.push(
+        `\`flockstep status\` lists the ${plural(this.remaining.size, 'other member')}.`,
+      );
     return sentences;
   }
 
   /** Tells of the largest set of members that do the same. Members that wait come first. */
   private tellAlike(): string {
     const sets = new Map<string, Member[]>();
-    for (const member of this.untold) {
+    for (const member of this.remaining) {
       const wait = mainWaitOf(member);
       const key = `${member.state} ${wait === undefined ? '' : objectOf(wait)}`;
       sets.set(key, [...(sets.get(key) ?? []), member]);
@@ -111,7 +113,7 @@ class Explanation {
       return wait === undefined ? 0 : others.length + (wait.type === 'collective' ? 1.5 : 1);
     };
     const [members = []] = [...sets.values()].toSorted((a, b) => weightOf(b) - weightOf(a));
-    for (const member of members) this.untold.delete(member);
+    for (const member of members) this.remaining.delete(member);
     const ranks = members.map(({ rank }) => rank);
     const [first] = members as [Member];
     const isPlural = members.length > 1;
@@ -126,11 +128,11 @@ class Explanation {
 
   /** Names the ranks of a wait. If it has one, also says what that member does. */
   private tellAwaited({ ranks }: Wait, depth: number): string {
-    const [member, ...others] = [...this.untold].filter(({ rank }) => ranks.includes(rank));
+    const [member, ...others] = [...this.remaining].filter(({ rank }) => ranks.includes(rank));
     if (member === undefined) return ranksText(ranks);
     const name = withHosts(this.group, ranks);
     if (ranks.length > 1 || others.length > 0 || depth > CHAIN_MAX) return name;
-    this.untold.delete(member);
+    this.remaining.delete(member);
     const wait = mainWaitOf(member);
     if (wait === undefined) return `${name}, which ${conditionOf(member)}`;
     const meanwhile = member.state === 'computes' ? 'computes and ' : '';

@@ -1,9 +1,9 @@
 /** Renders a job's progress and this process's counters in the Prometheus text format. */
-import type { Told } from '../../base/records/generated/told.ts';
+import type { MasterMessage } from '../../base/records/generated/master-message.ts';
 import type { JobProgress } from '../../jobs/reader/state.ts';
 import { bugCountOf, shownTitle } from './campaign.ts';
 
-export type Figures = Omit<Extract<Told, { kind: 'figures' }>, 'schema' | 'kind'>;
+export type Figures = Omit<Extract<MasterMessage, { kind: 'figures' }>, 'schema' | 'kind'>;
 
 export const NO_FIGURES: Figures = {
   rank: 0,

@@ -4,7 +4,7 @@
  * this master has recorded, and that its time is up.
  */
 import { NO_FIGURES, type Figures } from '../../display/text/metrics.ts';
-import type { Told } from '../../base/records/generated/told.ts';
+import type { MasterMessage } from '../../base/records/generated/master-message.ts';
 import type { MasterCounters } from '../../coordinator/lifecycle/counters.ts';
 import type { MasterEvent } from '../../coordinator/members/events.ts';
 
@@ -34,7 +34,7 @@ const continued = (before: Counted, { renewals, calls }: MasterCounters): Counte
 };
 
 export class FiguresPublisher {
-  private readonly publish: (message: Told) => void;
+  private readonly publish: (message: MasterMessage) => void;
   private timer: NodeJS.Timeout | null = null;
   private figures: Figures;
   private hasPublished = false;
@@ -42,7 +42,7 @@ export class FiguresPublisher {
   private isTimeUp = false;
   private counted: () => Counted = () => ({});
 
-  constructor(workers: number, publish: (message: Told) => void) {
+  constructor(workers: number, publish: (message: MasterMessage) => void) {
     this.publish = publish;
     this.figures = { ...NO_FIGURES, masters: 1, workers };
   }

@@ -11,7 +11,10 @@ import type { Child } from '../../host/process/child.ts';
 import { FlockstepError, messageOf } from '../../base/errors/errors.ts';
 import { filesOf } from '../../host/inputs/values/load.ts';
 import { isReport, type Report } from '../../base/records/generated/report.ts';
-import { isTold, type Told } from '../../base/records/generated/told.ts';
+import {
+  isMasterMessage,
+  type MasterMessage,
+} from '../../base/records/generated/master-message.ts';
 import { spawnSelf } from '../../host/process/spawn-self.ts';
 import { exactEnvironment } from '../../host/process/raw-bytes.ts';
 import { poolVariables } from '../../host/process/thread-pool.ts';
@@ -113,10 +116,10 @@ interface Listeners {
 }
 
 /** Parses a message about commands. Null for any other line, which then is the report. */
-const messageIn = (line: string): Told | null => {
+const messageIn = (line: string): MasterMessage | null => {
   if (!line.startsWith(MESSAGE_PREFIX)) return null;
   const value: unknown = JSON.parse(line);
-  return isTold(value) ? value : null;
+  return isMasterMessage(value) ? value : null;
 };
 
 class LocalMaster {

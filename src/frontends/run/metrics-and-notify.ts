@@ -3,7 +3,7 @@
  * the job.
  */
 import type { Report } from '../../jobs/reader/report-record.ts';
-import type { Told } from '../../base/records/generated/told.ts';
+import type { MasterMessage } from '../../base/records/generated/master-message.ts';
 import type { FlagValues } from '../../library/options/flags.ts';
 import { BugNotices } from '../../display/monitoring/bug-notices.ts';
 import {
@@ -52,17 +52,17 @@ export class MetricsAndNotify {
         : null;
   }
 
-  onMessage(told: Told, master = 0): void {
-    if (told.kind === 'figures') {
-      this.known.set(master, told);
-      this.metrics?.update(master, told);
-    } else if (told.kind === 'bug') this.bugs?.add(told);
-    else if (told.kind === 'time-up') this.isTimeUp = true;
-    else if (told.kind === 'alone') {
+  onMessage(message: MasterMessage, master = 0): void {
+    if (message.kind === 'figures') {
+      this.known.set(master, message);
+      this.metrics?.update(master, message);
+    } else if (message.kind === 'bug') this.bugs?.add(message);
+    else if (message.kind === 'time-up') this.isTimeUp = true;
+    else if (message.kind === 'alone') {
       const { done, failed, pending, running, campaign } = mergeFigures([...this.known.values()]);
       this.notifier?.notify({
         event: 'alone',
-        message: `flockstep: the masters of all other hosts were lost: ${told.lost}; the job goes on without them`,
+        message: `flockstep: the masters of all other hosts were lost: ${message.lost}; the job goes on without them`,
         counts: { done, failed, left: pending + running },
         exitStatus: null,
         campaign,

@@ -14,7 +14,7 @@ import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { RealDirectory } from '../../host/fs/directory.ts';
 import { LockProcess } from '../../host/fs/locks/lock-process.ts';
 import { printable, shellWords } from '../../base/strings/words.ts';
-import type { Told } from '../../base/records/generated/told.ts';
+import type { MasterMessage } from '../../base/records/generated/master-message.ts';
 import type { FlagValues } from '../../library/options/flags.ts';
 import { JoblogLock } from '../../display/monitoring/joblog-lock.ts';
 import { Joblog } from '../../display/monitoring/joblog.ts';
@@ -100,7 +100,7 @@ export class Outputs {
       : null;
   }
 
-  onMessage(message: Told, master = 0): void {
+  onMessage(message: MasterMessage, master = 0): void {
     if (message.kind === 'open') this.order?.setFirstOpen(master, message.place ?? Infinity);
     else if (message.kind === 'lock') this.useLock(message.lock);
     else if (message.kind === 'began') this.begin(message);

@@ -13,7 +13,7 @@ import {
   messageOf,
   type ErrorCode,
 } from '../../base/errors/errors.ts';
-import type { Told } from '../../base/records/generated/told.ts';
+import type { MasterMessage } from '../../base/records/generated/master-message.ts';
 import { stoppedEarly, type MasterOutcome } from '../../coordinator/members/events.ts';
 import { openHost } from '../../library/api/master.ts';
 import type { HostOptions } from '../../library/options/host-options.ts';
@@ -302,7 +302,7 @@ const runOne = async (
   const outputs = printsHere ? new Outputs(requested, { ...settings, terminal }) : null;
   // Without outputs of its own, a master reports on standard output to the `run` that started it.
   const receiver = outputs ?? {
-    onMessage: (told: Told): void => void printJsonOrNoteFailure(told),
+    onMessage: (message: MasterMessage): void => void printJsonOrNoteFailure(message),
   };
   const endedItems = requested === null ? undefined : new EndedItems(requested, settings, receiver);
   const monitoring = monitoringOf(flags, settings, terminal, hooks.mayNotify);
@@ -406,7 +406,7 @@ const runMany = async (
 
 /** If `run` or `submit` has started this master, that command has the line that the user typed. */
 const keepLine = (parsed: Parsed, settings: Settings, epoch: string): void => {
-  const joined: Told = { schema: 'flockstep-told-v1', kind: 'joined', epoch };
+  const joined: MasterMessage = { schema: 'flockstep-told-v1', kind: 'joined', epoch };
   if (settings.parent !== null) void printJsonOrNoteFailure(joined);
   else if (parsed.values.allocation === undefined)
     storeCommandLine(parsed, settings, { epoch, folder: layout.state(epoch) });

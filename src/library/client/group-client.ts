@@ -74,8 +74,8 @@ export class GroupClient {
   private readonly membership: Membership;
   /** Resolves when the newest request has been sent or has failed. Null while no request waits. */
   private lastTurn: Promise<void> | null = null;
-  /** The views in which the program was last told of a change: by a collective, and by anything. */
-  private readonly toldViews = { collectives: 0, ranks: 0 };
+  /** The views in which the program was last notified of a change: by a collective, and by anything. */
+  private readonly notifiedViews = { collectives: 0, ranks: 0 };
 
   constructor(lines: Lines, transfer: Transfer, membership: Membership) {
     this.lines = lines;
@@ -123,7 +123,7 @@ export class GroupClient {
     { kind, root, reducer, contribution }: Collective,
     options: WaitOptions,
   ): Promise<AgentMessageOf<'exchanged'>> {
-    const { collectives: toldView } = this.toldViews;
+    const { collectives: toldView } = this.notifiedViews;
     const view = this.membership.seenView;
     const head: Exchange = { type: 'exchange', kind, ...shareOf({ json: null }), view, toldView };
     // The agent must count the round, or it would pair the next one with it.
@@ -157,7 +157,7 @@ export class GroupClient {
       return this.lines.begin(question, options, site);
     };
     const answer = this.sendInOrder({ outgoing, send, onFailure: refuse });
-    return (await this.told(orAbort(answer, options), true)) as AgentMessageOf<'exchanged'>;
+    return (await this.noteView(orAbort(answer, options), true)) as AgentMessageOf<'exchanged'>;
   }
 
   async recover(options: WaitOptions): Promise<AgentMessageOf<'recovered'>['group']> {
@@ -171,8 +171,8 @@ export class GroupClient {
   }
 
   noteRecovery(recovery: number, view: number): void {
-    this.toldViews.collectives = view;
-    this.toldViews.ranks = view;
+    this.notifiedViews.collectives = view;
+    this.notifiedViews.ranks = view;
     this.recovery = recovery;
   }
 
@@ -200,14 +200,14 @@ export class GroupClient {
     options: WaitOptions,
   ): Promise<Pick<AgentMessageOf<'received'>, 'from' | 'sender' | 'tag'> & { data: unknown }> {
     options.signal?.throwIfAborted();
-    const answer = await this.told(orAbort(this.lines.ask(question, options), options));
+    const answer = await this.noteView(orAbort(this.lines.ask(question, options), options));
     const { from, sender, tag, data: json, packed, receipt } = answer as AgentMessageOf<'received'>;
     const [data] = await this.read([{ json, packed }], receipt);
     return { from, sender, tag, data };
   }
 
   async probe(question: Question): Promise<AgentMessageOf<'probed'>['message']> {
-    return ((await this.told(this.lines.ask(question))) as AgentMessageOf<'probed'>).message;
+    return ((await this.noteView(this.lines.ask(question))) as AgentMessageOf<'probed'>).message;
   }
 
   async call(
@@ -217,13 +217,13 @@ export class GroupClient {
   ): Promise<CallResult<unknown>> {
     checkProcedureName(procedure);
     const { guarded = false } = options;
-    const head = { type: 'call', peer, procedure, guarded, toldView: this.toldViews.ranks };
+    const head = { type: 'call', peer, procedure, guarded, toldView: this.notifiedViews.ranks };
     const site = new CallSite();
     const value = await this.transfer.prepareObject(args ?? {})();
     const question = { ...head, arguments: value.json, ...packedField(value) } as Question;
     const answer = (await this.lines.begin(question, options, site)) as AgentMessageOf<'answer'>;
     const { outcome, ok, status, text, packed, receipt } = answer;
-    if (status === VIEW_STATUS) this.toldViews.ranks = this.membership.current.view;
+    if (status === VIEW_STATUS) this.notifiedViews.ranks = this.membership.current.view;
     if (outcome === 'unknown') return { kind: 'unknown', text, known: null };
     if (outcome === 'refused') return { kind: 'refused', status, text };
     try {
@@ -244,7 +244,7 @@ export class GroupClient {
     const site = new CallSite();
     const send = (...values: LineValue[]): Promise<AgentMessage> =>
       this.lines.begin(questionOf(...values), options, site);
-    return this.told(orAbort(this.sendInOrder({ outgoing, send }), options));
+    return this.noteView(orAbort(this.sendInOrder({ outgoing, send }), options));
   }
 
   /**
@@ -275,13 +275,13 @@ export class GroupClient {
   }
 
   /** Notes that a failure with the reason `view` reaches the program. */
-  private async told<T>(answer: Promise<T>, isCollective = false): Promise<T> {
+  private async noteView<T>(answer: Promise<T>, isCollective = false): Promise<T> {
     try {
       return await answer;
     } catch (error) {
       if (isFlockstepError(error) && error.details.reason === 'view') {
-        this.toldViews.ranks = this.membership.current.view;
-        if (isCollective) this.toldViews.collectives = this.membership.current.view;
+        this.notifiedViews.ranks = this.membership.current.view;
+        if (isCollective) this.notifiedViews.collectives = this.membership.current.view;
       }
       throw error;
     }

@@ -54,9 +54,9 @@ const churn = async (
         await world.post(peer.endpoint, name, session.text(slot, number, work, change));
         await world.settle();
       }
-      const told = await world.told(peer.endpoint, name);
-      assert(told !== null, name);
-      okBody(told);
+      const answer = await world.answerTo(peer.endpoint, name);
+      assert(answer !== null, name);
+      okBody(answer);
       sequences[slot] = number;
       // A caller that has given up leaves everything lying until the slot is used again.
       left[slot] = next() < 0.8 ? undefined : name;
@@ -153,9 +153,9 @@ const noise: Row = {
     await world.post('tool-1', name, good.text(0, 1, work));
     if (world.script === undefined) await world.settle();
     else await world.script.round();
-    const told = await world.told('tool-1', name);
-    assert(told !== null, 'answered in the same round');
-    okBody(told);
+    const answer = await world.answerTo('tool-1', name);
+    assert(answer !== null, 'answered in the same round');
+    okBody(answer);
     for (let times = 0; times < 40; times += 1) {
       await world.settle();
       await world.advance(world.growMs / 4);

@@ -21,8 +21,8 @@ const first: Row = {
   run: async (world) => {
     const peer = new Peer(world);
     const { clientId, sequence } = await peer.identify('owner-a');
-    const told = await peer.create(clientId, sequence, { slots: 3, operations: 4 });
-    const made = resultOf(told) as Record<string, number>;
+    const answer = await peer.create(clientId, sequence, { slots: 3, operations: 4 });
+    const made = resultOf(answer) as Record<string, number>;
     assert.equal(made['sequence'], sequence);
     assert.deepEqual([made['slots'], made['highest'], made['operations']], [3, 2, 4]);
     for (const size of ['requestBytes', 'replyBytes', 'cachedReplyBytes'])
@@ -45,15 +45,18 @@ const replay: Row = {
     const name = peer.openingName();
     const steps = [step('create-session', creation(clientId, sequence))];
     const text = peer.text(steps);
-    const told = await peer.ask(name, text);
-    const session = new Session(peer, clientId, resultOf(told));
-    sameBody(told, await untouched(session, () => peer.ask(name, text)));
-    sameBody(told, await untouched(session, () => peer.ask(peer.openingName(), peer.text(steps))));
+    const answer = await peer.ask(name, text);
+    const session = new Session(peer, clientId, resultOf(answer));
+    sameBody(answer, await untouched(session, () => peer.ask(name, text)));
+    sameBody(
+      answer,
+      await untouched(session, () => peer.ask(peer.openingName(), peer.text(steps))),
+    );
     const inside = await session.ask(0, 1, steps);
-    sameBody(told, inside);
+    sameBody(answer, inside);
     // Both tables act independently: the slot has moved, and repeats for itself.
     assert.equal((await world.slot(session.id, 0))?.sequence, 1);
-    sameBody(told, await session.ask(0, 1, steps));
+    sameBody(answer, await session.ask(0, 1, steps));
     assert.equal((await world.totals()).sessions, 1);
     await session.executes(0, 2);
   },
@@ -82,14 +85,14 @@ const gap: Row = {
   run: async (world) => {
     const peer = new Peer(world);
     const { clientId, sequence } = await peer.identify();
-    const told = await peer.create(clientId, sequence);
-    const session = new Session(peer, clientId, resultOf(told));
+    const answer = await peer.create(clientId, sequence);
+    const session = new Session(peer, clientId, resultOf(answer));
     for (const wrong of [sequence + 2, sequence - 1, sequence + 0x8000_0000, sequence - 2])
       bodySays(
         await untouched(session, () => peer.create(clientId, wrong >>> 0)),
         STATUS.SEQ_MISORDERED,
       );
-    sameBody(told, await untouched(session, () => peer.create(clientId, sequence)));
+    sameBody(answer, await untouched(session, () => peer.create(clientId, sequence)));
     // The same number with other wishes is another request.
     bodySays(
       await untouched(session, () => peer.create(clientId, sequence, { slots: 2 })),
@@ -111,22 +114,22 @@ const transient: Row = {
     const text = peer.text([step('create-session', creation(clientId, sequence))]);
     await world.delay(true);
     for (let times = 0; times < 3; times += 1) {
-      const told = await untouched(session, () => peer.tell(name, text));
-      assert(told !== null);
-      bodySays(told, STATUS.DELAY);
-      assert.equal(told.as, 'refusal', 'a name that the reply can still have');
+      const answer = await untouched(session, () => peer.tell(name, text));
+      assert(answer !== null);
+      bodySays(answer, STATUS.DELAY);
+      assert.equal(answer.as, 'refusal', 'a name that the reply can still have');
       assert.equal((await world.client(clientId))?.hash, before?.hash);
     }
     await world.delay(false);
-    const told = await peer.tell(name, text);
-    assert(told !== null);
-    bodySays(told, STATUS.OK);
-    assert.equal(told.as, 'reply');
+    const answer = await peer.tell(name, text);
+    assert(answer !== null);
+    bodySays(answer, STATUS.OK);
+    assert.equal(answer.as, 'reply');
     await world.withdraw(peer.endpoint, name);
     assert.equal((await world.totals()).sessions, 2);
     // What was made before is repeated, whatever the hour.
     await world.delay(true);
-    sameBody(told, await peer.ask(name, text));
+    sameBody(answer, await peer.ask(name, text));
   },
 };
 
@@ -226,11 +229,11 @@ const persist: Row = {
       for (const flags of [0, 1]) {
         const session = await peer.connect({ flags }, `owner-${flags}`);
         assert.equal(session.granted['flags'], persistent ? flags : 0);
-        const told = await session.ask(0, 1);
+        const answer = await session.ask(0, 1);
         await there.restart();
         // The flag says the truth: what was told before the restart is repeated, or the session is gone.
         const again = await session.ask(0, 1);
-        if (session.granted['flags'] === 1) sameBody(told, again);
+        if (session.granted['flags'] === 1) sameBody(answer, again);
         else headerSays(again, STATUS.BADSESSION);
       }
     }
@@ -246,11 +249,11 @@ const atomic: Row = {
     const text = peer.text([step('create-session', creation(clientId, sequence))]);
     await world.post(peer.endpoint, name, text, { copies: 2 });
     await world.settle();
-    const told = await world.told(peer.endpoint, name);
-    assert(told !== null);
-    bodySays(told, STATUS.OK);
+    const answer = await world.answerTo(peer.endpoint, name);
+    assert(answer !== null);
+    bodySays(answer, STATUS.OK);
     await world.withdraw(peer.endpoint, name);
-    sameBody(told, await peer.ask(name, text));
+    sameBody(answer, await peer.ask(name, text));
     assert.equal((await world.totals()).sessions, 1);
     for (const when of ['before', 'after'] as const) {
       const other = await peer.identify(`owner-${when}`);

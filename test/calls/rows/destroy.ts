@@ -22,8 +22,8 @@ const destroy = (session: Session, force = false) =>
   session.peer.opening('destroy-session', { session: session.id, force });
 
 const another = async (session: Session, number: number): Promise<string> => {
-  const told = await session.peer.create(session.clientId, number);
-  return (resultOf(told) as { session: string }).session;
+  const answer = await session.peer.create(session.clientId, number);
+  return (resultOf(answer) as { session: string }).session;
 };
 
 const ended: Row = {
@@ -63,8 +63,8 @@ const whileRunning: Row = {
     const inside = await session.ask(1, 1, [ending(session)]);
     assert.equal(statusName(okBody(inside).status), 'DELAY');
     await world.release('a', 'return');
-    const told = await session.ask(0, 1, work);
-    bodySays(told, STATUS.OK);
+    const answer = await session.ask(0, 1, work);
+    bodySays(answer, STATUS.OK);
     // By force: the effect that was begun stays what it is, the reply goes nowhere.
     const works = [[step('slow.act', { gate: 'b' })], [step('slow.read', { gate: 'b' }), add(77)]];
     for (const [slot, each] of works.entries())
@@ -73,7 +73,7 @@ const whileRunning: Row = {
     await world.release('b', 'return');
     await world.settle();
     for (const [slot, each] of works.entries()) {
-      assert.equal(await world.told(peer.endpoint, session.name(slot + 2, 1)), null);
+      assert.equal(await world.answerTo(peer.endpoint, session.name(slot + 2, 1)), null);
       assert.equal(await world.effects(peer.digestOf(each)), slot === 0 ? 1 : 0);
       headerSays(await session.ask(slot + 2, 1, each), STATUS.BADSESSION);
       assert.equal(await world.effects(peer.digestOf(each)), slot === 0 ? 1 : 0);
@@ -88,8 +88,8 @@ const last: Row = {
   run: async (world) => {
     const session = await new Peer(world).connect();
     const { peer } = session;
-    const told = await session.ask(0, 1, [add(1), ending(session), add(2)]);
-    const results = okBody(told).results.map(({ status }) => statusName(status));
+    const answer = await session.ask(0, 1, [add(1), ending(session), add(2)]);
+    const results = okBody(answer).results.map(({ status }) => statusName(status));
     assert.deepEqual(results, ['OK', 'NOT_ONLY_OP']);
     await session.executes(0, 2, [add(3)]);
     // Another one, in the middle.
@@ -148,12 +148,12 @@ const late: Row = {
   run: async (world) => {
     const session = await new Peer(world).connect();
     const { peer } = session;
-    const told = await session.ask(0, 1, [add(1)]);
+    const answer = await session.ask(0, 1, [add(1)]);
     const texts = [session.text(0, 1, [add(1)]), session.text(0, 2, [add(2)])];
     bodySays(await destroy(session), STATUS.OK);
     const fresh = await peer.connect({}, 'owner-again');
     await fresh.executes(0, 1, [add(3)]);
-    const { digest: _digest, ...reply } = told.reply;
+    const { digest: _digest, ...reply } = answer.reply;
     for (let times = 0; times < 5; times += 1) {
       for (const [index, text] of texts.entries())
         headerSays(

@@ -24,9 +24,9 @@ const echo: Row = {
   run: async (world) => {
     const session = await new Peer(world).connect();
     const steps = [add(11)];
-    const told = await session.ask(0, 1, steps, { call: { xid: 0xfedc_ba98 } });
-    const { reply } = told;
-    okBody(told);
+    const answer = await session.ask(0, 1, steps, { call: { xid: 0xfedc_ba98 } });
+    const { reply } = answer;
+    okBody(answer);
     assert.equal(reply.xid, 0xfedc_ba98);
     assert.equal(reply.epoch, world.epoch);
     assert.equal(reply.from, REPLIER);
@@ -72,9 +72,9 @@ const xidOpaque: Row = {
     for (const [index, xid] of [9, 3, 0xffff_ffff, 0, 9].entries()) {
       const steps = [add(100 + index)];
       const digest = session.peer.digestOf(steps);
-      const told = await session.ask(0, index + 1, steps, { call: { xid } });
-      okBody(told);
-      assert.equal(told.reply.xid, xid);
+      const answer = await session.ask(0, index + 1, steps, { call: { xid } });
+      okBody(answer);
+      assert.equal(answer.reply.xid, xid);
       assert.equal(await world.effects(digest), 1);
     }
     // The same xid on two slots at once is nobody's business either.
@@ -85,9 +85,9 @@ const xidOpaque: Row = {
       await world.post(session.peer.endpoint, session.name(index + 1, 1), text);
     await world.settle();
     for (const slot of [1, 2]) {
-      const told = await world.told(session.peer.endpoint, session.name(slot, 1));
-      assert.equal(told?.reply.header?.slot, slot);
-      assert.equal(told.reply.workDigest, session.peer.digestOf([add(200 + slot)]));
+      const answer = await world.answerTo(session.peer.endpoint, session.name(slot, 1));
+      assert.equal(answer?.reply.header?.slot, slot);
+      assert.equal(answer.reply.workDigest, session.peer.digestOf([add(200 + slot)]));
     }
   },
 };
@@ -109,12 +109,12 @@ const rpcVersion: Row = {
   run: async (world) => {
     const session = await new Peer(world).connect();
     for (const version of [1, 3, 0, 0xffff_ffff]) {
-      const told = await untouched(session, () =>
+      const answer = await untouched(session, () =>
         session.ask(0, 1, [add()], { call: { rpcVersion: version } }),
       );
-      assert.equal(told.as, 'refusal');
-      assert.equal(told.reply.accepted, null);
-      assert.deepEqual(told.reply.denied, {
+      assert.equal(answer.as, 'refusal');
+      assert.equal(answer.reply.accepted, null);
+      assert.deepEqual(answer.reply.denied, {
         status: REJECT.RPC_MISMATCH,
         low: 2,
         high: 2,
@@ -142,8 +142,11 @@ const program: Row = {
     await session.executes(0, 1);
     // Procedure 0 does nothing and says so.
     const { peer } = session;
-    const told = await peer.ask(peer.openingName(), peer.text([], { procedure: 0 }));
-    assert.deepEqual([told.as, told.reply.accepted?.status, told.reply.body], ['reply', 0, null]);
+    const answer = await peer.ask(peer.openingName(), peer.text([], { procedure: 0 }));
+    assert.deepEqual(
+      [answer.as, answer.reply.accepted?.status, answer.reply.body],
+      ['reply', 0, null],
+    );
   },
 };
 
@@ -195,11 +198,11 @@ const authentication: Row = {
     for (const world of [plain, await plain.other({ key })]) {
       const session = await new Peer(world).connect();
       const denied = async (call: Partial<CallFields>, status: number): Promise<void> => {
-        const told = await untouched(session, () => session.ask(0, 1, [add()], { call }));
-        assert.equal(told.as, 'refusal');
-        assert.equal(told.reply.accepted, null);
-        assert.equal(told.reply.denied?.status, REJECT.AUTH_ERROR);
-        assert.equal(told.reply.denied.authentication, status);
+        const answer = await untouched(session, () => session.ask(0, 1, [add()], { call }));
+        assert.equal(answer.as, 'refusal');
+        assert.equal(answer.reply.accepted, null);
+        assert.equal(answer.reply.denied?.status, REJECT.AUTH_ERROR);
+        assert.equal(answer.reply.denied.authentication, status);
       };
       const { body } = session.peer.credential as unknown as {
         body: { id: string; machine: string };
@@ -228,14 +231,14 @@ const direction: Row = {
   run: async (world) => {
     const session = await new Peer(world).connect();
     const { peer } = session;
-    const told = await session.ask(0, 1, [add(71)]);
-    const { digest: _digest, ...reply } = told.reply;
+    const answer = await session.ask(0, 1, [add(71)]);
+    const { digest: _digest, ...reply } = answer.reply;
     const { noise } = await world.totals();
     await untouched(session, () => peer.silence(session.name(0, 2), sealReply(reply)));
     assert.equal((await world.totals()).noise, noise + 1, 'set aside');
     await world.advance(world.growMs + 1);
     await world.settle();
-    assert.equal(await world.told(peer.endpoint, session.name(0, 2)), null, 'never answered');
+    assert.equal(await world.answerTo(peer.endpoint, session.name(0, 2)), null, 'never answered');
     // A good call among the replies is not looked at.
     const steps = [add(72)];
     await world.postAmongReplies(peer.endpoint, session.name(3, 9), session.text(0, 2, steps));

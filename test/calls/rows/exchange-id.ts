@@ -12,11 +12,11 @@ import {
   untouched,
   type Identified,
 } from '../kit.ts';
-import { isFullSize, type Row, type RowWorld, type Told } from '../world.ts';
+import { isFullSize, type Row, type RowWorld, type SeenAnswer } from '../world.ts';
 
 const UPDATE = 1;
 
-const idOf = (told: Told): string => (resultOf(told) as Identified).clientId;
+const idOf = (answer: SeenAnswer): string => (resultOf(answer) as Identified).clientId;
 
 const fresh: Row = {
   name: 'EID-NEW',
@@ -68,7 +68,7 @@ const restart: Row = {
     const text = peer.text([step('create-session', creation(clientId, sequence))]);
     await world.crashAtCommit('before');
     await peer.tell(name, text);
-    assert.equal(await world.told(peer.endpoint, name), null);
+    assert.equal(await world.answerTo(peer.endpoint, name), null);
     await world.withdraw(peer.endpoint, name);
     await world.restart();
     assert.notEqual(await world.client(session.clientId), null);
@@ -111,13 +111,13 @@ const principal: Row = {
     // An id that somebody else made known cannot be confirmed.
     const unconfirmed = await peer.identify('owner-b');
     const stolen = await others[0]?.create(unconfirmed.clientId, unconfirmed.sequence);
-    bodySays(stolen as Told, STATUS.CLID_INUSE);
+    bodySays(stolen as SeenAnswer, STATUS.CLID_INUSE);
     assert.equal((await world.client(unconfirmed.clientId))?.confirmed, false);
     bodySays(await peer.create(unconfirmed.clientId, unconfirmed.sequence + 1), STATUS.OK);
     // Expired state protects nobody, also before it was cleaned up.
     await session.executes(0, 1);
     await world.advance(world.options.leaseMs + 1);
-    const taken = resultOf((await others[0]?.exchange('owner-a')) as Told) as Identified;
+    const taken = resultOf((await others[0]?.exchange('owner-a')) as SeenAnswer) as Identified;
     assert.notEqual(taken.clientId, session.clientId);
     assert.equal(await world.client(session.clientId), null);
     headerSays(await session.ask(0, 2, [add()]), STATUS.BADSESSION);
@@ -175,9 +175,9 @@ const update: Row = {
       [peer, '0', STATUS.OK],
     ];
     for (const [who, verifier, status] of asked) {
-      const told = await untouched(session, () => who.exchange('owner-a', verifier, UPDATE));
-      assert.equal(told.reply.body === null ? -1 : bodySays(told, status as 0).status, status);
-      if (status === STATUS.OK) assert.equal(idOf(told), session.clientId);
+      const answer = await untouched(session, () => who.exchange('owner-a', verifier, UPDATE));
+      assert.equal(answer.reply.body === null ? -1 : bodySays(answer, status as 0).status, status);
+      if (status === STATUS.OK) assert.equal(idOf(answer), session.clientId);
     }
     await session.executes(0, 1);
   },

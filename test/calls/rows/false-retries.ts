@@ -34,12 +34,12 @@ const differentArguments: Row = {
   name: 'FLS-ARGS',
   run: async (world) => {
     const session = await new Peer(world).connect();
-    const told = await session.ask(0, 1, [add(1)]);
+    const answer = await session.ask(0, 1, [add(1)]);
     await falseRetries(session, 0);
-    sameBody(told, await session.ask(0, 1, [add(1)]));
+    sameBody(answer, await session.ask(0, 1, [add(1)]));
     await world.restart();
     await falseRetries(session, 0);
-    sameBody(told, await session.ask(0, 1, [add(1)]));
+    sameBody(answer, await session.ask(0, 1, [add(1)]));
     await session.executes(0, 2, [add(3)]);
   },
 };
@@ -50,7 +50,7 @@ const principal: Row = {
     const peer = new Peer(world).as('alice', ['users']);
     const session = await peer.connect();
     const work = [step('text.grow', { bytes: 40 })];
-    const told = await session.ask(0, 1, work);
+    const answer = await session.ask(0, 1, work);
     for (const other of [peer.as('bob', ['users']), peer.as('alice', ['admins'])]) {
       const text = other.text([session.header(0, 1), ...work]);
       const refused = await untouched(session, () => peer.ask(session.name(0, 1), text));
@@ -58,7 +58,7 @@ const principal: Row = {
       assert.equal(refused.reply.body, null, 'nothing of the kept reply');
     }
     const moved = peer.as('alice', ['users'], 'host-b').text([session.header(0, 1), ...work]);
-    sameBody(told, await peer.ask(session.name(0, 1), moved));
+    sameBody(answer, await peer.ask(session.name(0, 1), moved));
   },
 };
 
@@ -73,8 +73,8 @@ const running: Row = {
     await peer.silence(session.name(0, 1), session.text(0, 1, work));
     await falseRetries(session, 0);
     await world.release('a', 'return');
-    const told = await session.ask(0, 1, work);
-    bodySays(told, STATUS.OK);
+    const answer = await session.ask(0, 1, work);
+    bodySays(answer, STATUS.OK);
     await falseRetries(session, 0);
   },
 };
@@ -85,7 +85,7 @@ const sameWork: Row = {
     const peer = new Peer(world, 'tool-1').as('alice', ['users'], 'host-a');
     const session = await peer.connect();
     const work = [add(1), step('names.rename', { from: '', to: 'b' })];
-    const told = await session.ask(0, 1, work);
+    const answer = await session.ask(0, 1, work);
     const texts = [
       session.text(0, 1, work, { call: { xid: 0 } }),
       session.text(0, 1, work, { highest: 3 }),
@@ -99,7 +99,7 @@ const sameWork: Row = {
     assert(opened.ok);
     const { digest: _digest, schema, epoch, steps, ...rest } = opened.value;
     texts.push(sealCall({ steps, ...rest, epoch, schema }));
-    for (const text of texts) sameBody(told, await peer.ask(session.name(0, 1), text));
+    for (const text of texts) sameBody(answer, await peer.ask(session.name(0, 1), text));
     assert.equal(await world.effects(peer.digestOf(work)), 2);
   },
 };
@@ -122,7 +122,7 @@ const wrongFile: Row = {
     await world.release('a', 'return');
     await world.settle();
     // Whatever lies there under this name now says of which call it is.
-    const there = await world.told(peer.endpoint, name);
+    const there = await world.answerTo(peer.endpoint, name);
     if (there?.as === 'reply') {
       assert.equal(there.reply.workDigest, peer.digestOf(first));
       assert.notEqual(there.reply.workDigest, peer.digestOf(second));

@@ -12,7 +12,7 @@ import {
   sameBody,
   untouched,
 } from '../kit.ts';
-import type { FileLevel, Row, RowWorld, ScriptLevel, Told } from '../world.ts';
+import type { FileLevel, Row, RowWorld, ScriptLevel, SeenAnswer } from '../world.ts';
 import { isLong } from '../../support/long.ts';
 
 const NO_FILES = { pure: 'the functions are given text; what a file does is a matter of files' };
@@ -47,9 +47,9 @@ const torn: Row = {
     else await world.files.put(peer.endpoint, 'call', `${name}.json`, text);
     await world.advance(world.growMs / 2);
     await world.settle();
-    const told = await world.told(peer.endpoint, name);
-    assert(told !== null);
-    okBody(told);
+    const answer = await world.answerTo(peer.endpoint, name);
+    assert(answer !== null);
+    okBody(answer);
     assert.equal(await world.effects(peer.digestOf([add(1)])), 1);
     await world.withdraw(peer.endpoint, name);
     // It never does.
@@ -108,9 +108,9 @@ const returning: Row = {
         [session.name(0, 1), old, STATUS.SEQ_MISORDERED],
         [gone.name(0, 1), gone.text(0, 1, [add(3)]), STATUS.BADSESSION],
       ] as const) {
-        const told = await peer.tell(name, text);
-        assert(told !== null);
-        headerSays(told, status);
+        const answer = await peer.tell(name, text);
+        assert(answer !== null);
+        headerSays(answer, status);
       }
       assert((await world.totals()).refusals - before <= 2, 'one for each slot');
     }
@@ -149,16 +149,16 @@ const listing: Row = {
     await peer.silence(name, session.text(2, 1, [add(1)]));
     script.show(name, null);
     await world.settle();
-    const told = await world.told(peer.endpoint, name);
-    assert(told !== null);
+    const answer = await world.answerTo(peer.endpoint, name);
+    assert(answer !== null);
     // Hidden again after its answer, and shown again: nothing is done twice.
     for (const times of [0, 2, 0, 1]) {
       script.show(name, times);
       await world.settle();
     }
-    const again = await world.told(peer.endpoint, name);
+    const again = await world.answerTo(peer.endpoint, name);
     assert(again !== null);
-    sameBody(told, again);
+    sameBody(answer, again);
     await world.withdraw(peer.endpoint, name);
     // Twice at once.
     script.show(session.name(2, 2), 2);
@@ -214,26 +214,26 @@ const replyLost: Row = {
     const { peer } = session;
     const name = session.name(0, 1);
     const text = session.text(0, 1, [add(1)]);
-    const told = await peer.tell(name, text);
-    assert(told !== null);
+    const answer = await peer.tell(name, text);
+    assert(answer !== null);
     // Its requester puts the call again.
     await files.remove(peer.endpoint, 'reply', `${name}.json`);
-    assert.equal(await world.told(peer.endpoint, name), null);
-    sameBody(told, (await peer.tell(name, text)) as Told);
+    assert.equal(await world.answerTo(peer.endpoint, name), null);
+    sameBody(answer, (await peer.tell(name, text)) as SeenAnswer);
     // Or just leaves it there.
     await files.remove(peer.endpoint, 'reply', `${name}.json`);
     await world.advance(35_000);
     await world.settle();
-    const again = await world.told(peer.endpoint, name);
+    const again = await world.answerTo(peer.endpoint, name);
     assert(again !== null, 'published again');
-    sameBody(told, again);
+    sameBody(answer, again);
     assert.equal(await world.effects(''), 1);
     await world.withdraw(peer.endpoint, name);
     // The call is gone before the replier saw it.
     await world.post(peer.endpoint, session.name(0, 2), session.text(0, 2, [add(2)]));
     await files.remove(peer.endpoint, 'call', `${session.name(0, 2)}.json`);
     await world.settle();
-    assert.equal(await world.told(peer.endpoint, session.name(0, 2)), null);
+    assert.equal(await world.answerTo(peer.endpoint, session.name(0, 2)), null);
     await session.executes(0, 2, [add(2)]);
   },
 };
@@ -247,14 +247,14 @@ const replyName: Row = {
     const { peer } = session;
     const name = session.name(0, 1);
     const text = session.text(0, 1, [add(1)]);
-    const told = await peer.tell(name, text);
-    assert(told !== null);
+    const answer = await peer.tell(name, text);
+    assert(answer !== null);
     const file = await files.read(peer.endpoint, 'reply', `${name}.json`);
     assert(file !== null);
     await world.withdraw(peer.endpoint, name);
     // The same bytes stand there already.
     await files.put(peer.endpoint, 'reply', `${name}.json`, file);
-    sameBody(told, await peer.ask(name, text));
+    sameBody(answer, await peer.ask(name, text));
     assert.equal(await files.alarms(), 0);
     // Other bytes do: told to people, and left as they are.
     const next = session.name(0, 2);
@@ -267,7 +267,7 @@ const replyName: Row = {
     await files.remove(peer.endpoint, 'reply', `${next}.json`);
     await world.advance(6_000);
     await world.settle();
-    const late = await world.told(peer.endpoint, next);
+    const late = await world.answerTo(peer.endpoint, next);
     assert(late !== null);
     okBody(late);
     await world.withdraw(peer.endpoint, next);
@@ -295,12 +295,12 @@ const noSpace: Row = {
     const { peer } = session;
     const hit = new Set<string>();
     let sequence = 0;
-    const mend = async (name: string): Promise<Told> => {
+    const mend = async (name: string): Promise<SeenAnswer> => {
       for (let times = 0; times < 40; times += 1) {
         await world.advance(500);
         await world.settle();
-        const told = await world.told(peer.endpoint, name);
-        if (told !== null) return told;
+        const answer = await world.answerTo(peer.endpoint, name);
+        if (answer !== null) return answer;
       }
       return assert.fail(`no answer to ${name} once all is well`);
     };
@@ -314,17 +314,17 @@ const noSpace: Row = {
       if (times === Infinity) {
         await world.advance(3_000);
         await world.settle();
-        const told = await world.told(peer.endpoint, name);
-        if (told !== null) okBody(told);
+        const answer = await world.answerTo(peer.endpoint, name);
+        if (answer !== null) okBody(answer);
       }
       script.heal();
-      const told = await mend(name);
-      okBody(told);
+      const answer = await mend(name);
+      okBody(answer);
       assert.equal(await world.effects(peer.digestOf(work)), 1, `once: ${label}`);
       // What was told is durable.
       if (sequence % 5 === 0) await world.restart();
       await world.withdraw(peer.endpoint, name);
-      sameBody(told, await session.ask(0, sequence, work));
+      sameBody(answer, await session.ask(0, sequence, work));
       assert.equal(await world.effects(peer.digestOf(work)), 1, `still once: ${label}`);
     };
     // Over a real disk each attempt takes its time: of errnos and times some, in turn.

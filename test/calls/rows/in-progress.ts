@@ -20,13 +20,13 @@ const same: Row = {
     assert.equal(await world.effects(peer.digestOf(work)), 1);
     await world.release('a', 'return');
     await world.settle();
-    const told = await world.told(peer.endpoint, name);
-    assert(told !== null);
-    bodySays(told, STATUS.OK);
+    const answer = await world.answerTo(peer.endpoint, name);
+    assert(answer !== null);
+    bodySays(answer, STATUS.OK);
     const { replies, refusals } = await world.totals();
     assert.deepEqual([replies, refusals], [1, 0], 'exactly the one reply');
     await world.withdraw(peer.endpoint, name);
-    sameBody(told, await session.ask(0, 1, work));
+    sameBody(answer, await session.ask(0, 1, work));
     assert.equal(await world.effects(peer.digestOf(work)), 1);
     await session.executes(0, 2);
   },
@@ -48,9 +48,9 @@ const other: Row = {
     await session.executes(1, 1, [add(90)]);
     await world.release('a', 'return');
     await world.settle();
-    const told = await world.told(peer.endpoint, session.name(0, 2));
-    assert(told !== null);
-    bodySays(told, STATUS.OK);
+    const answer = await world.answerTo(peer.endpoint, session.name(0, 2));
+    assert(answer !== null);
+    bodySays(answer, STATUS.OK);
     await session.executes(0, 3, [add(83)]);
   },
 };
@@ -67,9 +67,9 @@ const double: Row = {
       const name = session.name(0, index + 1);
       await world.post(endpoint, name, session.text(0, index + 1, work), { copies: 2 });
       await world.settle();
-      const told = await world.told(endpoint, name);
-      assert(told !== null);
-      okBody(told);
+      const answer = await world.answerTo(endpoint, name);
+      assert(answer !== null);
+      okBody(answer);
       const expected = [1, 0, 1, 2][index];
       assert.equal(await world.effects(digest), expected);
       await world.withdraw(endpoint, name);
@@ -90,13 +90,13 @@ const notStuck: Row = {
     // It breaks: rolled back, and tried again, since nothing had happened.
     await world.release('a', 'throw');
     await world.settle();
-    assert.equal(await world.told(peer.endpoint, name), null);
+    assert.equal(await world.answerTo(peer.endpoint, name), null);
     assert.deepEqual(await world.slot(session.id, 0), before);
     await world.release('a', 'return');
     await world.settle();
-    const told = await world.told(peer.endpoint, name);
-    assert(told !== null);
-    bodySays(told, STATUS.OK);
+    const answer = await world.answerTo(peer.endpoint, name);
+    assert(answer !== null);
+    bodySays(answer, STATUS.OK);
     await world.withdraw(peer.endpoint, name);
     // It breaks each time: in the end that is the answer.
     const broken = slow('b');
@@ -138,11 +138,11 @@ const pin: Row = {
       if (sequence % 4 === 1) await world.post(endpoint, names[0] ?? '', texts[0] ?? '');
       await world.post(endpoint, names[1] ?? '', texts[1] ?? '');
       await world.settle();
-      const second = await world.told(endpoint, names[1] ?? '');
+      const second = await world.answerTo(endpoint, names[1] ?? '');
       assert(second !== null);
       okBody(second);
       assert.equal(second.reply.workDigest, session.peer.digestOf(works[1] ?? []));
-      const first = await world.told(endpoint, names[0] ?? '');
+      const first = await world.answerTo(endpoint, names[0] ?? '');
       if (first !== null)
         assert.equal(first.reply.workDigest, session.peer.digestOf(works[0] ?? []));
       for (const [index, work] of works.entries()) {

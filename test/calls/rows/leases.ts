@@ -39,8 +39,8 @@ const renew: Row = {
     ];
     for (const text of refused) {
       const sequence = /"sequence":(\d+)/.exec(text)?.[1] ?? '3';
-      const told = await untouched(session, () => peer.ask(`${session.id}.0.${sequence}`, text));
-      assert.equal(told.as, 'refusal');
+      const answer = await untouched(session, () => peer.ask(`${session.id}.0.${sequence}`, text));
+      assert.equal(answer.as, 'refusal');
     }
     // Others, and calls outside of a session, renew nothing of this one.
     await untouched(session, () => peer.exchange(`owner-${peer.endpoint}`));
@@ -66,9 +66,9 @@ const running: Row = {
     assert.equal((await world.totals()).sessions, 1);
     await world.release('a', 'return');
     await world.settle();
-    const told = await world.told(peer.endpoint, session.name(0, 1));
-    assert(told !== null);
-    okBody(told);
+    const answer = await world.answerTo(peer.endpoint, session.name(0, 1));
+    assert(answer !== null);
+    okBody(answer);
     // The lease runs from its end.
     await world.advance(leaseMs - 1);
     await world.settle();
@@ -103,10 +103,10 @@ const expired: Row = {
       await world.post(other.peer.endpoint, other.name(0, 1), other.text(0, 1, work));
       await world.advance(leaseMs + graceMs + late);
       await world.settle();
-      const told = await world.told(other.peer.endpoint, other.name(0, 1));
-      assert(told !== null);
-      const isAlive = told.reply.header?.status === STATUS.OK;
-      if (!isAlive) headerSays(told, STATUS.BADSESSION);
+      const answer = await world.answerTo(other.peer.endpoint, other.name(0, 1));
+      assert(answer !== null);
+      const isAlive = answer.reply.header?.status === STATUS.OK;
+      if (!isAlive) headerSays(answer, STATUS.BADSESSION);
       assert.equal(await world.effects(other.peer.digestOf(work)), isAlive ? 1 : 0);
       assert.equal((await world.slot(other.id, 0))?.sequence, isAlive ? 1 : undefined);
       await world.withdraw(other.peer.endpoint, other.name(0, 1));

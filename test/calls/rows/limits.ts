@@ -14,7 +14,7 @@ import {
   type Identified,
   type Session,
 } from '../kit.ts';
-import type { Row, Told } from '../world.ts';
+import type { Row, SeenAnswer } from '../world.ts';
 
 const steps = (count: number, by: number) => Array.from({ length: count }, () => add(by));
 const grow = (bytes: number) => step('text.grow', { bytes });
@@ -52,18 +52,18 @@ const request: Row = {
     const { requestBytesMax } = world.options;
     // Up to what is read at all, and beyond: nobody is told less.
     for (const bytes of [3_001, requestBytesMax, requestBytesMax + 1]) {
-      const told = await untouched(session, () =>
+      const answer = await untouched(session, () =>
         peer.ask(session.name(0, 2), sized(session, 0, 2, bytes)),
       );
-      headerSays(told, STATUS.REQ_TOO_BIG);
+      headerSays(answer, STATUS.REQ_TOO_BIG);
     }
     await untouched(session, async () => {
       await world.postSparse(peer.endpoint, session.name(0, 2), 10 * 2 ** 30);
       await world.settle();
     });
-    const told = await world.told(peer.endpoint, session.name(0, 2));
-    assert(told !== null);
-    headerSays(told, STATUS.REQ_TOO_BIG);
+    const answer = await world.answerTo(peer.endpoint, session.name(0, 2));
+    assert(answer !== null);
+    headerSays(answer, STATUS.REQ_TOO_BIG);
     await world.withdraw(peer.endpoint, session.name(0, 2));
     bodySays(await peer.ask(session.name(0, 2), sized(session, 0, 2, 2_999)), STATUS.OK);
   },
@@ -100,8 +100,8 @@ const cache: Row = {
   },
 };
 
-const statuses = (told: Told): string[] =>
-  bodyOf(told).results.map(({ status }) => statusName(status));
+const statuses = (answer: SeenAnswer): string[] =>
+  bodyOf(answer).results.map(({ status }) => statusName(status));
 
 const midway: Row = {
   name: 'LIM-MIDWAY',
@@ -109,11 +109,11 @@ const midway: Row = {
     const session = await new Peer(world).connect({ replyBytes: 2_000, cachedReplyBytes: 900 });
     const digestOf = (work: ReturnType<typeof steps>) => session.peer.digestOf(work);
     const far = [add(1), add(2), grow(5_000), add(4)];
-    const told = await session.ask(0, 1, far, { cacheThis: false });
-    assert.deepEqual(statuses(told), ['OK', 'OK', 'REP_TOO_BIG']);
-    assert.equal(told.reply.header?.status, STATUS.OK);
+    const answer = await session.ask(0, 1, far, { cacheThis: false });
+    assert.deepEqual(statuses(answer), ['OK', 'OK', 'REP_TOO_BIG']);
+    assert.equal(answer.reply.header?.status, STATUS.OK);
     assert.equal(await world.effects(digestOf(far)), 2);
-    sameBody(told, await session.ask(0, 1, far, { cacheThis: false }));
+    sameBody(answer, await session.ask(0, 1, far, { cacheThis: false }));
     const near = [add(1), grow(1_000), add(2)];
     const kept = await session.ask(1, 1, near);
     assert.deepEqual(statuses(kept), ['OK', 'REP_TOO_BIG_TO_CACHE']);
@@ -170,10 +170,10 @@ const smallest = async (peer: Peer): Promise<void> => {
     [step('counter.add', { ['"'.repeat(90)]: 1 })],
   ];
   for (const [index, work] of faults.entries()) {
-    const told = await session.ask(0, index + 1, work);
-    assert.notEqual(bodyOf(told).status, STATUS.OK);
-    assert(JSON.stringify(told.reply.body).length <= 256, 'the refusal itself fits');
-    sameBody(told, await session.ask(0, index + 1, work));
+    const answer = await session.ask(0, index + 1, work);
+    assert.notEqual(bodyOf(answer).status, STATUS.OK);
+    assert(JSON.stringify(answer.reply.body).length <= 256, 'the refusal itself fits');
+    sameBody(answer, await session.ask(0, index + 1, work));
   }
 };
 
@@ -222,12 +222,12 @@ const busy: Row = {
     const session = await full.connect();
     const work = [step('slow.read', { gate: 'a' })];
     await full.silence(session.name(0, 1), session.text(0, 1, work));
-    const told = await full.create(session.clientId, 2);
-    bodySays(told, STATUS.NOSPC);
+    const answer = await full.create(session.clientId, 2);
+    bodySays(answer, STATUS.NOSPC);
     await full.world.release('a', 'return');
     bodySays(await session.ask(0, 1, work), STATUS.OK);
     // The refusal was a result of that number, and stays it.
-    sameBody(told, await full.create(session.clientId, 2));
+    sameBody(answer, await full.create(session.clientId, 2));
     bodySays(await full.create(session.clientId, 3), STATUS.OK);
     headerSays(await session.ask(0, 2), STATUS.BADSESSION);
   },

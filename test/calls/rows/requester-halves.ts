@@ -162,10 +162,10 @@ const target: RequesterRow = {
       waiting.map(({ outcome }) => did(outcome)),
       [['w1'], ['w2'], ['w3']],
     );
-    const told = inSession(world)
+    const answer = inSession(world)
       .map(headerOf)
       .filter((each) => each.acknowledgedGeneration === 1 && each.highest <= 1);
-    assert.ok(told.length > 0, 'the peer is told that nothing above is out');
+    assert.ok(answer.length > 0, 'the peer is told that nothing above is out');
     // With nobody calling, a lone header says so.
     world.isAnswering = false;
     const alone = world.call(work('alone'));

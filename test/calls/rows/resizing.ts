@@ -12,30 +12,36 @@ import {
   untouched,
   type Session,
 } from '../kit.ts';
-import type { Row, Told } from '../world.ts';
+import type { Row, SeenAnswer } from '../world.ts';
 
-const limitsOf = (told: Told): readonly (number | undefined)[] => {
-  const { highest, target, resizeGeneration } = told.reply.header ?? {};
+const limitsOf = (answer: SeenAnswer): readonly (number | undefined)[] => {
+  const { highest, target, resizeGeneration } = answer.reply.header ?? {};
   return [highest, target, resizeGeneration];
 };
 
 const work = (slot: number) => [step('text.grow', { bytes: 100 + slot })];
 
 /** Four slots, each with a kept reply, then a target of 1 that nobody has seen. */
-const shrinking = async (peer: Peer): Promise<{ session: Session; told: readonly Told[] }> => {
+const shrinking = async (
+  peer: Peer,
+): Promise<{ session: Session; answerTo: readonly SeenAnswer[] }> => {
   const session = await peer.connect({ slots: 4 });
-  const told: Told[] = [];
+  const answer: SeenAnswer[] = [];
   for (let slot = 0; slot < 4; slot += 1) {
     await session.ask(slot, 1, work(slot + 10));
-    told.push(await session.ask(slot, 2, work(slot)));
+    answer.push(await session.ask(slot, 2, work(slot)));
   }
   await peer.world.setTarget(session.id, 1);
-  return { session, told };
+  return { session, answerTo: answer };
 };
 
-const keeps = async (session: Session, told: readonly Told[], slot: number): Promise<void> => {
+const keeps = async (
+  session: Session,
+  answer: readonly SeenAnswer[],
+  slot: number,
+): Promise<void> => {
   assert(((await session.peer.world.slot(session.id, slot))?.bytes ?? 0) > 100, 'reply is kept');
-  sameBody(told[slot] as Told, await session.ask(slot, 2, work(slot)));
+  sameBody(answer[slot] as SeenAnswer, await session.ask(slot, 2, work(slot)));
 };
 
 const target: Row = {
@@ -50,10 +56,10 @@ const target: Row = {
     for (const slot of [3, 1, 0, 2]) {
       await world.release(`g${slot}`, 'return');
       await world.settle();
-      const told = await world.told(peer.endpoint, session.name(slot, 1));
-      assert(told !== null);
-      okBody(told);
-      assert.deepEqual(limitsOf(told), [3, 1, 1], 'each reply carries the wish');
+      const answer = await world.answerTo(peer.endpoint, session.name(slot, 1));
+      assert(answer !== null);
+      okBody(answer);
+      assert.deepEqual(limitsOf(answer), [3, 1, 1], 'each reply carries the wish');
       await world.withdraw(peer.endpoint, session.name(slot, 1));
     }
     // A lone header reports that nothing above is in use any more.
@@ -68,37 +74,37 @@ const target: Row = {
 const notEarly: Row = {
   name: 'RSZ-NOT-EARLY',
   run: async (world) => {
-    const { session, told } = await shrinking(new Peer(world));
+    const { session, answerTo: answer } = await shrinking(new Peer(world));
     // Sent before the notice, with a low highest by chance.
     await session.ask(0, 3, [add(1)], { highest: 0, acknowledgedGeneration: 0 });
-    for (const slot of [2, 3]) await keeps(session, told, slot);
+    for (const slot of [2, 3]) await keeps(session, answer, slot);
     // Knows the notice, but has something above.
     await session.ask(0, 4, [add(2)], { highest: 3, acknowledgedGeneration: 1 });
-    for (const slot of [2, 3]) await keeps(session, told, slot);
+    for (const slot of [2, 3]) await keeps(session, answer, slot);
     // Neither does a number help that was never given.
     await session.ask(0, 5, [add(3)], { highest: 0, acknowledgedGeneration: 2 });
-    for (const slot of [2, 3]) await keeps(session, told, slot);
+    for (const slot of [2, 3]) await keeps(session, answer, slot);
     await world.restart();
-    for (const slot of [2, 3]) await keeps(session, told, slot);
+    for (const slot of [2, 3]) await keeps(session, answer, slot);
   },
 };
 
 const acknowledged: Row = {
   name: 'RSZ-ACK',
   run: async (world) => {
-    const { session, told } = await shrinking(new Peer(world));
+    const { session, answerTo: answer } = await shrinking(new Peer(world));
     // A retry shows nothing, whatever it says.
     sameBody(
-      told[0] as Told,
+      answer[0] as SeenAnswer,
       await session.ask(0, 2, work(0), { highest: 0, acknowledgedGeneration: 1 }),
     );
-    await keeps(session, told, 3);
+    await keeps(session, answer, 3);
     // Nor does a refused request.
     headerSays(
       await session.ask(0, 9, [add()], { highest: 0, acknowledgedGeneration: 1 }),
       STATUS.SEQ_MISORDERED,
     );
-    await keeps(session, told, 3);
+    await keeps(session, answer, 3);
     const last = await session.ask(0, 3, [add(1)], { highest: 1, acknowledgedGeneration: 1 });
     assert.deepEqual(limitsOf(last), [1, 1, 1]);
     for (const restarted of [false, true]) {
@@ -109,7 +115,7 @@ const acknowledged: Row = {
         headerSays(await session.ask(slot, 2, work(slot)), STATUS.SEQ_MISORDERED);
       }
     }
-    await keeps(session, told, 1);
+    await keeps(session, answer, 1);
   },
 };
 
@@ -120,8 +126,8 @@ const oldNotice: Row = {
     const seen: number[] = [];
     for (const [index, wish] of [5, 2, 6, 6, 1].entries()) {
       await world.setTarget(session.id, wish);
-      const told = await session.ask(index % 2, (index >> 1) + 1, [add(index)]);
-      const [, now, generation] = limitsOf(told);
+      const answer = await session.ask(index % 2, (index >> 1) + 1, [add(index)]);
+      const [, now, generation] = limitsOf(answer);
       assert.equal(now, wish);
       seen.push(generation ?? -1);
     }
@@ -135,26 +141,26 @@ const oldNotice: Row = {
 const force: Row = {
   name: 'RSZ-FORCE',
   run: async (world) => {
-    const { session, told } = await shrinking(new Peer(world));
+    const { session, answerTo: answer } = await shrinking(new Peer(world));
     await world.enforce(session.id);
     headerSays(
       await untouched(session, () => session.ask(0, 3, [add()], { highest: 3 })),
       STATUS.BAD_HIGH_SLOT,
     );
-    for (const slot of [2, 3]) await keeps(session, told, slot);
+    for (const slot of [2, 3]) await keeps(session, answer, slot);
     const name = session.name(3, 3);
     const text = session.text(3, 3, [add()]);
     await world.crashAtCommit('before');
     assert.equal(await session.peer.tell(name, text), null);
     await world.withdraw(session.peer.endpoint, name);
     await world.restart();
-    await keeps(session, told, 3);
+    await keeps(session, answer, 3);
     headerSays(await session.peer.ask(name, text), STATUS.BADSLOT);
     const look = await world.slot(session.id, 3);
     assert.deepEqual([look?.state, look?.bytes, look?.sequence], ['free', 0, 2]);
     headerSays(await session.ask(3, 2, work(3)), STATUS.SEQ_MISORDERED);
     headerSays(await untouched(session, () => session.peer.ask(name, text)), STATUS.BADSLOT);
-    await keeps(session, told, 2);
+    await keeps(session, answer, 2);
     assert.equal(await world.effects(session.peer.digestOf([add()])), 0);
     await session.executes(0, 3);
   },
@@ -180,13 +186,13 @@ const zero: Row = {
   name: 'RSZ-ZERO',
   run: async (world) => {
     const session = await new Peer(world).connect({ slots: 4 });
-    const told = await session.ask(0, 1, work(0));
+    const answer = await session.ask(0, 1, work(0));
     for (const wish of [-1, 0, -0xffff_ffff]) {
       await world.setTarget(session.id, wish);
       await world.enforce(session.id);
       assert.deepEqual(limitsOf(await session.ask(0, 1, work(0))), [0, 0, 1]);
     }
-    sameBody(told, await session.ask(0, 1, work(0)));
+    sameBody(answer, await session.ask(0, 1, work(0)));
     const lone = await session.ask(0, 2, [], { highest: 0, acknowledgedGeneration: 1 });
     okBody(lone);
     assert.equal((await world.slot(session.id, 0))?.state, 'done');
@@ -215,9 +221,9 @@ const growth: Row = {
     let highest = 1;
     for (let sequence = 2; sequence < 20; sequence += 1) {
       const isFirst = (await world.slot(late.id, highest))?.sequence ?? 0;
-      const told = await late.ask(highest, isFirst + 1, [add(sequence)]);
-      okBody(told);
-      highest = limitsOf(told)[0] ?? 0;
+      const answer = await late.ask(highest, isFirst + 1, [add(sequence)]);
+      okBody(answer);
+      highest = limitsOf(answer)[0] ?? 0;
       assert(highest <= 4, 'never above the budget');
     }
     assert.equal(highest, 4);

@@ -13,7 +13,7 @@ import {
   Session,
   step,
 } from '../kit.ts';
-import type { FileLevel, Row, RowWorld, Told } from '../world.ts';
+import type { FileLevel, Row, RowWorld, SeenAnswer } from '../world.ts';
 import { isLong } from '../../support/long.ts';
 
 const NO_FILES = {
@@ -37,15 +37,15 @@ const retry: Row = {
       [step('slow.act', { gate: 'a' })],
       [step('names.rename', { from: 'missing', to: 'x' })],
     ];
-    const told: Told[] = [];
-    for (const [slot, work] of works.entries()) told.push(await session.ask(slot, 1, work));
+    const received: SeenAnswer[] = [];
+    for (const [slot, work] of works.entries()) received.push(await session.ask(slot, 1, work));
     const count = async (): Promise<number[]> =>
       Promise.all(works.map((work) => world.effects(peer.digestOf(work))));
     assert.deepEqual(await count(), [1, 1, 1, 0]);
     for (let times = 0; times < 2; times += 1) {
       await world.restart();
       for (const [slot, work] of works.entries())
-        sameBody(told[slot] as Told, await session.ask(slot, 1, work));
+        sameBody(received[slot] as SeenAnswer, await session.ask(slot, 1, work));
       assert.deepEqual(await count(), [1, 1, 1, 0]);
     }
     for (const slot of works.keys()) await session.executes(slot, 2, [add(10 + slot)]);
@@ -58,12 +58,12 @@ const dead: Row = {
   run: async (world) => {
     const session = await new Peer(world).connect();
     const { peer } = session;
-    const told = await session.ask(0, 1, [add()]);
+    const received = await session.ask(0, 1, [add()]);
     await world.restart();
     headerSays(await session.ask(0, 2, [add(2)]), STATUS.DEADSESSION);
     headerSays(await session.ask(1, 1, [add(3)]), STATUS.DEADSESSION);
     const again = await session.ask(0, 1, [add()]);
-    sameBody(told, again);
+    sameBody(received, again);
     assert.equal(again.reply.header?.dead, true);
     assert.equal(await world.effects(''), 1);
     // Its client makes another one.
@@ -80,7 +80,7 @@ const alive: Row = {
     const session = await peer.connect();
     await session.executes(0, 1, [add(1)]);
     const mallory = peer.as('mallory');
-    const falsely = (): Promise<Told> =>
+    const falsely = (): Promise<SeenAnswer> =>
       mallory.ask(session.name(0, 1), mallory.text([session.header(0, 1), add(1)]));
     headerSays(await falsely(), STATUS.SEQ_FALSE_RETRY);
     bodySays(await mallory.exchange('owner-tool-1'), STATUS.CLID_INUSE);
@@ -155,11 +155,11 @@ const foreign: Row = {
     await world.post(gone.peer.endpoint, gone.name(0, 1), gone.text(0, 1, [add(3)]));
     await world.restart();
     await world.settle();
-    const again = await world.told(peer.endpoint, session.name(0, 1));
+    const again = await world.answerTo(peer.endpoint, session.name(0, 1));
     assert(again !== null);
     sameBody(done, again);
-    assert.equal(await world.told(peer.endpoint, session.name(1, 1)), null, 'never answered');
-    const refused = await world.told(gone.peer.endpoint, gone.name(0, 1));
+    assert.equal(await world.answerTo(peer.endpoint, session.name(1, 1)), null, 'never answered');
+    const refused = await world.answerTo(gone.peer.endpoint, gone.name(0, 1));
     assert(refused !== null);
     headerSays(refused, STATUS.BADSESSION);
     assert.equal(await world.effects(''), 1);
@@ -172,14 +172,14 @@ const double: Row = {
   run: async (world) => {
     const session = await new Peer(world).connect();
     const { peer } = session;
-    const told = await session.ask(0, 1, [add(1)]);
+    const received = await session.ask(0, 1, [add(1)]);
     const marked = await session.ask(1, 1, [step('marked.put', { value: 'x' })]);
     // One is under way, outside.
     await peer.silence(session.name(2, 1), session.text(2, 1, [step('slow.act', { gate: 'a' })]));
-    const lives = [told.reply.life];
+    const lives = [received.reply.life];
     const check = async (): Promise<void> => {
       const again = await session.ask(0, 1, [add(1)]);
-      sameBody(told, again);
+      sameBody(received, again);
       lives.push(again.reply.life);
       sameBody(marked, await session.ask(1, 1, [step('marked.put', { value: 'x' })]));
       assert.equal((await world.slot(session.id, 2))?.state, 'in-doubt');
@@ -294,13 +294,13 @@ const mass: Row = {
           if (!(await world.files?.read(peer.endpoint, 'call', `${name(index)}.json`)))
             await world.post(peer.endpoint, name(index), text(index));
         await world.settle();
-        const told: Told[] = [];
+        const received: SeenAnswer[] = [];
         for (const [index, peer] of peers.entries()) {
-          const answer = await world.told(peer.endpoint, name(index));
+          const answer = await world.answerTo(peer.endpoint, name(index));
           assert(answer !== null, `an answer for ${peer.endpoint}`);
-          told.push(answer);
+          received.push(answer);
         }
-        return told;
+        return received;
       };
       const opening = async (steps: (index: number) => ReturnType<typeof step>) => {
         const names = peers.map((peer) => peer.openingName());
@@ -313,15 +313,15 @@ const mass: Row = {
         await opening((index) =>
           step('exchange-id', { owner: `o-${made}-${index}`, verifier: 'a'.repeat(32), flags: 0 }),
         )
-      ).map((told) => resultOf(told) as { clientId: string; sequence: number });
+      ).map((received) => resultOf(received) as { clientId: string; sequence: number });
       const sessions = (
         await opening((index) => {
           const { clientId, sequence } = clients[index] as (typeof clients)[number];
           return step('create-session', creation(clientId, sequence, { slots: 1 }));
         })
       ).map(
-        (told, index) =>
-          new Session(peers[index] as Peer, clients[index]?.clientId ?? '', resultOf(told)),
+        (received, index) =>
+          new Session(peers[index] as Peer, clients[index]?.clientId ?? '', resultOf(received)),
       );
       const ask = (sequence: number) => {
         const at = (index: number): Session => sessions[index] as Session;
@@ -332,8 +332,9 @@ const mass: Row = {
       };
       const first = await ask(1);
       await world.restart();
-      for (const [index, told] of (await ask(1)).entries()) sameBody(first[index] as Told, told);
-      for (const told of await ask(2)) okBody(told);
+      for (const [index, received] of (await ask(1)).entries())
+        sameBody(first[index] as SeenAnswer, received);
+      for (const received of await ask(2)) okBody(received);
       const { replies, refusals } = await world.totals();
       // Nobody has taken anything away: two openings, two numbers of the slot, the first one refused.
       assert(replies <= 4 * made && refusals <= made, 'within bounds');

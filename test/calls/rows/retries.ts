@@ -13,7 +13,7 @@ import {
   untouched,
   type Session,
 } from '../kit.ts';
-import { isFullSize, type Row, type Told } from '../world.ts';
+import { isFullSize, type Row, type SeenAnswer } from '../world.ts';
 
 const make = (name: string) => step('names.rename', { from: '', to: name });
 const rename = (from: string, to: string) => step('names.rename', { from, to });
@@ -61,13 +61,13 @@ const multi: Row = {
   run: async (world) => {
     const session = await new Peer(world).connect();
     const work = [add(1), add(2), rename('missing', 'x'), add(4)];
-    const told = await session.ask(0, 1, work);
-    const body = bodySays(told, STATUS.REFUSED_BY_PROCEDURE);
+    const answer = await session.ask(0, 1, work);
+    const body = bodySays(answer, STATUS.REFUSED_BY_PROCEDURE);
     assert.deepEqual(
       body.results.map(({ status }) => status),
       [STATUS.OK, STATUS.OK, STATUS.REFUSED_BY_PROCEDURE],
     );
-    sameBody(told, await session.ask(0, 1, work));
+    sameBody(answer, await session.ask(0, 1, work));
     assert.equal(await world.effects(session.peer.digestOf(work)), 2);
     const sum = await session.executes(0, 2, [add(100)]);
     assert.deepEqual(sum.results[0]?.result, { value: 103 });
@@ -79,10 +79,10 @@ const solo: Row = {
   run: async (world) => {
     const session = await new Peer(world).connect();
     for (const [index, cacheThis] of [true, false, true, false].entries()) {
-      const told = await session.ask(0, index + 1, [], { cacheThis });
-      assert.deepEqual(okBody(told).results, []);
+      const answer = await session.ask(0, index + 1, [], { cacheThis });
+      assert.deepEqual(okBody(answer).results, []);
       for (const again of [true, false])
-        sameBody(told, await session.ask(0, index + 1, [], { cacheThis: again }));
+        sameBody(answer, await session.ask(0, index + 1, [], { cacheThis: again }));
     }
   },
 };
@@ -138,16 +138,16 @@ const readOnly: Row = {
   run: async (world) => {
     const session = await new Peer(world).connect();
     const { endpoint } = session.peer;
-    const told = await session.ask(0, 1, [add()]);
+    const answer = await session.ask(0, 1, [add()]);
     const before = await world.slot(session.id, 0);
     const name = session.name(0, 1);
     for (let times = 0; times < (isFullSize(world) ? 1_000 : 50); times += 1) {
       await world.post(endpoint, name, session.text(0, 1, [add()]), { copies: 2 });
       await world.settle();
-      const again = await world.told(endpoint, name);
+      const again = await world.answerTo(endpoint, name);
       assert(again !== null);
-      sameBody(told, again);
-      assert.deepEqual(again.reply.header, told.reply.header);
+      sameBody(answer, again);
+      assert.deepEqual(again.reply.header, answer.reply.header);
       await world.withdraw(endpoint, name);
     }
     assert.deepEqual(await world.slot(session.id, 0), before);
@@ -157,15 +157,15 @@ const readOnly: Row = {
   },
 };
 
-const headerOf = (told: Told): readonly (number | undefined)[] => {
-  const { highest, target, resizeGeneration } = told.reply.header ?? {};
+const headerOf = (answer: SeenAnswer): readonly (number | undefined)[] => {
+  const { highest, target, resizeGeneration } = answer.reply.header ?? {};
   return [highest, target, resizeGeneration];
 };
 
 /** Bytes of a result that fills the reply limit exactly. */
 const fill = async (session: Session, limit: number): Promise<number> => {
-  const told = await session.ask(1, 1, [step('text.grow', { bytes: 100 })]);
-  return limit - JSON.stringify(told.reply.body).length + 100;
+  const answer = await session.ask(1, 1, [step('text.grow', { bytes: 100 })]);
+  return limit - JSON.stringify(answer.reply.body).length + 100;
 };
 
 const freshLimits: Row = {
@@ -173,15 +173,15 @@ const freshLimits: Row = {
   run: async (world) => {
     const session = await new Peer(world).connect({ slots: 8, replyBytes: 700 });
     const work = [step('text.grow', { bytes: await fill(session, 700) })];
-    const told = await session.ask(0, 1, work, { call: { xid: 1 } });
-    bodySays(told, STATUS.OK);
-    assert.equal(JSON.stringify(told.reply.body).length, 700, 'it fills the limit');
-    assert.deepEqual(headerOf(told), [7, 7, 0]);
+    const answer = await session.ask(0, 1, work, { call: { xid: 1 } });
+    bodySays(answer, STATUS.OK);
+    assert.equal(JSON.stringify(answer.reply.body).length, 700, 'it fills the limit');
+    assert.deepEqual(headerOf(answer), [7, 7, 0]);
     await world.setTarget(session.id, 4);
     const announced = await session.ask(1, 2);
     assert.deepEqual(headerOf(announced), [7, 4, 1]);
     const again = await session.ask(0, 1, work, { call: { xid: 0xffff_ffff } });
-    sameBody(told, again);
+    sameBody(answer, again);
     assert.deepEqual(headerOf(again), [7, 4, 1]);
     await world.setTarget(session.id, 2);
     await world.enforce(session.id);

@@ -41,7 +41,7 @@ const next: Row = {
     await peer.tell(session.name(0, 6), session.text(0, 6, [add(6)]));
     await world.withdraw(peer.endpoint, session.name(0, 6));
     await peer.tell(session.name(0, 7), session.text(0, 7, [add(7)]));
-    assert.equal(await world.told(peer.endpoint, session.name(0, 6)), null);
+    assert.equal(await world.answerTo(peer.endpoint, session.name(0, 6)), null);
     const { replies, refusals } = await world.totals();
     assert.deepEqual([replies, refusals], [1, 0]);
   },
@@ -73,10 +73,10 @@ const errorNotKept: Row = {
     headerSays(early, STATUS.SEQ_MISORDERED);
     // The refusal stays where it is.
     await session.executes(0, 2, [add(2)]);
-    const told = await session.ask(0, 3, [add(3)]);
-    okBody(told);
+    const answer = await session.ask(0, 3, [add(3)]);
+    okBody(answer);
     assert.equal(await world.effects(peer.digestOf([add(3)])), 1);
-    sameBody(told, await session.ask(0, 3, [add(3)]));
+    sameBody(answer, await session.ask(0, 3, [add(3)]));
   },
 };
 
@@ -105,9 +105,9 @@ const independent: Row = {
     await world.settle();
     for (const session of sessions)
       for (let slot = 0; slot < 8; slot += 1) {
-        const told = await world.told(session.peer.endpoint, session.name(slot, 4));
-        assert(told !== null);
-        okBody(told);
+        const answer = await world.answerTo(session.peer.endpoint, session.name(slot, 4));
+        assert(answer !== null);
+        okBody(answer);
         assert.equal(await world.effects(session.peer.digestOf([add(work + 1 + slot)])), 1);
       }
   },
@@ -121,7 +121,7 @@ const badSession: Row = {
     await theirs.executes(0, 1);
     const unknown = 'ab'.repeat(16);
     const header = step('sequence', { ...theirs.header(0, 2).arguments, session: unknown });
-    const told = [
+    const answer = [
       await untouched(mine, () => mine.peer.ask(`${unknown}.0.2`, mine.peer.text([header, add()]))),
       await untouched(theirs, () =>
         mine.peer.ask(theirs.name(0, 2), mine.peer.text([theirs.header(0, 2), add()])),
@@ -130,7 +130,7 @@ const badSession: Row = {
         mine.peer.ask(theirs.name(0, 1), mine.peer.text([theirs.header(0, 1), add()])),
       ),
     ];
-    for (const each of told) {
+    for (const each of answer) {
       headerSays(each, STATUS.BADSESSION);
       const { highest, target, resizeGeneration, dead } = each.reply.header ?? {};
       // An existing session of somebody else looks like none.
@@ -174,15 +174,15 @@ const position: Row = {
       STATUS.SEQUENCE_POS,
     );
     const twice = [add(), session.header(1, 1), add()];
-    const told = await session.ask(0, 1, twice);
-    const body = bodySays(told, STATUS.SEQUENCE_POS);
+    const answer = await session.ask(0, 1, twice);
+    const body = bodySays(answer, STATUS.SEQUENCE_POS);
     assert.deepEqual(
       body.results.map(({ step: name, status }) => `${name} ${statusName(status)}`),
       ['counter.add OK', 'sequence SEQUENCE_POS'],
     );
     assert.equal((await world.slot(session.id, 0))?.sequence, 1);
     assert.equal((await world.slot(session.id, 1))?.sequence, 0);
-    sameBody(told, await session.ask(0, 1, twice));
+    sameBody(answer, await session.ask(0, 1, twice));
     const empty = await untouched(session, () => outside(peer.text([])));
     assert.deepEqual(bodySays(empty, STATUS.OK).results, []);
   },
@@ -230,15 +230,15 @@ const checkOrder: Row = {
     await session.executes(0, 1);
     for (const [earlier, [name, status]] of FAULTS.entries())
       for (const [other] of FAULTS.slice(earlier)) {
-        const told = await untouched(session, () =>
+        const answer = await untouched(session, () =>
           session.peer.ask(...faulty(session, [name, other])),
         );
         assert.equal(
-          statusName(told.reply.header?.status ?? -1),
+          statusName(answer.reply.header?.status ?? -1),
           statusName(status),
           `${name} before ${other}`,
         );
-        assert.equal(told.as, 'refusal');
+        assert.equal(answer.as, 'refusal');
       }
     await session.executes(0, 2, [add(2)]);
   },

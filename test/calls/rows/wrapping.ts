@@ -18,9 +18,9 @@ const slot: Row = {
         if (restarts) await world.restart();
       };
       await world.presetSlot(session.id, at, LAST - 1);
-      const told = await session.ask(at, LAST, work(1));
+      const answer = await session.ask(at, LAST, work(1));
       await again();
-      sameBody(told, await session.ask(at, LAST, work(1)));
+      sameBody(answer, await session.ask(at, LAST, work(1)));
       headerSays(await session.ask(at, 1, work(2)), STATUS.SEQ_MISORDERED);
       await again();
       const zero = await session.ask(at, 0, work(3));

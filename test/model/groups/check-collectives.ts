@@ -22,7 +22,7 @@ const stepsOf = (facts: Facts, member?: string): (Collective | Recover)[] =>
  * The members that the program expects: those of its last recovery or failure with `view`. At first it
  * expects everybody whom it had seen when it last looked, also those that were gone by then.
  */
-const toldBefore = (facts: Facts, { member, began }: Collective): readonly string[] => {
+const seenBefore = (facts: Facts, { member, began }: Collective): readonly string[] => {
   const steps = stepsOf(facts, member);
   const telling = steps.findLast(
     (each) =>
@@ -35,18 +35,22 @@ const toldBefore = (facts: Facts, { member, began }: Collective): readonly strin
 };
 
 /** The values in a result by the ranks of their senders, or null if it has the wrong form. */
-const arrivalsOf = (operation: Collective, told: readonly string[]): Map<number, Tagged> | null => {
+const arrivalsOf = (
+  operation: Collective,
+  notified: readonly string[],
+): Map<number, Tagged> | null => {
   const { kind, root, result, member } = operation;
   if (kind === 'barrier') return new Map();
   if (kind === 'broadcast' || kind === 'scatter')
     return result === null ? null : new Map([[root ?? 0, result as Tagged]]);
-  if (kind === 'gather' && told[root ?? 0] !== member) return result === null ? new Map() : null;
-  if (!Array.isArray(result) || result.length !== told.length) return null;
+  if (kind === 'gather' && notified[root ?? 0] !== member)
+    return result === null ? new Map() : null;
+  if (!Array.isArray(result) || result.length !== notified.length) return null;
   return result.includes(null) ? null : new Map((result as Tagged[]).entries());
 };
 
 const checkResult = (facts: Facts, operation: Collective, used: Set<string>): void => {
-  const told = toldBefore(facts, operation);
+  const notified = seenBefore(facts, operation);
   const { kind, root, round, member } = operation;
   const isPartner = (other: Collective): boolean =>
     other.began.at < endOf(operation) &&
@@ -59,25 +63,29 @@ const checkResult = (facts: Facts, operation: Collective, used: Set<string>): vo
       ['view', 'broken', 'mismatch'].includes(other.failure?.reason ?? '') &&
       other.ended?.members.includes(member) === true
     ) &&
-    isDeepStrictEqual(toldBefore(facts, other), told);
-  for (const id of told)
+    isDeepStrictEqual(seenBefore(facts, other), notified);
+  for (const id of notified)
     facts.demand(
       facts.all('collective', id).some(isPartner),
       operation,
       `has returned, although ${id} has not taken part in round ${round} of these members`,
     );
-  const arrivals = arrivalsOf(operation, told);
-  facts.demand(arrivals !== null, operation, `is not made of the ${told.length} expected members`);
+  const arrivals = arrivalsOf(operation, notified);
+  facts.demand(
+    arrivals !== null,
+    operation,
+    `is not made of the ${notified.length} expected members`,
+  );
   for (const [rank, value] of arrivals ?? []) {
     const source = facts.history.operations[value.op];
-    const isRight = source?.type === 'collective' && source.member === told[rank];
+    const isRight = source?.type === 'collective' && source.member === notified[rank];
     facts.demand(isRight, operation, `has another member's value at rank ${rank}`);
     if (!isRight) continue;
     const key = `${member} ${source.id}`;
     const isNew = !used.has(key);
     used.add(key);
     facts.demand(isPartner(source) && isNew, operation, `is paired with operation ${source.id}`);
-    const sent = source.values[kind === 'scatter' ? told.indexOf(member) : 0];
+    const sent = source.values[kind === 'scatter' ? notified.indexOf(member) : 0];
     facts.demand(isDeepStrictEqual(value, sent), operation, `has a changed value at rank ${rank}`);
   }
 };
@@ -119,10 +127,10 @@ const isExplained = (facts: Facts, operation: Collective | Recover): boolean => 
     return facts.history.damaged.some((id) => facts.history.operations[id]?.type === 'collective');
   // Those that have joined before the program's last look do not fail its first collective.
   if (stepsOf(facts, member)[0] === operation && operation.round !== null) {
-    const told = toldBefore(facts, operation);
+    const notified = seenBefore(facts, operation);
     const seen = facts.seen(member, endOf(operation));
     const hasChanged =
-      seen.flat().some((id) => !told.includes(id)) ||
+      seen.flat().some((id) => !notified.includes(id)) ||
       facts.hasSeenLoss(member, 0, endOf(operation));
     // A round that has failed for one member fails for the others too.
     const hasFailedElsewhere = facts
@@ -155,28 +163,32 @@ const checkRecovery = (facts: Facts, operation: Recover): void => {
   const last = earlier.findLast(hasReturned);
   const news = ({ gone: lost, joined: added }: Omit<Recovery, 'rank' | 'size'>): string =>
     `${lost.map((each) => `${each.rank}:${each.id}`).join()} gone, ${added.join()} joined`;
-  const told = news({ members, gone, joined });
+  const notified = news({ members, gone, joined });
   if (last !== undefined) {
-    const before = last.type === 'recover' ? recoveryOf(last).members : toldBefore(facts, last);
+    const before = last.type === 'recover' ? recoveryOf(last).members : seenBefore(facts, last);
     const truth = news({
       members,
       gone: before.map((id, at) => ({ id, rank: at })).filter(({ id }) => !members.includes(id)),
       joined: members.filter((id) => !before.includes(id)),
     });
-    facts.demand(told === truth, operation, `says ${told}, instead of ${truth}`);
+    facts.demand(notified === truth, operation, `says ${notified}, instead of ${truth}`);
   }
   // The attempts that the member has given up belong to the same step.
   const sinceAt = earlier.findLast((each) => each.type !== 'recover' || !isGivenUp(each))?.began.at;
   const agrees = (other: Recover): boolean =>
     !hasReturned(other) ||
     (isDeepStrictEqual(recoveryOf(other).members, members) &&
-      news(recoveryOf(other)) === told &&
+      news(recoveryOf(other)) === notified &&
       (other.round ?? round) === (round ?? other.round));
   for (const id of members) {
     const partners = facts
       .all('recover', id)
       .filter((other) => other.began.at < endOf(operation) && endOf(other) > (sinceAt ?? 0));
-    facts.demand(partners.some(agrees), operation, `says ${told} in round ${round}, unlike ${id}`);
+    facts.demand(
+      partners.some(agrees),
+      operation,
+      `says ${notified} in round ${round}, unlike ${id}`,
+    );
   }
 };
 

@@ -42,7 +42,7 @@ export class Rounds {
   private readonly onArrival: (round: number) => void;
   private readonly tried = new Set<number>();
   /** Null until the first collective. */
-  private told: readonly string[] | null = null;
+  private seen: readonly string[] | null = null;
   private round = 0;
 
   constructor(context: ProgramContext, onArrival: (round: number) => void) {
@@ -82,36 +82,36 @@ export class Rounds {
       computeMs + (isLate ? 2 * limit.ms : 0) + (random.chance(0.3) ? drawMs(random, 300) : 0),
     );
     // Otherwise the program goes by what it has read before it computed.
-    if (this.told === null && random.fork('look').chance(0.4)) recorder.look(member);
+    if (this.seen === null && random.fork('look').chance(0.4)) recorder.look(member);
     return Promise.all(rounds.map((round, offset) => this.runRound(round, first + offset)));
   }
 
   private isStruck(round: Round | undefined): boolean {
     const { member, recorder } = this.context;
-    const told = this.told ?? recorder.lastLook(member);
-    return told[Math.floor((round?.trouble?.member ?? 0) * told.length)] === member.id;
+    const seen = this.seen ?? recorder.lastLook(member);
+    return seen[Math.floor((round?.trouble?.member ?? 0) * seen.length)] === member.id;
   }
 
   private runRound(round: Round, index: number): Promise<Collective> {
     const { member, recorder, random } = this.context;
-    const told = (this.told ??= recorder.lastLook(member));
+    const seen = (this.seen ??= recorder.lastLook(member));
     const { trouble, isUnfitForAll } = round;
     const what = this.isStruck(round) && !this.tried.has(index) ? (trouble?.what ?? null) : null;
     this.tried.add(index);
     const flaw = isUnfitForAll ? 'unfit-for-all' : what === 'unfit' || what === 'odd' ? what : null;
     let { kind } = round;
-    let root = Math.floor(round.root * told.length);
-    if (flaw === 'odd' && hasRoot(kind) && random.chance(0.5)) root = (root + 1) % told.length;
+    let root = Math.floor(round.root * seen.length);
+    if (flaw === 'odd' && hasRoot(kind) && random.chance(0.5)) root = (root + 1) % seen.length;
     else if (flaw === 'odd') kind = random.pick(KINDS.filter((other) => other !== round.kind));
     const shape = flaw === null || flaw === 'odd' ? round.shape : 'unfit';
     const valuesOf = (op: number): Tagged[] =>
-      (kind === 'scatter' ? told : [member.id]).map(() => drawValue(random, op, shape));
+      (kind === 'scatter' ? seen : [member.id]).map(() => drawValue(random, op, shape));
     const head = { kind, root: hasRoot(kind) ? root : null, round: index, flaw } as const;
-    if (what === 'last-moment') return this.collect(head, valuesOf, this.lastMoment(index, told));
+    if (what === 'last-moment') return this.collect(head, valuesOf, this.lastMoment(index, seen));
     return this.collect(head, valuesOf, typeof what === 'string' ? null : what);
   }
 
-  private lastMoment(round: number, told: readonly string[]): AbortSignal {
+  private lastMoment(round: number, seen: readonly string[]): AbortSignal {
     const { recorder, random } = this.context;
     const controller = new AbortController();
     const hasBegun = (id: string): boolean =>
@@ -119,7 +119,7 @@ export class Rounds {
         (each) => each.member === id && each.type === 'collective' && each.round === round,
       );
     const look = (): void => {
-      if (!told.every(hasBegun)) return;
+      if (!seen.every(hasBegun)) return;
       recorder.listeners.delete(look);
       void recorder.sleep(drawMs(random, 100) / 10).then(() => cancel(controller));
     };
@@ -144,7 +144,7 @@ export class Rounds {
   }
 
   private tell(members: readonly string[]): void {
-    this.told = members;
+    this.seen = members;
     this.context.ranks = members;
   }
 
@@ -187,13 +187,13 @@ export class Rounds {
       // Another member may not know yet that the rank of its root is gone.
       const open = await this.awaitOthers(
         ({ ended, root }) =>
-          ended === undefined && (root ?? 0) < (this.told ?? recorder.membersOf(member)).length,
+          ended === undefined && (root ?? 0) < (this.seen ?? recorder.membersOf(member)).length,
       );
       if (open === undefined) return false;
-      const told = (this.told ??= recorder.look(member));
+      const seen = (this.seen ??= recorder.look(member));
       const head = { kind: open.kind, root: open.root, round: null, flaw: null };
       const { failure } = await this.collect(head, (op) =>
-        (open.kind === 'scatter' ? told : [member.id]).map(() => drawValue(random, op, 'small')),
+        (open.kind === 'scatter' ? seen : [member.id]).map(() => drawValue(random, op, 'small')),
       );
       if (failure === undefined) break;
       if (failure.reason !== 'view') return false;

@@ -65,7 +65,7 @@ export interface ResizeWorld {
   readonly target: number;
   readonly enforced: number;
   /** Per slot: generation that its last reply carried. */
-  readonly told: readonly number[];
+  readonly seen: readonly number[];
   /** `slot.issue` of everything that took effect. */
   readonly effects: readonly string[];
   readonly lowers: number;
@@ -97,7 +97,7 @@ const keyOf = (world: ResizeWorld): string =>
     world.generation,
     world.target,
     world.enforced,
-    world.told.join(),
+    world.seen.join(),
     world.effects.join(),
     world.lowers,
     world.raises,
@@ -116,7 +116,7 @@ const initialOf = (variant: ResizeVariant): ResizeWorld => ({
   generation: 0,
   target: 1,
   enforced: 1,
-  told: [0, 0],
+  seen: [0, 0],
   effects: [],
   lowers: 1,
   raises: variant.raises,
@@ -221,7 +221,7 @@ const mayGiveUp = (
     case 'low-highest':
       return true;
     case 'same-slot':
-      return isNew && world.told[call.slot] === world.generation;
+      return isNew && world.seen[call.slot] === world.generation;
     case 'acknowledged':
       return call.acknowledged === world.generation;
   }
@@ -234,7 +234,7 @@ const answered = (world: ResizeWorld, call: Call, tells: boolean): Partial<Resiz
     target: world.target,
     generation: world.generation,
   }),
-  told: tells ? world.told.with(call.slot, world.generation) : world.told,
+  seen: tells ? world.seen.with(call.slot, world.generation) : world.seen,
 });
 
 const pick = (variant: ResizeVariant, world: ResizeWorld, call: Call, add: Add): void => {

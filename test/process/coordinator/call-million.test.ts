@@ -9,7 +9,7 @@ import { resolve } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { promisify } from 'node:util';
 import { COMPACTION_BYTES_MIN } from '../../../src/coordinator/rpc/rules/replier/journal.ts';
-import type { MillionPlan, MillionTold } from '../call-million-child.ts';
+import type { MillionPlan, MillionReport } from '../call-million-child.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 import { isLong } from '../../support/long.ts';
 
@@ -23,19 +23,19 @@ const JOURNAL_NOISE_BYTES = 128 * 1024;
 const run = async (
   context: TestContext,
   { count, persistent }: Omit<MillionPlan, 'root'>,
-): Promise<MillionTold> => {
+): Promise<MillionReport> => {
   const root = temporaryDirectory(context);
   const { stdout } = await promisify(execFile)(
     process.execPath,
     ['--expose-gc', child, JSON.stringify({ root, count, persistent })],
     { timeout: isLong ? 3_000_000 : 250_000 },
   );
-  const told = JSON.parse(stdout) as MillionTold;
-  context.diagnostic(`${count} calls: ${JSON.stringify(told)}`);
-  return told;
+  const reported = JSON.parse(stdout) as MillionReport;
+  context.diagnostic(`${count} calls: ${JSON.stringify(reported)}`);
+  return reported;
 };
 
-const judge = ({ early, late }: MillionTold): void => {
+const judge = ({ early, late }: MillionReport): void => {
   assert.ok(late.heapBytes <= early.heapBytes + HEAP_NOISE_BYTES, 'memory');
   assert.equal(late.descriptors, early.descriptors, 'descriptors');
   assert.equal(late.files, early.files, 'files');
@@ -45,14 +45,14 @@ const judge = ({ early, late }: MillionTold): void => {
 };
 
 test('calls of a volatile session leave nothing', async (context) => {
-  const told = await run(context, { count: isLong ? 1_000_000 : 10_000, persistent: false });
-  judge(told);
-  assert.equal(told.late.journalBytes, told.early.journalBytes, 'no line of a journal');
+  const reported = await run(context, { count: isLong ? 1_000_000 : 10_000, persistent: false });
+  judge(reported);
+  assert.equal(reported.late.journalBytes, reported.early.journalBytes, 'no line of a journal');
 });
 
 test('calls of a persistent session leave a journal within its bound', async (context) => {
-  const told = await run(context, { count: isLong ? 100_000 : 4_000, persistent: true });
-  judge(told);
-  assert.ok(told.late.journalBytes > COMPACTION_BYTES_MIN / 2, 'it was written');
-  assert.ok(told.late.journalBytes <= COMPACTION_BYTES_MIN + JOURNAL_NOISE_BYTES);
+  const reported = await run(context, { count: isLong ? 100_000 : 4_000, persistent: true });
+  judge(reported);
+  assert.ok(reported.late.journalBytes > COMPACTION_BYTES_MIN / 2, 'it was written');
+  assert.ok(reported.late.journalBytes <= COMPACTION_BYTES_MIN + JOURNAL_NOISE_BYTES);
 });

@@ -24,7 +24,7 @@ import { waitUntil } from '../../support/wait.ts';
 
 const program = resolve(import.meta.dirname, '../calls-master.js');
 
-interface Told {
+interface Reported {
   readonly epoch?: string;
   readonly open?: boolean;
   readonly id?: number;
@@ -35,7 +35,7 @@ interface Told {
 
 class Master {
   readonly child: ChildProcess;
-  readonly told: Told[] = [];
+  readonly reported: Reported[] = [];
   private readonly waiting = new Set<() => void>();
   private asked = 0;
 
@@ -44,16 +44,16 @@ class Master {
       stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
     });
     context.after(() => this.child.kill('SIGKILL'));
-    this.child.on('message', (message: Told) => {
-      this.told.push(message);
+    this.child.on('message', (message: Reported) => {
+      this.reported.push(message);
       for (const wake of this.waiting) wake();
     });
   }
 
-  async until<T>(find: (told: Told) => T | undefined): Promise<T> {
+  async until<T>(find: (reported: Reported) => T | undefined): Promise<T> {
     for (;;) {
-      for (const told of this.told) {
-        const found = find(told);
+      for (const reported of this.reported) {
+        const found = find(reported);
         if (found !== undefined) return found;
       }
       await new Promise<void>((wake) => this.waiting.add(wake));
@@ -67,7 +67,7 @@ class Master {
     return this.until(({ id, result }) => (id === question.id ? result : undefined));
   }
 
-  ended(): Promise<NonNullable<Told['outcome']>> {
+  ended(): Promise<NonNullable<Reported['outcome']>> {
     return this.until(({ outcome }) => outcome);
   }
 }
@@ -105,8 +105,10 @@ const startRun = async (
       marks,
     });
   const masters = [start(0), start(1)] as const;
-  const [epoch] = await Promise.all(masters.map((master) => master.until((told) => told.epoch)));
-  await Promise.all(masters.map((master) => master.until((told) => told.open)));
+  const [epoch] = await Promise.all(
+    masters.map((master) => master.until((reported) => reported.epoch)),
+  );
+  await Promise.all(masters.map((master) => master.until((reported) => reported.open)));
   return {
     ground,
     dir,

@@ -131,13 +131,13 @@ const counter = (
       ([kind, count]) => [kind, (count - (before.get(kind) ?? 0)) / each] as const,
     );
     const total = kinds.reduce((sum, [, count]) => sum + count, 0);
-    const told = kinds
+    const reported = kinds
       .filter(([, count]) => count >= 0.05)
       .map(([kind, count]) => `${kind} ${count.toFixed(1)}`);
     const nameChanges = kinds
       .filter(([kind]) => NAME_CHANGES.includes(kind))
       .reduce((sum, [, count]) => sum + count, 0);
-    return { total, nameChanges, text: `${total.toFixed(1)} (${told.join(', ')})` };
+    return { total, nameChanges, text: `${total.toFixed(1)} (${reported.join(', ')})` };
   };
 };
 
@@ -230,19 +230,20 @@ test(
       if (end.status === 'rejected') throw end.reason;
       return end.value;
     });
-    const told = JSON.stringify(costs);
-    for (const { idle } of costs) assert.ok(idle > 0 && idle < IDLE_MAX, `an idle master: ${told}`);
+    const reported = JSON.stringify(costs);
+    for (const { idle } of costs)
+      assert.ok(idle > 0 && idle < IDLE_MAX, `an idle master: ${reported}`);
     if (!isLong) return;
-    for (const { item } of costs) assert.ok(item < ITEM_MAX, `an item: ${told}`);
+    for (const { item } of costs) assert.ok(item < ITEM_MAX, `an item: ${reported}`);
     const [three, eight] = costs;
     assert.ok(three !== undefined && eight !== undefined);
     assert.ok(
       eight.idle < IDLE_GROWTH_MAX * three.idle,
-      `idle masters cost more among more: ${told}`,
+      `idle masters cost more among more: ${reported}`,
     );
     assert.ok(
       eight.item < ITEM_GROWTH_MAX * three.item,
-      `items cost more among more masters: ${told}`,
+      `items cost more among more masters: ${reported}`,
     );
   },
 );

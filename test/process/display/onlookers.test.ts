@@ -18,7 +18,7 @@ import {
 } from '../cli-helpers.ts';
 import { CLI, processesWith, signalEach } from '../../support/processes.ts';
 
-interface Told {
+interface Reported {
   /** Each notice: its variables and its text. */
   readonly notices: () => readonly Readonly<Record<string, string>>[];
   readonly command: string;
@@ -27,7 +27,7 @@ interface Told {
 const NAMES = ['EVENT', 'DONE', 'FAILED', 'LEFT', 'EXIT', 'JOB', 'MESSAGE'];
 
 /** A command that keeps what it is told in files, one for each notice. */
-const keeping = ({ path }: Ground): Told => {
+const keeping = ({ path }: Ground): Reported => {
   const directory = join(path, 'notices');
   mkdirSync(directory);
   const variables = NAMES.map((name) => `echo "${name}=$FLOCKSTEP_${name}"`).join('; ');
@@ -126,9 +126,9 @@ describe('onlookers', { concurrency: 3 }, () => {
     const time = ['--max-time', '15', '--workers', '1', '--retry-failed'];
     const late = run(t, ground, [...time, ...work('sleep 3600')]);
     assert.equal((await late.ended).status, 75);
-    const told = notices().map(({ EVENT, EXIT, LEFT }) => `${EVENT} ${EXIT} ${LEFT !== '0'}`);
-    assert.deepEqual(new Set(told), new Set(['failures 75 true', 'time 75 true']));
-    assert.equal(told.length, 2);
+    const reported = notices().map(({ EVENT, EXIT, LEFT }) => `${EVENT} ${EXIT} ${LEFT !== '0'}`);
+    assert.deepEqual(new Set(reported), new Set(['failures 75 true', 'time 75 true']));
+    assert.equal(reported.length, 2);
   });
 
   test('metrics that cannot be written fail the run at its end; a failed notice is only a line', async (t) => {
@@ -203,9 +203,9 @@ describe('onlookers', { concurrency: 3 }, () => {
     ground.allow();
     const { status, stderr } = await alpha.ended;
     assert.equal(status, 0, stderr);
-    const told = notices().map(({ EVENT, EXIT }) => `${EVENT} ${EXIT}`);
-    assert.deepEqual(new Set(told), new Set(['alone ', 'done 0']));
-    assert.equal(told.length, 2);
+    const reported = notices().map(({ EVENT, EXIT }) => `${EVENT} ${EXIT}`);
+    assert.deepEqual(new Set(reported), new Set(['alone ', 'done 0']));
+    assert.equal(reported.length, 2);
     assert.match(notices().find(({ EVENT }) => EVENT === 'alone')?.['text'] ?? '', /beta/);
   });
 });

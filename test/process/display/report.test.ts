@@ -168,8 +168,8 @@ test(
       place: '/out',
       state: 'finished',
     } as const;
-    const told = { events: () => [], commands: [], machines: [], proof: '' };
-    const data = packedReport({ ...facts, ...told, results: manyResults() });
+    const reported = { events: () => [], commands: [], machines: [], proof: '' };
+    const data = packedReport({ ...facts, ...reported, results: manyResults() });
     const page = readFileSync(join(repository, 'dist/src/report/page.html'), 'utf8');
     const text = await pageOf(page, data);
     assert.ok(text.length < 5_000_000, `${text.length} bytes`);

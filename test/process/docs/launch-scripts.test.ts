@@ -107,8 +107,8 @@ test('pbs/one-job.sh in Torque: a master for each host, whose tasks are told no 
 
 test('srun is told the processors of a task, which it does not take over from the job', async (context) => {
   const { root, bin, environment } = setUp(context);
-  const told = join(root, 'told');
-  program(join(bin, 'srun'), [`printf '%s\\n' "$*" >"${told}"`]);
+  const reported = join(root, 'told');
+  program(join(bin, 'srun'), [`printf '%s\\n' "$*" >"${reported}"`]);
   for (const name of ['slurm/one-job', 'slurm/joining-job'])
     for (const [given, expected] of [
       [{ SLURM_CPUS_PER_TASK: '8' }, /--cpus-per-task=8 .*flockstep master/],
@@ -118,7 +118,7 @@ test('srun is told the processors of a task, which it does not take over from th
       const words = [...line, script(`${name}.sh`), 'in', 'out', 'cat', '{}'];
       const job = start(context, words, { ...environment, SLURM_JOB_ID: '7', ...given });
       assert.equal((await job.ended).status, 0);
-      assert.match(readFileSync(told, 'utf8'), expected, name);
+      assert.match(readFileSync(reported, 'utf8'), expected, name);
     }
 });
 
@@ -185,11 +185,11 @@ test('new inputs are made only where asked for, and options reach all masters as
       const job = start(context, [...line, script(`${name}.sh`), ...words], { ...site, ...asked });
       const { status, stderr } = await job.ended;
       assert.equal(status, 0, stderr);
-      const told = readFileSync(join(root, 'told'), 'utf8');
+      const reported = readFileSync(join(root, 'told'), 'utf8');
       rmSync(join(root, 'told'));
-      assert.match(told, expected, name);
-      assert.doesNotMatch(told, /--feedback/, name);
-      assert.match(told, /--input in --output out.* -- \.\/explore\.sh \{\} \{out\}\n$/, name);
+      assert.match(reported, expected, name);
+      assert.doesNotMatch(reported, /--feedback/, name);
+      assert.match(reported, /--input in --output out.* -- \.\/explore\.sh \{\} \{out\}\n$/, name);
     }
 });
 

@@ -49,9 +49,9 @@ describe('journals of calls', () => {
     assert.equal(file.kind, 'journal');
     assert.match(file.headline, /commit 4: 1 client, 1 session/);
     golden(context, file.headline);
-    const { session: told, client, 'state of': states } = factsOf(file);
-    assert.match(told ?? '', /4 slots \(2 done\), 82 bytes/);
-    golden(context, told);
+    const { session: reported, client, 'state of': states } = factsOf(file);
+    assert.match(reported ?? '', /4 slots \(2 done\), 82 bytes/);
+    golden(context, reported);
     golden(context, client);
     assert.equal(states, 'sum');
   });

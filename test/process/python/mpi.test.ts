@@ -154,10 +154,14 @@ describe('flockstep.mpi', { skip: missingCloudpickle, concurrency: 2 }, () => {
     for (const wait of [...WAITS, /rank 1: ended/]) assert.match(stderr, wait);
     assert.match(why().stdout, /^The run has failed: deadlock/);
     for (const name of ['status', 'wait']) {
-      const told = await start(context, [process.execPath, CLI, name, join(directory, 'masters')])
-        .ended;
-      assert.equal(told.status, 1);
-      assert.match(told.stdout + told.stderr, /deadlock: no rank can go on/);
+      const reported = await start(context, [
+        process.execPath,
+        CLI,
+        name,
+        join(directory, 'masters'),
+      ]).ended;
+      assert.equal(reported.status, 1);
+      assert.match(reported.stdout + reported.stderr, /deadlock: no rank can go on/);
     }
   });
 });

@@ -288,12 +288,12 @@ test('each bug is announced once for the job: not by each master, nor by a later
   writeFileSync(job.path('in/second'), 'second');
   const hook =
     'echo "$FLOCKSTEP_EVENT,$FLOCKSTEP_EXIT,$FLOCKSTEP_BUGS,$FLOCKSTEP_BUG_TITLE" >>told; cat >>texts';
-  const explore = async (options: string): Promise<{ printed: string; told: string[] }> => {
+  const explore = async (options: string): Promise<{ printed: string; reported: string[] }> => {
     const words = ['--notify', hook, '--', './executor', '{}', '{out}'];
     const { stderr } = await job.call(0, `${EXPLORE} ${options}`, ...words);
-    const told = readFileSync(job.path('told'), 'utf8').trimEnd().split('\n');
+    const reported = readFileSync(job.path('told'), 'utf8').trimEnd().split('\n');
     rmSync(job.path('told'));
-    return { printed: stderr, told };
+    return { printed: stderr, reported };
   };
   const announced = (text: string): number =>
     [...text.matchAll(/flockstep: (?:(\d+) )?new bug/g)].reduce(
@@ -303,11 +303,11 @@ test('each bug is announced once for the job: not by each master, nor by a later
   const first = await explore('--masters 2 --notify-bugs');
   assert.equal(announced(first.printed), 3, first.printed);
   assert.equal(announced(readFileSync(job.path('texts'), 'utf8')), 3);
-  assert.match(first.told.join(' '), /^(bug,,[23],SIG\w+ )+done,0,3,SIG\w+$/);
+  assert.match(first.reported.join(' '), /^(bug,,[23],SIG\w+ )+done,0,3,SIG\w+$/);
 
   writeFileSync(job.path('in/third'), 'third');
   const second = await explore('--notify-bugs');
-  assert.deepEqual(second.told, ['bug,,4,SIGFPE', 'done,0,4,SIGFPE']);
+  assert.deepEqual(second.reported, ['bug,,4,SIGFPE', 'done,0,4,SIGFPE']);
   assert.equal(announced(second.printed), 1, second.printed);
   const found = /^  found  4 bugs, 6 crashes, 0 hangs\n  newest SIGFPE$/m;
   assert.match((await job.call(0, 'status out')).stdout, found);

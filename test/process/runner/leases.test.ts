@@ -195,9 +195,9 @@ test('bad words and bad directories', async (t) => {
   for (const [words, status] of table) {
     const ended = await leases(...words);
     assert.equal(ended.status, status, `${words.join(' ')}: ${ended.stderr}`);
-    const told = ended.status === 0 ? ended.stdout : ended.stderr;
-    golden(t, told);
-    assert.equal(told.split('\n').length, 2, `one line: ${told}`);
+    const reported = ended.status === 0 ? ended.stdout : ended.stderr;
+    golden(t, reported);
+    assert.equal(reported.split('\n').length, 2, `one line: ${reported}`);
   }
   assert.deepEqual(readdirSync(empty), [], 'nothing was made of what is not ours');
   const [damaged] = lastTransactions(dir);

@@ -26,7 +26,7 @@ interface Scene {
   readonly directory: string;
   start(view: number, members: readonly string[], index: number, lie: boolean): Running;
   /** Everything that was told, in all views. */
-  told(kind: 'grant' | 'done'): string[];
+  reported(kind: 'grant' | 'done'): string[];
 }
 
 interface Running {
@@ -70,7 +70,7 @@ const scene = (context: TestContext): Scene => {
       void ended.then(() => running.delete(one));
       return one;
     },
-    told: (kind) =>
+    reported: (kind) =>
       logs
         .filter((log) => existsSync(log))
         .flatMap((log) => readFileSync(log, 'utf8').split('\n').slice(0, -1))
@@ -129,10 +129,10 @@ for (const lie of [false, true])
       await Promise.all(all.map((one) => one.ended)),
       all.map(() => 0),
     );
-    const granted = stage.told('grant');
+    const granted = stage.reported('grant');
     assertUnique(granted, 'granted');
     assert.equal(granted.length, ITEMS);
-    assert.deepEqual(stage.told('done').sort(), granted.sort());
+    assert.deepEqual(stage.reported('done').sort(), granted.sort());
     assertContiguous(stage.directory);
   });
 
@@ -149,9 +149,9 @@ test('processes killed at random, view after view: what was told stands, the res
     const members = Array.from({ length: 3 }, newborn);
     const all = members.map((_, index) => stage.start(view + 1, members, index, view % 2 === 0));
     // Each view gets somewhere before it is killed, however slow the machine is.
-    const enough = stage.told('grant').length + 20 + 300 * random();
+    const enough = stage.reported('grant').length + 20 + 300 * random();
     const haveEnded = (): boolean => all.every((one) => one.process.exitCode !== null);
-    await waitUntil(() => stage.told('grant').length >= enough || haveEnded(), 'some grants');
+    await waitUntil(() => stage.reported('grant').length >= enough || haveEnded(), 'some grants');
     for (const one of all) if (one.process.kill('SIGKILL')) killed++;
     await Promise.all(all.map((one) => one.ended));
     assertContiguous(stage.directory);
@@ -159,8 +159,8 @@ test('processes killed at random, view after view: what was told stands, the res
   const members = [newborn()];
   const last = stage.start(view + 1, members, 0, false);
   assert.equal(await last.ended, 0);
-  assertUnique(stage.told('grant'), 'granted');
-  const done = stage.told('done');
+  assertUnique(stage.reported('grant'), 'granted');
+  const done = stage.reported('done');
   assertUnique(
     done.map((line) => line.split(' ')[0] ?? ''),
     'completed',
@@ -187,7 +187,7 @@ test('processes killed at random, view after view: what was told stands, the res
     );
   }
   await reader.stop();
-  const regrants = stage.told('grant').length - count;
+  const regrants = stage.reported('grant').length - count;
   context.diagnostic(
     `${killed} processes killed, ${done.length} of ${count} completions told, ${regrants} granted again`,
   );
@@ -207,6 +207,6 @@ test('a stopped process that holds a shard’s lock does not stop the others, in
   }
   const next = stage.start(2, [incarnationOf(2)], 0, false);
   assert.equal(await next.ended, 0);
-  assert.equal(stage.told('done').length, 40);
+  assert.equal(stage.reported('done').length, 40);
   for (const lock of held) await lock.close();
 });

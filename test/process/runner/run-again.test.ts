@@ -12,9 +12,9 @@ test('another command is told, and runs what is left, what has changed, or all',
   await runToEnd(ground, echo('OLD'));
   writeFileSync(join(ground.input, 'new.txt'), 'new');
   const left = await runToEnd(ground, echo('NEW'));
-  const told = left.words.split('\n').filter((line) => line.includes('command has changed'));
-  assert.equal(told.length, 1, left.words);
-  assert.match(told[0] ?? '', /3 finished items keep .*echo OLD.*--rerun changed/);
+  const reported = left.words.split('\n').filter((line) => line.includes('command has changed'));
+  assert.equal(reported.length, 1, left.words);
+  assert.match(reported[0] ?? '', /3 finished items keep .*echo OLD.*--rerun changed/);
   const mixed = { '0.txt': 'OLD\n', '1.txt': 'OLD\n', '2.txt': 'OLD\n', 'new.txt': 'NEW\n' };
   assert.deepEqual(printedIn(ground.output), mixed);
   assert.deepEqual([left.status, left.report.attempts], [0, 1]);

@@ -100,9 +100,9 @@ test('an edited script is reported, and --rerun changed runs its items again onc
   const project = new Project(t);
   await project.run('', values('a', 'b'));
   project.write({ 'work.sh': `${readFileSync(project.at('work.sh'), 'utf8')}# edited\n` });
-  const told = await project.run('', values('a', 'c'));
-  assert.deepEqual(outcomeOf(told), [0, 'c']);
-  assert.match(told.stderr, /\.\/work\.sh has changed: 1 finished item keeps.*--rerun changed/);
+  const reported = await project.run('', values('a', 'c'));
+  assert.deepEqual(outcomeOf(reported), [0, 'c']);
+  assert.match(reported.stderr, /\.\/work\.sh has changed: 1 finished item keeps.*--rerun changed/);
   assert.deepEqual(outcomeOf(await project.run('--rerun changed', values('a', 'c'))), [0, 'a']);
   const plain = await project.run('', values('a', 'b', 'c'));
   assert.deepEqual(outcomeOf(plain), [0], 'a run without --rerun runs no finished item');

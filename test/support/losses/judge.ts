@@ -27,10 +27,10 @@ export interface Crash {
   readonly left: Tree;
   /** Executions so far. */
   readonly ran: string;
-  readonly told: Told;
+  readonly reported: Reported;
 }
 
-export interface Told {
+export interface Reported {
   /** Items of which somebody was told by name that they are done. */
   readonly items: ReadonlySet<string>;
   /** Visible results, by their paths. */
@@ -160,7 +160,7 @@ const wrongReadings = async (job: Job, output: string): Promise<string[]> => {
   ].map((fault) => `without .flockstep readResults ${fault}`);
 };
 
-const LINES_TOLD = 4;
+const LINES_REPORTED = 4;
 
 /** Without the line of counters that is rewritten. */
 export const lastOf = (stderr: string): string =>
@@ -168,7 +168,7 @@ export const lastOf = (stderr: string): string =>
     .replaceAll('\u001b[K', '')
     .split(/[\r\n]+/)
     .filter((line) => line !== '' && !line.startsWith('['))
-    .slice(-LINES_TOLD)
+    .slice(-LINES_REPORTED)
     .join(' | ');
 
 const wrongStatus = (job: Job, stdout: string, stderr: string): string[] => {
@@ -184,14 +184,14 @@ const wrongStatus = (job: Job, stdout: string, stderr: string): string[] => {
 
 const wrongPromises = (
   job: Job,
-  { told, ran }: Pick<Crash, 'told' | 'ran'>,
+  { reported, ran }: Pick<Crash, 'reported' | 'ran'>,
   after: { readonly ran: readonly string[]; readonly results: ReadonlyMap<string, Buffer> },
 ): string[] => {
   const again = new Set(after.ran);
-  const faults = [...told.items]
+  const faults = [...reported.items]
     .filter((label) => again.has(label))
     .map((label) => `${label} was told as done and was run again`);
-  for (const [path, bytes] of told.results) {
+  for (const [path, bytes] of reported.results) {
     const label = labelOf(shownIn(bytes)?.name ?? null);
     const now = after.results.get(path);
     if (again.has(label)) faults.push(`${label} had a visible result and was run again`);
@@ -199,8 +199,10 @@ const wrongPromises = (
     else if (!now.equals(bytes)) faults.push(`${label} has another result than was visible`);
   }
   const items = itemsOf(job).length;
-  if (items - again.size < told.count)
-    faults.push(`${told.count} of ${items} were told as done, and then ran ${[...again].join()}`);
+  if (items - again.size < reported.count)
+    faults.push(
+      `${reported.count} of ${items} were told as done, and then ran ${[...again].join()}`,
+    );
   const everRun = new Set([...linesIn(ran), ...after.ran]);
   for (const label of itemsOf(job)) if (!everRun.has(label)) faults.push(`${label} was never run`);
   return faults;
@@ -209,7 +211,7 @@ const wrongPromises = (
 /** What is wrong with a job that has come to its end in `directory`. */
 export const faultsIn = async (
   job: Job,
-  before: Pick<Crash, 'told' | 'ran'>,
+  before: Pick<Crash, 'reported' | 'ran'>,
   directory: string,
 ): Promise<string[]> => {
   const output = join(directory, 'out');
@@ -239,7 +241,7 @@ export const judge = async (job: Job, crash: Crash, directory: string): Promise<
     writeTree(crash.left, directory);
     writeFileSync(join(directory, 'ran'), crash.ran);
     // Whoever was told so does not start it again.
-    const early = crash.told.isOver ? await faultsIn(job, crash, directory) : [];
+    const early = crash.reported.isOver ? await faultsIn(job, crash, directory) : [];
     if (early.length > 0) return early.map((fault) => `over, and not resumed: ${fault}`);
     const words = job.runs.at(-1) ?? [];
     const dashes = words.indexOf('--');

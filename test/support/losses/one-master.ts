@@ -66,8 +66,8 @@ export const strikeOne = async (
     const results = new Map(
       [...resultsBelow(directory)].filter(([, bytes]) => shownIn(bytes) !== null),
     );
-    const told = { results, items: new Set<string>(), count: 0, isOver: false };
-    const before = { ran: ran(), told };
+    const reported = { results, items: new Set<string>(), count: 0, isOver: false };
+    const before = { ran: ran(), reported };
     const end = (await ends)[1 - rank];
     const [struck = ''] = shim.struck(rules);
     const faults =

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { join, relative } from 'node:path';
 import { Disk, chance, linesOf, type Loss, type Tree } from './disk.ts';
-import { judge, labelOf, resultsAmong, shownIn, type Crash, type Told } from './judge.ts';
+import { judge, labelOf, resultsAmong, shownIn, type Crash, type Reported } from './judge.ts';
 import { keepRecording, makeScratch, type Recording } from './record.ts';
 import { removeTree } from '../remove-tree.ts';
 
@@ -77,14 +77,14 @@ function* momentsOf(recording: Recording): Generator<Moment> {
       ([path, bytes]) => before.get(path)?.equals(bytes) !== true,
     );
     const report = index > runs ? textAt(disk, 'report') : '';
-    const told: Told = {
+    const reported: Reported = {
       items: new Set(textAt(disk, 'told').split('\n').slice(0, -1).map(labelOf)),
       results: new Map(visible),
       count: countIn(textAt(disk, 'words').slice(spoken), report),
       isOver: /"exitCode":[01]\b/.test(report),
     };
     const ran = textAt(disk, 'ran');
-    const crash = (loss: Loss): Crash => ({ left: disk.tree('out', loss), ran, told });
+    const crash = (loss: Loss): Crash => ({ left: disk.tree('out', loss), ran, reported });
     yield { calls: index + 1, last: act.text, crash };
   }
 }
@@ -112,11 +112,11 @@ export const caseAt = (recording: Recording, calls: number, loss: Loss): Case =>
 };
 
 /** Recognises a crash point by what was told, or by what the crash leaves. */
-export type Landmark = (told: Told, left: Tree) => boolean;
+export type Landmark = (reported: Reported, left: Tree) => boolean;
 
 const hasResult =
   (fits: (record: Buffer) => boolean) =>
-  ({ results }: Told): boolean =>
+  ({ results }: Reported): boolean =>
     [...results.values()].some(fits);
 
 /** The item is committed, and nothing that follows its commit is synced yet. */
@@ -142,7 +142,7 @@ export const LANDMARKS: Readonly<Record<string, Landmark>> = {
 export const firstCase = (recording: Recording, fits: Landmark, loss: Loss): Case => {
   for (const moment of momentsOf(recording)) {
     const crash = moment.crash(loss);
-    if (fits(crash.told, crash.left)) return { ...moment, loss, crash };
+    if (fits(crash.reported, crash.left)) return { ...moment, loss, crash };
   }
   throw new Error('the recording has no such crash point');
 };
@@ -160,10 +160,10 @@ export const sampleOf = (cases: readonly Case[], count: number, seed: number): C
     .map((each) => ({ each, order: chance(seed, each.calls, each.loss) }))
     .toSorted((a, b) => a.order - b.order)
     .map(({ each, order }) => {
-      const kind = `${lossOf(each)} ${each.crash.told.isOver ? 'over' : kindOf(each)}`;
+      const kind = `${lossOf(each)} ${each.crash.reported.isOver ? 'over' : kindOf(each)}`;
       const times = seen.get(kind) ?? 0;
       seen.set(kind, times + 1);
-      const isFirst = each.crash.told.isOver && times === 0;
+      const isFirst = each.crash.reported.isOver && times === 0;
       return { each, order: isFirst ? -1 : times + order };
     })
     .toSorted((a, b) => a.order - b.order)

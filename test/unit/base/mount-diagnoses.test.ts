@@ -141,7 +141,7 @@ describe('findings of a mount', () => {
   });
 
   it('reach every code that the mount table can tell', () => {
-    const told = new Set(MOUNTS.flatMap(([, codes]) => codes));
+    const reported = new Set(MOUNTS.flatMap(([, codes]) => codes));
     const bySight = (Object.keys(DIAGNOSES) as DiagnosisCode[]).filter((code) =>
       /^(nfs|smb|lustre|cluster|gpfs|beegfs|moosefs|gluster|ceph|afs|overlay|wsl|plan9|vm)/.test(
         code,
@@ -149,7 +149,7 @@ describe('findings of a mount', () => {
     );
     assert.ok(bySight.length > 20);
     assert.deepEqual(
-      bySight.filter((code) => !told.has(code)),
+      bySight.filter((code) => !reported.has(code)),
       [],
     );
   });
@@ -233,10 +233,10 @@ describe('the likely cause of a refused lock', () => {
   ];
   for (const [tails, text, cause] of CASES)
     it(`${tails.map((tail) => tail.slice(0, 32)).join(' and ')}, ${text.slice(0, 40)}`, (t) => {
-      const told = withLikelyCause(text, factsOf(...tails));
-      assert.ok(told.startsWith(`${text}; likely cause: `), told);
-      assert.ok(told.slice(text.length).includes(cause), told);
-      golden(t, told);
+      const reported = withLikelyCause(text, factsOf(...tails));
+      assert.ok(reported.startsWith(`${text}; likely cause: `), reported);
+      assert.ok(reported.slice(text.length).includes(cause), reported);
+      golden(t, reported);
     });
 
   it('is not made up where the mounts say nothing', () => {
@@ -259,17 +259,22 @@ describe('the likely cause of a refused lock', () => {
 
   it('is told once, and of locks alone', () => {
     const facts = factsOf(v3('nolock'), v3('nolock'));
-    const told = withLikelyCause(ACQUIRED, facts);
-    assert.equal(withLikelyCause(`master 1 failed: ${told}`, facts), `master 1 failed: ${told}`);
+    const reported = withLikelyCause(ACQUIRED, facts);
+    assert.equal(
+      withLikelyCause(`master 1 failed: ${reported}`, facts),
+      `master 1 failed: ${reported}`,
+    );
     for (const other of ['the file system is full', 'master 1 has given no sign of life for 30 s'])
       assert.equal(withLikelyCause(other, facts), other);
   });
 
   it('leaves what happened whole, however long both are', (t) => {
     const facts = factsOf(`overlay ${'x'.repeat(3000)} rw`, `overlay ${'y'.repeat(3000)} rw`);
-    const told = withLikelyCause(ACQUIRED, facts);
-    assert.ok(told.length <= TEXT_CHARACTERS_MAX && told.startsWith(`${ACQUIRED}; likely cause: `));
-    golden(t, told);
+    const reported = withLikelyCause(ACQUIRED, facts);
+    assert.ok(
+      reported.length <= TEXT_CHARACTERS_MAX && reported.startsWith(`${ACQUIRED}; likely cause: `),
+    );
+    golden(t, reported);
     const long = `${ACQUIRED} ${'é'.repeat(300)}`;
     assert.equal(withLikelyCause(long, facts), long);
   });

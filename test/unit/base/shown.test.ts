@@ -149,12 +149,12 @@ test('root keeps the ten newest failures of the job, each once', () => {
     for (const incarnation of ['a', 'b'])
       for (let again = 0; again < 2; again += 1) {
         const word = [number - 1, number].filter((each) => each > 0);
-        const told = word.map((each) => ({ number: each, ...failure, name: `${each}` }));
-        failures.collect({ incarnation, host: incarnation }, told, number);
+        const reported = word.map((each) => ({ number: each, ...failure, name: `${each}` }));
+        failures.collect({ incarnation, host: incarnation }, reported, number);
       }
-  const told = failures.list(20);
+  const reported = failures.list(20);
   assert.deepEqual(
-    told.map(({ host, name, agoMs }) => `${host}${name} ${agoMs}`),
+    reported.map(({ host, name, agoMs }) => `${host}${name} ${agoMs}`),
     [8, 9, 10, 11, 12].flatMap((each) => [`a${each} ${20 - each}`, `b${each} ${20 - each}`]),
   );
 });

@@ -61,7 +61,7 @@ class Scene {
   now = 0;
   readonly files = new Map<string, Uint8Array>([[RECORD, roster]]);
   readonly failing = new Map<string, () => Uint8Array | null>();
-  readonly told: string[] = [];
+  readonly reported: string[] = [];
   reads = 0;
   private sequence = 0;
   readonly candidates: Candidates;
@@ -78,7 +78,7 @@ class Scene {
       },
       hostPath: (path: string) => path,
     } as unknown as SharedDirectory;
-    const log = { warn: (facts: { error?: string }) => this.told.push(String(facts.error)) };
+    const log = { warn: (facts: { error?: string }) => this.reported.push(String(facts.error)) };
     const clock = { now: () => this.now };
     const written = { written: 5, current: { incarnation: root } };
     const own = { ...written, update: () => undefined } as unknown as OwnRegister;
@@ -122,7 +122,7 @@ test('a candidate is taken as live once it answers', () => {
   const scene = new Scene();
   assert.equal(scene.pass(2_000), true);
   assert.equal(scene.reads, 1, 'its record is read once');
-  assert.deepEqual(scene.told, []);
+  assert.deepEqual(scene.reported, []);
 });
 
 for (const [what, path] of [
@@ -142,8 +142,8 @@ test('a record that is half there is looked at again, and told once', () => {
   const scene = new Scene();
   scene.failing.set(RECORD, () => roster.subarray(0, 40));
   assert.equal(scene.pass(120_000), false);
-  assert.equal(scene.told.length, 1);
-  assert.match(scene.told[0] ?? '', /truncated/);
+  assert.equal(scene.reported.length, 1);
+  assert.match(scene.reported[0] ?? '', /truncated/);
   assert.ok(scene.reads >= 6 && scene.reads <= 12, `${scene.reads} reads in two minutes`);
   scene.failing.clear();
   assert.equal(scene.pass(35_000), true);

@@ -17,10 +17,10 @@ describe('an exchange', () => {
   it('gives every master the words of all, phase after phase', async (test) => {
     const masters = await openMasters(test, 3);
     for (const phase of ['one', 'two'])
-      for (const told of await Promise.all(
+      for (const reported of await Promise.all(
         masters.map(({ exchange }, rank) => exchange(phase, word(rank, phase))),
       ))
-        assert.deepEqual(told.ok && { ok: true, payloads: told.payloads }, ok(phase, 3));
+        assert.deepEqual(reported.ok && { ok: true, payloads: reported.payloads }, ok(phase, 3));
   });
 
   it('keeps the decision before beside a failure, for who has not taken it', async (test) => {

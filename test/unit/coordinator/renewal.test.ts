@@ -29,7 +29,7 @@ const INTERVAL_MS = 5_000;
 /** T: a third of the member TTL. */
 const TIMEOUT_MS = 2_000;
 
-interface Told {
+interface Reported {
   readonly results: ProofResult[];
   readonly fatal: string[];
   readonly unheard: string[];
@@ -42,7 +42,7 @@ class World {
   readonly clients: string[];
   readonly faults: { lockAlwaysAcquired?: boolean }[];
   readonly masters: Renewal[] = [];
-  readonly told: Told[] = [];
+  readonly reported: Reported[] = [];
   /** What stands in root's register. */
   request: object | null = null;
   heartbeat: RenewalContext['heartbeat'] = async () => [];
@@ -89,8 +89,8 @@ class World {
       },
       peers: { frame: () => ({ renewal: this.request }) },
     } as unknown as ViewMembership;
-    const told: Told = { results: [], fatal: [], unheard: [] };
-    this.told.push(told);
+    const reported: Reported = { results: [], fatal: [], unheard: [] };
+    this.reported.push(reported);
     const context: RenewalContext = {
       membership,
       timing: renewalTiming({ ...OPTIONS, renewIntervalMs: INTERVAL_MS }, 0),
@@ -103,8 +103,8 @@ class World {
       nonceFiles: createNonceFiles({ directory, random: testRandom }, EPOCH),
       proved: { root: disk.rootIdentity, locks: new Map() },
       heartbeat: () => this.heartbeat(),
-      record: async (result) => void told.results.push(result),
-      fatal: (error) => told.fatal.push((error as Error).message),
+      record: async (result) => void reported.results.push(result),
+      fatal: (error) => reported.fatal.push((error as Error).message),
       onTimeout: null,
       changed: () => undefined,
       ...changes,
@@ -161,7 +161,7 @@ test('P-97: a lock that stops excluding fails the next generation, alike on ever
   for (const faults of world.faults) faults.lockAlwaysAcquired = true;
   await world.turn();
   assert.deepEqual(world.counts(), ['2', 1, 1]);
-  for (const { fatal, results } of world.told) {
+  for (const { fatal, results } of world.reported) {
     golden(t, fatal.join());
     assert.deepEqual(
       results.map(({ verified }) => verified),
@@ -184,7 +184,7 @@ test('P-95: other clients than at the start are a failure on every master, and t
     world.clients.splice(0, 3, ...clients);
     await world.turn();
     assert.deepEqual(world.counts(), ['1', 0, 1]);
-    for (const { fatal, results } of world.told) {
+    for (const { fatal, results } of world.reported) {
       golden(t, fatal.join());
       assert.deepEqual([results[0]?.clean, results[0]?.transcript], [false, '']);
       assert.ok(fatal.join().endsWith(results[0]?.error || 'no error'));
@@ -222,13 +222,13 @@ test('P-93: a heartbeat that fails or hangs is told by its master to all', async
     };
     await world.turn();
     assert.deepEqual(world.counts(), ['1', 0, 1]);
-    golden(t, world.told[0]?.fatal.join());
+    golden(t, world.reported[0]?.fatal.join());
   }
   const world = await World.of(['a', 'b']);
   const stopped = new FlockstepError('E_INTERRUPTED', 'asked to stop');
   world.heartbeat = () => Promise.reject(stopped);
   await world.turn();
-  assert.deepEqual(world.told[0]?.fatal, ['asked to stop']);
+  assert.deepEqual(world.reported[0]?.fatal, ['asked to stop']);
 });
 
 test('P-99: silence is a failed generation, once, where no other view can come', async (t) => {
@@ -238,13 +238,13 @@ test('P-99: silence is a failed generation, once, where no other view can come',
   assert.deepEqual(world.counts(peers), ['0', 0, 0]);
   for (let turn = 0; turn < 2; turn++) await world.turn(1, peers);
   assert.deepEqual(world.counts(peers), ['1', 0, 1]);
-  assert.equal(world.told[1]?.fatal.length, 1);
-  golden(t, world.told[1]?.fatal[0]);
+  assert.equal(world.reported[1]?.fatal.length, 1);
+  golden(t, world.reported[1]?.fatal[0]);
 
   const root = world.masters.slice(0, 1);
   await world.turn(0, root);
   assert.deepEqual(world.counts(), ['1', 0, 1]);
-  golden(t, world.told[0]?.fatal.join());
+  golden(t, world.reported[0]?.fatal.join());
 });
 
 test('silence suspends the view where another one can come, unless the root is another one', async (t) => {
@@ -253,8 +253,11 @@ test('silence suspends the view where another one can come, unless the root is a
     const world = await World.of(['a', 'b'], { onTimeout: ({ message }) => unheard.push(message) });
     if (isExchanged) world.disk.rootIdentity = world.disk.newIdentity();
     await world.turn(INTERVAL_MS + TIMEOUT_MS + 1, world.masters.slice(1));
-    assert.deepEqual([unheard.length, world.told[1]?.fatal.length], isExchanged ? [0, 1] : [1, 0]);
-    golden(t, [...unheard, ...(world.told[1]?.fatal ?? [])].join());
+    assert.deepEqual(
+      [unheard.length, world.reported[1]?.fatal.length],
+      isExchanged ? [0, 1] : [1, 0],
+    );
+    golden(t, [...unheard, ...(world.reported[1]?.fatal ?? [])].join());
     assert.equal(world.masters[1]?.failedGeneration, isExchanged ? '1' : '0');
   }
 });

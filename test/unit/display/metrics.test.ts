@@ -167,8 +167,8 @@ test('the time of renewals does not decrease when another master of the host rep
 
 test('the counters of a master that joins again do not decrease', () => {
   const published: unknown[] = [];
-  const publisher = new FiguresPublisher(1, (told) => {
-    if (told.kind === 'figures') published.push(told.renewals, told.calls);
+  const publisher = new FiguresPublisher(1, (reported) => {
+    if (reported.kind === 'figures') published.push(reported.renewals, reported.calls);
   });
   publisher.onEvent({ kind: 'joined', rank: 0, size: 2, view: 1, epoch: '', resumed: false });
   publisher.onCounters(() => ({ renewals: RENEWALS, calls: CALLS }));

@@ -72,12 +72,12 @@ const ended: EndedCommand = {
 test('a line of the job log has the columns of GNU parallel', () => {
   const line = "7\tnode?1\t1700000000.123\t     1.234\t0\t4\t3\t0\tsh -c 'a\0b'";
   assert.equal(joblogLine(ended), line);
-  const told = (about: Partial<EndedCommand>): string[] =>
+  const reported = (about: Partial<EndedCommand>): string[] =>
     joblogLine({ ...ended, exitStatus: null, ...about })
       .split('\t')
       .slice(6, 8);
-  assert.deepEqual(told({ signal: 'SIGKILL' }), ['0', '9']);
-  assert.deepEqual(told({ signal: 'SIGTERM', timedOut: true }), ['-1', '15']);
+  assert.deepEqual(reported({ signal: 'SIGKILL' }), ['0', '9']);
+  assert.deepEqual(reported({ signal: 'SIGTERM', timedOut: true }), ['-1', '15']);
 });
 
 test('progress waits for an output, and its line is drawn again below it', async () => {
@@ -113,11 +113,11 @@ test('flags that do not fit together are refused', (t) => {
 });
 
 test('an item is told once, when it has ended for good', () => {
-  const told: EndedCommand[] = [];
+  const reported: EndedCommand[] = [];
   const listening = new EndedItems(
     { print: true, keepOrder: false, tag: false, joblog: null },
     { output: '/nowhere', dir: '/nowhere' },
-    { onMessage: (each) => told.push(each as EndedCommand) },
+    { onMessage: (each) => reported.push(each as EndedCommand) },
   );
   const item = 'b'.repeat(64);
   const digest = { bytes: 2, sha256: item, truncated: false };
@@ -142,12 +142,12 @@ test('an item is told once, when it has ended for good', () => {
       stdoutBase64: 'b2s=',
       stderrBase64: 'b2s=',
     };
-    if (told.length === 0) listening.commandEnded(assignment, result);
+    if (reported.length === 0) listening.commandEnded(assignment, result);
     const parameters = [{ name: '#', value: '12' }];
     listening.settled({ item, token, name: 'n', parameters }, settlement);
   }
   assert.deepEqual(
-    told.map(({ exitStatus, place, command, stdout }) => [
+    reported.map(({ exitStatus, place, command, stdout }) => [
       exitStatus,
       place,
       command,

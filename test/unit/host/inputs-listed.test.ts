@@ -49,10 +49,10 @@ for (const [title, bytes] of Object.entries(SAVED))
   });
 
 test('a line has no part of its end', () => {
-  const told = (text: string): string[] =>
+  const reported = (text: string): string[] =>
     [...linesOf(Buffer.from(text))].map(({ bytes, number }) => `${number} ${bytes.toString()}`);
-  assert.deepEqual(told('a \r\n\r\nb\n'), ['1 a ', '3 b']);
-  assert.deepEqual(told('a\n\0b\0'), ['1 a\n', '2 b']);
+  assert.deepEqual(reported('a \r\n\r\nb\n'), ['1 a ', '3 b']);
+  assert.deepEqual(reported('a\n\0b\0'), ['1 a\n', '2 b']);
 });
 
 test('names of one letter that end with NUL are no UTF-16', async (t) => {
@@ -97,8 +97,8 @@ test('a line that names nothing is one message with its place and its cause; the
   const typed = readFileSync(list, 'utf8').split('\n');
   for (const { name, text } of refused) {
     const at = typed.indexOf(name);
-    const told = `does not exist (line ${at + 1} of ${list}; looked for ${root}/${name}`;
-    assert.ok(text.startsWith(told.slice(0, 150)), text);
+    const reported = `does not exist (line ${at + 1} of ${list}; looked for ${root}/${name}`;
+    assert.ok(text.startsWith(reported.slice(0, 150)), text);
     assert.ok(text.length < 1000, 'pages of it help nobody');
     assert.match(text, wrong[name] ?? /none/);
     assert.doesNotMatch(text, /\n/);
@@ -196,10 +196,10 @@ test('each input has its place: by name in directories, then by line in lists', 
   put(inputs, { b: 'b', a: 'a', 'c/d': 'd' });
   put(root, { z: 'z', y: 'y', list: 'z\ngone\ny\nz\n' });
   const both = () => corpus([inputs, join(root, 'list')]);
-  const told = ['1 in/a', '2 in/b', '3 in/c/d', '4 z', '6 y'].map((text) => text.split(' '));
+  const reported = ['1 in/a', '2 in/b', '3 in/c/d', '4 z', '6 y'].map((text) => text.split(' '));
   assert.deepEqual(
     places(await scan(both())),
-    told.map(([place, name]) => `${place} ${root}/${name}`),
+    reported.map(([place, name]) => `${place} ${root}/${name}`),
   );
   const shared = [];
   for (const rank of [0, 1]) shared.push(...places(await scan(corpus(), { rank, size: 2 })));
@@ -210,8 +210,8 @@ test('inputs that come later have places behind those that a job had', async (t)
   const { inputs, corpus } = ground(t);
   put(inputs, { a: 'a', b: 'b', c: 'c', d: 'd' });
   const known = { count: 2, has: (name: string) => name === 'b' || name === 'd' };
-  const added = places(await scan(corpus(), { ...ALL, known })).filter((told) =>
-    /[ac]$/.test(told),
+  const added = places(await scan(corpus(), { ...ALL, known })).filter((reported) =>
+    /[ac]$/.test(reported),
   );
   assert.deepEqual(added, ['3 a', '4 c']);
 });

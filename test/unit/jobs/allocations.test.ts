@@ -118,9 +118,10 @@ const devicesOf = (environment: Table, listed = 0) => {
 };
 
 test("commands get the node's device numbers only if the driver shows the whole node", () => {
-  const told = (listed: number) => devicesOf({ SLURM_JOB_GPUS: '2,3' }, listed).environment([0, 1]);
-  assert.deepEqual(told(2), { CUDA_VISIBLE_DEVICES: 'GPU-0a,GPU-1a' });
-  assert.deepEqual(told(4), { CUDA_VISIBLE_DEVICES: '2,3' });
+  const reported = (listed: number) =>
+    devicesOf({ SLURM_JOB_GPUS: '2,3' }, listed).environment([0, 1]);
+  assert.deepEqual(reported(2), { CUDA_VISIBLE_DEVICES: 'GPU-0a,GPU-1a' });
+  assert.deepEqual(reported(4), { CUDA_VISIBLE_DEVICES: '2,3' });
 });
 
 test('steps that each number their devices from 0 share only those that are the same', () => {

@@ -317,11 +317,11 @@ test('a master learns its wall time from the server, or else from submit', (t) =
         stime: `Sun Dec 27 ${time} 2026`,
       }),
     );
-  const told = { flockstep_walltime: '600' };
-  assert.equal(leftSeconds(since('04:40:00', '00:00:00'), told), 3595);
+  const reported = { flockstep_walltime: '600' };
+  assert.equal(leftSeconds(since('04:40:00', '00:00:00'), reported), 3595);
   assert.equal(leftSeconds(since('04:30:00', '00:09:00')), 3000, 'a late task on another host');
   assert.equal(leftSeconds(since('01:00:00', '00:08:00')), 3000, 'after a suspension');
-  assert.equal(leftSeconds(DOWN, told), 595);
+  assert.equal(leftSeconds(DOWN, reported), 595);
   assert.equal(leftSeconds(DOWN), null);
   assert.equal(leftSeconds(since('04:40:00', '00:00:00'), { PBS_JOBCOOKIE: undefined }), null);
 });

@@ -186,12 +186,12 @@ test('a member that enters the next view later than a peer waits instead of givi
   b.enterView(view);
   await b.fence();
   await a.catchUp(b.positions());
-  let told = 0;
+  let reported = 0;
   const adding = a.add(Array.from({ length: 20 }, (_, index) => newItem(100 + index)));
   const completing = kept.map((lease) => a.complete(lease, someResult));
-  for (const one of completing) void one.then(() => told++);
+  for (const one of completing) void one.then(() => reported++);
   await world.clock.sleep(5_000);
-  assert.ok(told < kept.length, 'what meets the new view waits');
+  assert.ok(reported < kept.length, 'what meets the new view waits');
   a.enterView(view);
   await a.fence();
   assert.deepEqual(await adding, { added: 20, again: 0, known: 0 });
@@ -225,16 +225,16 @@ test('freeze holds every own transaction back until thaw', async () => {
   await a.freeze();
   const position = a.positions();
   const before = written(world);
-  let told = false;
+  let reported = false;
   const waiting = a.add([newItem(50)]).then((outcome) => {
-    told = true;
+    reported = true;
     return outcome;
   });
   await b.catchUp(a.positions());
   await b.claim(2);
   await a.catchUp(b.positions());
   await world.clock.sleep(5_000);
-  assert.equal(told, false);
+  assert.equal(reported, false);
   assert.equal(written(world), before + sum(a.positions()) - sum(position));
   assert.equal(a.isIdle, false);
   a.thaw();

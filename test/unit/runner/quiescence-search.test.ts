@@ -62,7 +62,7 @@ interface Broken {
   /** A voucher answers by what it has read, whatever others say that they have written. */
   readonly unread?: true;
   /** A master tells what it has read, and not what it wrote without reading. */
-  readonly untold?: true;
+  readonly unreported?: true;
   /** Who becomes the voucher trusts what it has read before. */
   readonly unfenced?: true;
   /** A word of an older view counts. */
@@ -148,7 +148,7 @@ class Search {
     const horizon = [0, this.broken.unread === true ? 0 : master.known];
     const own = vouches(name, master.view) ? [{ shard: SHARD, number: master.read, ...state }] : [];
     const idle = master.isFenced && areShardsQuiet(own, horizon);
-    const position = this.broken.untold === true ? master.read : master.known;
+    const position = this.broken.unreported === true ? master.read : master.known;
     const self = { idle, ledger: digestOf(position) };
     if (name !== 0) {
       const step = stepPeer(master.peer, this.word(master, 0)?.ballot ?? null, self);

@@ -14,7 +14,7 @@ const STEP_MS = 500;
 const play = ({
   workers,
   durationsMs,
-}: Job): { readonly atMs: number; readonly told: number | null; readonly left: number }[] => {
+}: Job): { readonly atMs: number; readonly reported: number | null; readonly left: number }[] => {
   const places = Array<number>(workers).fill(0);
   const spans = durationsMs.map((duration) => {
     const place = places.indexOf(Math.min(...places));
@@ -30,7 +30,7 @@ const play = ({
     const pending = spans.filter(({ beganMs }) => beganMs > atMs).length;
     const leased = spans.length - done - pending;
     timeLeft.note({ done, failed: 0, pending, leased }, atMs);
-    said.push({ atMs, told: timeLeft.leftMs(atMs), left: endMs - atMs });
+    said.push({ atMs, reported: timeLeft.leftMs(atMs), left: endMs - atMs });
   }
   return said;
 };
@@ -47,10 +47,10 @@ for (const [name, job] of Object.entries({
 }))
   test(`${name}: what is told is never far off, and told for most of the time`, () => {
     const said = play(job);
-    const told = said.filter((one) => one.told !== null);
-    assert.ok(told.length > 0.6 * said.length, `${told.length} of ${said.length}`);
+    const reported = said.filter((one) => one.reported !== null);
+    assert.ok(reported.length > 0.6 * said.length, `${reported.length} of ${said.length}`);
     const longest = Math.max(...job.durationsMs);
-    for (const { atMs, told: ms, left } of told)
+    for (const { atMs, reported: ms, left } of reported)
       assert.ok(
         Math.abs((ms ?? 0) - left) <= 0.35 * left + longest,
         `after ${atMs} ms: ${ms} told, ${left} left`,
@@ -63,9 +63,9 @@ test('nothing is told before each worker has ended an item, nor once the last on
     durationsMs: [1000, 1000, 1000, ...varied(20, 60_000), 600_000],
   });
   const early = said.filter(({ atMs }) => atMs < 20_000);
-  assert.ok(early.every(({ told }) => told === null));
+  assert.ok(early.every(({ reported }) => reported === null));
   const late = said.at(-1);
-  assert.equal(late?.told, null);
+  assert.equal(late?.reported, null);
 });
 
 test('it is told as coarsely as it is known', () => {

@@ -159,7 +159,7 @@ const openAndRun = (
   const figures =
     flags.metrics === undefined
       ? null
-      : new FiguresPublisher(settings.master.workers, (told) => metrics.onMessage(told));
+      : new FiguresPublisher(settings.master.workers, (message) => metrics.onMessage(message));
   return async (pool, control) => {
     const notes = new Notes(settings);
     const host = { ...settings, log: notes.wrap(log) };

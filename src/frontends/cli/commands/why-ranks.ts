@@ -18,14 +18,14 @@ export const whyWithRanks = (why: Why, records: readonly MpiRanks[]): Why => {
   if (records.length === 0) return why;
   const failure = records.find(({ hasFailed }) => hasFailed)?.lines[0];
   const ranks = listed(records.flatMap(({ hasFailed, lines }) => lines.slice(Number(hasFailed))));
-  const told = { remedy: '', master: null, item: null };
+  const common = { remedy: '', master: null, item: null };
   if (failure !== undefined) {
     const text = `The run has failed: ${shown(failure)}. Shortly before, this was so:${ranks}`;
-    return { ...why, exitCode: 1, causes: [{ ...told, cause: 'interrupted-group', text }] };
+    return { ...why, exitCode: 1, causes: [{ ...common, cause: 'interrupted-group', text }] };
   }
   // Masters of protocol 1 look idle while their ranks compute. All masters end a real deadlock themselves.
   const faults = why.exitCode === 0 ? [] : why.causes.filter(({ cause }) => cause !== 'deadlock');
   const exitCode = faults.length === 0 ? 0 : why.exitCode;
   const text = `The ranks of the MPI program:${ranks}`;
-  return { ...why, exitCode, causes: [...faults, { ...told, cause: 'working-group', text }] };
+  return { ...why, exitCode, causes: [...faults, { ...common, cause: 'working-group', text }] };
 };

@@ -123,11 +123,11 @@ export const cancelItems = async (
   const nobody = `${isQueued ? NOT_BEGUN : NO_MASTER}; this applies to the stored job`;
   const { isLive, outcomes, trouble } = confirmation;
   const rows = found.map(({ item, name }, at) => {
-    const told = outcomes?.[at] ?? ('requested' as const);
+    const reported = outcomes?.[at] ?? ('requested' as const);
     // The holder of a lease in a stored job is dead.
-    const isStale = told === 'cancelled-running' && !isLive;
-    const outcome = isStale ? ('cancelled-waiting' as const) : told;
-    const line = `${printable(name ?? item.slice(0, 12))} ${isStale ? OF_DEAD_HOLDER : TEXTS[told]}`;
+    const isStale = reported === 'cancelled-running' && !isLive;
+    const outcome = isStale ? ('cancelled-waiting' as const) : reported;
+    const line = `${printable(name ?? item.slice(0, 12))} ${isStale ? OF_DEAD_HOLDER : TEXTS[reported]}`;
     return { fields: { item, name, outcome }, line };
   });
   return answerOf('cancel', { record, confirmation, items: rows.map(({ fields }) => fields) }, [

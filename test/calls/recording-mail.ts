@@ -7,7 +7,7 @@ export type MailAct =
   | { readonly kind: 'post'; readonly name: string; readonly text: string; readonly atMs: number }
   | { readonly kind: 'withdraw'; readonly name: string };
 
-export class ToldMail extends ListingMail {
+export class RecordingMail extends ListingMail {
   private readonly clock: ListingMailContext['clock'];
   private acts: MailAct[] = [];
   private waiting: (() => void)[] = [];
