@@ -137,7 +137,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'line-that-names-its-rank-gets-0',
     file: 'host/workers/host-resources.ts',
-    text: '...ranksNamedBy(this.equipment.command, process.env),',
+    text: '...ranksNamedBy(this.options.command, process.env),',
     replacement: '',
     tests: ['process/jobs/batch-systems'],
     pattern: /only in a variable that its line names/,
@@ -1566,7 +1566,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'jobs/batch/systems/slurm-own-job.ts',
     text: 'perProcessor && perProcessor * processors',
     replacement: 'perProcessor',
-    tests: ['unit/jobs/equip'],
+    tests: ['unit/jobs/resource-flags'],
   },
   {
     name: 'stop-now-lets-commands-finish',

@@ -30,7 +30,7 @@ import {
 } from '../../display/text/report-text.ts';
 import { printable } from '../../base/strings/words.ts';
 import { dryRun } from './dry-run.ts';
-import { withResources } from './equipment.ts';
+import { withResources } from './resource-flags.ts';
 import { noticeOfMemoryFlag } from '../../library/options/item-needs.ts';
 import { withExploration } from './explore.ts';
 import { warningsOfHiddenBuilds } from '../../host/fuzzing/coverage/hidden-builds.ts';

@@ -44,7 +44,7 @@ const QUOTED_LINES = 3;
 const ENVIRONMENT_LOST =
   'the variables of --setup could not be read when it ended, so the commands do not get them';
 
-export interface Equipment extends CommandSource {
+export interface ResourceOptions extends CommandSource {
   readonly job: string;
   /** A shell command that runs once on each machine. */
   readonly setup?: string;
@@ -125,14 +125,14 @@ interface ResourceUser {
 }
 
 export class HostResources {
-  private readonly equipment: Equipment;
+  private readonly options: ResourceOptions;
   private readonly pool: ResourceUser;
   private readonly usesScratch: boolean;
   private neighbours: Neighbours | null = null;
   private hostPid: number | null = null;
   /** FLOCKSTEP_WORKER of each worker, at index worker - 1. */
   private numbers: readonly number[] = [];
-  /** The indexes of each worker's devices in `equipment.devices.all`. */
+  /** The indexes of each worker's devices in `options.devices.all`. */
   private readonly devices = new Map<number, readonly number[]>();
   /** The indexes of the pooled devices. */
   private pooled: readonly number[] = [];
@@ -152,11 +152,11 @@ export class HostResources {
   /** The scratch directories of running commands, by lease. */
   private readonly scratches = new Map<string, string>();
 
-  constructor(equipment: Equipment, pool: ResourceUser) {
-    this.equipment = equipment;
+  constructor(options: ResourceOptions, pool: ResourceUser) {
+    this.options = options;
     this.pool = pool;
-    this.usesScratch = usesScratch(equipment);
-    const { pin, cpus = 1 } = equipment;
+    this.usesScratch = usesScratch(options);
+    const { pin, cpus = 1 } = options;
     this.pinning = pin === undefined ? null : new Pinning(pin, cpus);
   }
 
@@ -167,11 +167,11 @@ export class HostResources {
   open(hostPid: number | null): void {
     this.hostPid = hostPid;
     try {
-      this.neighbours = this.equipment.neighbours?.() ?? new Neighbours();
+      this.neighbours = this.options.neighbours?.() ?? new Neighbours();
       this.reserve();
     } catch (error) {
       ignoreFailure(error);
-      const { devices, setup, pin } = this.equipment;
+      const { devices, setup, pin } = this.options;
       if ((devices ?? setup ?? pin) !== undefined) throw error;
       this.pool.onNotice('neighbours-unknown', messageOf(error));
       this.numbers = lowestFree(new Set(), this.pool.workers);
@@ -180,7 +180,7 @@ export class HostResources {
 
   /** Runs or awaits `--setup`, then admits each worker as soon as it has its devices. */
   async prepare(): Promise<void> {
-    const { setup } = this.equipment;
+    const { setup } = this.options;
     if (setup !== undefined && !(await this.awaitSetup(setup))) return;
     this.isSetUp = true;
     this.pool.onAdmitted();
@@ -205,7 +205,7 @@ export class HostResources {
   }
 
   admits(worker: number): boolean {
-    const hasDevices = this.equipment.devices === undefined || this.devices.has(worker);
+    const hasDevices = this.options.devices === undefined || this.devices.has(worker);
     return this.isSetUp && hasDevices && this.pinning?.admits(worker) !== false;
   }
 
@@ -227,7 +227,7 @@ export class HostResources {
     others: readonly Holding[],
     own: Holding,
   ): Pick<Holding, 'devices' | 'deviceFraction'> {
-    const { devices } = this.equipment;
+    const { devices } = this.options;
     if (devices === undefined) return { devices: [] };
     const { all, perItem, pooled = 0 } = devices;
     const held = [...others, own].flatMap(({ devices: ids, deviceFraction = 1 }) =>
@@ -257,9 +257,9 @@ export class HostResources {
     if (pinning === null) return { processors: [] };
     if (others.some(({ lacksProcessors }) => lacksProcessors === true))
       pinning.giveUp(this.workers, idle, this.pool.recall);
-    const equipped = this.equipment.devices === undefined ? this.pool.workers : this.devices.size;
+    const usable = this.options.devices === undefined ? this.pool.workers : this.devices.size;
     // A master with an idle worker has no use for more processors.
-    const wanted = this.workers.slice(0, idle.size > 0 ? 0 : equipped);
+    const wanted = this.workers.slice(0, idle.size > 0 ? 0 : usable);
     const taken = others.flatMap(({ processors }) => processors);
     const processors = pinning.reserve(wanted.length, taken);
     return { processors, lacksProcessors: wanted.some((worker) => !pinning.admits(worker)) };
@@ -282,7 +282,7 @@ export class HostResources {
 
   /** Returns false if cancelled. Throws E_SETUP if the command has failed on this machine. */
   private async awaitSetup(command: string): Promise<boolean> {
-    const key = createHash('sha256').update(`${this.equipment.job} ${command}`).digest('hex');
+    const key = createHash('sha256').update(`${this.options.job} ${command}`).digest('hex');
     while (!this.isCancelled) {
       const setup = this.joinSetup(key);
       if (setup?.state === 'done') {
@@ -299,7 +299,7 @@ export class HostResources {
   /** Throws E_COMMAND if the program is missing even after the setup. */
   private adopt(changes: EnvironmentChanges): void {
     this.common = withChanges(exactEnvironment(), changes);
-    checkCommand(this.equipment, this.common['PATH'] ?? PATH_DEFAULT);
+    checkCommand(this.options, this.common['PATH'] ?? PATH_DEFAULT);
     this.pool.changeEnvironment(changes);
   }
 
@@ -348,9 +348,9 @@ export class HostResources {
   }
 
   /** Adds the worker's variables to an assignment, and tracks its scratch directory until `release`. */
-  equip(worker: number, assignment: Assignment): Assignment {
+  configure(worker: number, assignment: Assignment): Assignment {
     this.idle.delete(worker);
-    if (isFraction(this.equipment.devices?.perItem ?? 0))
+    if (isFraction(this.options.devices?.perItem ?? 0))
       this.spreadOverDevices(worker, leaseKey(assignment));
     const scratch = assignment.environment['FLOCKSTEP_SCRATCH'];
     if (this.usesScratch && scratch !== undefined)
@@ -366,7 +366,7 @@ export class HostResources {
 
   private withProcessors(worker: number, assignment: Assignment): Assignment {
     const { pinning, common } = this;
-    const needed = assignment.cpus || this.equipment.cpus;
+    const needed = assignment.cpus || this.options.cpus;
     if (needed === undefined) return assignment;
     const own = pinning?.lend(worker, leaseKey(assignment), needed) ?? [];
     const threads = threadVariables(own.length || needed, common, assignment.environment);
@@ -378,7 +378,7 @@ export class HostResources {
   }
 
   private pooledDevices({ devices: positions = [] }: Assignment): Record<string, string> {
-    const { devices } = this.equipment;
+    const { devices } = this.options;
     if (devices?.pooled === undefined) return {};
     return devices.all.environment(this.pooled.filter((_, at) => positions.includes(at)));
   }
@@ -404,9 +404,9 @@ export class HostResources {
     const known = this.environments.get(worker);
     if (known !== undefined) return known;
     const directory = this.neighbours?.holding.setup?.directory;
-    const devices = this.equipment.devices?.all.environment(this.devices.get(worker) ?? []);
+    const devices = this.options.devices?.all.environment(this.devices.get(worker) ?? []);
     const environment = {
-      ...ranksNamedBy(this.equipment.command, process.env),
+      ...ranksNamedBy(this.options.command, process.env),
       FLOCKSTEP_WORKER: `${this.numbers[worker - 1]}`,
       ...(directory === undefined ? {} : { FLOCKSTEP_HOST_SCRATCH: directory }),
       ...devices,

@@ -46,7 +46,7 @@ import {
   type FromHost,
   type WorkerAssign,
 } from './messages.ts';
-import { HostResources, type Equipment } from './host-resources.ts';
+import { HostResources, type ResourceOptions } from './host-resources.ts';
 import { MemoryKills } from './command/memory-kills.ts';
 import { killMarked, signalGroup } from '../process/process-group.ts';
 import { exactEnvironment, rawVariables } from '../process/raw-bytes.ts';
@@ -82,7 +82,7 @@ export interface PoolOptions {
   /** How much of each output stream of one execution the log and the result keep at most. */
   readonly outputBytesMax?: number;
   /** Without it, commands get no worker number, devices, scratch directory or setup. */
-  readonly equipment?: Equipment;
+  readonly resources?: ResourceOptions;
   readonly spare?: SpareHost;
   /** See `WorkerPool`. */
   readonly startsOnDemand?: boolean;
@@ -167,14 +167,14 @@ export class HostedWorkerPool implements WorkerPool {
     this.options = { ...DEFAULTS, ...options };
     this.size = options.size;
     this.startsOnDemand = options.startsOnDemand ?? false;
-    const { job = '', delayMs = 0 } = options.equipment ?? {};
+    const { job = '', delayMs = 0 } = options.resources ?? {};
     this.turns = delayMs > 0 ? new HostTurns(job, delayMs) : undefined;
     this.assigned = Array.from({ length: options.size }, () => []);
     this.unstarted = new Set(this.assigned.map((_, index) => index + 1));
     this.resources =
-      options.equipment === undefined
+      options.resources === undefined
         ? null
-        : new HostResources(options.equipment, {
+        : new HostResources(options.resources, {
             workers: options.size,
             onNotice: this.options.onNotice,
             runSetup: (assignment) => this.runSetup(assignment),
@@ -216,7 +216,7 @@ export class HostedWorkerPool implements WorkerPool {
 
   assign(worker: number, assignment: Assignment): void {
     invariant(this.resources?.admits(worker) !== false, `worker ${worker} has its resources`);
-    this.send(worker, this.resources?.equip(worker, assignment) ?? assignment);
+    this.send(worker, this.resources?.configure(worker, assignment) ?? assignment);
   }
 
   private runSetup(assignment: Assignment): Promise<CommandResult> {

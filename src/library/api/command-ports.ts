@@ -116,7 +116,7 @@ export const openCommandPorts = async (
         outputBytesMax: options.outputBytesMax,
         logPath: directory.hostPath(layout.log(epoch, incarnation)),
         onNotice: (kind, text) => log.warn({ kind }, text),
-        equipment: {
+        resources: {
           job: epoch,
           command: options.command,
           placeholder: options.placeholder,

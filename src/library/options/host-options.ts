@@ -1,4 +1,4 @@
-/** What a master needs to know about its host: its directories, its inputs and its equipment. */
+/** What a master needs to know about its host: its directories, its inputs and its resources. */
 import type { Copies } from '../../host/inputs/copies.ts';
 import type { ValuesSpec } from '../../host/inputs/values/load.ts';
 import type { Log } from '../../base/ports/log.ts';
@@ -6,7 +6,7 @@ import type { StepOptions } from '../../jobs/pipelines/step.ts';
 import type { Devices } from '../../host/workers/devices.ts';
 import type { PinOptions } from '../../host/workers/pinning.ts';
 
-/** The directories, inputs and equipment that `openHost` gives to a master. */
+/** The directories, inputs and resources that `openHost` gives to a master. */
 export interface HostOptions {
   /** The coordination directory on this host; left out: .flockstep in the output directory. */
   readonly dir?: string;

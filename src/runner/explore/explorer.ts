@@ -274,7 +274,7 @@ export class Explorer {
     return (await this.#context.children.copyInput?.(batchOf(lease), path)) ?? {};
   }
 
-  equip(worker: number, assignment: Assignment): Assignment {
+  configure(worker: number, assignment: Assignment): Assignment {
     return this.#context.children.equip(batchOf(assignment), worker, assignment);
   }
 

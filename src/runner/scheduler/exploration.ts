@@ -60,8 +60,8 @@ export class Exploration implements Workload {
     return this.context.explorer.copyInput(lease, path);
   }
 
-  equip(worker: number, assignment: Assignment): Assignment {
-    return this.context.explorer.equip(worker, assignment);
+  configure(worker: number, assignment: Assignment): Assignment {
+    return this.context.explorer.configure(worker, assignment);
   }
 
   judge(loop: WorkLoop, running: Running, result: CommandResult): void {

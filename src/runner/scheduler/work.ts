@@ -571,7 +571,7 @@ export class Work {
     this.running.set(leaseKey(lease), running);
     this.status.began(worker, lease);
     this.interruptions.noteStart(lease);
-    pool.assign(worker, workload.equip(worker, assignment));
+    pool.assign(worker, workload.configure(worker, assignment));
     this.slots.noteAssigned(worker);
   }
 

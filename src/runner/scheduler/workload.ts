@@ -50,7 +50,7 @@ export interface Workload {
   /** Present if the command gets a copy of the item's file. */
   copyInput?(lease: Lease, path: string): Promise<CopiedInput>;
   /** The assignment as the worker gets it. */
-  equip(worker: number, assignment: Assignment): Assignment;
+  configure(worker: number, assignment: Assignment): Assignment;
   /** Takes the result of a command, and calls `loop.endAttempt` once, now or later. */
   judge(loop: WorkLoop, running: Running, result: CommandResult): void;
   /** Runs `store`, which submits the result to the ledger or ends without one. */
@@ -76,7 +76,7 @@ export const plainWorkload = (usesOut: boolean): Workload => ({
   isIdle: true,
   holdsClaims: false,
   outOf: (_lease, stage) => stage,
-  equip: (_worker, assignment) => assignment,
+  configure: (_worker, assignment) => assignment,
   judge: (loop, running, result) => loop.endAttempt(running, result),
   submit: (_lease, _result, store) => store(),
   beforeClaim: () => null,

@@ -75,10 +75,10 @@ test(
     const place = temporaryDirectory(t);
     const pin = { program: tasksetHere(undefined), all: allowedProcessors(true).slice(0, 2) };
     const neighbours = (): Neighbours => new Neighbours([place]);
-    const equipment = { job: 'job', command: ['sh'], cpus: 1, pin, neighbours };
-    const first = await startPool(t, { starter: 'python', equipment });
-    const second = await startPool(t, { starter: 'threads', equipment });
-    const third = await startPool(t, { equipment });
+    const resources = { job: 'job', command: ['sh'], cpus: 1, pin, neighbours };
+    const first = await startPool(t, { starter: 'python', resources });
+    const second = await startPool(t, { starter: 'threads', resources });
+    const third = await startPool(t, { resources });
     const affinityOf = async (bench: Bench): Promise<number> =>
       Number(atob((await bench.run(shell(AFFINITY))).stdoutBase64));
     assert.deepEqual([await affinityOf(first), await affinityOf(second)], pin.all);

@@ -110,9 +110,9 @@ for (const starter of ['python', 'threads'] as const)
       setsid sh -c 'echo $$ >daemon; exec sleep 600' &
       until [ -s daemon ]; do sleep 0.01; done`;
     const neighbours = (): Neighbours => new Neighbours([place]);
-    const equipment = { job: 'job', command: ['tool'], setup, cpus: 2, neighbours };
+    const resources = { job: 'job', command: ['tool'], setup, cpus: 2, neighbours };
     for (const own of [{ leftoverWaitMs: 10 }, {}]) {
-      const bench = await startPool(t, { starter, equipment, ...own });
+      const bench = await startPool(t, { starter, resources, ...own });
       const output = async (...argv: string[]): Promise<string> =>
         atob((await bench.run(argv)).stdoutBase64);
       assert.equal(await output('tool'), 'tool 7 2\n');

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { memoryLimit, processorQuota } from '../../../src/host/process/control-group.ts';
-import { workersThatFit } from '../../../src/frontends/run/equipment.ts';
+import { workersThatFit } from '../../../src/frontends/run/resource-flags.ts';
 import { placementOf, type Launched } from '../../../src/jobs/site/launcher.ts';
 import {
   processorsGiven,

@@ -41,7 +41,7 @@ const symccVariables = (input: string, context: RunContext): Record<string, stri
   ...(context.explore.prunes ? { SYMCC_AFL_COVERAGE_MAP: context.pruningMap } : {}),
 });
 
-export const equipped = (assignment: Assignment, context: RunContext): Assignment => {
+export const configureEngine = (assignment: Assignment, context: RunContext): Assignment => {
   const { argv, environment } = assignment;
   const { engine, readsStdin, executorMemoryBytes: memoryBytes } = context.explore;
   const input = environment['FLOCKSTEP_INPUT'] ?? '';

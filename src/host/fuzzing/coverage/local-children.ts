@@ -32,7 +32,7 @@ import { killMarked } from '../../process/process-group.ts';
 import { makePrivateDirectory, scratchParent } from '../../workers/host-resources.ts';
 import { type Neighbours, newScratch, registerScratch } from '../../workers/neighbours.ts';
 import { BuildWatch } from './build-watch.ts';
-import { equipped, warnOfVariables } from './engines.ts';
+import { configureEngine, warnOfVariables } from './engines.ts';
 import { TargetChecks } from './target-checks.ts';
 import { Workspace, type Source } from './workspace.ts';
 import { ignoreFailure, isProgrammingError } from '../../../base/errors/expected-failures.ts';
@@ -103,7 +103,7 @@ export class LocalChildren implements ChildrenPort {
     const out = this.outOf(batch);
     makePrivateDirectory(out);
     const pruningMap = `${this.#root}/pruning-${worker}`;
-    return equipped(assignment, { ...this.#options, out, pruningMap });
+    return configureEngine(assignment, { ...this.#options, out, pruningMap });
   }
 
   async collect(

@@ -125,7 +125,7 @@ const instancesOf = async (wanted: Wanted, environment: string | null): Promise<
 };
 
 /** The instances that have the memory and the GPUs. */
-const equipped = (wanted: Wanted, instances: readonly Instance[]): Instance[] => {
+const havingResources = (wanted: Wanted, instances: readonly Instance[]): Instance[] => {
   const { memoryBytes } = wanted.request.least;
   const gpus = wanted.site.filter(isGpu);
   const needsGpu = wanted.gpus > 0 && typedGpu(wanted) === undefined;
@@ -143,11 +143,11 @@ const plainInstances = async (wanted: Wanted): Promise<Instance[]> => {
   const all = await instancesOf(wanted, null);
   if (all.length === 0)
     refuseUsage(`${where} has no host that you may use (\`qstat -g c\` lists the queues)`);
-  if (equipped({ ...wanted, gpus: 0 }, all).length === 0)
+  if (havingResources({ ...wanted, gpus: 0 }, all).length === 0)
     refuseUsage(
       `an item needs ${sizeText(least.memoryBytes)} of memory, and ${where} has no such host`,
     );
-  const fitting = equipped(wanted, all);
+  const fitting = havingResources(wanted, all);
   if (fitting.length === 0)
     refuseUsage(
       `${where} has no host with a resource that is known to count GPUs: ` +
@@ -167,7 +167,7 @@ const parallelChoice = async (wanted: Wanted): Promise<QueueChoice | null> => {
   const usual = names.filter((name) => USUAL_ENVIRONMENT.test(name));
   for (const environment of new Set([...usual, ...names])) {
     if ((await ruleOf(environment)) !== '$pe_slots') continue;
-    const all = equipped(wanted, await instancesOf(wanted, environment));
+    const all = havingResources(wanted, await instancesOf(wanted, environment));
     const instances = all.filter(({ slots }) => slots >= wanted.slots);
     if (instances.length > 0) return { environment, instances };
   }
@@ -192,7 +192,7 @@ const typedSlots = async (wanted: Wanted, [name = '', range = '']: string[]): Pr
   const rule = /^[\w.-]+$/.test(name) && range !== '1' ? await ruleOf(name) : '$pe_slots';
   if (rule !== '$pe_slots' && rule !== range)
     refuseOption(`${typed} may spread a batch job over several hosts (allocation_rule ${rule})`);
-  return { options: [], min, instances: equipped(wanted, await instancesOf(wanted, name)) };
+  return { options: [], min, instances: havingResources(wanted, await instancesOf(wanted, name)) };
 };
 
 /**

@@ -1,7 +1,7 @@
 /** How many commands run at once, by what each needs. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { workersThatFit } from '../../../src/frontends/run/equipment.ts';
+import { workersThatFit } from '../../../src/frontends/run/resource-flags.ts';
 import { memoryGiven } from '../../../src/jobs/site/memory.ts';
 import { isFlockstepError } from '../../../src/base/errors/errors.ts';
 import { golden } from '../../support/golden.ts';

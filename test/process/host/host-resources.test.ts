@@ -8,7 +8,7 @@ import { isFlockstepError } from '../../../src/base/errors/errors.ts';
 import type { CommandResult } from '../../../src/base/ports/workers.ts';
 import { MemoryKills } from '../../../src/host/workers/command/memory-kills.ts';
 import { devicesIn } from '../../../src/host/workers/devices.ts';
-import type { Equipment } from '../../../src/host/workers/host-resources.ts';
+import type { ResourceOptions } from '../../../src/host/workers/host-resources.ts';
 import { Neighbours } from '../../../src/host/workers/neighbours.ts';
 import { HostedWorkerPool } from '../../../src/host/workers/pool.ts';
 import { SEED, itemId } from '../workers-helpers.ts';
@@ -38,15 +38,15 @@ class Site {
 
 const start = async (
   { place, pools, notices }: Site,
-  { size = 1, ...equipment }: Partial<Equipment> & { readonly size?: number } = {},
+  { size = 1, ...resources }: Partial<ResourceOptions> & { readonly size?: number } = {},
 ): Promise<Started> => {
-  const command = equipment.command ?? ['sh'];
+  const command = resources.command ?? ['sh'];
   const logPath = join(place, `log-${Math.random()}`, 'log');
   const pool = new HostedWorkerPool({
     size,
     logPath,
     onNotice: (_kind, text) => void notices.push(text),
-    equipment: { job: 'job', command, neighbours: () => new Neighbours([place]), ...equipment },
+    resources: { job: 'job', command, neighbours: () => new Neighbours([place]), ...resources },
   });
   pools.push(pool);
   const ready = new Set<number>();
