@@ -1478,9 +1478,9 @@ export const MUTANTS: readonly Mutant[] = [
     name: 'swap-of-same-named-functions-is-missed',
     reverts: 'ea7fc806',
     file: 'python/flockstep/_inference/fingerprint.py',
-    text: 'if not self._namesakes:',
+    text: 'if not self._duplicate_names:',
     replacement: 'if True:',
-    tests: ['process/python/python-namesakes'],
+    tests: ['process/python/python-duplicate-names'],
     pattern: /changed places/,
   },
   {

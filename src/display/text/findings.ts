@@ -55,8 +55,8 @@ const command = ({ place }: FindingsView, ...words: string[]): string =>
   shellWords(['flockstep', 'findings', ...place, ...words]);
 
 /** Adds as many callers as tell the bug from the others with its title. */
-const distinctTitle = (bug: ListedBug, namesakes: readonly ListedBug[]): string => {
-  const depth = namesakes.reduce((most, { frames }) => {
+const distinctTitle = (bug: ListedBug, sameTitled: readonly ListedBug[]): string => {
+  const depth = sameTitled.reduce((most, { frames }) => {
     const at = bug.frames.findIndex((frame, index) => frame.function !== frames[index]?.function);
     return Math.max(most, at);
   }, 0);

@@ -23,7 +23,7 @@ import {
 } from './results/item-query.ts';
 import type { ItemResult } from './results/item-result.ts';
 import { ListingBuilder } from './results/listing.ts';
-import { mayHaveNamesakes } from './results/namesakes.ts';
+import { mayShareName } from './results/duplicate-names.ts';
 import { resultOf } from './results/rows.ts';
 
 type Test = (item: string, known: Searchable) => boolean;
@@ -49,7 +49,7 @@ class Search {
     for (const shard of this.#states) this.#addAll(shard, maybeNamed(shard.items, queries), test);
     const rows = [...this.rows.values()];
     const names = new Set(rows.flatMap(({ name }) => name ?? []));
-    const areIdentities = !hasFiles && !rows.some(mayHaveNamesakes);
+    const areIdentities = !hasFiles && !rows.some(mayShareName);
     for (const shard of names.size === 0 ? [] : this.#states)
       if (!areIdentities || shard.items.mayHaveDone(Array.from(names, nameDigest)))
         this.#addDone(shard, [...names], test);
@@ -73,10 +73,10 @@ class Search {
   }
 
   /** Other contents of the same files decide which rows are current. */
-  addNamesakes(): void {
+  addDuplicateNames(): void {
     const partsOf = ({ name, origin }: Searchable): string[] =>
       [name, origin].flatMap((path) => (typeof path === 'string' ? [basename(path)] : []));
-    const parts = new Set([...this.rows.values()].filter(mayHaveNamesakes).flatMap(partsOf));
+    const parts = new Set([...this.rows.values()].filter(mayShareName).flatMap(partsOf));
     const test: Test = (_, known) => partsOf(known).some((part) => parts.has(part));
     for (const shard of parts.size === 0 ? [] : this.#states) {
       this.#addAll(shard, maybeWithLastPart(shard.items, parts), test);
@@ -121,7 +121,7 @@ export const rowsForQueries = async (
   const others = queries.filter((query) => !names.has(query));
   if (others.length > 0) search.addFitting(others);
   const rows = [...search.rows];
-  if (queries.some((query) => findAmong(rows, query).length > 1)) search.addNamesakes();
+  if (queries.some((query) => findAmong(rows, query).length > 1)) search.addDuplicateNames();
   const republished = await readRepublished(ports.directory, epoch);
   return [...search.builder.finish(false, roots, republished).rows()];
 };

@@ -16,7 +16,7 @@ import cloudpickle  # type: ignore[import]
 
 from ._pickling import (
     DEFINITIONS, METHODS, CachedFunction, global_generator_of, look_up, main_variables, module_of,
-    random_module_of, replaces_namesake, with_cache,
+    random_module_of, replaces_same_name, with_cache,
 )
 
 PROTOCOL = 5
@@ -54,7 +54,7 @@ class Pickler(cloudpickle.CloudPickler):  # type: ignore[misc]
         module = module_of(value)
         if module == "__main__" and not self.copies_main:
             return look_up, (module, value.__qualname__)
-        if self.copies_main and replaces_namesake(value):
+        if self.copies_main and replaces_same_name(value):
             return self._dynamic_function_reduce(value)
         if type(value) is CachedFunction and module in ("__main__", None):
             return with_cache, (value.__wrapped__, value.cache_parameters())

@@ -73,7 +73,7 @@ def exporter_of(name: str, value: object) -> str | None:
     return None
 
 
-def replaces_namesake(value: Any) -> bool:
+def replaces_same_name(value: Any) -> bool:
     """Whether a function of the script has the name of a module's, as after `functools.wraps`."""
     is_of_script = isinstance(value, types.FunctionType) and value.__globals__ is main_variables()
     return is_of_script and module_of(value) not in (None, "__main__")

@@ -30,9 +30,9 @@ export class Directories {
         .filter(({ fromOutput }) => !exists(resolve(output, fromOutput)))
         .toSorted((a, b) => b.run - a.run);
     for (const path of directories) {
-      const namesake = gone().find((each) => basename(each.path) === basename(path));
+      const sameNamed = gone().find((each) => basename(each.path) === basename(path));
       if (!isNew(path)) take(path);
-      else if (namesake !== undefined) take(path, namesake);
+      else if (sameNamed !== undefined) take(path, sameNamed);
     }
     const ofRunBefore = (): Directory | undefined => gone().find(({ run }) => run === before);
     for (const path of directories.filter(isNew)) take(path, ofRunBefore());

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
   columnsOf,
-  namesakeNotices,
+  duplicateNameNotices,
   readingFor,
 } from '../../../src/frontends/cli/commands/results-columns.ts';
 import {
@@ -202,7 +202,7 @@ test('a word of --columns that passes over a parameter or field of its name says
   const rows = [result('{"status":"ok","cause":"x"}', [{ name: 'host', value: 'mouse' }])];
   const request = { isForPeople: false, recordOf: () => null, fieldNames: fieldNamesOf(rows) };
   const spellings = (wanted: string) =>
-    namesakeNotices(rows, { ...request, wanted }).map((text) => text.split(' ').at(-1));
+    duplicateNameNotices(rows, { ...request, wanted }).map((text) => text.split(' ').at(-1));
   assert.deepEqual(spellings('status,host,cause,exit'), ['.status', '{host}']);
   assert.deepEqual(spellings('status,.status,(host)'), []);
 });

@@ -162,7 +162,10 @@ const defaultColumns = (
 };
 
 /** Names the parameters and fields that a word of `--columns` might have meant, but does not select. */
-export const namesakeNotices = (samples: readonly ItemResult[], request: Request): string[] => {
+export const duplicateNameNotices = (
+  samples: readonly ItemResult[],
+  request: Request,
+): string[] => {
   const { parameters, fields } = availableIn(samples, request);
   const words = request.wanted?.split(',') ?? [];
   const kept = BUILT_IN_COLUMNS.filter(({ name, keepsName }) => keepsName && words.includes(name));

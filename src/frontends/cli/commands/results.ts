@@ -31,7 +31,7 @@ import { fieldNamesOf, hasUnreadFields } from '../../../jobs/reader/results/fiel
 import {
   builtInNamed,
   columnsOf,
-  namesakeNotices,
+  duplicateNameNotices,
   readingFor,
   type Column,
 } from './results-columns.ts';
@@ -294,7 +294,7 @@ export const results = async (parsed: Parsed): Promise<number> => {
     hasAllFields: fields,
   };
   const columns = columnsOf(found.samples, request);
-  for (const notice of namesakeNotices(found.samples, request)) printWarning(notice);
+  for (const notice of duplicateNameNotices(found.samples, request)) printWarning(notice);
   // The samples say nothing about texts that only the records have.
   const readsRecords = columns.some(({ reads }) => reads === 'record');
   await printRows(readsRecords ? { rows: found.rows } : found, columns, values);

@@ -23,7 +23,7 @@ import type { ResultsDirs } from '../locate.ts';
 import type { JobReader } from '../open.ts';
 import type { ItemResult, ResultsOptions } from './item-result.ts';
 import { Listing, ListingBuilder } from './listing.ts';
-import { mayHaveNamesakes } from './namesakes.ts';
+import { mayShareName } from './duplicate-names.ts';
 import { endedResult, resultOf, ResultRows } from './rows.ts';
 import { outlineOf, readStoredListing, storeListing } from './stored-listing.ts';
 import { MENTIONS_MAX } from '../../../runner/ledger/ended-items.ts';
@@ -77,11 +77,11 @@ const mayHaveOpen = ({ pending, leased, setAside }: ShardState): boolean =>
 const hasBegun = ({ attempts, interruptions, losses }: ItemState): boolean =>
   attempts > 0 || (interruptions ?? losses) !== undefined;
 
-/** The last parts of the names and origins of files. Every namesake has one of them too. */
+/** The last parts of the names and origins of files. Every file with a duplicate name has one too. */
 const fileNamesOf = (rows: Iterable<ItemResult>): Set<string> => {
   const names = new Set<string>();
   for (const row of rows)
-    for (const text of mayHaveNamesakes(row) ? [row.name, row.origin] : [])
+    for (const text of mayShareName(row) ? [row.name, row.origin] : [])
       if (text !== null) names.add(basename(text));
   return names;
 };
@@ -197,7 +197,7 @@ class Reading {
     if (unfinished)
       return add((items) => (mentioning ? maybeMentioning(items, mentioning) : items));
     if (alsoOpen !== undefined) add(alsoOpen(builder.rows()));
-    if (!builder.mayHaveNamesakes) return;
+    if (!builder.mayShareName) return;
     const names = fileNamesOf(builder.rows());
     add((items) => maybeWithLastPart(items, names));
   }
@@ -215,10 +215,10 @@ class Reading {
   }
 }
 
-/** The failed items, and the done items that may be their namesakes. */
+/** The failed items, and the done items that may have the same names. */
 const readFailed = async (job: JobReader, options: ReadingOptions): Promise<Reading> => {
   const failed = await new Reading(job, options).addEnded([]);
-  if (!failed.builder.mayHaveNamesakes) return failed;
+  if (!failed.builder.mayShareName) return failed;
   failed.states = [];
   const names = [...fileNamesOf(failed.builder.rows())];
   return new Reading(job, options).addEnded(names.length > MENTIONS_MAX ? undefined : names);

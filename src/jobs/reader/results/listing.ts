@@ -4,7 +4,7 @@
 import { withProgress } from '../../../base/async/reading-progress.ts';
 import type { Sources } from '../../../base/records/record-kinds.ts';
 import type { ItemResult } from './item-result.ts';
-import { Namesakes, type Marks } from './namesakes.ts';
+import { DuplicateNames, type Marks } from './duplicate-names.ts';
 import { samplesOf } from './samples.ts';
 import { mergeRuns, RowSorter, type Entry, type Run, type Status } from './sorted-rows.ts';
 import type { LedgerDigests } from '../../../runner/ledger/rules/state-digest.ts';
@@ -77,25 +77,25 @@ export class ListingBuilder {
   /** Whether `finish` has found a superseded result whose successor has not begun. */
   hasAwaiting = false;
   readonly #sorter = new RowSorter();
-  readonly #namesakes = new Namesakes();
+  readonly #duplicateNames = new DuplicateNames();
   readonly #retained = new Map<string, RetainedState>();
 
   /** Whether an item that is not added yet can change what a row says. */
-  get mayHaveNamesakes(): boolean {
-    return !this.#namesakes.isEmpty;
+  get mayShareName(): boolean {
+    return !this.#duplicateNames.isEmpty;
   }
 
   add(entry: Entry): void {
     this.count += 1;
     this.#sorter.add(entry);
-    this.#namesakes.note(entry.row);
+    this.#duplicateNames.note(entry.row);
     const state = retainedStateOf(entry.row);
     if (state !== undefined) this.#retained.set(entry.row.item, state);
   }
 
   /** Notes that a command may have started on a waiting item. */
   noteBegun(item: string): void {
-    this.#namesakes.begun.add(item);
+    this.#duplicateNames.begun.add(item);
   }
 
   /** The rows so far, unmarked. */
@@ -110,7 +110,7 @@ export class ListingBuilder {
     listsRetained = false,
   ): Listing {
     const runs = this.#sorter.runs();
-    const { awaiting, ...marks } = this.#namesakes.marks(mergeRuns(runs), roots, republished);
+    const { awaiting, ...marks } = this.#duplicateNames.marks(mergeRuns(runs), roots, republished);
     this.hasAwaiting = awaiting.length > 0;
     const superseded = new Set(marks.superseded);
     // Such a result is listed in place of its successor.

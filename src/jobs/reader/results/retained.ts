@@ -13,7 +13,7 @@ export const RERUN_FAILED = {
   state: 'outdated',
   stateReason: 'its rerun has failed before the command started',
 } as const;
-/** The result for an earlier content of an input stands for the item of the present one (namesakes.ts). */
+/** The result for an earlier content of an input stands for the item of the present one (duplicate-names.ts). */
 export const AWAITS_NEW_CONTENT = {
   state: 'outdated',
   stateReason: 'its input has changed',

@@ -85,7 +85,7 @@ class Calls:
         saved, used = self._saved[key]
         version = saved.version
         if passes_definitions:
-            version = used.with_namesakes(version, (args, kwargs))
+            version = used.with_duplicate_names(version, (args, kwargs))
         plain = None if kwargs else plain_json(list(args))
         store = self._functions.store
         return {

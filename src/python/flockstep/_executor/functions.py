@@ -68,7 +68,7 @@ class Functions:
         state = self.states.read(used, sources, is_initializer)
         if state.digests:
             parts.append(used.of((sorted(state.digests.items()), sorted(state.sources.items()))))
-        version = used.with_namesakes(combine("version", parts), function)
+        version = used.with_duplicate_names(combine("version", parts), function)
 
         program: dict[str, object] = {**self._of_initializer.code_digests, **used.code_digests}
         program.update((f"the module {name}", it) for name, it in sorted(state.sources.items()))

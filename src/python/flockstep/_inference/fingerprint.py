@@ -120,7 +120,7 @@ class Fingerprint:
     def __init__(self, by_code: frozenset[int] = frozenset()) -> None:
         """The definitions with the ids `by_code` enter digests as lambdas do."""
         self._by_code = by_code
-        self._namesakes: frozenset[int] = frozenset()
+        self._duplicate_names: frozenset[int] = frozenset()
         self._accessors: set[int] = set()
         self.definitions: dict[int, Any] = {}
         self.modules: set[str] = set()
@@ -164,7 +164,7 @@ class Fingerprint:
                     if isinstance(definition, types.FunctionType):
                         label = f"the function {definition.__qualname__}"
                         self.code_digests[label] = self.of(definition.__code__)
-        self._namesakes = self._find_namesakes(digests)
+        self._duplicate_names = self._find_duplicate_names(digests)
         return combine("version", sorted(set(digests.values())))
 
     def include(self, other: Fingerprint) -> None:
@@ -173,14 +173,14 @@ class Fingerprint:
         self.names |= other.names
         self.generators |= other.generators
 
-    def with_namesakes(self, version: bytes, value: object) -> bytes:
+    def with_duplicate_names(self, version: bytes, value: object) -> bytes:
         """Adds the places of same-named functions in `value` to its version. Follows `version`."""
-        if not self._namesakes:
+        if not self._duplicate_names:
             return version
-        exact = Fingerprint(self._namesakes)
+        exact = Fingerprint(self._duplicate_names)
         return combine("version", [version, exact.of(value), exact.version()])
 
-    def _find_namesakes(self, bodies: dict[int, bytes]) -> frozenset[int]:
+    def _find_duplicate_names(self, bodies: dict[int, bytes]) -> frozenset[int]:
         """The ids of the definitions that have the digest of another, but not its body."""
         groups = collections.defaultdict(list)
         for key in bodies:

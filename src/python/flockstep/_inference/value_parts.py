@@ -10,7 +10,7 @@ import sys
 import types
 from typing import Any, Mapping
 
-from .._pickling import DEFINITIONS, CachedFunction, module_of, replaces_namesake
+from .._pickling import DEFINITIONS, CachedFunction, module_of, replaces_same_name
 from .._user_code import is_own_module
 from .fingerprint import Fingerprint, captured, combine, is_copied, mentioned_in
 
@@ -61,7 +61,7 @@ class PartFingerprint(Fingerprint):
             self.of(value.__wrapped__)
         if not isinstance(value, types.FunctionType):
             return super()._name(value)
-        if replaces_namesake(value):
+        if replaces_same_name(value):
             return "replacement", self._body(value)
         module = value.__globals__.get("__name__")
         if module not in sys.modules or is_copied(module):
@@ -77,7 +77,7 @@ class PartFingerprint(Fingerprint):
 
 def is_at_home(path: tuple[Any, ...], value: Any) -> bool:
     """Whether the value is a function or class where its module's source defines it."""
-    if not isinstance(value, DEFINITIONS) or replaces_namesake(value):
+    if not isinstance(value, DEFINITIONS) or replaces_same_name(value):
         return False
     return path == (value.__module__, *value.__qualname__.split("."))
 

@@ -25,7 +25,7 @@ export interface Awaiting {
 }
 
 /** An item of values has a name of its own, unless it comes from another job. */
-export const mayHaveNamesakes = ({ name, origin, parameters }: ItemResult): boolean =>
+export const mayShareName = ({ name, origin, parameters }: ItemResult): boolean =>
   name !== null && (origin !== null || valuesOf(parameters).length === 0);
 
 /** 52 bits from two multiplicative hashes. A collision costs only a needless comparison. */
@@ -40,18 +40,19 @@ const digestOf = (text: string): number => {
 
 const digestsOf = (row: ItemResult): number[] => {
   const { name, origin } = row;
-  if (name === null || !mayHaveNamesakes(row)) return [];
+  if (name === null || !mayShareName(row)) return [];
   return (origin === null || origin === name ? [name] : [name, origin]).map(digestOf);
 };
 
-interface Namesake extends FileVersion, Pick<ItemResult, 'item' | 'origin' | 'current' | 'status'> {
+interface NamedFile
+  extends FileVersion, Pick<ItemResult, 'item' | 'origin' | 'current' | 'status'> {
   readonly name: string;
   /** False for watched files and for files that commands left, which are never superseded. */
   readonly isVersion: boolean;
   readonly watchedNs: bigint;
 }
 
-const namesakeOf = ({ row, selection, watchedNs }: Entry): Namesake => ({
+const namedFileOf = ({ row, selection, watchedNs }: Entry): NamedFile => ({
   item: row.item,
   name: row.name ?? '',
   origin: row.origin,
@@ -64,11 +65,11 @@ const namesakeOf = ({ row, selection, watchedNs }: Entry): Namesake => ({
   watchedNs: BigInt(watchedNs ?? 0),
 });
 
-const rewrittenAmong = (files: readonly Namesake[], republished: Publications): string[] => {
+const rewrittenAmong = (files: readonly NamedFile[], republished: Publications): string[] => {
   const latest = new Map<string, bigint>();
   for (const { file, current, watchedNs } of files)
     if (current && watchedNs > (latest.get(file) ?? 0n)) latest.set(file, watchedNs);
-  const isRewritten = ({ item, file, origin, watchedNs }: Namesake): boolean => {
+  const isRewritten = ({ item, file, origin, watchedNs }: NamedFile): boolean => {
     const lastNs = latest.get(file) ?? 0n;
     const again = origin === null ? republished.get(keyOfName(file)) : undefined;
     return again !== undefined && again.atNs > lastNs ? item !== again.item : watchedNs < lastNs;
@@ -78,11 +79,12 @@ const rewrittenAmong = (files: readonly Namesake[], republished: Publications): 
 
 /** Of the contents of a file that have begun, only the last counts, because it may have overwritten files. */
 const awaitingAmong = (
-  versions: readonly Namesake[],
-  superseded: ReadonlySet<Namesake>,
+  versions: readonly NamedFile[],
+  superseded: ReadonlySet<NamedFile>,
   begun: ReadonlySet<string>,
 ): Awaiting[] => {
-  const hasBegun = ({ item, status }: Namesake): boolean => status !== 'waiting' || begun.has(item);
+  const hasBegun = ({ item, status }: NamedFile): boolean =>
+    status !== 'waiting' || begun.has(item);
   const waiting = versions.filter(
     (each) => each.current && !superseded.has(each) && !hasBegun(each),
   );
@@ -98,7 +100,7 @@ const awaitingAmong = (
   });
 };
 
-const sharedNamesAmong = (files: readonly Namesake[]): string[] => {
+const sharedNamesAmong = (files: readonly NamedFile[]): string[] => {
   const origins = new Map<string, string>();
   const shared = new Set<string>();
   for (const { name, origin } of files) {
@@ -109,7 +111,7 @@ const sharedNamesAmong = (files: readonly Namesake[]): string[] => {
   return [...shared];
 };
 
-export class Namesakes {
+export class DuplicateNames {
   /** The waiting items on which a command may have started. */
   readonly begun = new Set<string>();
   readonly #digests: number[] = [];
@@ -130,12 +132,12 @@ export class Namesakes {
   ): Marks & { readonly awaiting: readonly Awaiting[] } {
     const sorted = Float64Array.from(this.#digests).sort();
     const repeated = new Set(sorted.filter((digest, at) => digest === sorted[at - 1]));
-    const files: Namesake[] = [];
+    const files: NamedFile[] = [];
     const isCompared = (row: ItemResult): boolean =>
       digestsOf(row).some((digest) => repeated.has(digest)) ||
       (republished.size > 0 && republished.has(keyOfName(row.name ?? '')));
     for (const entry of repeated.size + republished.size === 0 ? [] : entries)
-      if (!entry.row.superseded && isCompared(entry.row)) files.push(namesakeOf(entry));
+      if (!entry.row.superseded && isCompared(entry.row)) files.push(namedFileOf(entry));
     const versions = files.filter(({ isVersion }) => isVersion);
     const superseded = new Set(supersededAmong(versions, roots));
     const latest = files.filter((file) => !superseded.has(file));
