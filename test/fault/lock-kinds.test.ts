@@ -23,7 +23,7 @@ import { inLongForm, isLong } from '../support/long.ts';
 
 const ITEMS = ['1', '2', '3', '4', '5', '6'];
 const ECHO = ['--', 'echo', '{}', ':::', ...ITEMS];
-const PATIENCE = ['--member-ttl', '180', '--cluster-timeout', '60'];
+const LONG_TIMEOUTS = ['--member-ttl', '180', '--cluster-timeout', '60'];
 
 const pythonMissing = missingPrograms({ python3: 'python3' });
 /** Its second barrier is open when the lock fails. */
@@ -52,7 +52,7 @@ const runJob = async (test: TestContext, pair: Pair, words: readonly string[]): 
     [pair.a, pair.b].map(({ point }, rank) => {
       const place = ['--create', '--output', `${point}/out`, '--joblog', `${point}/joblog`];
       const master = ['master', '--size', '2', '--rank', `${rank}`, '--workers', '1', '--json'];
-      return flockstep(test, [...master, ...place, ...PATIENCE, ...words]).ended;
+      return flockstep(test, [...master, ...place, ...LONG_TIMEOUTS, ...words]).ended;
     }),
   );
   const report: unknown = JSON.parse(ends[0]?.stdout || 'null');

@@ -16,7 +16,7 @@ import { waitUntil } from '../support/wait.ts';
 import { isRunning } from '../support/processes.ts';
 
 const MASTER = fileURLToPath(new URL('../support/lock-master.js', import.meta.url));
-const PATIENCE_MS = 60_000;
+const TIMEOUT_MS = 60_000;
 
 const descriptorsOf = (pid: number | 'self'): number => readdirSync(`/proc/${pid}/fd`).length;
 
@@ -25,7 +25,7 @@ interface Ground {
   readonly locks: LockProcess;
 }
 
-const groundOf = (test: TestContext, callTimeoutMs = PATIENCE_MS): Ground => {
+const groundOf = (test: TestContext, callTimeoutMs = TIMEOUT_MS): Ground => {
   const root = temporaryDirectory(test);
   const locks = new LockProcess({ root, callTimeoutMs });
   test.after(() => locks.close());
@@ -297,7 +297,7 @@ describe('faults of a lock process', { skip: shimMissing }, () => {
     ['close', 0],
     ['idle', 0],
   ] as const)
-    it(`does not keep its master from ending (${mode})`, { timeout: PATIENCE_MS }, async (test) => {
+    it(`does not keep its master from ending (${mode})`, { timeout: TIMEOUT_MS }, async (test) => {
       shim.set(['flock hang - * b.lock']);
       const { ready, ended } = master(test, temporaryDirectory(test), mode);
       const pid = await ready;

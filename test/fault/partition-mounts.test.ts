@@ -35,7 +35,7 @@ const TTL_S = 10;
 /** Work for two minutes with one master. What is left after the partition takes no time. */
 const ITEMS = 40;
 const ITEM_S = '3';
-const PATIENCE_MS = 120_000;
+const TIMEOUT_MS = 120_000;
 
 interface Parted {
   readonly ground: Ground;
@@ -77,9 +77,9 @@ const startParted = async (context: TestContext, pair: Pair): Promise<Parted> =>
   const near = member('near', pair.a);
   const isBusy = (who: string, view: number) => (): boolean =>
     startsIn(ground, (each, newest) => each === who && newest >= view) > 0;
-  await waitUntil(isBusy('near', 1), 'the first master to work', PATIENCE_MS);
+  await waitUntil(isBusy('near', 1), 'the first master to work', TIMEOUT_MS);
   const far = member('far', pair.b);
-  await waitUntil(isBusy('far', 2), 'the second master to work', PATIENCE_MS);
+  await waitUntil(isBusy('far', 2), 'the second master to work', TIMEOUT_MS);
   return {
     ground,
     near,
@@ -123,10 +123,10 @@ describe('a mount that stops answering', { skip: lyingMissing, concurrency: 3 },
     await waitUntil(
       () => membersNow(parted).join() === `${near.pid}`,
       'it to be dropped',
-      PATIENCE_MS,
+      TIMEOUT_MS,
     );
     heal();
-    await waitUntil(() => membersNow(parted).includes(far.pid), 'it to join again', PATIENCE_MS);
+    await waitUntil(() => membersNow(parted).includes(far.pid), 'it to join again', TIMEOUT_MS);
     await complete(parted);
     const ended = await far.ended;
     assert.equal(ended.status, 0, ended.stderr);

@@ -108,9 +108,9 @@ class Course {
     const view = ++this.view;
     const members = [...this.members.map((one) => one.index), index].map(incarnationOf);
     const options = { members, view, shards: SHARDS, snapshotEvery: 3, maxAttempts: 1000 };
-    const patience = { lockPatienceMs: 20, visibilityPatienceMs: 60_000 };
+    const timeouts = { lockTimeoutMs: 20, visibilityTimeoutMs: 60_000 };
     const ledger = this.world.ledger(
-      { incarnation: incarnationOf(index), ...options, ...patience },
+      { incarnation: incarnationOf(index), ...options, ...timeouts },
       life,
     );
     await Promise.all([

@@ -71,7 +71,7 @@ class Storm {
             shards: SHARDS,
             maxAttempts: 1000,
             lockTimeoutMs: 50,
-            visibilityPatienceMs: 60_000,
+            visibilityTimeoutMs: 60_000,
           },
           life,
         ),

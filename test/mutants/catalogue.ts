@@ -1502,8 +1502,8 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'faulty-host-uses-up-early-retries',
     file: 'runner/ledger/claims.ts',
-    text: 'RETRY_PATIENCE_DURATIONS = 10',
-    replacement: 'RETRY_PATIENCE_DURATIONS = 0',
+    text: 'RETRY_WAIT_DURATIONS = 10',
+    replacement: 'RETRY_WAIT_DURATIONS = 0',
     tests: ['model/max-failures'],
     pattern: /after a long time/,
   },

@@ -151,11 +151,11 @@ const configuration = (
   ].join('\n');
 };
 
-const stop = async (child: ChildProcess, patienceMs = 5_000): Promise<void> => {
+const stop = async (child: ChildProcess, timeoutMs = 5_000): Promise<void> => {
   if (child.exitCode !== null || child.signalCode !== null) return;
   const ended = new Promise((resolve) => child.once('exit', resolve));
   child.kill('SIGTERM');
-  const last = setTimeout(() => child.kill('SIGKILL'), patienceMs);
+  const last = setTimeout(() => child.kill('SIGKILL'), timeoutMs);
   await ended;
   clearTimeout(last);
 };

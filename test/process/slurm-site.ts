@@ -19,13 +19,13 @@ echo "$SLURMD_NODENAME $name" >>ended
 echo "$name"
 `;
 
-const PATIENCE_MS = 400_000;
+const TIMEOUT_MS = 400_000;
 
 export const until = async (
   what: string,
   isSo: () => boolean | Promise<boolean>,
 ): Promise<void> => {
-  const deadline = performance.now() + PATIENCE_MS;
+  const deadline = performance.now() + TIMEOUT_MS;
   while (!(await isSo())) {
     assert.ok(performance.now() < deadline, `waited in vain for ${what}`);
     await sleep(500);
@@ -63,7 +63,7 @@ export class Site {
 
   /** Asserts the exit status, and shows the logs of the batch jobs if it is another. */
   async run(lines: string, status = 0): Promise<Said> {
-    const said = await this.cluster.shell(lines, PATIENCE_MS);
+    const said = await this.cluster.shell(lines, TIMEOUT_MS);
     if (said.status === status) return said;
     const logs = await this.cluster.shell('tail -n 20 */allocations/* slurm-*.out controller.log');
     return assert.fail(`${lines}: ${said.status}\n${said.stdout}${said.stderr}\n${logs.stdout}`);

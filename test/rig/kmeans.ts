@@ -13,7 +13,7 @@ import { inLongForm } from '../support/long.ts';
 import { run } from './processes.ts';
 import { waitFor, type Client, type Ended, type Rig } from './rig.ts';
 
-const PATIENCE_MS = 600_000;
+const TIMEOUT_MS = 600_000;
 
 const ALL = [0, 1, 2];
 
@@ -38,7 +38,7 @@ const launch = async (clients: Client[], name: string, command: string[]): Promi
       ]),
     ),
   );
-  await waitFor(() => members.every(({ isOver }) => isOver()), name, PATIENCE_MS);
+  await waitFor(() => members.every(({ isOver }) => isOver()), name, TIMEOUT_MS);
   return Promise.all(members.map(({ ended }) => ended));
 };
 

@@ -22,7 +22,7 @@ const AS_LIMITED_USER = [
 const MEMBER = relative(repository, join(import.meta.dirname, 'large-group-member.js'));
 /** Nearly all ranks shift when this one is gone. */
 const VICTIM = 1;
-const PATIENCE_MS = 900_000;
+const TIMEOUT_MS = 900_000;
 const SAMPLE_MS = 500;
 
 export interface LargeGroupRecord {
@@ -78,7 +78,7 @@ const waitForMembers = async (
     }
     return condition();
   };
-  await waitFor(check, what, PATIENCE_MS);
+  await waitFor(check, what, TIMEOUT_MS);
 };
 
 const checkedReports = async (survivors: readonly Running[]): Promise<MemberReport[]> => {

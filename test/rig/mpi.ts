@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { inDirectory, MPI, programNamed } from '../process/mpi-helpers.ts';
-import { PATIENT } from '../support/kmeans.ts';
+import { LONG_TIMEOUTS } from '../support/kmeans.ts';
 import { waitFor, type Client, type Ended, type Rig, type RigSpec } from './rig.ts';
 
-const PATIENCE_MS = 600_000;
+const TIMEOUT_MS = 600_000;
 const PROGRAM = ['-n', '4', programNamed('random_program.py'), '1', '1'];
 const WRITER = ['-n', '4', programNamed('files.py'), 'interleaved', 'shared_pointer'];
 
@@ -15,11 +15,11 @@ const endsOf = async (
   place: string,
   commandOf: (client: Client) => string[],
 ): Promise<Ended[]> => {
-  const start = [...inDirectory(place), ...PATIENT];
+  const start = [...inDirectory(place), ...LONG_TIMEOUTS];
   const masters = await Promise.all(
     clients.map((client) => client.start([...start, ...commandOf(client)])),
   );
-  await waitFor(() => masters.every(({ isOver }) => isOver()), 'the masters', PATIENCE_MS);
+  await waitFor(() => masters.every(({ isOver }) => isOver()), 'the masters', TIMEOUT_MS);
   return Promise.all(masters.map(({ ended }) => ended));
 };
 

@@ -3,13 +3,13 @@ import assert from 'node:assert/strict';
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { repository } from '../process/targets/support.ts';
-import { PATIENT } from '../support/kmeans.ts';
+import { LONG_TIMEOUTS } from '../support/kmeans.ts';
 import { MEMBERS, PATTERNS, type Pattern } from '../support/patterns.ts';
 import { CLI } from '../support/processes.ts';
 import { PACKAGE_PATH, PYTHON } from '../support/python.ts';
 import { waitFor, type Rig } from './rig.ts';
 
-const PATIENCE_MS = 600_000;
+const TIMEOUT_MS = 600_000;
 
 const runProgram = async (rig: Rig, name: string, words: string[], output: string) => {
   const [a, b] = rig.clients;
@@ -19,11 +19,11 @@ const runProgram = async (rig: Rig, name: string, words: string[], output: strin
         ...['sh', '-c', 'mkdir -p "$0" && cd "$0" && exec "$@"', join(client.directory, name)],
         // As mpirun does on each host.
         ...['env', `OMPI_COMM_WORLD_RANK=${rank}`, `OMPI_COMM_WORLD_SIZE=${MEMBERS}`],
-        ...['PMIX_NAMESPACE=7', ...PATIENT, ...words],
+        ...['PMIX_NAMESPACE=7', ...LONG_TIMEOUTS, ...words],
       ]),
     ),
   );
-  await waitFor(() => members.every(({ isOver }) => isOver()), name, PATIENCE_MS);
+  await waitFor(() => members.every(({ isOver }) => isOver()), name, TIMEOUT_MS);
   const ends = await Promise.all(members.map(({ ended }) => ended));
   assert.deepEqual(
     ends.map(({ status, stdout, stderr }) => ({ name, status, stdout, stderr })),

@@ -11,7 +11,7 @@ import { repository } from './jobs.ts';
 import { waitFor, type Client, type Rig, type Running } from './rig.ts';
 
 const CLI = join(repository, 'dist/src/cli/main.js');
-const PATIENCE_MS = 180_000;
+const TIMEOUT_MS = 180_000;
 
 /** Prints until its gate opens. */
 const ITEM = `touch "$LOCAL/$1.begun"
@@ -52,7 +52,7 @@ class User {
     const path = join(this.client.local, name);
     const sinceMs = performance.now();
     const hasText = (): boolean => existsSync(path) && readFileSync(path, 'utf8').includes(text);
-    await waitFor(hasText, `"${text}" in ${name} on ${this.client.name}`, PATIENCE_MS);
+    await waitFor(hasText, `"${text}" in ${name} on ${this.client.name}`, TIMEOUT_MS);
     return Math.round((performance.now() - sinceMs) / 100) / 10;
   }
 }
@@ -63,7 +63,7 @@ const expectEnd = async (
   expected: number,
   text = /^/,
 ): Promise<void> => {
-  await waitFor(running.isOver, what, PATIENCE_MS);
+  await waitFor(running.isOver, what, TIMEOUT_MS);
   const { status, stdout, stderr } = await running.ended;
   const said = `${what} ended with ${status}:\n${stdout}${stderr}`;
   assert.equal(status, expected, said);

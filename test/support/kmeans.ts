@@ -14,7 +14,7 @@ export const MEMBERS = 3;
 const CENTRES = 4;
 const ROUND_AFTER_DEATH = 4;
 /** In a guest kernel on a busy machine, a member may need more than a minute to start. */
-export const PATIENT = ['FLOCKSTEP_JOIN_TIMEOUT=600', 'FLOCKSTEP_CLUSTER_TIMEOUT=240'];
+export const LONG_TIMEOUTS = ['FLOCKSTEP_JOIN_TIMEOUT=600', 'FLOCKSTEP_CLUSTER_TIMEOUT=240'];
 
 export interface Death {
   readonly ranks: readonly number[];
@@ -120,7 +120,7 @@ export const commandOf = (project: string, language: Language, how?: Death | 'pa
       : [own('venv/bin/python3'), own(`${stem}.py`), own('kmeans.py')];
   const start =
     how === undefined ? [interpreter] : [`DEATH=${JSON.stringify(how)}`, interpreter, prelude];
-  return ['env', ...PATIENT, ...start, program, own('points.txt'), `${CENTRES}`];
+  return ['env', ...LONG_TIMEOUTS, ...start, program, own('points.txt'), `${CENTRES}`];
 };
 
 type Point = readonly [x: number, y: number];

@@ -17,7 +17,7 @@ export interface RunWords {
 }
 
 /** Long enough for masters that are slowed down by faults on a busy machine. */
-const PATIENCE = ['--member-ttl', '60', '--cluster-timeout', '60', '--timeout', '60'];
+const LONG_TIMEOUTS = ['--member-ttl', '60', '--cluster-timeout', '60', '--timeout', '60'];
 
 /** Starts the masters of one run and does not wait. */
 export const startRun = (context: TestContext, ground: Ground, words: RunWords = {}): Running[] => {
@@ -29,7 +29,7 @@ export const startRun = (context: TestContext, ground: Ground, words: RunWords =
       [
         ...['master', '--size', `${masters}`, '--rank', `${rank}`, '--run-id', 'one'],
         ...['--input', ground.input, '--output', join(place, 'out'), '--dir', join(place, 'dir')],
-        ...['--workers', '1', '--quiet', '--json', ...PATIENCE, ...(words.more ?? [])],
+        ...['--workers', '1', '--quiet', '--json', ...LONG_TIMEOUTS, ...(words.more ?? [])],
         ...['--', ...(words.command ?? [ground.quick, '{}'])],
       ],
       { environment: { ...environment, ...words.environments?.[rank] } },

@@ -214,9 +214,9 @@ export const signal = (pids: readonly number[], name: NodeJS.Signals): void => {
 export const stopWithLock = async (
   ground: Ground,
   living: () => readonly Member[],
-  patienceMs: number,
+  timeoutMs: number,
 ): Promise<Member | null> => {
-  const untilMs = performance.now() + patienceMs;
+  const untilMs = performance.now() + timeoutMs;
   while (performance.now() < untilMs) {
     const inodes = lockInodes(ground);
     for (let look = 0; look < 200; look += 1) {

@@ -15,7 +15,7 @@ export interface Terminal {
   readonly ask: (format: string) => string;
 }
 
-const PATIENCE_MS = 60_000;
+const TIMEOUT_MS = 60_000;
 const LOOK_MS = 100;
 let servers = 0;
 
@@ -36,7 +36,7 @@ export const openTerminal = (
     keys: (...keys) => void tmux('send-keys', ...keys),
     screen,
     until: async (fits) => {
-      const deadline = performance.now() + PATIENCE_MS;
+      const deadline = performance.now() + TIMEOUT_MS;
       for (;;) {
         const text = screen();
         if (fits.test(text)) return text;

@@ -31,7 +31,7 @@ const MASTER = fileURLToPath(new URL('view-master.js', import.meta.url));
  * sooner, because its process is gone (P-172).
  */
 const TTL_MS = 30_000;
-const PATIENCE_MS = 90_000;
+const TIMEOUT_MS = 90_000;
 /** Nobody waits for a lock that a dead master's helper still holds for longer than this. */
 const HELD_MS = 4_000;
 
@@ -119,7 +119,7 @@ export class ViewJob {
       if (!existsSync(`${this.ground.directory}/${evidence}`)) return false;
       return startsIn(this.ground, (who, number) => names.has(who) && number >= view.view) > 0;
     };
-    await waitUntil(isSo, `${[...names].join(' ')} to go on: ${what}`, PATIENCE_MS);
+    await waitUntil(isSo, `${[...names].join(' ')} to go on: ${what}`, TIMEOUT_MS);
     const order = (viewRecords(this.ground).at(-1)?.members ?? []).map(({ pid }) => pid);
     this.living = [...members].toSorted((a, b) => order.indexOf(a.pid) - order.indexOf(b.pid));
   }
@@ -201,7 +201,7 @@ export class ViewJob {
       overSinceMs = isOver ? (overSinceMs ?? performance.now()) : null;
       return overSinceMs !== null && performance.now() - overSinceMs > 1_500;
     };
-    await waitUntil(settled, what, PATIENCE_MS);
+    await waitUntil(settled, what, TIMEOUT_MS);
     if (proposer.hasEnded) {
       const { signal: by, stdout, stderr } = await proposer.ended;
       assert.equal(by, 'SIGKILL', `the proposer was killed: ${what} ${stdout}${stderr}`);

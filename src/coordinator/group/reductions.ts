@@ -19,7 +19,7 @@ const REDUCTION = 'flockstep.reduction';
 /** In a smaller group, fetching rank 0's result costs more than reading the other member's value. */
 const MEMBERS_MIN = 3;
 /** How long a member waits for rank 0, whose program may be computing something else. */
-const PATIENCE = { leastMs: 5_000, bytesPerMs: 10_000 };
+const TIMEOUT = { leastMs: 5_000, bytesPerMs: 10_000 };
 
 /** The second value of a contribution to an allreduce. Agents before 0.2.0 ignore it. */
 export const reducerValue = (digest: string): Carried => ({ text: JSON.stringify(digest) });
@@ -76,7 +76,7 @@ export class Reductions {
     signal: AbortSignal,
   ): Promise<Carried | null> {
     const bytes = inputsOf(parts).reduce((sum, each) => sum + ('file' in each ? each.bytes : 0), 0);
-    const deadlineMs = PATIENCE.leastMs + bytes / PATIENCE.bytesPerMs;
+    const deadlineMs = TIMEOUT.leastMs + bytes / TIMEOUT.bytesPerMs;
     const options = { guarded: true, signal, deadlineMs };
     const answer = await this.context.link.calls.call(id, REDUCTION, { round }, options);
     if (answer.kind !== 'replied' || !answer.ok || !isGroupReduction(answer.result)) return null;

@@ -2,15 +2,15 @@
  * Ends the fuzzers and examined programs of a master that has died or is frozen, before another
  * master takes their directories.
  *
- *   node watchdog-child.js PATIENCE_MS KILL_MS
+ *   node watchdog-child.js TIMEOUT_MS KILL_MS
  *
  * Each line of standard input lists all pids; a negative one is a process group. They get TERM if the
- * input ends or no line comes for PATIENCE_MS, which may be Infinity, and KILL after KILL_MS more.
+ * input ends or no line comes for TIMEOUT_MS, which may be Infinity, and KILL after KILL_MS more.
  */
 import { createInterface } from 'node:readline';
 import { signalEach } from '../process/process-tree.ts';
 
-const [patienceMs = 0, killMs = 0] = process.argv.slice(2).map(Number);
+const [timeoutMs = 0, killMs = 0] = process.argv.slice(2).map(Number);
 let pids: number[] = [];
 
 const endAll = (): void => {
@@ -25,7 +25,7 @@ const endAll = (): void => {
 for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP', 'SIGUSR1', 'SIGUSR2', 'SIGXCPU', 'SIGALRM'])
   process.on(signal, () => undefined);
 
-const timer = patienceMs === Infinity ? undefined : setTimeout(endAll, patienceMs);
+const timer = timeoutMs === Infinity ? undefined : setTimeout(endAll, timeoutMs);
 createInterface({ input: process.stdin })
   .on('line', (line) => {
     pids = (line.match(/-?\d+/g) ?? []).map(Number);

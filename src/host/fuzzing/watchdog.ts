@@ -6,12 +6,12 @@ import { packageFile } from '../process/package-files.ts';
 export const KILL_MS = 2_000;
 
 export class Watchdog {
-  readonly #patienceMs: number;
+  readonly #timeoutMs: number;
   readonly #pids = new Set<number>();
   #child: Child | null = null;
 
-  constructor(patienceMs: number) {
-    this.#patienceMs = patienceMs;
+  constructor(timeoutMs: number) {
+    this.#timeoutMs = timeoutMs;
   }
 
   /** A negative pid stands for a process group. */
@@ -25,11 +25,11 @@ export class Watchdog {
     this.#tell();
   }
 
-  /** Lets the processes live for another `patienceMs`. Replaces a watchdog process that has died. */
+  /** Lets the processes live for another `timeoutMs`. Replaces a watchdog process that has died. */
   beat(): void {
     if (this.#pids.size === 0) return;
     if (this.#child?.isRunning !== true)
-      this.#child = Child.node([packageFile('watchdog'), `${this.#patienceMs}`, `${KILL_MS}`], {
+      this.#child = Child.node([packageFile('watchdog'), `${this.#timeoutMs}`, `${KILL_MS}`], {
         // Its own process group, so that it survives a KILL for the master's.
         detached: true,
         stdio: ['pipe', 'ignore', 'ignore'],

@@ -61,7 +61,7 @@ const RETRY_POLL_MS = 1_000;
  * Another master takes a retry only when one of its commands ends. A faulty host must not use up the
  * item's attempts before that, so it waits this many times as long as its attempt took.
  */
-const RETRY_PATIENCE_DURATIONS = 10;
+const RETRY_WAIT_DURATIONS = 10;
 
 /** The state of a master whose commands all fail quickly while another master is healthy. */
 export interface Trouble {
@@ -142,7 +142,7 @@ export class Claims {
     const actor = { incarnation, members: members() };
     const nowMs = clock.now();
     if (filter === 'too-large') return (_, state) => this.limits?.isTooLarge(state) === true;
-    const durations = filter === 'retry' ? this.retryPatience : 0;
+    const durations = filter === 'retry' ? this.retryWaitDurations : 0;
     const isWanted: Choice = (item, state) =>
       this.wants?.(item) !== false &&
       !this.waits.isWaiting(item, state, nowMs) &&
@@ -155,8 +155,8 @@ export class Claims {
   }
 
   /** The masters of a large view do not look for each other's retries. */
-  private get retryPatience(): number {
-    return this.isLargeView ? 0 : RETRY_PATIENCE_DURATIONS;
+  private get retryWaitDurations(): number {
+    return this.isLargeView ? 0 : RETRY_WAIT_DURATIONS;
   }
 
   /** Whether any shard may have an item for this master. */
@@ -214,7 +214,7 @@ export class Claims {
         item,
         { incarnation, members: members() },
         clock.now(),
-        this.retryPatience,
+        this.retryWaitDurations,
       )
     );
   }

@@ -110,7 +110,7 @@ export class Ledger {
       stretchBytes: options.stretchBytes,
       packedItemsMin: options.packedItemsMin,
       lockTimeoutMs: options.lockTimeoutMs ?? LOCK_TIMEOUT_MS,
-      visibilityPatienceMs: options.visibilityPatienceMs ?? VISIBILITY_TIMEOUT_MS,
+      visibilityTimeoutMs: options.visibilityTimeoutMs ?? VISIBILITY_TIMEOUT_MS,
       counters: this.counters,
       deltasUntil: Infinity,
       batchDelay: (queued) =>

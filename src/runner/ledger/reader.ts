@@ -18,7 +18,7 @@ import { lacksLedger } from './deferred.ts';
 export interface LedgerReaderOptions {
   readonly epoch: string;
   readonly shards: number;
-  readonly visibilityPatienceMs?: number;
+  readonly visibilityTimeoutMs?: number;
   /** See `LedgerOptions.origin`. */
   readonly origin?: string;
   /** See `ReaderContext`. */
@@ -31,7 +31,7 @@ export const readerContext = (options: LedgerReaderOptions, ports: LedgerPorts):
   ports,
   epoch: options.epoch,
   shards: options.shards,
-  visibilityPatienceMs: options.visibilityPatienceMs ?? VISIBILITY_TIMEOUT_MS,
+  visibilityTimeoutMs: options.visibilityTimeoutMs ?? VISIBILITY_TIMEOUT_MS,
   deltasUntil: options.deltasUntil,
   counters: freshCounters(),
   ended: () => null,

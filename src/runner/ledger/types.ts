@@ -88,7 +88,7 @@ export interface LedgerOptions extends LedgerView {
   /** How long a writer waits for a shard's lock before it writes without it. */
   readonly lockTimeoutMs?: number;
   /** How long a file that is known to exist may stay invisible. */
-  readonly visibilityPatienceMs?: number;
+  readonly visibilityTimeoutMs?: number;
 }
 
 /** What the reader of a shard needs. */
@@ -96,7 +96,7 @@ export interface ReaderContext {
   readonly ports: LedgerPorts;
   readonly epoch: string;
   readonly shards: number;
-  readonly visibilityPatienceMs: number;
+  readonly visibilityTimeoutMs: number;
   readonly counters: LedgerCounters;
   /**
    * Lets `recover` skip transactions up to this number by their deltas. No listener hears of

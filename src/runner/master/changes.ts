@@ -34,7 +34,7 @@ import { readNumbersInto } from '../ledger/selection/earlier-numbers.ts';
 
 const LISTING_POLL_MS = 250;
 /** Bounds the wait for all inputs to be listed, because the listing of a watched directory never ends. */
-const LISTING_PATIENCE_MS = 600_000;
+const LISTING_TIMEOUT_MS = 600_000;
 
 /** What root knows of a run once all inputs are listed. */
 export interface Listed {
@@ -317,7 +317,7 @@ export class Changes {
     });
     return this.owners.conflictsOf(lease, async () => {
       const untilMs =
-        clock.now() + (firstMembership.options.rerun === undefined ? 0 : LISTING_PATIENCE_MS);
+        clock.now() + (firstMembership.options.rerun === undefined ? 0 : LISTING_TIMEOUT_MS);
       while (ledger.owners.all?.imported !== true && clock.now() < untilMs && !isOver())
         await clock.sleep(LISTING_POLL_MS);
     });

@@ -247,8 +247,8 @@ export class JobWork {
   private mapCallsOf(work: Work, ledger: Ledger, corpus: CorpusPort): MapCalls | null {
     if (work.slots.wants === null) return null;
     const { options, ports, resumed: isResumed } = this.firstMembership;
-    const patienceMs = contentTimeoutMs(options.memberTtlMs);
-    return new MapCalls(work, { corpus, ledger, clock: ports.clock, patienceMs, isResumed });
+    const timeoutMs = contentTimeoutMs(options.memberTtlMs);
+    return new MapCalls(work, { corpus, ledger, clock: ports.clock, timeoutMs, isResumed });
   }
 
   private heldCancels(corpus: CorpusPort): Pick<SelectorOptions, 'heldCancels' | 'onHeldCancel'> {

@@ -18,7 +18,7 @@ import type { Work } from './work.ts';
 
 type Context = Pick<WorkContext, 'corpus' | 'ledger' | 'clock'> & {
   /** How long a stored file may stay invisible. */
-  readonly patienceMs: number;
+  readonly timeoutMs: number;
   /** The job existed before this master entered it. */
   readonly isResumed: boolean;
 };
@@ -63,7 +63,7 @@ export class MapCalls {
   }
 
   async follow(calls: readonly MapCall[]): Promise<FollowedMap> {
-    const { corpus, ledger, clock, patienceMs, isResumed } = this.context;
+    const { corpus, ledger, clock, timeoutMs, isResumed } = this.context;
     const stored = corpus.stored?.() ?? null;
     if (stored === null) refuseUsage('a map needs a file for each result, not --results table');
     await ledger.recoverDeferred();
@@ -83,7 +83,7 @@ export class MapCalls {
       clock,
       corpus,
       stored,
-      patienceMs,
+      timeoutMs,
       isEarlierFailure: (state) => this.isEarlierFailure(state),
       add: (absent) => this.write(() => this.addAgain(absent)),
       repeat: (item) => this.write(() => ledger.selector.repeat(item)),

@@ -23,7 +23,7 @@ export interface FollowerContext {
   readonly corpus: ResultPort;
   readonly stored: StoredResults;
   /** How long a stored file may stay invisible. */
-  readonly patienceMs: number;
+  readonly timeoutMs: number;
   readonly isEarlierFailure: (state: ItemState) => boolean;
   /** Makes calls pending that are absent, withdrawn or have failed in an earlier run. */
   readonly add: (items: readonly NewItem[]) => Promise<void>;
@@ -125,7 +125,7 @@ export class MapFollower {
 
   /** Null while this host does not see the files, and if the call runs again. */
   private async outcomeOf(call: OpenCall, state: ItemState): Promise<MapOutcome | null> {
-    const { clock, corpus, patienceMs } = this.context;
+    const { clock, corpus, timeoutMs } = this.context;
     const { ahead } = call;
     if (state.phase === 'done' && ahead?.token === state.grants && ahead.outcome !== null)
       return ahead.outcome;
@@ -135,7 +135,7 @@ export class MapFollower {
     if (nowMs < call.unseen.dueMs) return null;
     const waitedMs = nowMs - call.unseen.sinceMs;
     call.unseen.dueMs = nowMs + Math.min(waitedMs, UNSEEN_POLL_MS_MAX);
-    const isOverdue = waitedMs >= patienceMs;
+    const isOverdue = waitedMs >= timeoutMs;
     if (state.phase === 'failed')
       return withRetry(corpus, () => this.failureOf(call, state, isOverdue));
     const outcome = await withRetry(corpus, () => this.resultOf(call, state));

@@ -323,8 +323,8 @@ export class Work {
 
   /** Finishes the publications that a dropped master had committed in the ledger. */
   async replayCommitting(): Promise<void> {
-    const patienceMs = contentTimeoutMs(this.context.options.memberTtlMs);
-    await this.commit.replay(patienceMs, () => void (this.counters.published += 1));
+    const timeoutMs = contentTimeoutMs(this.context.options.memberTtlMs);
+    await this.commit.replay(timeoutMs, () => void (this.counters.published += 1));
   }
 
   workerReady(worker: number): void {

@@ -110,7 +110,7 @@ export class SimulatedOutputFiles implements OutputFiles {
   async hash(
     file: FilePath,
     maxBytes: number,
-    patienceMs = 0,
+    timeoutMs = 0,
   ): Promise<ContentFacts | ContentRefusal> {
     const { scheduler, owner } = this.#context;
     const path = String(file);
@@ -120,7 +120,7 @@ export class SimulatedOutputFiles implements OutputFiles {
         return { kind: 'too-large', text: `is larger than ${maxBytes} bytes` };
       if (bytes !== null)
         return { kind: 'content', sha256: contentDigest(bytes), bytes: bytes.length, links: 1 };
-      if (waitedMs >= patienceMs) return { kind: 'absent', text: 'does not exist' };
+      if (waitedMs >= timeoutMs) return { kind: 'absent', text: 'does not exist' };
       await scheduler.delay(owner, POLL_MS, `await ${path}`);
     }
   }

@@ -17,7 +17,7 @@ export interface Cluster {
 }
 
 /** Generous, because it only matters when a test fails, and below the runner's limit for a file. */
-export const PATIENCE_MS = 240_000;
+export const TIMEOUT_MS = 240_000;
 
 export const execute = (
   [program = '', ...words]: readonly string[],
@@ -29,7 +29,7 @@ export const execute = (
     // A process that the child has started may keep the pipes open.
     child.stdout.destroy();
     child.stderr.destroy();
-  }, PATIENCE_MS);
+  }, TIMEOUT_MS);
   return capture(child).ended.finally(() => clearTimeout(timer));
 };
 

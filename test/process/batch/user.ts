@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Status } from '../../../src/base/records/generated/status.ts';
 import type { Ended } from '../../support/processes.ts';
-import { PATIENCE_MS, type Cluster } from './cluster.ts';
+import { TIMEOUT_MS, type Cluster } from './cluster.ts';
 import { NATIVE, type Queued } from './native.ts';
 
 /**
@@ -68,7 +68,7 @@ export class User {
   }
 
   async until(what: string, isSo: () => Promise<boolean>): Promise<void> {
-    const deadline = performance.now() + PATIENCE_MS;
+    const deadline = performance.now() + TIMEOUT_MS;
     for (let pauseMs = 500; !(await isSo()); pauseMs = Math.min(3_000, pauseMs + 250)) {
       if (performance.now() > deadline) await this.#fail(`waited in vain for ${what}`);
       await sleep(pauseMs);

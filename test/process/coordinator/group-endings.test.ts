@@ -12,7 +12,7 @@ import { waitUntil } from '../../support/wait.ts';
 import { startPrograms } from '../python-programs.ts';
 import { repository, start, startCli, type Ended, type Started } from '../targets/support.ts';
 
-const PATIENCE_MS = 300_000;
+const TIMEOUT_MS = 300_000;
 
 const endsOf = async (members: readonly Started[], statuses?: number[]): Promise<Ended[]> => {
   const ends = await Promise.all(members.map(({ ended }) => ended));
@@ -26,7 +26,7 @@ const endsOf = async (members: readonly Started[], statuses?: number[]): Promise
 };
 
 const awaitFiles = (root: string, ...names: string[]): Promise<void> =>
-  waitUntil(() => names.every((name) => existsSync(join(root, name))), names.join(), PATIENCE_MS);
+  waitUntil(() => names.every((name) => existsSync(join(root, name))), names.join(), TIMEOUT_MS);
 
 /** As a batch system does. */
 const signalAll = (members: readonly Started[], signal: NodeJS.Signals): void =>
@@ -63,9 +63,9 @@ describe('programs in Python', { skip: missingCloudpickle, concurrency: 2 }, () 
       const { group } = JSON.parse(stdout || '{}') as Status;
       return group?.members.map(({ state }) => state).join() === states;
     };
-    await waitUntil(() => statesAre('waits,waits'), 'both members to be idle', PATIENCE_MS);
+    await waitUntil(() => statesAre('waits,waits'), 'both members to be idle', TIMEOUT_MS);
     writeFileSync(join(root, 'compute'), '');
-    await waitUntil(() => statesAre('waits,computes'), 'the worker to count as busy', PATIENCE_MS);
+    await waitUntil(() => statesAre('waits,computes'), 'the worker to count as busy', TIMEOUT_MS);
     writeFileSync(join(root, 'go-on'), '');
     assert.equal((await endsOf(members))[0]?.stdout, 'result\n');
     assert.match(

@@ -11,7 +11,7 @@ import { waitUntil } from '../../support/wait.ts';
 import { startPrograms } from '../python-programs.ts';
 import { startCli, type Started } from '../targets/support.ts';
 
-const PATIENCE_MS = 300_000;
+const TIMEOUT_MS = 300_000;
 
 const plain = (text: string): string =>
   text
@@ -30,9 +30,7 @@ const hang = (context: TestContext, program: string, size: number) => {
       const [main] = record?.causes ?? [];
       return main?.cause === cause && plain(main.text).startsWith(text);
     };
-    await waitUntil(isExpected, cause, PATIENCE_MS).catch(() =>
-      assert.fail(JSON.stringify(record)),
-    );
+    await waitUntil(isExpected, cause, TIMEOUT_MS).catch(() => assert.fail(JSON.stringify(record)));
     return record as Why;
   };
   const signal = (which: readonly Started[], name: NodeJS.Signals): void =>

@@ -27,7 +27,7 @@ import { missingSlurm, SlurmCluster, type Said } from '../slurm-cluster.ts';
 import { missingPrograms, repository } from '../targets/support.ts';
 import { builtWheel, installCommand, PYTHON, whyNoWheel } from '../wheel-helpers.ts';
 
-const PATIENCE_MS = 600_000;
+const TIMEOUT_MS = 600_000;
 
 const shared = mkdtempSync(join(tmpdir(), 'flockstep-tmp-'));
 after(() => removeTree(shared));
@@ -99,7 +99,7 @@ const withOpenMpi = (context: TestContext): Start => {
     ...['OMPI_ALLOW_RUN_AS_ROOT=1', 'OMPI_ALLOW_RUN_AS_ROOT_CONFIRM=1'],
   ];
   const [unshare, ...isolated] = [...UNSHARE, 'sh', '-c', 'ip link set lo up && "$@"', 'sh'];
-  const options = { cwd, timeout: PATIENCE_MS, killSignal: 'SIGKILL' } as const;
+  const options = { cwd, timeout: TIMEOUT_MS, killSignal: 'SIGKILL' } as const;
   return (words) =>
     new Promise((resolve) => {
       const child = execFile(
@@ -114,7 +114,7 @@ const withOpenMpi = (context: TestContext): Start => {
 const withSlurm = async (context: TestContext): Promise<Start> => {
   const cluster = await SlurmCluster.start(context, 2);
   const [env = '', ...reader] = readerIn(cluster.root);
-  return (words) => cluster.command(env, [...reader, ...words], PATIENCE_MS);
+  return (words) => cluster.command(env, [...reader, ...words], TIMEOUT_MS);
 };
 
 const assertEnd = ({ status, stdout, stderr }: Said, output: string, expectedStatus = 0): void =>
@@ -221,17 +221,13 @@ describe('programs without MPI', { skip, concurrency: true }, () => {
         const said = (): string => readFileSync(path('said'), 'utf8');
         const rounds = async (limit: number): Promise<void> => {
           writeFileSync(path('limit'), `${limit}`);
-          await waitUntil(
-            () => said().split('moved').length > limit,
-            `round ${limit}`,
-            PATIENCE_MS,
-          );
+          await waitUntil(() => said().split('moved').length > limit, `round ${limit}`, TIMEOUT_MS);
         };
         const status = async (): Promise<string> =>
           (await command(['status', '--dir', path('job')])).stdout;
         const shows = async (text: RegExp): Promise<void> => {
           for (
-            const untilMs = Date.now() + PATIENCE_MS;
+            const untilMs = Date.now() + TIMEOUT_MS;
             !text.test(await status());
             await sleep(1_000)
           )

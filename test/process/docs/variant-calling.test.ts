@@ -12,7 +12,7 @@ import { promisify } from 'node:util';
 import { SeededRandom } from '../../../src/testing/sim/random.ts';
 import { isLong, skipUnlessLong } from '../../support/long.ts';
 import { removeTree } from '../../support/remove-tree.ts';
-import { PATIENCE_MS } from '../batch/cluster.ts';
+import { TIMEOUT_MS } from '../batch/cluster.ts';
 import { isRoot, NOBODY, readableCopy } from '../batch/ordinary-user.ts';
 import { missingSlurm, SlurmCluster } from '../slurm-cluster.ts';
 import { missingPrograms } from '../targets/support.ts';
@@ -134,7 +134,7 @@ test(
     context.after(() => removeTree(cwd));
     chmodSync(cwd, 0o777);
     const env = { PATH: `${readableCopy()}/bin:${process.env['PATH']}`, HOME: cwd };
-    const options = { cwd, env, timeout: PATIENCE_MS, ...(isRoot && NOBODY) };
+    const options = { cwd, env, timeout: TIMEOUT_MS, ...(isRoot && NOBODY) };
     await followChanges(
       async (lines) => (await promisify(execFile)('bash', ['-ec', lines], options)).stdout,
       './steps.sh run',
@@ -148,7 +148,7 @@ test(
   async (context) => {
     const slurm = await SlurmCluster.start(context, 2, { isOrdinary: true });
     const shell: Shell = async (lines) => {
-      const { status, stdout, stderr } = await slurm.shell(lines, PATIENCE_MS);
+      const { status, stdout, stderr } = await slurm.shell(lines, TIMEOUT_MS);
       assert.equal(status, 0, `${lines}\n${stdout}${stderr}`);
       return stdout;
     };

@@ -1,6 +1,6 @@
 /** Each scenario has a Slurm of its own and mostly waits for it, so several run at once. */
 import { isLong } from '../../support/long.ts';
-import { PATIENCE_MS } from '../batch/cluster.ts';
+import { TIMEOUT_MS } from '../batch/cluster.ts';
 import { describeScenarios } from '../batch/scenarios.ts';
 import { missingSlurm, SlurmCluster } from '../slurm-cluster.ts';
 
@@ -12,7 +12,7 @@ describeScenarios('on Slurm', { skip: missingSlurm(), concurrency: 5 }, async (c
   return {
     system: 'slurm',
     queues: ['main', 'gpu'],
-    on: (_host, lines) => slurm.shell(lines, PATIENCE_MS),
+    on: (_host, lines) => slurm.shell(lines, TIMEOUT_MS),
     control: async (action, id) => slurm.administer(action, id),
     kill: async (host) =>
       host === 'ctl' ? slurm.stopController() : slurm.killNode(numberOf(host)),

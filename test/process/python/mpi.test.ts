@@ -13,13 +13,13 @@ import { inDirectory, launch, MPI, programNamed } from '../mpi-helpers.ts';
 import { start } from '../targets/support.ts';
 
 const PROGRAMS = programNamed('programs.py');
-const PATIENCE_MS = 120_000;
+const TIMEOUT_MS = 120_000;
 
 const run = (context: TestContext, masters: number, ...words: string[]) =>
   launch(context, masters, ['-n', '4', PROGRAMS, ...words]).ended;
 
 const eventually = async <T>(find: () => T | false, what: string): Promise<T> => {
-  for (const untilMs = Date.now() + PATIENCE_MS; Date.now() < untilMs; await sleep(200)) {
+  for (const untilMs = Date.now() + TIMEOUT_MS; Date.now() < untilMs; await sleep(200)) {
     const found = find();
     if (found !== false) return found;
   }
@@ -32,7 +32,7 @@ const isRunning = (pid: string): boolean =>
 describe('flockstep.mpi', { skip: missingCloudpickle, concurrency: 2 }, () => {
   test('keeps the semantics of MPI, and gives only rank 0 the input', (context) => {
     const [env = '', ...words] = [...inDirectory(temporaryDirectory(context)), ...MPI];
-    const options = { input: 'typed', encoding: 'utf8', timeout: PATIENCE_MS } as const;
+    const options = { input: 'typed', encoding: 'utf8', timeout: TIMEOUT_MS } as const;
     const ended = spawnSync(env, [...words, '-n', '3', PROGRAMS, 'semantics'], options);
     assert.deepEqual(
       [ended.status, ended.stdout, ended.stderr],

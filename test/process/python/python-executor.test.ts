@@ -36,7 +36,7 @@ const SPAWNING = 'calls.Calls.test_definitions_of_the_script_work_in_this_run_an
 const OTHER_PYTHONS = process.env['FLOCKSTEP_TEST_PYTHONS']?.split(':') ?? [''];
 /** The one that runs every script of the table in the short form too. */
 const NEWEST_PYTHON = OTHER_PYTHONS.at(-1) || PYTHON;
-const PATIENCE_MS = isLong ? 3_600_000 : 400_000;
+const TIMEOUT_MS = isLong ? 3_600_000 : 400_000;
 
 const copyOf = (folder: string): string => {
   const copy = mkdtempSync(join(tmpdir(), 'flockstep-tmp-'));
@@ -66,7 +66,7 @@ const runTest = async (context: TestContext, name: string, python = PYTHON): Pro
     cwd,
     env,
     stdio: ['ignore', 'ignore', 'pipe'],
-    timeout: PATIENCE_MS,
+    timeout: TIMEOUT_MS,
     killSignal: 'SIGABRT',
   });
   let stderr = '';

@@ -7,11 +7,11 @@ import sys
 import textwrap
 import time
 
-PATIENCE_SECONDS = 300
+TIMEOUT_SECONDS = 300
 
 
 def until(is_so, pause=0.02):
-    deadline = time.monotonic() + PATIENCE_SECONDS
+    deadline = time.monotonic() + TIMEOUT_SECONDS
     while not is_so():
         assert time.monotonic() < deadline, "waited in vain"
         time.sleep(pause)

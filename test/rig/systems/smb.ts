@@ -10,7 +10,7 @@ import { sleep, type Rig, type RigSpec } from '../rig.ts';
 const PORT = 445;
 const SHARED = '/mnt/shared';
 /** Each word costs several round trips of kernels that share the processors: 10 s may be too few for a renewal. */
-const PATIENCE = ['--member-ttl', '90', '--cluster-timeout', '90'];
+const LONG_TIMEOUTS = ['--member-ttl', '90', '--cluster-timeout', '90'];
 /** What smbd keeps for itself: directories below that of the rig. */
 const KEPT = ['state directory', 'private dir', 'lock directory', 'cache directory', 'ncalrpc dir'];
 
@@ -71,7 +71,7 @@ const up = async (directory: string, options: string): Promise<Rig> => {
   await Promise.all([a, b].map((guest) => guest.shell(mount)));
   const client = (guest: Guest, name: string): Rig['clients'][0] => ({
     ...guestClient(guest, { name, directory: SHARED, local: join(directory, `local-${name}`) }),
-    options: PATIENCE,
+    options: LONG_TIMEOUTS,
   });
   return {
     clients: [client(a, 'a'), client(b, 'b')],

@@ -102,11 +102,11 @@ test('nothing is written before each master has told its figures, or has ended',
   const written = async (
     localMasters: number,
     tell: (file: MetricsFile) => void,
-    patienceMs = 60_000,
+    timeoutMs = 60_000,
   ) => {
     const file = new MetricsFile(path, { output: 'o', localMasters }, assert.ifError);
     tell(file);
-    for (let ms = 0; ms < patienceMs && !existsSync(path); ms += 20) await sleep(20);
+    for (let ms = 0; ms < timeoutMs && !existsSync(path); ms += 20) await sleep(20);
     const isThere = existsSync(path);
     rmSync(path, { force: true });
     return isThere;

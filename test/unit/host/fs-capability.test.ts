@@ -8,7 +8,7 @@ import { failsWith, probe, temporaryDirectory } from '../../support/fs.ts';
 import { golden, goldenError } from '../../support/golden.ts';
 import { linkCountOf, mtimeStepOf, spaceOf } from '../../../src/host/fs/mount/facts.ts';
 
-const PATIENT_MS = 60_000;
+const LONG_TIMEOUT_MS = 60_000;
 
 describe('local probes', () => {
   it('hold on an ordinary directory, and leave nothing', async (test) => {
@@ -16,7 +16,7 @@ describe('local probes', () => {
     await probe({
       stateRoot: `${root}/deep/state`,
       publicationRoot: `${root}/output`,
-      timeoutMs: PATIENT_MS,
+      timeoutMs: LONG_TIMEOUT_MS,
     });
     assert.deepEqual(readdirSync(`${root}/deep/state`), []);
     assert.deepEqual(readdirSync(`${root}/output`), []);
@@ -24,7 +24,7 @@ describe('local probes', () => {
 
   it('run twice at once on the same roots', async (test) => {
     const root = temporaryDirectory(test);
-    const options = { stateRoot: root, publicationRoot: root, timeoutMs: PATIENT_MS };
+    const options = { stateRoot: root, publicationRoot: root, timeoutMs: LONG_TIMEOUT_MS };
     await Promise.all([probe(options), probe(options)]);
     assert.deepEqual(readdirSync(root), []);
   });
@@ -41,13 +41,13 @@ describe('local probes', () => {
 
   it('become text for the peers', async (test) => {
     const root = temporaryDirectory(test);
-    const locks = new LockProcess({ root: `${root}/state`, callTimeoutMs: PATIENT_MS });
+    const locks = new LockProcess({ root: `${root}/state`, callTimeoutMs: LONG_TIMEOUT_MS });
     test.after(() => locks.close());
     const options = {
       stateRoot: `${root}/state`,
       publicationRoot: root,
       locks,
-      timeoutMs: PATIENT_MS,
+      timeoutMs: LONG_TIMEOUT_MS,
     };
     assert.equal(await probeFailure(options), '');
     rmSync(`${root}/state`, { recursive: true });

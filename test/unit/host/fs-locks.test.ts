@@ -17,10 +17,10 @@ import { FileLocks } from '../../../src/host/fs/locks/locks.ts';
 import { bytesOf, failsWith, temporaryDirectory } from '../../support/fs.ts';
 import { golden, goldenError } from '../../support/golden.ts';
 
-const PATIENT_MS = 30_000;
+const LONG_TIMEOUT_MS = 30_000;
 
 const lockProcess = (test: TestContext, root: string): LockProcess => {
-  const locks = new LockProcess({ root, callTimeoutMs: PATIENT_MS });
+  const locks = new LockProcess({ root, callTimeoutMs: LONG_TIMEOUT_MS });
   test.after(() => locks.close());
   return locks;
 };
@@ -60,19 +60,19 @@ describe('lock files', () => {
     const lock = await new FileLocks(root).open('a.lock', { create: true });
     await lock.tryExclusive();
     const witness = witnessBy(lockProcess(test, root), 'a.lock');
-    assert.equal(await witness.ask(PATIENT_MS), 'contended');
+    assert.equal(await witness.ask(LONG_TIMEOUT_MS), 'contended');
     await lock.close();
-    assert.equal(await witness.ask(PATIENT_MS), 'acquired');
+    assert.equal(await witness.ask(LONG_TIMEOUT_MS), 'acquired');
   });
 
   it('of an asked process: what fails there is told as its own text', async (test) => {
     const root = temporaryDirectory(test);
     const locks = lockProcess(test, root);
     const witness = witnessBy(locks, 'absent.lock');
-    const missing = await witness.ask(PATIENT_MS);
+    const missing = await witness.ask(LONG_TIMEOUT_MS);
     assert.match(typeof missing === 'string' ? missing : missing.failed, /ENOENT/);
     locks.close();
-    const closed = await witness.ask(PATIENT_MS);
+    const closed = await witness.ask(LONG_TIMEOUT_MS);
     assert.ok(typeof closed !== 'string', 'a closed port gave an answer');
     golden(test, closed.failed);
   });

@@ -5,7 +5,7 @@ import type { CreateOnceOutcome } from '../../../src/base/ports/directory.ts';
 import { createTransaction } from '../../../src/runner/ledger/shard/transaction-file.ts';
 import type { LedgerContext } from '../../../src/runner/ledger/types.ts';
 
-const PATIENCE_MS = 1_000;
+const TIMEOUT_MS = 1_000;
 
 /** A directory whose create-once fails so often with this errno; sleeping moves its clock. */
 const failing = (errno: string, failures: number) => {
@@ -27,7 +27,7 @@ const failing = (errno: string, failures: number) => {
       },
     },
     ended: () => null,
-    visibilityPatienceMs: PATIENCE_MS,
+    visibilityTimeoutMs: TIMEOUT_MS,
   } as unknown as LedgerContext;
   const create = (isDecided: () => boolean = () => false): Promise<CreateOnceOutcome | null> =>
     createTransaction(context, {
@@ -53,7 +53,7 @@ test('a segment that this client does not see yet is waited for, after fresh lis
 test('one that is never seen is told after the patience', async () => {
   const { seen, create } = failing('ENOENT', Infinity);
   await assert.rejects(create(), hasErrno('ENOENT'));
-  assert.ok(seen.nowMs >= PATIENCE_MS && seen.nowMs < 2 * PATIENCE_MS);
+  assert.ok(seen.nowMs >= TIMEOUT_MS && seen.nowMs < 2 * TIMEOUT_MS);
 });
 
 test('any other failure is asked again three times', async () => {

@@ -182,9 +182,9 @@ export class Computation {
    * A member that finds the computation finished needs no other one, and holds up none. `until` is asked
    * again, because the program may want more rounds than before.
    */
-  private async *takeFinished(patienceMs: number): Dialogue<boolean> {
+  private async *takeFinished(timeoutMs: number): Dialogue<boolean> {
     const { clock, notify } = this.context;
-    for (const untilMs = clock.now() + patienceMs; ; await clock.sleep(HEARTBEAT_MS)) {
+    for (const untilMs = clock.now() + timeoutMs; ; await clock.sleep(HEARTBEAT_MS)) {
       const record = this.finishedRecord();
       if (record === null && clock.now() < untilMs) continue;
       if (record === null) return false;

@@ -156,8 +156,8 @@ export const review = (
     const isOwed = isInCharge && returnOf(ticket) !== null;
     const matters = isOwn ? ticket.id === null : isShort || isOwed;
     if (isPaused || !matters || !isUnsure(ticket)) continue;
-    const patienceMs = state === 'ending' ? ENDING_MS : MISSING_MS;
-    if (progress.doubtedMs(ticket.number) < patienceMs) doubts.push(ticket.number);
+    const timeoutMs = state === 'ending' ? ENDING_MS : MISSING_MS;
+    if (progress.doubtedMs(ticket.number) < timeoutMs) doubts.push(ticket.number);
     else voidings.push({ ticket, returns: returnOf(ticket) });
   }
   return { voidings, doubts };

@@ -151,8 +151,8 @@ export class AttemptFollower {
     const isAlive = alive.has(incarnationOf(file));
     if (attempt.isPast && !isAlive) return true;
     const isExpected = this.files.includes(file) && (hasRun || (isAlive && started !== undefined));
-    const patienceMs = isExpected ? (isAlive ? WRITE_BACK_MS : VISIBILITY_TIMEOUT_MS) : WRITE_MS;
-    return nowMs - attempt.overAtMs >= patienceMs;
+    const timeoutMs = isExpected ? (isAlive ? WRITE_BACK_MS : VISIBILITY_TIMEOUT_MS) : WRITE_MS;
+    return nowMs - attempt.overAtMs >= timeoutMs;
   }
 
   private *entriesOf(attempt: Attempt, awaitsPages: boolean): Iterable<FollowedEntry> {

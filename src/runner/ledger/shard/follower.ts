@@ -166,8 +166,8 @@ export class ShardFollower {
   async read(origin: string): Promise<void> {
     await (this.#isRecovered ? this.#reader.readListed() : this.#reader.recover(origin));
     this.#isRecovered = true;
-    const { ports, visibilityPatienceMs } = this.#context;
-    const deadline = ports.clock.now() + visibilityPatienceMs;
+    const { ports, visibilityTimeoutMs } = this.#context;
+    const deadline = ports.clock.now() + visibilityTimeoutMs;
     while (this.#reader.listedUntil < this.#position.number) {
       if (ports.clock.now() >= deadline) throw this.#lostPosition();
       await ports.clock.sleep(LISTING_PAUSE_MS);

@@ -69,9 +69,9 @@ export class ShardReader {
    * state, and the log is read when it is first needed.
    */
   async recover(origin: string, isDeferred = false): Promise<void> {
-    const { ports, epoch, visibilityPatienceMs, shards } = this.#context;
+    const { ports, epoch, visibilityTimeoutMs, shards } = this.#context;
     const path = layout.shard(epoch, this.state.shard);
-    const deadline = ports.clock.now() + visibilityPatienceMs;
+    const deadline = ports.clock.now() + visibilityTimeoutMs;
     if (this.#state.number === 0) this.#state = emptyShard(epoch, this.state.shard, shards, origin);
     if (isDeferred) return;
     if (this.#state.number === 0 && ports.knownStates) this.#skipTo(await this.#copyKnown());
@@ -194,14 +194,14 @@ export class ShardReader {
   }
 
   async #readNext(): Promise<void> {
-    const { ports, epoch, visibilityPatienceMs } = this.#context;
+    const { ports, epoch, visibilityTimeoutMs } = this.#context;
     const { shard } = this.state;
     const number = this.state.number + 1;
     const path = layout.transaction(epoch, this.#state, number);
     const beganMs = ports.clock.now();
     const nextPauseMs = doublingPauses(1, READ_PAUSE_MS_MAX);
     for (;;) {
-      let timeoutMs = visibilityPatienceMs;
+      let timeoutMs = visibilityTimeoutMs;
       const read = () => ports.directory.readFresh(path, TRANSACTION_BYTES_MAX);
       const bytes = await withRetry(ports.directory, read);
       this.#readMs = ports.clock.now() - beganMs;

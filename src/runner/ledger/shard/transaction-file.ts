@@ -28,7 +28,7 @@ const PAUSE_MS = 20;
 const PAUSE_MS_MAX = 100;
 
 export const createTransaction = async (
-  { ports, ended, visibilityPatienceMs }: LedgerContext,
+  { ports, ended, visibilityTimeoutMs }: LedgerContext,
   about: {
     readonly path: string;
     readonly bytes: Uint8Array;
@@ -44,7 +44,7 @@ export const createTransaction = async (
 ): Promise<CreateOnceOutcome | null> => {
   const { directory, clock } = ports;
   const { path, bytes, folder, isDecided, goOn } = about;
-  const untilMs = clock.now() + visibilityPatienceMs;
+  const untilMs = clock.now() + visibilityTimeoutMs;
   for (let attempt = 1; ; attempt++) {
     try {
       return await directory.createOnce(path, bytes, {
