@@ -127,7 +127,7 @@ interface Taken {
   readonly processorMs: number;
 }
 
-interface Ground {
+interface Fixture {
   /** Inputs and outputs lie here. */
   readonly files: string;
   /** The same directory as runs see it: they begin in it. */
@@ -137,7 +137,7 @@ interface Ground {
 }
 
 /** bash tells the processor time of all that a command has waited for. */
-const take = ({ seen, scratch }: Ground, words: readonly string[]): Taken => {
+const take = ({ seen, scratch }: Fixture, words: readonly string[]): Taken => {
   const errors = join(scratch, 'errors');
   const bounded = ['timeout', '--foreground', '-k', '30', RUN_SECONDS_MAX, ...words];
   const { status, stderr, error } = spawnSync(
@@ -162,7 +162,7 @@ const take = ({ seen, scratch }: Ground, words: readonly string[]): Taken => {
 const inputOf = (items: number): string => `in-${items}`;
 
 /** Files, and a list of them for those that take one. */
-export const makeInput = ({ files }: Ground, items: number): void => {
+export const makeInput = ({ files }: Fixture, items: number): void => {
   const input = inputOf(items);
   mkdirSync(join(files, input));
   const paths = Array.from({ length: items }, (_, index) => join(input, `${index}.txt`));
@@ -179,7 +179,7 @@ interface Run extends Taken {
 }
 
 export const run = (
-  ground: Ground,
+  fixture: Fixture,
   contestant: Contestant,
   items: number,
   {
@@ -187,10 +187,10 @@ export const run = (
     before = [],
   }: Partial<Record<'command' | 'before', readonly string[]>> = {},
 ): Run => {
-  const output = mkdtempSync(join(ground.files, 'out-'));
+  const output = mkdtempSync(join(fixture.files, 'out-'));
   try {
     const words = contestant.words(inputOf(items), basename(output), command);
-    const taken = take(ground, [...before, ...words]);
+    const taken = take(fixture, [...before, ...words]);
     return { ...taken, left: filesBelow(output) };
   } finally {
     rmSync(output, { recursive: true, force: true });
@@ -205,9 +205,9 @@ const forItem = (items: number, count: (items: number) => number): number => {
 
 const TRACE = ['-f', '--seccomp-bpf', '-c', '-e', 'trace=fsync,fdatasync', '-o'];
 
-const countSyncs = (ground: Ground, contestant: Contestant, items: number): number => {
-  const reported = join(ground.scratch, 'syncs');
-  run(ground, contestant, items, { before: ['strace', ...TRACE, reported] });
+const countSyncs = (fixture: Fixture, contestant: Contestant, items: number): number => {
+  const reported = join(fixture.scratch, 'syncs');
+  run(fixture, contestant, items, { before: ['strace', ...TRACE, reported] });
   // Columns: % time, seconds, usecs/call, calls, errors (may be blank), name.
   const total = readFileSync(reported, 'utf8')
     .split('\n')
@@ -217,11 +217,11 @@ const countSyncs = (ground: Ground, contestant: Contestant, items: number): numb
 
 /** Runs below a mount that counts; a text says why there is none. */
 const countRequests = async (
-  ground: Ground,
+  fixture: Fixture,
   contestants: readonly Contestant[],
   items: number,
 ): Promise<(number | null)[] | string> => {
-  const mount = await openCountingMount(ground.files, join(ground.scratch, 'mount'));
+  const mount = await openCountingMount(fixture.files, join(fixture.scratch, 'mount'));
   if (typeof mount === 'string') return mount;
   try {
     return contestants.map((contestant) =>
@@ -229,7 +229,7 @@ const countRequests = async (
         ? null
         : forItem(items, (some) => {
             const before = mount.count();
-            run({ ...ground, seen: mount.point }, contestant, some);
+            run({ ...fixture, seen: mount.point }, contestant, some);
             return mount.count() - before;
           }),
     );
@@ -269,17 +269,18 @@ const costsOf = ({ few, many }: Times, counts: readonly number[]): Cost[] => {
 
 /** Each contestant meets each command once a round. */
 const takeTurns = (
-  ground: Ground,
+  fixture: Fixture,
   contestants: readonly Contestant[],
   counts: readonly number[],
   rounds: number,
 ): Times[] => {
   const all = contestants.map((): Times => ({ few: [], many: COMMANDS.map(() => []) }));
   for (let round = 0; round < rounds; round += 1) {
-    for (const [index, each] of contestants.entries()) all[index]?.few.push(run(ground, each, FEW));
+    for (const [index, each] of contestants.entries())
+      all[index]?.few.push(run(fixture, each, FEW));
     for (const [which, { words: command }] of COMMANDS.entries())
       for (const [index, each] of contestants.entries())
-        all[index]?.many[which]?.push(run(ground, each, counts[which] ?? 0, { command }));
+        all[index]?.many[which]?.push(run(fixture, each, counts[which] ?? 0, { command }));
   }
   return all;
 };
@@ -303,13 +304,13 @@ export const benchItems = async (options: { short: boolean }): Promise<ItemsPart
   const counted = options.short ? (counts[0] ?? 0) : COUNTED;
   const scratch = mkdtempSync(join(tmpdir(), 'flockstep-bench-'));
   const files = join(scratch, 'files');
-  const ground = { scratch, files, seen: files };
+  const fixture = { scratch, files, seen: files };
   try {
     mkdirSync(files);
-    for (const items of new Set([FEW, counted, ...counts])) makeInput(ground, items);
+    for (const items of new Set([FEW, counted, ...counts])) makeInput(fixture, items);
     const rounds = options.short ? 1 : ROUNDS;
-    const times = takeTurns(ground, contestants, counts, rounds);
-    const requests = await countRequests(ground, contestants, counted);
+    const times = takeTurns(fixture, contestants, counts, rounds);
+    const requests = await countRequests(fixture, contestants, counted);
     const rows = contestants.map((contestant, index): ItemsRow => {
       const { few = [], many = [] } = times[index] ?? {};
       return {
@@ -318,7 +319,7 @@ export const benchItems = async (options: { short: boolean }): Promise<ItemsPart
         fewSeconds: medianOf(few, 'seconds'),
         syncs:
           noTrace === '' && contestant.usesSockets !== true
-            ? forItem(counted, (items) => countSyncs(ground, contestant, items))
+            ? forItem(counted, (items) => countSyncs(fixture, contestant, items))
             : null,
         files: forItem(counts[0] ?? 0, (items) =>
           medianOf(items === FEW ? few : (many[0] ?? []), 'left'),

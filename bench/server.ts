@@ -68,7 +68,7 @@ const master = ({ command }: Build, list: string, workers: number): Contestant =
   };
 };
 
-interface Ground extends Plan {
+interface Fixture extends Plan {
   readonly mount: Mount;
   /** On the local disk. */
   readonly scratch: string;
@@ -76,7 +76,7 @@ interface Ground extends Plan {
 }
 
 const costOf = async (
-  { mount, scratch, cwd, items, commandSeconds }: Ground,
+  { mount, scratch, cwd, items, commandSeconds }: Fixture,
   contestant: Contestant,
   step: 'file' | 'from',
 ): Promise<ServerCost> => {
@@ -138,11 +138,15 @@ export const benchServer = (
     try {
       const rows: ServerPart['rows'][number][] = [];
       for (const contestant of contestants) {
-        const ground = { ...plan, mount, scratch, cwd: join(mount.point, `${rows.length}`) };
+        const fixture = { ...plan, mount, scratch, cwd: join(mount.point, `${rows.length}`) };
         for (const name of contestant.isMaster ? ['.'] : ['first', 'second'])
-          mkdirSync(join(ground.cwd, name), { recursive: true });
-        const file = await costOf(ground, contestant, 'file');
-        rows.push({ runBy: contestant.name, file, from: await costOf(ground, contestant, 'from') });
+          mkdirSync(join(fixture.cwd, name), { recursive: true });
+        const file = await costOf(fixture, contestant, 'file');
+        rows.push({
+          runBy: contestant.name,
+          file,
+          from: await costOf(fixture, contestant, 'from'),
+        });
       }
       return { ...plan, rows, skipped: noParallel === '' ? [] : [`GNU parallel: ${noParallel}`] };
     } finally {

@@ -26,8 +26,8 @@ export const benchWarm = (
   inScratch((scratch) => {
     const sizes = short ? SHORT : FULL;
     const [few, usual, many] = sizes;
-    const ground = { scratch, files: scratch, seen: scratch };
-    for (const items of sizes) makeInput(ground, items);
+    const fixture = { scratch, files: scratch, seen: scratch };
+    for (const items of sizes) makeInput(fixture, items);
     const all = [xargs(2), parallel(2), flockstep(1, 2, build)].map((each) => ({
       ...each,
       why: each.refusal?.() ?? '',
@@ -36,7 +36,7 @@ export const benchWarm = (
       .filter(({ why }) => why === '')
       .map((each) => {
         const [startMs = 0, usualMs = 0, manyMs = 0] = sizes.map(
-          (items) => run(ground, each, items).processorMs,
+          (items) => run(fixture, each, items).processorMs,
         );
         const earlyMs = (usualMs - startMs) / (usual - few);
         return { runBy: each.name, startMs, earlyMs, warmMs: (manyMs - usualMs) / (many - usual) };

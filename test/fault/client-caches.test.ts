@@ -9,7 +9,7 @@ import { listEvenIfNew } from '../../src/base/async/record-reader.ts';
 import { readTree } from '../../src/host/inputs/paths/trees.ts';
 import { NFS_LIKE } from '../rig/systems/stacked.ts';
 import { lyingMissing, pairsForSuite } from '../support/lying-mounts.ts';
-import { bindfsMissing, MountGround } from '../support/mounts.ts';
+import { bindfsMissing, MountFixture } from '../support/mounts.ts';
 import { projectRoot } from '../tidy/files.ts';
 
 const IN_PYTHON = `
@@ -72,15 +72,15 @@ describe('a client with caches', { skip: lyingMissing }, () => {
 
 describe('a client of FUSE', { skip: bindfsMissing }, () => {
   it('sees an edit in old output, although an open does not renew its status', async (t) => {
-    const ground = new MountGround(t);
-    mkdirSync(`${ground.root}/server`);
-    const client = ground.bindfs('server', 'client', [
+    const fixture = new MountFixture(t);
+    mkdirSync(`${fixture.root}/server`);
+    const client = fixture.bindfs('server', 'client', [
       '-o',
       'attr_timeout=3600,entry_timeout=3600',
     ]);
-    writeFileSync(`${ground.root}/server/file`, 'a');
+    writeFileSync(`${fixture.root}/server/file`, 'a');
     assert.equal(cachedStatus(`${client}/file`)?.size, 1n);
-    writeFileSync(`${ground.root}/server/file`, 'abc');
+    writeFileSync(`${fixture.root}/server/file`, 'abc');
     assert.equal((await readTree(`${client}/file`))?.get('.')?.size, 3n);
   });
 });

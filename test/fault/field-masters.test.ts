@@ -21,11 +21,11 @@ import {
 } from '../process/bad-input-helpers.ts';
 import {
   flockstep,
-  makeGround,
+  makeFixture,
   reportIn,
   waitUntil,
   type Ended,
-  type Ground,
+  type Fixture,
 } from '../process/cli-helpers.ts';
 import { lyingMissing, pairsForSuite } from '../support/lying-mounts.ts';
 import { runToEnd, startRun } from '../support/shimmed-run.ts';
@@ -40,17 +40,17 @@ const ITEMS = 12;
 /** A master that can no longer say that it is gone: collections watch its register for one TTL. */
 const killInItsFirstCommand = async (
   test: TestContext,
-  ground: Ground,
+  fixture: Fixture,
   place: string,
 ): Promise<void> => {
-  const command = [ground.patient, '{}'];
-  const [dead] = startRun(test, ground, {
+  const command = [fixture.patient, '{}'];
+  const [dead] = startRun(test, fixture, {
     masters: 1,
     places: [place],
     command,
     more: ['--member-ttl', '3'],
   });
-  await waitUntil(() => ground.executions().length > 0, 'its first command');
+  await waitUntil(() => fixture.executions().length > 0, 'its first command');
   dead?.child.kill('SIGKILL');
   await dead?.ended;
 };
@@ -66,18 +66,18 @@ test(
   'row 26: hosts whose clocks are 40 minutes ahead and behind take nothing from each other',
   { skip: faketime === '' && 'faketime is missing (Debian package faketime)' },
   async (t) => {
-    const ground = makeGround(t, 40);
-    const command = ['sh', '-c', 'sleep 0.1; exec "$1" "$2"', 'sh', ground.quick, '{}'];
-    const ends = await runToEnd(t, ground, {
+    const fixture = makeFixture(t, 40);
+    const command = ['sh', '-c', 'sleep 0.1; exec "$1" "$2"', 'sh', fixture.quick, '{}'];
+    const ends = await runToEnd(t, fixture, {
       masters: 3,
       environments: [wrongClock('+40m'), {}, wrongClock('-40m')],
       command,
       more: ['--member-ttl', '60'],
     });
     for (const { status, stderr } of ends) assert.equal(status, 0, stderr);
-    assertComplete(ends[0]!, ground.output, 40);
-    assertExecutedOnce(ground, 40);
-    const views = readdirSync(join(ground.path, 'dir', 'views'));
+    assertComplete(ends[0]!, fixture.output, 40);
+    assertExecutedOnce(fixture, 40);
+    const views = readdirSync(join(fixture.path, 'dir', 'views'));
     assert.deepEqual(views, ['1.json'], 'nobody was taken for dead');
     // A clock that is wrong is told as it is, so the fault was there.
     const report = reportIn(ends[0]!);
@@ -86,11 +86,11 @@ test(
 );
 
 test('row 36: commands that ignore TERM; TERM to the masters, KILL before they can drain', async (t) => {
-  const ground = makeGround(t, ITEMS);
-  for (const name of ['dir', 'out']) mkdirSync(join(ground.path, name), { mode: 0o700 });
+  const fixture = makeFixture(t, ITEMS);
+  for (const name of ['dir', 'out']) mkdirSync(join(fixture.path, name), { mode: 0o700 });
   const deaf = `trap '' TERM INT HUP; echo $$ >>"$1"; sleep 300 & wait; sleep 300`;
-  const pids = join(ground.path, 'pids');
-  const running = startRun(t, ground, {
+  const pids = join(fixture.path, 'pids');
+  const running = startRun(t, fixture, {
     command: ['sh', '-c', deaf, 'sh', pids, '{}'],
     more: ['--member-ttl', '10'],
   });
@@ -105,20 +105,20 @@ test('row 36: commands that ignore TERM; TERM to the masters, KILL before they c
   assert.ok(commands().every(isRunning), 'what runs may still end by itself');
   for (const pid of masters) process.kill(pid, 'SIGKILL');
   await waitUntil(() => ![...family, ...groups].some(isRunning), 'everything of theirs to be gone');
-  assert.deepEqual(visibleResults(ground.output), []);
-  const [root] = await runToEnd(t, ground, { masters: 1, more: ['--member-ttl', '3'] });
-  assertComplete(root!, ground.output, ITEMS);
-  assertExecutedOnce(ground, ITEMS);
+  assert.deepEqual(visibleResults(fixture.output), []);
+  const [root] = await runToEnd(t, fixture, { masters: 1, more: ['--member-ttl', '3'] });
+  assertComplete(root!, fixture.output, ITEMS);
+  assertExecutedOnce(fixture, ITEMS);
 });
 
 test('row 38: items by the hundred on a file system of few inodes cost none each', async (t) => {
   const mount = mountSmall(t, 'size=64m,nr_inodes=400');
   if (mount === null) return;
   const items = 500;
-  const ground = makeGround(t, items);
+  const fixture = makeFixture(t, items);
   for (const name of ['dir', 'out']) mkdirSync(join(mount, name), { mode: 0o700 });
   const run = flockstep(t, [
-    ...['run', '--input', ground.input, '--output', join(mount, 'out')],
+    ...['run', '--input', fixture.input, '--output', join(mount, 'out')],
     ...['--dir', join(mount, 'dir'), '--masters', '2', '--workers', '2'],
     ...[
       '--shards',
@@ -147,29 +147,29 @@ describe('two who break one lock', { skip: shimMissing }, () => {
   const shim = shimForSuite();
 
   it('row 11: two collections that take over one dead lock both hold it, and remove nothing that is needed', async (t) => {
-    const ground = makeGround(t, ITEMS);
-    const dir = join(ground.path, 'dir');
-    for (const path of [dir, ground.output]) mkdirSync(path, { mode: 0o700 });
-    await killInItsFirstCommand(t, ground, ground.path);
+    const fixture = makeFixture(t, ITEMS);
+    const dir = join(fixture.path, 'dir');
+    for (const path of [dir, fixture.output]) mkdirSync(path, { mode: 0o700 });
+    await killInItsFirstCommand(t, fixture, fixture.path);
     for (let count = 0; count < 200; count += 1)
       writeFileSync(join(dir, 'tmp', `${count}`.padStart(32, 'f')), 'left by a crash');
     const lock = join(dir, 'gc.lock');
     mkdirSync(lock);
     utimesSync(lock, 1, 1);
     const collect = (rulesFile: string, rules: readonly string[]): Promise<Ended> => {
-      const environment = { ...shim.alone(join(ground.path, rulesFile), rules) };
+      const environment = { ...shim.alone(join(fixture.path, rulesFile), rules) };
       const words = ['gc', '--dir', dir, '--member-ttl', '6', '--json', '--yes'];
       return flockstep(t, words, { environment }).ended;
     };
     // The slow one has found it dead, and removes in the end what the quick one has made meanwhile.
     const slow = collect('slow', ['rmdir delay 4000 1 gc.lock']);
-    await waitUntil(() => shim.struck(join(ground.path, 'slow')).length > 0, 'the slow one');
+    await waitUntil(() => shim.struck(join(fixture.path, 'slow')).length > 0, 'the slow one');
     const quick = collect('quick', []);
     for (const { status, stderr } of await Promise.all([slow, quick]))
       assert.equal(status, 0, stderr);
     assert.deepEqual(readdirSync(join(dir, 'tmp')), []);
-    const [again] = await runToEnd(t, ground, { masters: 1, more: ['--member-ttl', '3'] });
-    assertComplete(again!, ground.output, ITEMS);
+    const [again] = await runToEnd(t, fixture, { masters: 1, more: ['--member-ttl', '3'] });
+    assertComplete(again!, fixture.output, ITEMS);
     const audit = await runCommand(['verify', dir, '--json']);
     assert.equal(audit.status, 0, audit.stdout + audit.stderr);
   });
@@ -180,9 +180,9 @@ describe('times in whole seconds', { skip: lyingMissing }, () => {
 
   it('row 27: the lock of administration is neither lost nor does it end anybody by itself', async (t) => {
     const pair = await pairOf(t, { 'whole-seconds': 1 });
-    const ground = makeGround(t, ITEMS);
+    const fixture = makeFixture(t, ITEMS);
     for (const name of ['dir', 'out']) mkdirSync(join(pair.backing, name), { mode: 0o700 });
-    await killInItsFirstCommand(t, ground, pair.a.point);
+    await killInItsFirstCommand(t, fixture, pair.a.point);
     // Whoever does not say that he is gone is watched for one TTL, under the lock.
     const words = ['--member-ttl', '8', '--json', '--yes'];
     const held = flockstep(t, ['gc', '--dir', join(pair.a.point, 'dir'), ...words]);

@@ -26,7 +26,7 @@ import {
 import { assertComplete, assertExecutedOnce } from '../process/bad-input-helpers.ts';
 import {
   flockstep,
-  makeGround,
+  makeFixture,
   reportIn,
   waitUntil,
   type Running,
@@ -119,14 +119,14 @@ describe('two mounts that lie', { skip: lyingMissing, concurrency: 3 }, () => {
       'listing-ms': 100,
       'replaced-ms': 300,
     });
-    const ground = makeGround(test, ITEMS);
-    const [root, peer] = await runToEnd(test, ground, {
+    const fixture = makeFixture(test, ITEMS);
+    const [root, peer] = await runToEnd(test, fixture, {
       places: [pair.a.point, pair.b.point],
       more: ['--feedback', '--cluster-timeout', '60', '--member-ttl', '60'],
     });
     assert.equal(peer?.status, 0, peer?.stderr);
     assertComplete(root!, join(pair.backing, 'out'), ITEMS);
-    assertExecutedOnce(ground, ITEMS);
+    assertExecutedOnce(fixture, ITEMS);
   });
 
   it('row 8: files that are shown for ever as they were first seen: fresh names carry the proof', async (test) => {
@@ -157,9 +157,9 @@ describe('two mounts that lie', { skip: lyingMissing, concurrency: 3 }, () => {
 
     for (const { status, record } of await records(startQualify(test, pair, 2, patient)))
       assert.equal(status, 0, JSON.stringify(record.error));
-    const ground = makeGround(test, ITEMS);
+    const fixture = makeFixture(test, ITEMS);
     const places = [pair.a.point, pair.b.point];
-    const [root, peer] = await runToEnd(test, ground, { places, more: ['--feedback'] });
+    const [root, peer] = await runToEnd(test, fixture, { places, more: ['--feedback'] });
     assert.equal(peer?.status, 0, peer?.stderr);
     assertComplete(root!, join(pair.backing, 'out'), ITEMS);
   });
@@ -220,8 +220,8 @@ describe('two mounts that lie', { skip: lyingMissing, concurrency: 3 }, () => {
       for (const bytes of reported) assert.equal(Buffer.compare(bytes, stands), 0);
     }
     const places = [pair.a.point, pair.b.point];
-    const ground = makeGround(test, ITEMS);
-    const [root] = await runToEnd(test, ground, { places });
+    const fixture = makeFixture(test, ITEMS);
+    const [root] = await runToEnd(test, fixture, { places });
     assertComplete(root!, join(pair.backing, 'out'), ITEMS);
   });
 
@@ -251,27 +251,27 @@ describe('two mounts that lie', { skip: lyingMissing, concurrency: 3 }, () => {
     const input = join(pair.a.point, 'in');
     mkdirSync(input);
     writeFileSync(join(input, 'first'), 'first\n');
-    const ground = makeGround(test, 0);
+    const fixture = makeFixture(test, 0);
     const place = pair.a.point;
     const run = flockstep(test, [
       ...['run', '--input', input, '--output', join(place, 'out'), '--dir', join(place, 'dir')],
       ...['--workers', '1', '--json', '--progress', 'none'],
-      ...['--watch', '--', ground.quick, '{}'],
+      ...['--watch', '--', fixture.quick, '{}'],
     ]);
     await waitUntil(
-      () => ground.executions().length === 1 || run.child.exitCode !== null,
+      () => fixture.executions().length === 1 || run.child.exitCode !== null,
       'the first input',
     );
     assert.equal(run.child.exitCode, null, run.words());
     for (const name of ['second', 'third']) {
       writeFileSync(join(pair.b.point, 'in', name), `${name}\n`);
-      await waitUntil(() => ground.executions().includes(name), name);
+      await waitUntil(() => fixture.executions().includes(name), name);
     }
     run.child.kill('SIGTERM');
     const ended = await run.ended;
     assert.equal(ended.status, 75, ended.stderr);
     const { published, failed } = reportIn(ended);
     assert.deepEqual([published, failed], [3, 0]);
-    assert.deepEqual(ground.executions().toSorted(), ['first', 'second', 'third']);
+    assert.deepEqual(fixture.executions().toSorted(), ['first', 'second', 'third']);
   });
 });

@@ -9,7 +9,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { assertComplete, assertExecutedOnce } from '../process/bad-input-helpers.ts';
-import { makeGround } from '../process/cli-helpers.ts';
+import { makeFixture } from '../process/cli-helpers.ts';
 import { CLI } from '../support/processes.ts';
 
 const TRACE = [
@@ -34,7 +34,7 @@ describe(
     };
 
     it('row 45: the fault itself strikes who asks not to replace', (test) => {
-      const { path } = makeGround(test, 0);
+      const { path } = makeFixture(test, 0);
       writeFileSync(join(path, 'from'), '');
       const { calls } = traced(join(path, 'log'), [
         'mv',
@@ -46,11 +46,11 @@ describe(
     });
 
     it('row 45: no rename of a run, of the next one or of a collection has flags', (test) => {
-      const ground = makeGround(test, ITEMS);
-      const dir = join(ground.path, 'dir');
-      for (const path of [dir, ground.output]) mkdirSync(path);
+      const fixture = makeFixture(test, ITEMS);
+      const dir = join(fixture.path, 'dir');
+      for (const path of [dir, fixture.output]) mkdirSync(path);
       const run = (name: string) =>
-        traced(join(ground.path, name), [
+        traced(join(fixture.path, name), [
           ...[
             process.execPath,
             CLI,
@@ -62,16 +62,16 @@ describe(
             '--quiet',
             '--json',
           ],
-          ...['--input', ground.input, '--output', ground.output, '--dir', dir],
-          ...['--', ground.quick, '{}'],
+          ...['--input', fixture.input, '--output', fixture.output, '--dir', dir],
+          ...['--', fixture.quick, '{}'],
         ]);
       const first = run('first');
-      assertComplete(first, ground.output, ITEMS);
-      assertExecutedOnce(ground, ITEMS);
+      assertComplete(first, fixture.output, ITEMS);
+      assertExecutedOnce(fixture, ITEMS);
       const second = run('second');
-      assertComplete(second, ground.output, ITEMS);
-      assertExecutedOnce(ground, ITEMS);
-      const collected = traced(join(ground.path, 'collected'), [
+      assertComplete(second, fixture.output, ITEMS);
+      assertExecutedOnce(fixture, ITEMS);
+      const collected = traced(join(fixture.path, 'collected'), [
         ...[
           process.execPath,
           CLI,
@@ -79,7 +79,7 @@ describe(
           '--dir',
           dir,
           '--output',
-          ground.output,
+          fixture.output,
           '--yes',
           '--json',
         ],

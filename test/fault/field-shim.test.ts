@@ -14,7 +14,7 @@ import {
   assertExecutedOnce,
   visibleResults,
 } from '../process/bad-input-helpers.ts';
-import { makeGround, type Ground } from '../process/cli-helpers.ts';
+import { makeFixture, type Fixture } from '../process/cli-helpers.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 import { runToEnd } from '../support/shimmed-run.ts';
 import { shimForSuite, shimMissing } from './shim.ts';
@@ -34,18 +34,18 @@ describe('runs under faults of the field', { skip: shimMissing, concurrency: 3 }
     test: TestContext,
     rules: readonly string[],
     struck: RegExp,
-  ): Promise<Ground> => {
-    const ground = makeGround(test, ITEMS);
-    const rulesFile = join(ground.path, 'rules');
+  ): Promise<Fixture> => {
+    const fixture = makeFixture(test, ITEMS);
+    const rulesFile = join(fixture.path, 'rules');
     const environment = { ...shim.alone(rulesFile, rules) };
-    const ends = await runToEnd(test, ground, { environment });
+    const ends = await runToEnd(test, fixture, { environment });
     for (const { status, stderr } of ends) assert.equal(status, 0, stderr);
-    assertComplete(ends[0]!, ground.output, ITEMS);
-    assertExecutedOnce(ground, ITEMS);
-    const audit = await runCommand(['verify', join(ground.path, 'dir'), '--json']);
+    assertComplete(ends[0]!, fixture.output, ITEMS);
+    assertExecutedOnce(fixture, ITEMS);
+    const audit = await runCommand(['verify', join(fixture.path, 'dir'), '--json']);
     assert.equal(audit.status, 0, audit.stdout + audit.stderr);
     assert.match(shim.struck(rulesFile).join('\n'), struck);
-    return ground;
+    return fixture;
   };
 
   it('row 2: flock on a descriptor that cannot write fails with EBADF; no lock of a run is one', async (test) => {
@@ -67,11 +67,11 @@ describe('runs under faults of the field', { skip: shimMissing, concurrency: 3 }
     };
     assert.deepEqual([locked('r'), locked('r+')], ['EBADF', 'held']);
 
-    const ground = makeGround(test, ITEMS);
-    const rulesFile = join(ground.path, 'rules');
+    const fixture = makeFixture(test, ITEMS);
+    const rulesFile = join(fixture.path, 'rules');
     const environment = { ...shim.alone(rulesFile, ['flock-readonly fail EBADF * *']) };
-    const ends = await runToEnd(test, ground, { environment });
-    assertComplete(ends[0]!, ground.output, ITEMS);
+    const ends = await runToEnd(test, fixture, { environment });
+    assertComplete(ends[0]!, fixture.output, ITEMS);
     // What a read-only descriptor is told is looked at once at the start, and nothing rests on it.
     const own = shim.struck(rulesFile).filter((line) => !line.includes('/.flockstep-probe-'));
     assert.deepEqual(own, [], 'no lock was taken on a read-only descriptor');
@@ -80,23 +80,30 @@ describe('runs under faults of the field', { skip: shimMissing, concurrency: 3 }
   it('row 6: no locks available after a while: every master says so, and a later run goes on', async (test) => {
     // A shard's lock is taken only now and then (P-51). On a busy machine, 60 items can need just 12 calls.
     const items = 60;
-    const ground = makeGround(test, items);
-    const rulesFile = join(ground.path, 'rules');
+    const fixture = makeFixture(test, items);
+    const rulesFile = join(fixture.path, 'rules');
     const rules = ['flock fail ENOLCK 3+ /locks/ lock-process-child'];
     const environment = { ...shim.alone(rulesFile, rules) };
-    const command = ['sh', '-c', '[ -e "$2/go" ] || sleep 0.05; cat "$1"', 'sh', '{}', ground.path];
-    const ends = await runToEnd(test, ground, { environment, command, more: BRIEF_RETRIES });
+    const command = [
+      'sh',
+      '-c',
+      '[ -e "$2/go" ] || sleep 0.05; cat "$1"',
+      'sh',
+      '{}',
+      fixture.path,
+    ];
+    const ends = await runToEnd(test, fixture, { environment, command, more: BRIEF_RETRIES });
     for (const { status, stdout, stderr } of ends) {
       assert.equal(status, 70, stderr);
       assert.match(stderr + stdout, /ENOLCK: no locks available/);
       assert.match(stderr + stdout, /E_LOCK|E_CONTROL/);
     }
-    const before = visibleResults(ground.output);
+    const before = visibleResults(fixture.output);
     assert.ok(before.length < items, 'it struck in the middle');
-    ground.allow();
-    const [again] = await runToEnd(test, ground, { masters: 1, command });
-    assertComplete(again!, ground.output, items);
-    for (const item of before) assert.ok(visibleResults(ground.output).includes(item));
+    fixture.allow();
+    const [again] = await runToEnd(test, fixture, { masters: 1, command });
+    assertComplete(again!, fixture.output, items);
+    for (const item of before) assert.ok(visibleResults(fixture.output).includes(item));
   });
 
   it('row 16: every eleventh opening, reading and look says ESTALE', async (test) => {
@@ -153,9 +160,9 @@ describe('runs under faults of the field', { skip: shimMissing, concurrency: 3 }
       ['write fail EDQUOT 3+ /out/results/', 'E_NO_SPACE'],
       ...inLongForm(['fsync fail EDQUOT 4+ /dir/tmp/', 'E_NO_SPACE']),
     ] as const) {
-      const ground = makeGround(test, ITEMS);
-      const environment = { ...shim.alone(join(ground.path, 'rules'), [rule]) };
-      const [root] = await runToEnd(test, ground, {
+      const fixture = makeFixture(test, ITEMS);
+      const environment = { ...shim.alone(join(fixture.path, 'rules'), [rule]) };
+      const [root] = await runToEnd(test, fixture, {
         environment,
         masters: 1,
         command,
@@ -164,10 +171,10 @@ describe('runs under faults of the field', { skip: shimMissing, concurrency: 3 }
       assert.ok(root !== undefined);
       assert.ok(root.stderr.endsWith(`[${code}]\n`), `${rule}: ${root.stderr}`);
       assert.equal(root.status, ERRORS[code].exitCode);
-      const before = visibleResults(ground.output);
-      const [again] = await runToEnd(test, ground, { masters: 1, command });
-      assertComplete(again!, ground.output, ITEMS);
-      for (const item of before) assert.ok(visibleResults(ground.output).includes(item));
+      const before = visibleResults(fixture.output);
+      const [again] = await runToEnd(test, fixture, { masters: 1, command });
+      assertComplete(again!, fixture.output, ITEMS);
+      for (const item of before) assert.ok(visibleResults(fixture.output).includes(item));
     }
   });
 

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { assertComplete, visibleResults } from '../process/bad-input-helpers.ts';
-import { makeGround, waitUntil, type Ended, type Ground } from '../process/cli-helpers.ts';
+import { makeFixture, waitUntil, type Ended, type Fixture } from '../process/cli-helpers.ts';
 import { runToEnd } from '../support/shimmed-run.ts';
 import { shimForSuite, shimMissing } from './shim.ts';
 import { inLongForm } from '../support/long.ts';
@@ -22,24 +22,24 @@ describe('file calls of one master fail', { skip: shimMissing, concurrency: 2 },
     rank: number,
     rules: readonly string[],
     ttlSeconds = 60,
-  ): Promise<{ ends: readonly Ended[]; ground: Ground }> => {
-    const ground = makeGround(test, ITEMS);
-    const rulesFile = join(ground.path, 'rules');
+  ): Promise<{ ends: readonly Ended[]; fixture: Fixture }> => {
+    const fixture = makeFixture(test, ITEMS);
+    const rulesFile = join(fixture.path, 'rules');
     const struck = { ...shim.alone(rulesFile, rules) };
     const environments = rank === 0 ? [struck, {}] : [{}, struck];
     const more = ['--member-ttl', `${ttlSeconds}`];
-    const ends = await runToEnd(test, ground, { environments, command: COMMAND, more });
+    const ends = await runToEnd(test, fixture, { environments, command: COMMAND, more });
     const lines = shim.struck(rulesFile);
     for (const rule of rules)
       assert.ok(
         lines.some((line) => rule.startsWith('change ') || line.startsWith(rule.slice(0, 9))),
         `${rule}: ${lines.join('\n')}`,
       );
-    return { ends, ground };
+    return { ends, fixture };
   };
 
   it('once: nobody ends', async (test) => {
-    const { ends, ground } = await run(test, 1, [
+    const { ends, fixture } = await run(test, 1, [
       'write fail EIO 9 /dir/registers/',
       'fsync fail EIO 2 /.flockstep-stage/',
       'create fail ESTALE 2 /out/results/',
@@ -47,15 +47,15 @@ describe('file calls of one master fail', { skip: shimMissing, concurrency: 2 },
       'create fail EACCES 6 /dir/tmp/',
     ]);
     assert.equal(ends[1]?.status, 0, ends[1]?.stderr);
-    assertComplete(ends[0]!, ground.output, ITEMS);
+    assertComplete(ends[0]!, fixture.output, ITEMS);
   });
 
   it('for longer than the brief retries of a read: no item is blamed and nobody ends', async (test) => {
-    const ground = makeGround(test, 1);
-    const rulesFile = join(ground.path, 'rules');
+    const fixture = makeFixture(test, 1);
+    const rulesFile = join(fixture.path, 'rules');
     // The reads of the listed input, of the file in {out} and of its stored content, and a probe.
     const rules = [
-      `read fail EIO * ${ground.input}/`,
+      `read fail EIO * ${fixture.input}/`,
       'read fail EIO * /out/copy',
       'read fail EIO * /out/files/',
     ];
@@ -63,7 +63,7 @@ describe('file calls of one master fail', { skip: shimMissing, concurrency: 2 },
     const more = ['--max-attempts', '1'];
     // A stored content is read only when an equal one is published.
     const command = ['sh', '-c', 'echo x >"$1/copy"; echo x >"$1/equal"', 'sh', '{out}', '{}'];
-    const ending = runToEnd(test, ground, { masters: 1, environment, command, more });
+    const ending = runToEnd(test, fixture, { masters: 1, environment, command, more });
     for (const [index, rule] of rules.entries()) {
       const path = rule.split(' ').at(-1) ?? '';
       const count = (): number =>
@@ -71,7 +71,7 @@ describe('file calls of one master fail', { skip: shimMissing, concurrency: 2 },
       await waitUntil(() => count() > 2 * BRIEF_TRIES, rule);
       shim.alone(rulesFile, rules.slice(index + 1));
     }
-    assertComplete((await ending)[0]!, ground.output, 1);
+    assertComplete((await ending)[0]!, fixture.output, 1);
     assert.match(shim.struck(rulesFile).join(), /flockstep-probe/);
   });
 
@@ -80,10 +80,10 @@ describe('file calls of one master fail', { skip: shimMissing, concurrency: 2 },
     ...inLongForm([1, 'change fail EROFS 2+ /out/results/']),
   ] as const)
     it(`for good, of rank ${rank} (${rule}): it ends alone, the other one completes the job`, async (test) => {
-      const { ends, ground } = await run(test, rank, [rule], 6);
+      const { ends, fixture } = await run(test, rank, [rule], 6);
       const [struck, other] = [ends[rank], ends[1 - rank]];
       assert.equal(other?.status, 0, other?.stderr);
-      assert.equal(visibleResults(ground.output).length, ITEMS);
+      assert.equal(visibleResults(fixture.output).length, ITEMS);
       assert.equal(struck?.status, 69, struck?.stderr);
       assert.match(
         struck?.stderr ?? '',

@@ -3,12 +3,12 @@ import assert from 'node:assert/strict';
 import { existsSync, readdirSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { flockstep, makeGround, waitUntil } from '../process/cli-helpers.ts';
+import { flockstep, makeFixture, waitUntil } from '../process/cli-helpers.ts';
 import { command } from '../support/command.ts';
 import { mountSmall } from '../support/mounts.ts';
 
 test('gc frees the attempt of a master that is gone from this host, without room for a revocation', async (t) => {
-  const { path: cwd } = makeGround(t, 0);
+  const { path: cwd } = makeFixture(t, 0);
   const root = mountSmall(t, 'size=2m');
   if (root === null) return;
   const output = ['--output', join(root, 'out')];

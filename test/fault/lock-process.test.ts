@@ -20,12 +20,12 @@ const TIMEOUT_MS = 60_000;
 
 const descriptorsOf = (pid: number | 'self'): number => readdirSync(`/proc/${pid}/fd`).length;
 
-interface Ground {
+interface Fixture {
   readonly root: string;
   readonly locks: LockProcess;
 }
 
-const groundOf = (test: TestContext, callTimeoutMs = TIMEOUT_MS): Ground => {
+const fixtureOf = (test: TestContext, callTimeoutMs = TIMEOUT_MS): Fixture => {
   const root = temporaryDirectory(test);
   const locks = new LockProcess({ root, callTimeoutMs });
   test.after(() => locks.close());
@@ -49,7 +49,7 @@ const assertFailed = (outcome: LockOutcome, errno: string, text: RegExp): void =
 
 describe('a lock process', () => {
   it('leaves no descriptor behind, neither here nor there', async (test) => {
-    const { locks } = groundOf(test);
+    const { locks } = fixtureOf(test);
     const first = await open(locks, 'a.lock');
     const pid = onlyPid(locks);
     const before = [descriptorsOf('self'), descriptorsOf(pid)];
@@ -65,7 +65,7 @@ describe('a lock process', () => {
   });
 
   it('reads a lock file when asked to, not when it opens the file', async (test) => {
-    const { root, locks } = groundOf(test);
+    const { root, locks } = fixtureOf(test);
     mkdirSync(join(root, 'state'));
     writeFileSync(join(root, 'state/a.lock'), 'at opening');
     const lock = await (await locks.anchor('state')).openLock('a.lock');
@@ -74,7 +74,7 @@ describe('a lock process', () => {
   });
 
   it('killed while it holds a lock: the descriptor is dead, the lock free, a new one serves', async (test) => {
-    const { root, locks } = groundOf(test);
+    const { root, locks } = fixtureOf(test);
     const held = await open(locks, 'a.lock');
     assert.deepEqual(await held.tryExclusive(), { kind: 'acquired' });
     const pid = onlyPid(locks);
@@ -94,7 +94,7 @@ describe('a lock process', () => {
   });
 
   it('that answers again takes back what waits for a new one to start', async (test) => {
-    const { root, locks } = groundOf(test);
+    const { root, locks } = fixtureOf(test);
     const held = await open(locks, 'a.lock');
     const pid = onlyPid(locks);
     // A busy machine: whatever is started from now on takes long to come up.
@@ -118,7 +118,7 @@ describe('a lock process', () => {
   });
 
   it('outlives the signals that ask its master to stop', async (test) => {
-    const { locks } = groundOf(test);
+    const { locks } = fixtureOf(test);
     const held = await open(locks, 'a.lock');
     assert.deepEqual(await held.tryExclusive(), { kind: 'acquired' });
     for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
@@ -128,7 +128,7 @@ describe('a lock process', () => {
   });
 
   it('tells why it cannot be started', async (test) => {
-    const { locks } = groundOf(test);
+    const { locks } = fixtureOf(test);
     const options = process.env['NODE_OPTIONS'];
     process.env['NODE_OPTIONS'] = '--no-such-option';
     try {
@@ -141,7 +141,7 @@ describe('a lock process', () => {
   });
 
   it('refuses everything after its port was closed', async (test) => {
-    const { locks } = groundOf(test);
+    const { locks } = fixtureOf(test);
     const lock = await open(locks, 'a.lock');
     const pid = onlyPid(locks);
     locks.close();
@@ -165,7 +165,7 @@ describe('faults of a lock process', { skip: shimMissing }, () => {
   for (const errno of ['EIO', 'ENOLCK', 'ENOSYS', 'EBADF'])
     it(`passes ${errno} on with a text of its own`, async (test) => {
       shim.set([`flock fail ${errno} * a.lock`]);
-      const { locks } = groundOf(test);
+      const { locks } = fixtureOf(test);
       const lock = await open(locks, 'a.lock');
       assert.deepEqual(await lock.tryExclusive(), {
         kind: 'failed',
@@ -178,13 +178,13 @@ describe('faults of a lock process', { skip: shimMissing }, () => {
   for (const errno of ['EAGAIN', 'EACCES'])
     it(`takes ${errno} for contention`, async (test) => {
       shim.set([`flock fail ${errno} * a.lock`]);
-      const lock = await open(groundOf(test).locks, 'a.lock');
+      const lock = await open(fixtureOf(test).locks, 'a.lock');
       assert.deepEqual(await lock.tryExclusive(), { kind: 'contended' });
     });
 
   it('reports a lock that is granted to everybody as it is', async (test) => {
     shim.set(['flock grant - * a.lock']);
-    const { locks } = groundOf(test);
+    const { locks } = fixtureOf(test);
     for (const lock of [await open(locks, 'a.lock'), await open(locks, 'a.lock')])
       assert.deepEqual(await lock.tryExclusive(), { kind: 'acquired' });
   });
@@ -192,7 +192,7 @@ describe('faults of a lock process', { skip: shimMissing }, () => {
   it('ends a flock that hangs, goes on meanwhile and serves anew', async (test) => {
     shim.set(['flock hang - * a.lock']);
     const boundMs = 8_000;
-    const { root, locks } = groundOf(test, boundMs);
+    const { root, locks } = fixtureOf(test, boundMs);
     const [hanging, companion] = [await open(locks, 'a.lock'), await open(locks, 'held.lock')];
     assert.deepEqual(await companion.tryExclusive(), { kind: 'acquired' });
     const first = onlyPid(locks);
@@ -226,7 +226,7 @@ describe('faults of a lock process', { skip: shimMissing }, () => {
 
   it('ends an opening that hangs with an error', async (test) => {
     shim.set(['create hang - * a.lock']);
-    const { locks } = groundOf(test, 5_000);
+    const { locks } = fixtureOf(test, 5_000);
     const hanging = assert.rejects(open(locks, 'a.lock'), goldenError(test, 'E_LOCK'));
     // Queued behind it, sent by nobody yet: it is not the one that hangs.
     const other = await open(locks, 'other.lock');
@@ -236,7 +236,7 @@ describe('faults of a lock process', { skip: shimMissing }, () => {
 
   it('does not start processes without end on a mount that hangs them all', async (test) => {
     shim.set(['create hang - * .lock']);
-    const { locks } = groundOf(test, 3_000);
+    const { locks } = fixtureOf(test, 3_000);
     const seen = new Set<number>();
     let most = 0;
     const looking = setInterval(() => {

@@ -11,7 +11,7 @@ import { isFlockstepError } from '../../src/base/errors/errors.ts';
 import { openCoordinationDirectory } from '../../src/host/fs/open.ts';
 import { FileLocks } from '../../src/host/fs/locks/locks.ts';
 import { assertComplete } from '../process/bad-input-helpers.ts';
-import { makeGround, waitUntil, type Ended, type Ground } from '../process/cli-helpers.ts';
+import { makeFixture, waitUntil, type Ended, type Fixture } from '../process/cli-helpers.ts';
 import {
   lyingMissing,
   pairsForSuite,
@@ -24,30 +24,30 @@ import { inLongForm } from '../support/long.ts';
 
 const ITEMS = 16;
 
-/** Executions are witnessed outside the mounts. From the fourth on they wait for `ground.allow`. */
+/** Executions are witnessed outside the mounts. From the fourth on they wait for `fixture.allow`. */
 const SCRIPT = `echo x >>"$2/x"
 [ "$(wc -l <"$2/x")" -lt 4 ] || until [ -e "$2/go" ]; do sleep 0.1; done
 sleep 0.4; cat "$1"`;
-const slowCommand = (ground: Ground): string[] => ['sh', '-c', SCRIPT, 'sh', '{}', ground.path];
-const hasBegun = (ground: Ground, items: number) => (): boolean =>
-  linesIn(join(ground.path, 'x')).length >= items;
+const slowCommand = (fixture: Fixture): string[] => ['sh', '-c', SCRIPT, 'sh', '{}', fixture.path];
+const hasBegun = (fixture: Fixture, items: number) => (): boolean =>
+  linesIn(join(fixture.path, 'x')).length >= items;
 
 const begin = (test: TestContext, pair: Pair, more: readonly string[]) => {
-  const ground = makeGround(test, ITEMS);
+  const fixture = makeFixture(test, ITEMS);
   const places = [pair.a.point, pair.b.point];
   for (const part of ['dir', 'out']) mkdirSync(join(pair.backing, part), { mode: 0o700 });
-  const words = { places, more, command: slowCommand(ground) };
-  return { ground, words, running: startRun(test, ground, words) };
+  const words = { places, more, command: slowCommand(fixture) };
+  return { fixture, words, running: startRun(test, fixture, words) };
 };
 
 /** Another run, to a quiet place: nothing was lost, nothing is there twice. */
 const complete = async (
   test: TestContext,
   pair: Pair,
-  { ground, words }: Pick<ReturnType<typeof begin>, 'ground' | 'words'>,
+  { fixture, words }: Pick<ReturnType<typeof begin>, 'fixture' | 'words'>,
 ): Promise<void> => {
   pair.set({});
-  const [root] = await runToEnd(test, ground, {
+  const [root] = await runToEnd(test, fixture, {
     ...words,
     masters: 1,
     more: [...words.more, '--workers', '4'],
@@ -83,8 +83,8 @@ describe('modes of the lying file system', { skip: lyingMissing, concurrency: 2 
   it('lost, again and again under a run: whoever notices stops, and every item has one result', async (test) => {
     const pair = await pairOf(test);
     const job = begin(test, pair, ['--renew-interval', '1', '--member-ttl', '15']);
-    await waitUntil(hasBegun(job.ground, 4), 'some items');
-    job.ground.allow();
+    await waitUntil(hasBegun(job.fixture, 4), 'some items');
+    job.fixture.allow();
     let isOver = false;
     const all = Promise.all(job.running.map(({ ended }) => ended)).finally(() => (isOver = true));
     while (!isOver) {
@@ -144,9 +144,9 @@ describe('modes of the lying file system', { skip: lyingMissing, concurrency: 2 
     it(`changes ${settings.changes} in the middle of a run: both masters stop, and it is resumed`, async (test) => {
       const pair = await pairOf(test);
       const job = begin(test, pair, ['--renew-interval', '2', '--member-ttl', '6']);
-      await waitUntil(hasBegun(job.ground, 4), 'some items');
+      await waitUntil(hasBegun(job.fixture, 4), 'some items');
       pair.set(settings);
-      job.ground.allow();
+      job.fixture.allow();
       const ends = await Promise.all(job.running.map(({ ended }) => ended));
       for (const { status, stderr } of ends) {
         assert.ok([68, 69, 70, 75].includes(status ?? -1), `${status}: ${stderr}`);

@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { flockstep, makeGround, reportIn } from '../process/cli-helpers.ts';
+import { flockstep, makeFixture, reportIn } from '../process/cli-helpers.ts';
 
 const ITEMS = 6;
 const LINES = 30_000;
@@ -20,23 +20,23 @@ const SCRIPT = `case $(cat "$1") in
 esac`;
 
 test('an outage at each file call of a real job in turn changes no result', async (t) => {
-  const ground = makeGround(t, ITEMS);
-  const output = join(ground.path, 'job/out');
-  const preload = new URL(`../support/outage-at-each-site.js?${ground.path}/job`, import.meta.url);
-  fs.mkdirSync(join(ground.path, 'job'));
-  const input = join(ground.path, 'job/in');
-  fs.renameSync(ground.input, input);
+  const fixture = makeFixture(t, ITEMS);
+  const output = join(fixture.path, 'job/out');
+  const preload = new URL(`../support/outage-at-each-site.js?${fixture.path}/job`, import.meta.url);
+  fs.mkdirSync(join(fixture.path, 'job'));
+  const input = join(fixture.path, 'job/in');
+  fs.renameSync(fixture.input, input);
   const ended = await flockstep(
     t,
     [
       ...['run', '--input', input, '--output', output, '--json', '--workers', '2'],
       ...['--max-attempts', '1', '--member-ttl', '120', '--cluster-timeout', '120'],
-      ...['--joblog', join(ground.path, 'joblog')],
+      ...['--joblog', join(fixture.path, 'joblog')],
       ...['--', 'sh', '-c', SCRIPT, 'sh', '{}', '{out}'],
     ],
     { environment: { NODE_OPTIONS: `--import=${preload.href}` } },
   ).ended;
-  const outages = fs.readFileSync(join(ground.path, 'job.outages'), 'utf8');
+  const outages = fs.readFileSync(join(fixture.path, 'job.outages'), 'utf8');
   const about = `${ended.stderr}\nthe last outages:\n${outages.slice(-1500)}`;
   assert.equal(ended.status, 1, about);
   const { published, failedItems } = reportIn(ended);
@@ -46,7 +46,7 @@ test('an outage at each file call of a real job in turn changes no result', asyn
   for (const caller of [/isDirectory/, /syncAndRead/, /openWithParents/, /removeGradually|#remove/])
     assert.match(outages, caller);
 
-  const exported = join(ground.path, 'exported');
+  const exported = join(fixture.path, 'exported');
   for (const words of [
     ['verify', output],
     ['results', output, '--export', exported],

@@ -19,12 +19,12 @@ import {
 import { stormFault } from '../support/storm-judge.ts';
 import {
   executionsOf,
-  makeGround,
+  makeFixture,
   SCRIPT,
   startsIn,
   viewRecords,
   viewsOf,
-  type Ground,
+  type Fixture,
   type Member,
 } from '../support/storm-processes.ts';
 import { cliArgv, publishedResults, start } from '../process/targets/support.ts';
@@ -38,7 +38,7 @@ const ITEM_S = '3';
 const TIMEOUT_MS = 120_000;
 
 interface Parted {
-  readonly ground: Ground;
+  readonly fixture: Fixture;
   readonly near: Member;
   readonly far: Member;
   readonly mount: LyingMount;
@@ -48,18 +48,18 @@ interface Parted {
 
 /** One master per mount; the one of the second mount is to be cut off. Both are at work. */
 const startParted = async (context: TestContext, pair: Pair): Promise<Parted> => {
-  const outside = makeGround(context, ITEMS);
-  const ground = {
+  const outside = makeFixture(context, ITEMS);
+  const fixture = {
     ...outside,
     directory: join(pair.backing, 'dir'),
     output: join(pair.backing, 'out'),
   };
-  for (const path of [ground.directory, ground.output]) mkdirSync(path, { mode: 0o700 });
+  for (const path of [fixture.directory, fixture.output]) mkdirSync(path, { mode: 0o700 });
   const member = (who: string, { point }: LyingMount): Member => {
-    const places = ['--dir', `${point}/dir`, '--output', `${point}/out`, '--input', ground.input];
+    const places = ['--dir', `${point}/dir`, '--output', `${point}/out`, '--input', fixture.input];
     const limits = ['--join', '--workers', '1', '--member-ttl', `${TTL_S}`, '--json'];
     // Views are counted behind the mounts: a command of the test asks no mount that is cut off.
-    const script = ['sh', '-c', SCRIPT, 'sh', ground.witness, '{}', ground.directory];
+    const script = ['sh', '-c', SCRIPT, 'sh', fixture.witness, '{}', fixture.directory];
     const started = start(context, cliArgv(['master', ...limits, ...places, '--', ...script]), {
       WHO: who,
       ITEM_S,
@@ -76,12 +76,12 @@ const startParted = async (context: TestContext, pair: Pair): Promise<Parted> =>
   };
   const near = member('near', pair.a);
   const isBusy = (who: string, view: number) => (): boolean =>
-    startsIn(ground, (each, newest) => each === who && newest >= view) > 0;
+    startsIn(fixture, (each, newest) => each === who && newest >= view) > 0;
   await waitUntil(isBusy('near', 1), 'the first master to work', TIMEOUT_MS);
   const far = member('far', pair.b);
   await waitUntil(isBusy('far', 2), 'the second master to work', TIMEOUT_MS);
   return {
-    ground,
+    fixture,
     near,
     far,
     mount: pair.b,
@@ -91,27 +91,27 @@ const startParted = async (context: TestContext, pair: Pair): Promise<Parted> =>
 };
 
 /** All is published once, nothing ran twice at a time under valid tokens, and the audit agrees. */
-const complete = async ({ ground, near, far }: Parted): Promise<void> => {
-  writeFileSync(`${ground.witness}.hurry`, '');
+const complete = async ({ fixture, near, far }: Parted): Promise<void> => {
+  writeFileSync(`${fixture.witness}.hurry`, '');
   const { status, stderr } = await near.ended;
   assert.equal(status, 0, stderr);
   await far.ended;
-  const executions = executionsOf(ground, [near, far]);
-  assert.equal(stormFault(executions, viewsOf(ground)), null);
-  const results = publishedResults(ground.output);
+  const executions = executionsOf(fixture, [near, far]);
+  assert.equal(stormFault(executions, viewsOf(fixture)), null);
+  const results = publishedResults(fixture.output);
   assert.equal(results.length, ITEMS);
   // What the far one ran under tokens that it had lost is published by nobody.
   const newest = new Map<string, number>();
   for (const { item, token } of executions)
     newest.set(item, Math.max(token, newest.get(item) ?? 0));
   for (const { item, record } of results) assert.equal(record.token, newest.get(item));
-  const places = [ground.directory, '--output', ground.output];
+  const places = [fixture.directory, '--output', fixture.output];
   const verified = await command(['verify', ...places]);
   assert.equal(verified.status, 0, verified.stdout);
 };
 
-const membersNow = ({ ground }: Parted): number[] =>
-  (viewRecords(ground).at(-1)?.members ?? []).map(({ pid }) => pid);
+const membersNow = ({ fixture }: Parted): number[] =>
+  (viewRecords(fixture).at(-1)?.members ?? []).map(({ pid }) => pid);
 
 describe('a mount that stops answering', { skip: lyingMissing, concurrency: 3 }, () => {
   const pairs = pairsForSuite();

@@ -18,7 +18,7 @@ import {
   visibleResults,
   type MasterWords,
 } from '../process/bad-input-helpers.ts';
-import { makeGround, type Ended, type Ground } from '../process/cli-helpers.ts';
+import { makeFixture, type Ended, type Fixture } from '../process/cli-helpers.ts';
 import { mountSmall, remount } from '../support/mounts.ts';
 import { command as runCommand } from '../support/command.ts';
 import { whyOf } from '../support/why-jobs.ts';
@@ -26,7 +26,7 @@ import { whyOf } from '../support/why-jobs.ts';
 const ITEMS = 24;
 
 interface Small {
-  readonly ground: Ground;
+  readonly fixture: Fixture;
   readonly mount: string;
   readonly words: MasterWords & { readonly size: number };
 }
@@ -34,10 +34,10 @@ interface Small {
 const smallWorld = (t: TestContext, options: string, command: readonly string[]): Small | null => {
   const mount = mountSmall(t, options);
   if (mount === null) return null;
-  const ground = makeGround(t, ITEMS);
+  const fixture = makeFixture(t, ITEMS);
   const [dir, output] = [join(mount, 'dir'), join(mount, 'out')];
   for (const path of [dir, output]) mkdirSync(path);
-  return { ground, mount, words: { size: 2, dir, output, command } };
+  return { fixture, mount, words: { size: 2, dir, output, command } };
 };
 
 const assertNoSpace = (ends: readonly Ended[]): void => {
@@ -45,8 +45,8 @@ const assertNoSpace = (ends: readonly Ended[]): void => {
 };
 
 /** The next run, with one master. */
-const resume = (ground: Ground, words: MasterWords): Promise<Ended> =>
-  runCommand(masterWords(ground, { ...words, size: 1 }));
+const resume = (fixture: Fixture, words: MasterWords): Promise<Ended> =>
+  runCommand(masterWords(fixture, { ...words, size: 1 }));
 
 /** Runs until it is full, then with room for all: what was done stays as it was. */
 const fillAndResume = async (
@@ -55,16 +55,16 @@ const fillAndResume = async (
   room: string,
   whileFull?: () => Promise<void>,
 ): Promise<void> => {
-  const { ground, mount, words } = small;
+  const { fixture, mount, words } = small;
   const output = join(mount, 'out');
-  assertNoSpace(await allEnded(masters(t, ground, words)));
+  assertNoSpace(await allEnded(masters(t, fixture, words)));
   await whileFull?.();
   const before = visibleResults(output);
   assert.ok(before.length < ITEMS, `${before.length} fitted`);
   // Again without more room: it says the same, and still loses nothing.
-  assertNoSpace([await resume(ground, words)]);
+  assertNoSpace([await resume(fixture, words)]);
   assert.equal(remount(mount, room), '');
-  assertComplete(await resume(ground, words), output, ITEMS);
+  assertComplete(await resume(fixture, words), output, ITEMS);
   const after = visibleResults(output);
   for (const item of before) assert.ok(after.includes(item), 'what was published stays');
 };
@@ -110,24 +110,24 @@ test('commands find no room for what they make, time and again', async (t) => {
 test('somebody else fills it while commands run', async (t) => {
   const mount = mountSmall(t, 'size=4m');
   if (mount === null) return;
-  const ground = makeGround(t, ITEMS);
+  const fixture = makeFixture(t, ITEMS);
   const [dir, output] = [join(mount, 'dir'), join(mount, 'out')];
   for (const path of [dir, output]) mkdirSync(path);
   const filler = join(mount, 'filler');
   const script = `cat "$1"; [ -e "$2/go" ] || { head -c 8000000 /dev/zero >"$2/filler"; touch "$2/go"; } 2>/dev/null; true`;
   const words = { size: 2, dir, output, command: ['sh', '-c', script, 'sh', '{}', mount] };
-  assertNoSpace(await allEnded(masters(t, ground, words)));
+  assertNoSpace(await allEnded(masters(t, fixture, words)));
   rmSync(filler);
   writeFileSync(join(mount, 'go'), '');
-  assertComplete(await resume(ground, words), output, ITEMS);
+  assertComplete(await resume(fixture, words), output, ITEMS);
 });
 
 test('the last room goes to one master, which waits for the others in vain', async (t) => {
   const small = smallWorld(t, 'size=2m', ['cat', '{}']);
   if (small === null) return;
-  const { mount, ground, words } = small;
+  const { mount, fixture, words } = small;
   writeFileSync(join(mount, 'filler'), Buffer.alloc(1_800_000));
-  const { ended } = master(t, ground, { ...words, more: ['--join-timeout', '1'] });
+  const { ended } = master(t, fixture, { ...words, more: ['--join-timeout', '1'] });
   assertRefused(await ended, 'E_NO_SPACE', /1 of 2 masters .* KiB left/);
 });
 
@@ -138,7 +138,7 @@ for (const [what, options] of [
   test(`${what} is left before the run begins`, async (t) => {
     const small = smallWorld(t, options, ['cat', '{}']);
     if (small === null) return;
-    const { mount, ground, words } = small;
+    const { mount, fixture, words } = small;
     const names: string[] = [];
     for (let number = 0; statfsSync(mount).bavail > 0 && statfsSync(mount).ffree > 0; number++) {
       names.push(join(mount, `filler-${number}`));
@@ -148,12 +148,12 @@ for (const [what, options] of [
         break;
       }
     }
-    assertNoSpace(await allEnded(masters(t, ground, words)));
+    assertNoSpace(await allEnded(masters(t, fixture, words)));
     for (const name of names) rmSync(name, { force: true });
     assert.deepEqual(readdirSync(join(mount, 'out')), []);
     assert.equal(
       remount(mount, options.includes('nr_inodes') ? 'nr_inodes=10000' : 'size=64m'),
       '',
     );
-    assertComplete(await resume(ground, words), join(mount, 'out'), ITEMS);
+    assertComplete(await resume(fixture, words), join(mount, 'out'), ITEMS);
   });

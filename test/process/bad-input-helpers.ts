@@ -7,7 +7,7 @@ import type { TestContext } from 'node:test';
 import { sealRecord } from '../../src/base/records/envelope.ts';
 import { ERRORS, type ErrorCode } from '../../src/base/errors/errors.ts';
 import { openResult } from '../../src/base/records/result.ts';
-import { flockstep, reportIn, type Ended, type Ground, type Running } from './cli-helpers.ts';
+import { flockstep, reportIn, type Ended, type Fixture, type Running } from './cli-helpers.ts';
 
 /** A member TTL for tests in which no living master may count as lost. */
 export const LONG_TTL_S = 30;
@@ -27,42 +27,42 @@ export interface MasterWords {
 }
 
 /** The coordination directory that these masters use unless told otherwise. */
-export const directoryOf = (ground: Ground): string => join(ground.path, 'dir');
+export const directoryOf = (fixture: Fixture): string => join(fixture.path, 'dir');
 
 /** Words of one master; with --quiet, so that what went wrong is all that it says. */
-export const masterWords = (ground: Ground, words: MasterWords = {}): string[] => {
+export const masterWords = (fixture: Fixture, words: MasterWords = {}): string[] => {
   const { size = 1, rank = 0, run = 'one', ttlS = LONG_TTL_S } = words;
   return [
     ...['master', '--size', String(size), '--run-id', run],
     ...(rank === null ? [] : ['--rank', String(rank)]),
-    ...['--input', words.input ?? ground.input, '--output', words.output ?? ground.output],
-    ...['--dir', words.dir ?? directoryOf(ground), '--workers', '1', '--member-ttl', `${ttlS}`],
+    ...['--input', words.input ?? fixture.input, '--output', words.output ?? fixture.output],
+    ...['--dir', words.dir ?? directoryOf(fixture), '--workers', '1', '--member-ttl', `${ttlS}`],
     ...['--quiet', '--json', ...(words.more ?? [])],
-    ...['--', ...(words.command ?? [ground.quick, '{}'])],
+    ...['--', ...(words.command ?? [fixture.quick, '{}'])],
   ];
 };
 
 export const master = (
   context: TestContext,
-  ground: Ground,
+  fixture: Fixture,
   words: MasterWords = {},
   options: { stdin?: string; cwd?: string } = {},
-): Running => flockstep(context, masterWords(ground, words), options);
+): Running => flockstep(context, masterWords(fixture, words), options);
 
 /** All masters of one run, ranks given. */
 export const masters = (
   context: TestContext,
-  ground: Ground,
+  fixture: Fixture,
   words: MasterWords & { readonly size: number },
 ): Running[] =>
-  Array.from({ length: words.size }, (_, rank) => master(context, ground, { ...words, rank }));
+  Array.from({ length: words.size }, (_, rank) => master(context, fixture, { ...words, rank }));
 
 export const allEnded = (running: readonly Running[]): Promise<Ended[]> =>
   Promise.all(running.map(({ ended }) => ended));
 
 /** Makes the two directories that masters without --create expect. */
-export const makePaths = (ground: Ground): void => {
-  for (const path of [directoryOf(ground), ground.output]) mkdirSync(path);
+export const makePaths = (fixture: Fixture): void => {
+  for (const path of [directoryOf(fixture), fixture.output]) mkdirSync(path);
 };
 
 /** It ended with this code, in one line on standard error that fits each of `names`. */
@@ -113,8 +113,8 @@ export const assertComplete = (ended: Ended, output: string, items: number): voi
 };
 
 /** Inputs that commands have worked on so far; each exactly once. */
-export const assertExecutedOnce = (ground: Ground, items: number): void => {
-  const done = ground.executions().filter((line) => line.startsWith('input '));
+export const assertExecutedOnce = (fixture: Fixture, items: number): void => {
+  const done = fixture.executions().filter((line) => line.startsWith('input '));
   assert.deepEqual(
     done.toSorted(),
     Array.from({ length: items }, (_, index) => `input ${index}`).toSorted(),

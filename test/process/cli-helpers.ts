@@ -21,7 +21,7 @@ export type { Ended, Running };
 export { waitUntil } from '../support/wait.ts';
 
 /** A scratch directory with an `in` of small inputs and the scripts that tests run on them. */
-export interface Ground {
+export interface Fixture {
   readonly path: string;
   readonly input: string;
   readonly output: string;
@@ -40,7 +40,7 @@ const script = (path: string, text: string): string => {
   return path;
 };
 
-export const makeGround = (context: TestContext, inputs: number): Ground => {
+export const makeFixture = (context: TestContext, inputs: number): Fixture => {
   const path = temporaryDirectory(context);
   const input = join(path, 'in');
   mkdirSync(input);
@@ -74,8 +74,8 @@ const onHost = (name: string): readonly string[] => [
 ];
 
 /** How many patient commands have begun. */
-export const begun = (ground: Ground): number =>
-  ground.executions().filter((line) => line.startsWith('begin')).length;
+export const begun = (fixture: Fixture): number =>
+  fixture.executions().filter((line) => line.startsWith('begin')).length;
 
 export const flockstep = (
   context: TestContext,

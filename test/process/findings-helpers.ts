@@ -10,7 +10,7 @@ import {
   type Findings,
 } from '../../src/base/records/generated/findings.ts';
 import { command as inProcess } from '../support/command.ts';
-import { flockstep, makeGround, type Ended, type Running } from './cli-helpers.ts';
+import { flockstep, makeFixture, type Ended, type Running } from './cli-helpers.ts';
 import { missingPrograms, repository } from './targets/support.ts';
 
 export type ListedBug = Findings['bugs'][number];
@@ -37,12 +37,12 @@ done
 `;
 
 export const makeCampaign = (t: TestContext) => {
-  const ground = makeGround(t, 0);
-  const path = (name: string): string => join(ground.path, name);
+  const fixture = makeFixture(t, 0);
+  const path = (name: string): string => join(fixture.path, name);
   writeFileSync(path('executor'), EXECUTOR, { mode: 0o755 });
   for (const name of ['tmp', 'elsewhere']) mkdirSync(path(name));
   const optionsWith = (environment: Record<string, string>) => ({
-    cwd: ground.path,
+    cwd: fixture.path,
     environment: { TMPDIR: path('tmp'), ...environment },
   });
   const start = (line: string, more: string[] = [], environment = {}): Running =>
@@ -58,7 +58,7 @@ export const makeCampaign = (t: TestContext) => {
     return ended;
   };
   return {
-    ...ground,
+    ...fixture,
     path,
     start,
     call,
@@ -70,7 +70,7 @@ export const makeCampaign = (t: TestContext) => {
       const env = { ...process.env, AFL_QUIET: '1', AFL_DONT_OPTIMIZE: '1' };
       writeFileSync(path('five-bugs.c'), source);
       const words = [...options, '-w', '-g', '-O0', '-o', name, 'five-bugs.c'];
-      execFileSync(compiler, words, { cwd: ground.path, env });
+      execFileSync(compiler, words, { cwd: fixture.path, env });
     },
     findings: async (line: string, status = 0): Promise<Findings> => {
       const { stdout } = await call(status, `findings --json ${line}`);

@@ -6,7 +6,7 @@ import type { Report } from '../../src/base/records/generated/report.ts';
 import type { Result } from '../../src/base/records/generated/result.ts';
 import { openResult } from '../../src/base/records/result.ts';
 import { command } from '../support/command.ts';
-import { reportIn, type Ground } from './cli-helpers.ts';
+import { reportIn, type Fixture } from './cli-helpers.ts';
 
 /** Every record below a folder of the output directory; each must open and stand below its key. */
 export const recordsIn = (
@@ -46,15 +46,15 @@ export interface Reported {
 }
 
 export const runWords = (
-  { input, output }: Pick<Ground, 'input' | 'output'>,
+  { input, output }: Pick<Fixture, 'input' | 'output'>,
   more: readonly string[],
 ): string[] => ['run', '--input', input, '--output', output, '--workers', '2', '--json', ...more];
 
 /** `more` are further options and the command. */
 export const runToEnd = async (
-  ground: Pick<Ground, 'input' | 'output'>,
+  fixture: Pick<Fixture, 'input' | 'output'>,
   more: readonly string[],
 ): Promise<Reported> => {
-  const ended = await command(runWords(ground, more));
+  const ended = await command(runWords(fixture, more));
   return { status: ended.status, report: reportIn(ended), words: ended.stderr };
 };

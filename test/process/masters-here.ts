@@ -11,7 +11,7 @@ import { runMaster } from '../../src/runner/master/master.ts';
 import { reportOf } from '../../src/jobs/reader/report-record.ts';
 import { FlockstepError } from '../../src/base/errors/errors.ts';
 import { masterWords, type MasterWords } from './bad-input-helpers.ts';
-import type { Ended, Ground } from './cli-helpers.ts';
+import type { Ended, Fixture } from './cli-helpers.ts';
 
 /**
  * Like `master`, but inside this process, with the same words, files and helpers: what it ends with, as the
@@ -19,15 +19,15 @@ import type { Ended, Ground } from './cli-helpers.ts';
  */
 export const masterHere = async (
   context: TestContext,
-  ground: Ground,
+  fixture: Fixture,
   words: MasterWords = {},
 ): Promise<Ended> => {
-  const result = parse(masterWords(ground, words), {});
+  const result = parse(masterWords(fixture, words), {});
   assert.equal(result.kind, 'command');
   const settings = settingsOf(
     result.parsed,
     { kind: 'none', run: null },
-    { directory: ground.path, processors: 1, randomRun: 'f'.repeat(32) },
+    { directory: fixture.path, processors: 1, randomRun: 'f'.repeat(32) },
   );
   const stop = new AbortController();
   const control = { drain: stop.signal, now: stop.signal, onEvent: () => undefined };
@@ -50,11 +50,11 @@ export const masterHere = async (
 /** All masters of one run inside this process, by rank. */
 export const mastersHere = (
   context: TestContext,
-  ground: Ground,
+  fixture: Fixture,
   words: MasterWords & { readonly size: number },
 ): Promise<Ended[]> =>
   Promise.all(
     Array.from({ length: words.size }, (_, rank) =>
-      masterHere(context, ground, { ...words, rank }),
+      masterHere(context, fixture, { ...words, rank }),
     ),
   );

@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node
 import { dirname, join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { command } from '../support/command.ts';
-import { flockstep, makeGround, waitUntil, type Ended, type Running } from './cli-helpers.ts';
+import { flockstep, makeFixture, waitUntil, type Ended, type Running } from './cli-helpers.ts';
 
 const wordsOf = (line: string, script?: string, ...more: string[]): string[] => [
   ...line.split(' '),
@@ -19,7 +19,7 @@ export class Shell {
 
   constructor(context: TestContext) {
     this.context = context;
-    this.path = makeGround(context, 0).path;
+    this.path = makeFixture(context, 0).path;
   }
 
   /** `line` is split at spaces. `script` is the command, for `sh -c`, and `more` follows it. */

@@ -4,7 +4,7 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { command as inProcess } from '../support/command.ts';
-import { flockstep, makeGround, waitUntil, type Ended, type Running } from './cli-helpers.ts';
+import { flockstep, makeFixture, waitUntil, type Ended, type Running } from './cli-helpers.ts';
 import { linesIn } from '../support/fs.ts';
 
 /** Notes its argument, prints the file's content, and fails when that contains "bad". */
@@ -29,7 +29,7 @@ export class Project {
 
   constructor(context: TestContext, files: Readonly<Record<string, string>> = {}) {
     this.context = context;
-    this.path = makeGround(context, 0).path;
+    this.path = makeFixture(context, 0).path;
     writeFileSync(this.at('work.sh'), WORK, { mode: 0o755 });
     this.write(files);
   }

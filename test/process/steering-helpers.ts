@@ -4,7 +4,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { command } from '../support/command.ts';
-import { flockstep, makeGround, waitUntil, type Ended, type Running } from './cli-helpers.ts';
+import { flockstep, makeFixture, waitUntil, type Ended, type Running } from './cli-helpers.ts';
 
 type Options = NonNullable<Parameters<typeof flockstep>[2]>;
 
@@ -15,7 +15,7 @@ const SCRIPT =
 const withWork = (words: string): string => `${words} --workers 1 -- sh work.sh {}`;
 
 export const steeredJob = (t: TestContext, inputs: number) => {
-  const { path, allow } = makeGround(t, inputs);
+  const { path, allow } = makeFixture(t, inputs);
   writeFileSync(join(path, 'work.sh'), `${SCRIPT}\n`);
   writeFileSync(join(path, 'began'), '');
   const start = (words: readonly string[], options: Options = {}): Running =>

@@ -19,7 +19,7 @@ import {
   type Procedure,
 } from 'flockstep';
 import { simulate, startCluster } from 'flockstep/testing';
-import { makeGround } from '../process/cli-helpers.ts';
+import { makeFixture } from '../process/cli-helpers.ts';
 import {
   allHostOptions,
   allMasterOptions,
@@ -31,9 +31,9 @@ import {
 import { resultsIn, samples, missingFields } from './support.ts';
 
 test('a master with a command, in the process of the program', async (context) => {
-  const ground = makeGround(context, 3);
-  const options = { ...allMasterOptions(1, 0), command: [ground.quick, '{}'] };
-  const ports = await openHost(allHostOptions(ground), options);
+  const fixture = makeFixture(context, 3);
+  const options = { ...allMasterOptions(1, 0), command: [fixture.quick, '{}'] };
+  const ports = await openHost(allHostOptions(fixture), options);
   const kinds: string[] = [];
   const outcome = await runMaster(options, ports, {
     ...control(),
@@ -156,7 +156,7 @@ const procedures = async (): Promise<Procedure[]> => {
 };
 
 test('two masters with a pool of their own, which call each other', async (context) => {
-  const ground = makeGround(context, 4);
+  const fixture = makeFixture(context, 4);
   const pools = [new CapitalsPool(), new CapitalsPool()];
   const answers: CallResult[] = [];
   const ask = async (calls: Calls): Promise<void> => {
@@ -171,7 +171,7 @@ test('two masters with a pool of their own, which call each other', async (conte
   const outcomes = await Promise.all(
     pools.map(async (pool, rank) => {
       const options = masterOptions(2, rank);
-      const ports = await openHost(hostOptions(ground), options, pool);
+      const ports = await openHost(hostOptions(fixture), options, pool);
       return runMaster(options, ports, {
         ...control(),
         calls: {
@@ -202,7 +202,7 @@ test('two masters with a pool of their own, which call each other', async (conte
   assert.ok(refusal?.kind === 'replied' && !refusal.ok);
   assert.deepEqual([refusal.status, refusal.text], ['REFUSED_BY_PROCEDURE', 'not today']);
   assert.deepEqual(
-    resultsIn(ground.output).map(({ name, stdout }) => [name, stdout.text]),
+    resultsIn(fixture.output).map(({ name, stdout }) => [name, stdout.text]),
     [0, 1, 2, 3].map((index) => [`${index}.txt`, `INPUT ${index}\n`]),
   );
   const { argv, environment, name } = pools.flatMap(({ assigned }) => assigned)[0] ?? {};
@@ -255,14 +255,14 @@ const takePart = async (cluster: Cluster): Promise<string[]> => {
 };
 
 test('two members that join: items, exchanges, messages and calls', async (context) => {
-  const ground = makeGround(context, 3);
-  const clusters = await Promise.all([0, 1].map((rank) => join(joinOptions(ground, 2, rank))));
+  const fixture = makeFixture(context, 3);
+  const clusters = await Promise.all([0, 1].map((rank) => join(joinOptions(fixture, 2, rank))));
   context.after(() => Promise.all(clusters.map((each) => each.stop('now').catch(() => null))));
   const names = await Promise.all(clusters.map(takePart));
   const expected = ['0.txt', '1.txt', '2.txt', 'by 0', 'by 1'];
   assert.deepEqual(names.flat().toSorted(), expected);
   assert.deepEqual(
-    resultsIn(ground.output).map(({ name, files }) => [name, files.map((file) => file.name)]),
+    resultsIn(fixture.output).map(({ name, files }) => [name, files.map((file) => file.name)]),
     expected.map((name) => [name, ['copy']]),
   );
 });
@@ -290,11 +290,11 @@ test('a cluster for tests: the item of a member that dies is given to another on
 });
 
 test('a cluster for tests on real files, which members join', async (context) => {
-  const ground = makeGround(context, 0);
+  const fixture = makeFixture(context, 0);
   const cluster = await startCluster({
     masters: 1,
     join: true,
-    directory: joinPath(ground.path, 'cluster'),
+    directory: joinPath(fixture.path, 'cluster'),
     options: { renewIntervalMs: 0 },
   });
   context.after(() => cluster.close());

@@ -7,7 +7,7 @@ import type { TestContext } from 'node:test';
 import { promisify } from 'node:util';
 import { openJob, readResults } from 'flockstep';
 import { startAgents } from '../process/agent-helpers.ts';
-import { askUntil, begun, flockstep, makeGround, waitUntil } from '../process/cli-helpers.ts';
+import { askUntil, begun, flockstep, makeFixture, waitUntil } from '../process/cli-helpers.ts';
 import { imitateSlurm } from '../process/imitated-slurm.ts';
 import { command as runCommand } from '../support/command.ts';
 import { addValue, type Fields } from './fields.ts';
@@ -45,7 +45,7 @@ const addHeading = (fields: Fields, path: string, text: string, separator: strin
 
 /** A job with a success, a failure and a crash. */
 const addNewJob = async (context: TestContext, fields: Fields): Promise<void> => {
-  const { path } = makeGround(context, 0);
+  const { path } = makeFixture(context, 0);
   const print = printerIn(path);
   writeFileSync(join(path, 'runs.csv'), 'end,size\nok,1\nexit,2\ncrash,3\n');
   const run = 'run --table runs.csv --output out --max-attempts 1 --joblog joblog --json -- sh -c';
@@ -76,7 +76,7 @@ const READERS = [
 
 /** A killed job has masters, leases and a failure to report. */
 const addStoredJob = async (context: TestContext, fields: Fields): Promise<void> => {
-  const { path } = makeGround(context, 0);
+  const { path } = makeFixture(context, 0);
   execFileSync('tar', ['xzf', join(folder, 'state-e16a3be.tgz'), '-C', path]);
   const print = printerIn(join(path, 'killed'));
   for (const line of READERS)
@@ -98,7 +98,7 @@ const addReports = async (
 
 /** A campaign, and a paused job without a master. */
 const addFormat4Jobs = async (context: TestContext, fields: Fields): Promise<void> => {
-  const { path } = makeGround(context, 0);
+  const { path } = makeFixture(context, 0);
   execFileSync('tar', ['xzf', join(folder, 'state-7f1ba5e.tgz'), '-C', path]);
   const ofCampaign = printerIn(join(path, 'campaign'));
   await addReports(fields, ofCampaign, 'campaign', [
@@ -116,7 +116,7 @@ const addFormat4Jobs = async (context: TestContext, fields: Fields): Promise<voi
 
 /** A step of a pipeline, the calls of a Python script, and the bugs of a campaign. */
 const addFormat5Jobs = async (context: TestContext, fields: Fields): Promise<void> => {
-  const { path } = makeGround(context, 0);
+  const { path } = makeFixture(context, 0);
   execFileSync('tar', ['xzf', join(folder, 'state-f8b0a56.tgz'), '-C', path]);
   await addReports(fields, printerIn(join(path, 'campaign')), 'campaign', ['findings out']);
   const ofPipeline = printerIn(join(path, 'pipeline'));
@@ -130,7 +130,7 @@ const addFormat5Jobs = async (context: TestContext, fields: Fields): Promise<voi
 
 /** A pipeline with stored lines, named items and a freed step. */
 const addSharedJob = async (context: TestContext, fields: Fields): Promise<void> => {
-  const { path } = makeGround(context, 0);
+  const { path } = makeFixture(context, 0);
   execFileSync('tar', ['xzf', join(folder, 'state-eefef21.tgz'), '-C', path, 'shared']);
   const print = printerIn(join(path, 'shared'));
   addLines(fields, 'freed-jsonl', await print('results first --jsonl'));
@@ -165,11 +165,21 @@ const addLimitsAndRounds = async (context: TestContext, fields: Fields): Promise
 
 /** A job with a master that answers. */
 const addLiveJob = async (context: TestContext, fields: Fields): Promise<void> => {
-  const ground = makeGround(context, 3);
-  const words = ['run', '--input', 'in', '--output', 'out', '--workers', '1', '--', ground.patient];
-  const run = flockstep(context, words, { cwd: ground.path });
-  await waitUntil(() => begun(ground) === 1, 'the first command');
-  await addReports(fields, printerIn(ground.path), 'live', [
+  const fixture = makeFixture(context, 3);
+  const words = [
+    'run',
+    '--input',
+    'in',
+    '--output',
+    'out',
+    '--workers',
+    '1',
+    '--',
+    fixture.patient,
+  ];
+  const run = flockstep(context, words, { cwd: fixture.path });
+  await waitUntil(() => begun(fixture) === 1, 'the first command');
+  await addReports(fields, printerIn(fixture.path), 'live', [
     ...['pause out', 'cancel --output out 2.txt', 'add --output out --input in'],
     ...['resume out', 'stop out --now'],
   ]);
@@ -178,7 +188,7 @@ const addLiveJob = async (context: TestContext, fields: Fields): Promise<void> =
 
 /** A submitted job, while it is queued and after it has run. */
 const addSubmittedJob = async (context: TestContext, fields: Fields): Promise<void> => {
-  const { path } = makeGround(context, 1);
+  const { path } = makeFixture(context, 1);
   for (const name of ['submitted', 'queue']) writeFileSync(join(path, name), '');
   const env = imitateSlurm(path);
   const print = printerIn(path, env);
@@ -194,7 +204,7 @@ const addSubmittedJob = async (context: TestContext, fields: Fields): Promise<vo
 
 /** One agent that is asked for everything that needs no second master. */
 const addAgent = async (context: TestContext, fields: Fields): Promise<void> => {
-  const [agent] = await startAgents(context, makeGround(context, 0), 1, ['--json']);
+  const [agent] = await startAgents(context, makeFixture(context, 0), 1, ['--json']);
   assert.ok(agent !== undefined);
   await agent.ask({ type: 'publish', name: 'first', content: 'text' });
   await agent.ask({ type: 'exchange', kind: 'barrier', payload: 1 });
@@ -217,8 +227,8 @@ const addAgent = async (context: TestContext, fields: Fields): Promise<void> => 
 
 /** Each instruction of `iterate`, and the status of a group in the middle of a round. */
 const addIteratingAgent = async (context: TestContext, fields: Fields): Promise<void> => {
-  const ground = makeGround(context, 0);
-  const [agent] = await startAgents(context, ground, 1);
+  const fixture = makeFixture(context, 0);
+  const [agent] = await startAgents(context, fixture, 1);
   assert.ok(agent !== undefined);
   const report = async (...reports: object[]): Promise<void> => {
     for (const each of reports)
@@ -227,7 +237,7 @@ const addIteratingAgent = async (context: TestContext, fields: Fields): Promise<
   const digest = 'a'.repeat(64);
   const program = { first: digest, step: digest, version: digest };
   await report({ program, storeIntervalMs: 0 }, { isLast: false });
-  const print = printerIn(ground.path);
+  const print = printerIn(fixture.path);
   const status = await askUntil(
     () => print('status coordination --json'),
     (text) => text.includes('"group"') && text.includes('"round"'),

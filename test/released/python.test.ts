@@ -5,7 +5,7 @@ import { copyFileSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { main } from '../process/agent-helpers.ts';
-import { makeGround } from '../process/cli-helpers.ts';
+import { makeFixture } from '../process/cli-helpers.ts';
 import { missingPrograms, start } from '../process/targets/support.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 import { inLongForm, skipUnlessLong } from '../support/long.ts';
@@ -22,8 +22,8 @@ interface Said {
 const skip = missingPrograms({ python3: 'python3' });
 
 const runTwoMembers = async (context: TestContext, client: string): Promise<void> => {
-  const ground = makeGround(context, 3);
-  const { path, input, output } = ground;
+  const fixture = makeFixture(context, 3);
+  const { path, input, output } = fixture;
   copyFileSync(join(folder, client), join(path, 'flockstep.py'));
   copyFileSync(join(folder, 'agent.py'), join(path, 'agent.py'));
   const said = await Promise.all(

@@ -23,7 +23,7 @@ import { readResults, type ItemResult } from 'flockstep';
 import { flockstep, reportIn, waitUntil, type Running } from '../process/cli-helpers.ts';
 import { command } from '../support/command.ts';
 import { inLongForm, isLong } from '../support/long.ts';
-import { MountGround, mountsMissing } from '../support/mounts.ts';
+import { MountFixture, mountsMissing } from '../support/mounts.ts';
 import { cleanEnvironment } from '../support/processes.ts';
 import { folder } from './support.ts';
 
@@ -123,8 +123,8 @@ const JOBS: readonly StoredJob[] = [
 interface Relocation {
   readonly title: string;
   readonly needsMounts?: true;
-  /** The archive is unpacked in `first` below the ground. */
-  readonly apply: (ground: MountGround, name: string) => Dirs;
+  /** The archive is unpacked in `first` below the fixture. */
+  readonly apply: (fixture: MountFixture, name: string) => Dirs;
 }
 
 const relativeTo = (cwd: string): Dirs => ({ cwd, inputs: '', output: 'out' });
@@ -149,9 +149,9 @@ const RELOCATIONS: readonly Relocation[] = [
   {
     title: 'under a second mount point',
     needsMounts: true,
-    apply: (ground, name) => {
-      assert.equal(ground.mount('second', ['--bind', join(ground.root, 'first')]), '');
-      return absolute(join(ground.root, 'second', name));
+    apply: (fixture, name) => {
+      assert.equal(fixture.mount('second', ['--bind', join(fixture.root, 'first')]), '');
+      return absolute(join(fixture.root, 'second', name));
     },
   },
   {
@@ -194,8 +194,8 @@ const endedItems = async (output: string): Promise<ItemResult[]> => {
 };
 
 const resume = async (context: TestContext, job: StoredJob, move: Relocation): Promise<void> => {
-  const ground = new MountGround(context);
-  const { root } = ground;
+  const fixture = new MountFixture(context);
+  const { root } = fixture;
   for (const name of ['first', 'bin']) mkdirSync(join(root, name));
   // The names in some archives begin with `./`.
   const members = ['--no-anchored', job.name, job.name === 'tree' ? 'tree.sh' : 'cmd.sh'];
@@ -232,7 +232,7 @@ const resume = async (context: TestContext, job: StoredJob, move: Relocation): P
     assert.equal(status, job.name === 'finished' ? 1 : 75, stderr);
   }
 
-  const second = move.apply(ground, job.name);
+  const second = move.apply(fixture, job.name);
   const ended = await (job.stdin === undefined
     ? command(lineAt(second), { cwd: second.cwd, environment })
     : start(second).ended);

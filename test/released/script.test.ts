@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import {
   flockstep,
-  makeGround,
+  makeFixture,
   reportIn,
   waitUntil,
   type Ended,
-  type Ground,
+  type Fixture,
 } from '../process/cli-helpers.ts';
 import {
   contentIn,
@@ -21,14 +21,14 @@ import {
   type PublishedResult,
 } from './support.ts';
 
-/** A ground with inputs of the given contents by name. */
-const groundWith = (context: TestContext, inputs: Readonly<Record<string, string>>): Ground => {
-  const ground = makeGround(context, 0);
+/** A fixture with inputs of the given contents by name. */
+const fixtureWith = (context: TestContext, inputs: Readonly<Record<string, string>>): Fixture => {
+  const fixture = makeFixture(context, 0);
   for (const [name, content] of Object.entries(inputs)) {
-    if (name.includes('/')) mkdirSync(join(ground.input, name, '..'), { recursive: true });
-    writeFileSync(join(ground.input, name), content);
+    if (name.includes('/')) mkdirSync(join(fixture.input, name, '..'), { recursive: true });
+    writeFileSync(join(fixture.input, name), content);
   }
-  return ground;
+  return fixture;
 };
 
 const COMMAND = `#!/bin/sh
@@ -60,9 +60,9 @@ const RESULT: PublishedResult & { readonly durationMs: number } = {
 
 test('a command gets its words and variables, and a script reads what it published', async (context) => {
   const inputs = { 'a.txt': 'good', 'b.txt': 'late', 'c.txt': 'bad', 'd/e.txt': 'silent' };
-  const ground = groundWith(context, inputs);
-  const { output, input } = ground;
-  const command = join(ground.path, 'command.sh');
+  const fixture = fixtureWith(context, inputs);
+  const { output, input } = fixture;
+  const command = join(fixture.path, 'command.sh');
   writeFileSync(command, COMMAND);
   chmodSync(command, 0o755);
   const words = ['run', '--input', input, '--output', output, '--json'];
@@ -149,14 +149,14 @@ const STATUSES = {
 };
 
 test('an interrupted run ends with 75, and the same command resumes it', async (context) => {
-  const ground = makeGround(context, 3);
+  const fixture = makeFixture(context, 3);
   const words = [
-    ...['run', '--input', ground.input, '--output', ground.output, '--workers', '1', '--json'],
-    ...['--', ground.patient, '{}'],
+    ...['run', '--input', fixture.input, '--output', fixture.output, '--workers', '1', '--json'],
+    ...['--', fixture.patient, '{}'],
   ];
   const first = flockstep(context, words);
-  await waitUntil(() => ground.executions().length > 0, 'the first command');
-  const coordination = join(ground.output, '.flockstep');
+  await waitUntil(() => fixture.executions().length > 0, 'the first command');
+  const coordination = join(fixture.output, '.flockstep');
   const status = await flockstep(context, ['status', coordination, '--json']).ended;
   assert.equal(status.status, 0);
   const running = JSON.parse(status.stdout) as { state: string; items: { leased: number } };
@@ -167,21 +167,21 @@ test('an interrupted run ends with 75, and the same command resumes it', async (
   const interrupted = await first.ended;
   const { error, remaining } = reportIn(interrupted);
   assert.deepEqual([interrupted.status, error?.code, remaining], [75, 'E_INTERRUPTED', 3]);
-  ground.allow();
+  fixture.allow();
   const resumed = await flockstep(context, words).ended;
   const report = reportIn(resumed);
   assert.deepEqual([resumed.status, report.published, report.remaining], [0, 3, 0]);
-  assert.equal(resultsIn(ground.output).length, 3);
+  assert.equal(resultsIn(fixture.output).length, 3);
 });
 
 test('a list on standard input, with all options of the release at once', async (context) => {
-  const ground = groundWith(context, { a: 'one', b: 'three' });
-  const key = join(ground.path, 'key');
+  const fixture = fixtureWith(context, { a: 'one', b: 'three' });
+  const key = join(fixture.path, 'key');
   writeFileSync(key, 'k'.repeat(32), { mode: 0o600 });
   const epoch = 'a'.repeat(64);
   const command = 'case $(cat "$0") in one) echo made >"$1/made";; three) echo 3; exit 3;; esac';
   const words = [
-    ...['run', '--input', '-', '--output', ground.output, '--dir', join(ground.path, 'state')],
+    ...['run', '--input', '-', '--output', fixture.output, '--dir', join(fixture.path, 'state')],
     ...['--masters', '1', '--workers', '2', '--timeout', '60', '--max-attempts', '1'],
     ...['--feedback', '--accept-exit', '0,3', '--run-id', 'night', '--epoch', epoch],
     ...['--shards', '4', '--snapshot-every', '1024', '--member-ttl', '30', '--carrier', 'auto'],
@@ -190,14 +190,14 @@ test('a list on standard input, with all options of the release at once', async 
     ...['--shutdown-grace', '30', '--fail-fast', '--steal', '--max-item-bytes', '1k'],
     ...['--json', '--quiet', '--progress', 'none', '--', 'sh', '-c', command, '{}', '{out}'],
   ];
-  const stdin = `${filesBelow(ground.input).join('\n')}\n`;
+  const stdin = `${filesBelow(fixture.input).join('\n')}\n`;
   const ended = await flockstep(context, words, { stdin }).ended;
   const report = reportIn(ended);
   assert.deepEqual([ended.status, report.run, report.epoch], [0, 'night', epoch]);
   // The file that the first one left is an item.
   assert.deepEqual([report.items, report.published, report.failed], [3, 3, 0]);
   assert.deepEqual(
-    resultsIn(ground.output).map(({ item, exitStatus }) => [item, exitStatus]),
+    resultsIn(fixture.output).map(({ item, exitStatus }) => [item, exitStatus]),
     [
       [sha256('one'), 0],
       [sha256('three'), 3],
@@ -206,8 +206,8 @@ test('a list on standard input, with all options of the release at once', async 
 });
 
 test('exit statuses of what cannot begin, and of an unproved lock', async (context) => {
-  const ground = makeGround(context, 1);
-  const { path, input, output } = ground;
+  const fixture = makeFixture(context, 1);
+  const { path, input, output } = fixture;
   const exits = async (words: readonly string[]): Promise<Ended> => flockstep(context, words).ended;
   const absent = join(path, 'absent');
   assert.equal((await exits(['run', '--input', input, '--output', output])).status, 2);

@@ -49,10 +49,10 @@ const ARCHIVES: Readonly<Record<string, string>> = {
 };
 
 const open = (context: TestContext, name: string): StoredJob => {
-  const ground = mkdtempSync(join(tmpdir(), 'flockstep-released-'));
-  context.after(() => rmSync(ground, { recursive: true, force: true, maxRetries: 5 }));
-  execFileSync('tar', ['xzf', join(folder, ARCHIVES[name] ?? ''), '-C', ground, 'cmd.sh', name]);
-  const path = join(ground, name);
+  const fixture = mkdtempSync(join(tmpdir(), 'flockstep-released-'));
+  context.after(() => rmSync(fixture, { recursive: true, force: true, maxRetries: 5 }));
+  execFileSync('tar', ['xzf', join(folder, ARCHIVES[name] ?? ''), '-C', fixture, 'cmd.sh', name]);
+  const path = join(fixture, name);
   const run = (words: readonly string[], stdin?: string): Promise<Ended> =>
     words[0] === 'run'
       ? flockstep(context, words, { cwd: path, stdin: stdin ?? '' }).ended

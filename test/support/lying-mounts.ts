@@ -39,14 +39,14 @@ export const pairsForSuite = (): ((
   after(() => rmSync(directory, { recursive: true, force: true }));
   return async (test, settings = {}) => {
     if (built === null) throw new Error('mounts are made inside the tests of their suite only');
-    const ground = mkdtempSync(join(directory, 'pair-'));
-    const [backing, ...points] = ['backing', 'a', 'b'].map((name) => join(ground, name));
+    const fixture = mkdtempSync(join(directory, 'pair-'));
+    const [backing, ...points] = ['backing', 'a', 'b'].map((name) => join(fixture, name));
     for (const path of [backing, ...points]) mkdirSync(path ?? '', { mode: 0o700 });
     const mounts: LyingMount[] = [];
     test.after(async () => {
       // Nothing may be removed through a mount.
       for (const mount of mounts) await mount.unmount();
-      rmSync(ground, { recursive: true, force: true });
+      rmSync(fixture, { recursive: true, force: true });
     });
     for (const point of points)
       mounts.push(await built.mount({ backing: backing ?? '', point, settings }));

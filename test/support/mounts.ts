@@ -39,7 +39,7 @@ export const remount = (point: string, options: string): string =>
   run('mount', ['-o', `remount,${options}`, point]);
 
 /** A directory whose mounts are gone before it is removed, so that nothing is removed through one. */
-export class MountGround {
+export class MountFixture {
   readonly root: string;
   readonly #points: string[] = [];
 
@@ -84,9 +84,9 @@ export class MountGround {
 
 /** A tmpfs of its own for one test, or null (and the test is skipped) where none can be mounted. */
 export const mountSmall = (test: TestContext, options: string): string | null => {
-  const ground = new MountGround(test);
-  const why = ground.mount('small', ['-t', 'tmpfs', '-o', `mode=700,${options}`, 'tmpfs']);
-  if (why === '') return `${ground.root}/small`;
+  const fixture = new MountFixture(test);
+  const why = fixture.mount('small', ['-t', 'tmpfs', '-o', `mode=700,${options}`, 'tmpfs']);
+  if (why === '') return `${fixture.root}/small`;
   test.skip(why);
   return null;
 };

@@ -26,7 +26,7 @@ export interface Member {
   stopped: readonly number[];
 }
 
-export interface Ground {
+export interface Fixture {
   readonly directory: string;
   readonly input: string;
   readonly output: string;
@@ -34,14 +34,14 @@ export interface Ground {
   readonly items: number;
 }
 
-export const makeGround = (context: TestContext, items: number): Ground => {
+export const makeFixture = (context: TestContext, items: number): Fixture => {
   const scratch = scratchDirectory(context);
   const at = (name: string): string => join(scratch, name);
-  const ground = { directory: at('dir'), input: at('in'), output: at('out') };
-  mkdirSync(ground.input);
+  const fixture = { directory: at('dir'), input: at('in'), output: at('out') };
+  mkdirSync(fixture.input);
   for (let item = 0; item < items; item += 1)
-    writeFileSync(join(ground.input, `${item}`), `${item}\n`);
-  return { ...ground, witness: at('witness'), items };
+    writeFileSync(join(fixture.input, `${item}`), `${item}\n`);
+  return { ...fixture, witness: at('witness'), items };
 };
 
 /**
@@ -64,7 +64,7 @@ const BLOCK_LOOP = new URL('block-loop.js', import.meta.url).href;
 
 export const startMember = (
   context: TestContext,
-  ground: Ground,
+  fixture: Fixture,
   about: {
     readonly who: string;
     readonly words: readonly string[];
@@ -72,8 +72,8 @@ export const startMember = (
     readonly writesOut?: boolean;
   },
 ): Member => {
-  const places = ['--dir', ground.directory, '--input', ground.input, '--output', ground.output];
-  const command = ['sh', '-c', SCRIPT, 'sh', ground.witness, '{}', ground.directory];
+  const places = ['--dir', fixture.directory, '--input', fixture.input, '--output', fixture.output];
+  const command = ['sh', '-c', SCRIPT, 'sh', fixture.witness, '{}', fixture.directory];
   if (about.writesOut === true) command.push('{out}');
   const words = ['master', ...about.words, ...places, '--create', '--json', '--', ...command];
   const [program = '', ...argv] = cliArgv(words);
@@ -100,14 +100,14 @@ const linesOf = (path: string): string[][] =>
 
 /** Executions that were begun: of all, or of those masters and newest views. */
 export const startsIn = (
-  ground: Ground,
+  fixture: Fixture,
   fits: (who: string, view: number) => boolean = () => true,
 ): number =>
-  linesOf(ground.witness).filter(
+  linesOf(fixture.witness).filter(
     ([who = '', , , what, view]) => what === 'start' && fits(who, Number(view)),
   ).length;
 
-export const viewRecords = ({ directory }: Ground): View[] => {
+export const viewRecords = ({ directory }: Fixture): View[] => {
   const folder = join(directory, 'views');
   const names = existsSync(folder) ? readdirSync(folder) : [];
   return names
@@ -117,15 +117,15 @@ export const viewRecords = ({ directory }: Ground): View[] => {
 };
 
 /** Processes that were members of some view. */
-export const membersOf = (ground: Ground): Set<number> =>
-  new Set(viewRecords(ground).flatMap(({ members }) => members.map(({ pid }) => pid)));
+export const membersOf = (fixture: Fixture): Set<number> =>
+  new Set(viewRecords(fixture).flatMap(({ members }) => members.map(({ pid }) => pid)));
 
-export const viewsOf = (ground: Ground): Views =>
-  viewRecords(ground).map(({ members }) => members.map(({ incarnation }) => incarnation));
+export const viewsOf = (fixture: Fixture): Views =>
+  viewRecords(fixture).map(({ members }) => members.map(({ incarnation }) => incarnation));
 
 /** Time is the order of the lines, which one file of one host gives: no clock is asked. */
-export const executionsOf = (ground: Ground, members: readonly Member[]): Execution[] => {
-  const views = viewRecords(ground);
+export const executionsOf = (fixture: Fixture, members: readonly Member[]): Execution[] => {
+  const views = viewRecords(fixture);
   const pids = new Map(members.map(({ who, pid }) => [who, pid]));
   // A process that was dropped may have returned as another incarnation.
   const ownerOf = (who: string, view: number): string | undefined =>
@@ -135,7 +135,7 @@ export const executionsOf = (ground: Ground, members: readonly Member[]): Execut
       .findLast(({ pid }) => pid === pids.get(who))?.incarnation;
   const running = new Map<string, Execution & { toMs: number | null }>();
   const executions: Execution[] = [];
-  for (const [index, words] of linesOf(ground.witness).entries()) {
+  for (const [index, words] of linesOf(fixture.witness).entries()) {
     const [who = '', item = '', token = '', what = '', view = ''] = words;
     const key = `${who} ${item} ${token}`;
     const one = running.get(key);
@@ -170,7 +170,7 @@ const parentOf = (pid: number): number => {
 };
 
 /** Inodes of the locks of shards. */
-const lockInodes = ({ directory }: Ground): Set<string> => {
+const lockInodes = ({ directory }: Fixture): Set<string> => {
   const inodes = new Set<string>();
   const epochs = join(directory, 'epochs');
   for (const epoch of existsSync(epochs) ? readdirSync(epochs) : []) {
@@ -212,13 +212,13 @@ export const signal = (pids: readonly number[], name: NodeJS.Signals): void => {
  * could be caught in the act.
  */
 export const stopWithLock = async (
-  ground: Ground,
+  fixture: Fixture,
   living: () => readonly Member[],
   timeoutMs: number,
 ): Promise<Member | null> => {
   const untilMs = performance.now() + timeoutMs;
   while (performance.now() < untilMs) {
-    const inodes = lockInodes(ground);
+    const inodes = lockInodes(fixture);
     for (let look = 0; look < 200; look += 1) {
       for (const pid of lockHolders(inodes)) {
         const member = memberOf(pid, living());

@@ -14,7 +14,7 @@ import type { StoredRequest } from '../../src/base/records/record-kinds.ts';
 import type { SeededRandom } from '../../src/testing/sim/index.ts';
 import { startCli, type Ended } from '../process/targets/support.ts';
 import { sha256 } from './fs.ts';
-import { membersOf, signal, startsIn, type Ground, type Member } from './storm-processes.ts';
+import { membersOf, signal, startsIn, type Fixture, type Member } from './storm-processes.ts';
 
 export const ACTIONS = ['pause', 'cancel', 'add', 'stop', 'gc', 'gc'] as const;
 export type Action = (typeof ACTIONS)[number];
@@ -32,7 +32,7 @@ interface Asked {
 }
 
 export interface SteeredStorm {
-  readonly ground: Ground;
+  readonly fixture: Fixture;
   readonly members: readonly Member[];
   readonly workers: number;
   /** Begins the next run. */
@@ -54,7 +54,7 @@ export class StormUser {
     this.context = context;
     this.storm = storm;
     this.random = random;
-    for (let item = 0; item < storm.ground.items; item += 1) this.expected.set(`${item}`, true);
+    for (let item = 0; item < storm.fixture.items; item += 1) this.expected.set(`${item}`, true);
   }
 
   async act(action: Action, isKilled: boolean): Promise<void> {
@@ -63,11 +63,11 @@ export class StormUser {
     assert.ok(ended.signal === 'SIGKILL' || ended.status === 0, ended.stdout + ended.stderr);
     // The lock of a killed collection would refuse the next one until it expires.
     if (ended.signal === 'SIGKILL')
-      rmSync(join(this.storm.ground.directory, 'gc.lock'), { recursive: true, force: true });
+      rmSync(join(this.storm.fixture.directory, 'gc.lock'), { recursive: true, force: true });
   }
 
   private requestsOf(kind: string): number {
-    const folder = join(this.storm.ground.directory, 'requests');
+    const folder = join(this.storm.fixture.directory, 'requests');
     return (existsSync(folder) ? readdirSync(folder) : [])
       .filter((name) => /^\d+\.json$/.test(name))
       .map((name) => JSON.parse(readFileSync(join(folder, name), 'utf8')) as StoredRequest)
@@ -77,7 +77,7 @@ export class StormUser {
   /** A command that is to be killed dies at a random time, or just after its commit point. */
   private async run([command = '', ...rest]: readonly string[], isKilled: boolean): Promise<Ended> {
     const before = this.requestsOf(command);
-    const words = [command, '--output', this.storm.ground.output, '--json', ...rest];
+    const words = [command, '--output', this.storm.fixture.output, '--json', ...rest];
     const { pid, ended } = startCli(this.context, words);
     if (isKilled) {
       const isAimed = command !== 'gc' && this.random.unit() < 0.5;
@@ -107,7 +107,7 @@ export class StormUser {
   }
 
   private startsOf({ who }: Member): number {
-    return startsIn(this.storm.ground, (each) => each === who);
+    return startsIn(this.storm.fixture, (each) => each === who);
   }
 
   /** A command writes to the witness a moment after its start, so each worker may add one line. */
@@ -131,7 +131,7 @@ export class StormUser {
 
   private async stop(isKilled: boolean): Promise<void> {
     // A process that is still starting may count as a later run.
-    const pids = membersOf(this.storm.ground);
+    const pids = membersOf(this.storm.fixture);
     const bound = this.storm.members.filter(({ pid }) => pids.has(pid));
     const { isStored, answer } = await this.ask(['stop'], isKilled);
     if (answer !== null)
@@ -144,7 +144,7 @@ export class StormUser {
   }
 
   private async cancel(isKilled: boolean): Promise<void> {
-    const witnessed = readFileSync(this.storm.ground.witness, 'utf8');
+    const witnessed = readFileSync(this.storm.fixture.witness, 'utf8');
     const names = [...this.expected.keys()].filter((each) => this.expected.get(each));
     const fresh = names.filter((each) => !witnessed.includes(sha256(`${each}\n`)));
     const name = this.random.pick(fresh.length > 0 ? fresh : names);
@@ -154,7 +154,7 @@ export class StormUser {
   }
 
   private async add(isKilled: boolean): Promise<void> {
-    const folder = `${this.storm.ground.input}-${this.history.length}`;
+    const folder = `${this.storm.fixture.input}-${this.history.length}`;
     const names = Array.from({ length: ADDED_AT_ONCE }, (_, at) => `${this.history.length}-${at}`);
     mkdirSync(folder);
     for (const name of names) writeFileSync(join(folder, name), `${name}\n`);

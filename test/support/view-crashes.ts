@@ -12,13 +12,13 @@ import type { Shim } from '../../src/testing/faults/index.ts';
 import { stormFault } from './storm-judge.ts';
 import {
   executionsOf,
-  makeGround,
+  makeFixture,
   SCRIPT,
   signal,
   startsIn,
   viewRecords,
   viewsOf,
-  type Ground,
+  type Fixture,
   type Member,
 } from './storm-processes.ts';
 import type { ViewMasterPlan } from './view-master.ts';
@@ -57,7 +57,7 @@ const pidsOf = (processes: readonly { readonly pid: number }[]): string =>
     .join(' ');
 
 export class ViewJob {
-  readonly ground: Ground;
+  readonly fixture: Fixture;
   private readonly context: TestContext;
   private readonly shim: Shim;
   /** In the order of their ranks. */
@@ -71,19 +71,19 @@ export class ViewJob {
     this.itemSeconds = itemSeconds;
     this.context = context;
     this.shim = shim;
-    this.ground = makeGround(context, items);
+    this.fixture = makeFixture(context, items);
   }
 
   private rulesOf(member: Pick<Member, 'who'>): string {
-    return `${this.ground.witness}.rules-${member.who}`;
+    return `${this.fixture.witness}.rules-${member.who}`;
   }
 
   private get newest(): number {
-    return viewRecords(this.ground).at(-1)?.view ?? 0;
+    return viewRecords(this.fixture).at(-1)?.view ?? 0;
   }
 
   private start(): Member {
-    const { directory, input, output, witness } = this.ground;
+    const { directory, input, output, witness } = this.fixture;
     const who = `m${this.everybody.length}`;
     const plan: ViewMasterPlan = {
       dir: directory,
@@ -112,15 +112,15 @@ export class ViewJob {
     const isSo = async (): Promise<boolean> => {
       for (const { who, hasEnded, ended } of members)
         if (hasEnded) assert.fail(`${who} has ended: ${what}: ${JSON.stringify(await ended)}`);
-      const view = viewRecords(this.ground).at(-1);
+      const view = viewRecords(this.fixture).at(-1);
       const pids = pidsOf(view?.members ?? []);
       if (view === undefined || pids !== wanted) return false;
       const evidence = `epochs/${view.epoch}/evidence/${view.view}.0.json`;
-      if (!existsSync(`${this.ground.directory}/${evidence}`)) return false;
-      return startsIn(this.ground, (who, number) => names.has(who) && number >= view.view) > 0;
+      if (!existsSync(`${this.fixture.directory}/${evidence}`)) return false;
+      return startsIn(this.fixture, (who, number) => names.has(who) && number >= view.view) > 0;
     };
     await waitUntil(isSo, `${[...names].join(' ')} to go on: ${what}`, TIMEOUT_MS);
-    const order = (viewRecords(this.ground).at(-1)?.members ?? []).map(({ pid }) => pid);
+    const order = (viewRecords(this.fixture).at(-1)?.members ?? []).map(({ pid }) => pid);
     this.living = [...members].toSorted((a, b) => order.indexOf(a.pid) - order.indexOf(b.pid));
   }
 
@@ -196,7 +196,7 @@ export class ViewJob {
         signal([proposer.pid], 'SIGKILL');
       if (proposer.hasEnded) return true;
       if (!mayMiss) return false;
-      const view = viewRecords(this.ground).at(-1);
+      const view = viewRecords(this.fixture).at(-1);
       const isOver = view !== undefined && view.view > before && this.works(rest(), view.view);
       overSinceMs = isOver ? (overSinceMs ?? performance.now()) : null;
       return overSinceMs !== null && performance.now() - overSinceMs > 1_500;
@@ -213,24 +213,24 @@ export class ViewJob {
 
   private works(members: readonly Member[], view: number): boolean {
     const names = new Set(members.map(({ who }) => who));
-    return startsIn(this.ground, (who, number) => names.has(who) && number >= view) > 0;
+    return startsIn(this.fixture, (who, number) => names.has(who) && number >= view) > 0;
   }
 
   /** The rest of the work, at full speed: everybody left ends well, and nothing is missing or double. */
   async complete(): Promise<string> {
-    const { ground } = this;
-    writeFileSync(`${ground.witness}.hurry`, '');
+    const { fixture } = this;
+    writeFileSync(`${fixture.witness}.hurry`, '');
     for (const { who, ended } of this.living) {
       const { status, stderr } = await ended;
       assert.equal(status, 0, `${who}: ${stderr}`);
     }
-    const executions = executionsOf(ground, this.everybody);
-    assert.equal(stormFault(executions, viewsOf(ground)), null);
-    assert.equal(publishedResults(ground.output).length, ground.items);
-    const places = [ground.directory, '--output', ground.output];
+    const executions = executionsOf(fixture, this.everybody);
+    assert.equal(stormFault(executions, viewsOf(fixture)), null);
+    assert.equal(publishedResults(fixture.output).length, fixture.items);
+    const places = [fixture.directory, '--output', fixture.output];
     const verified = await command(['verify', ...places]);
     assert.equal(verified.status, 0, verified.stdout);
-    const aborts = join(ground.directory, 'aborts');
+    const aborts = join(fixture.directory, 'aborts');
     assert.deepEqual(existsSync(aborts) ? readdirSync(aborts) : [], [], 'nobody ended the job');
     return `${this.everybody.length} masters, ${this.gone.length} killed, ${this.newest} views`;
   }

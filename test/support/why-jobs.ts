@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isWhy, type Why } from '../../src/base/records/generated/why.ts';
-import { flockstep, waitUntil, type Ground, type Running } from '../process/cli-helpers.ts';
+import { flockstep, waitUntil, type Fixture, type Running } from '../process/cli-helpers.ts';
 import { command } from './command.ts';
 
 export interface WhyJob {
@@ -35,16 +35,16 @@ export const staged = (what: string, body: (context: TestContext) => Promise<voi
     }
   });
 
-export const dirOf = ({ path }: Ground): string => join(path, 'dir');
+export const dirOf = ({ path }: Fixture): string => join(path, 'dir');
 
-export const startJob = (context: TestContext, ground: Ground, job: WhyJob): Running[] => {
+export const startJob = (context: TestContext, fixture: Fixture, job: WhyJob): Running[] => {
   const { masters = 2, started = masters, more = [], environments = [], hosts = [] } = job;
   const running = Array.from({ length: started }, (_, rank) =>
     flockstep(
       context,
       [
         ...['master', '--create', '--size', `${masters}`, '--rank', `${rank}`, '--run-id', 'one'],
-        ...['--input', ground.input, '--output', ground.output, '--dir', dirOf(ground)],
+        ...['--input', fixture.input, '--output', fixture.output, '--dir', dirOf(fixture)],
         ...['--workers', '1', '--quiet', '--progress', 'none', ...more, '--', ...job.command],
       ],
       {
@@ -86,22 +86,22 @@ export const whyOnce = async (context: TestContext, dir: string, cause: string):
 };
 
 /** A command that tells who runs it, takes its time and prints its input. Root's never ends. */
-export const busy = ({ path }: Ground): string[] => {
+export const busy = ({ path }: Fixture): string[] => {
   const script = `echo "begin $WHO" >>"${join(path, 'marks')}"; [ $WHO = 0 ] && sleep 3600; sleep 0.5; cat "$1"`;
   return ['sh', '-c', script, 'sh', '{}'];
 };
 
 /** Both masters are at work. */
-export const areBoth = (ground: Ground): Promise<void> =>
+export const areBoth = (fixture: Fixture): Promise<void> =>
   waitUntil(
-    () => ['begin 0', 'begin 1'].every((mark) => ground.executions().includes(mark)),
+    () => ['begin 0', 'begin 1'].every((mark) => fixture.executions().includes(mark)),
     'both masters to be at work',
   );
 
 /** So many commands have begun. */
-export const haveBegun = (ground: Ground, count: number): Promise<void> =>
+export const haveBegun = (fixture: Fixture, count: number): Promise<void> =>
   waitUntil(
-    () => ground.executions().filter((line) => line.startsWith('begin')).length >= count,
+    () => fixture.executions().filter((line) => line.startsWith('begin')).length >= count,
     `${count} commands to begin`,
   );
 

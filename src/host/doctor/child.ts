@@ -208,7 +208,7 @@ const examine = async (task: DoctorTask, examiner: Examiner): Promise<void> => {
   const directory = realpathSync(given);
   const name = `.flockstep-doctor-${randomBytes(16).toString('hex')}`;
   const own = `${directory}/${name}`;
-  send({ kind: 'ground', paths: [own] });
+  send({ kind: 'creating', paths: [own] });
   const locks = lockProcessIn(directory, task.timeoutMs);
   const context: LocalContext = {
     directory,

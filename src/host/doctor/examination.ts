@@ -16,9 +16,9 @@ export interface Reading {
   readonly elapsedMs: number;
 }
 
-/** A message from the child. `ground` lists the paths that it is about to create. */
+/** A message from the child. `creating` lists the paths that it is about to create. */
 export type Line =
-  | { readonly kind: 'ground'; readonly paths: readonly string[] }
+  | { readonly kind: 'creating'; readonly paths: readonly string[] }
   | { readonly kind: 'mount'; readonly which: 'directory' | 'peer'; readonly mount: MountFacts }
   | { readonly kind: 'begin'; readonly probe: string }
   | {

@@ -53,7 +53,7 @@ class Session {
 
   take(line: Line): void {
     switch (line.kind) {
-      case 'ground':
+      case 'creating':
         this.createdPaths = line.paths;
         break;
       case 'mount':

@@ -12,10 +12,10 @@ import { lyingMissing, pairsForSuite } from '../../support/lying-mounts.ts';
 import { haveBegun, pidOf, whyOf, whyOnce } from '../../support/why-jobs.ts';
 import {
   flockstep,
-  makeGround,
+  makeFixture,
   otherHostsMissing,
   waitUntil,
-  type Ground,
+  type Fixture,
   type Running,
 } from '../cli-helpers.ts';
 import { command } from '../../support/command.ts';
@@ -28,11 +28,11 @@ interface Joining {
   readonly more?: readonly string[];
 }
 
-const startJoining = (t: TestContext, ground: Ground, plan: Joining = {}): Running => {
-  const { output = ground.output, host, more = [] } = plan;
-  const places = ['--create', '--input', ground.input, '--output', output];
+const startJoining = (t: TestContext, fixture: Fixture, plan: Joining = {}): Running => {
+  const { output = fixture.output, host, more = [] } = plan;
+  const places = ['--create', '--input', fixture.input, '--output', output];
   const words = ['master', '--join', '--workers', '1', ...places, ...more];
-  return flockstep(t, [...words, '--', ground.patient, '{}'], host === undefined ? {} : { host });
+  return flockstep(t, [...words, '--', fixture.patient, '{}'], host === undefined ? {} : { host });
 };
 
 const statusOf = async (output: string): Promise<Status> => {
@@ -44,8 +44,8 @@ const statusOf = async (output: string): Promise<Status> => {
 
 const viewsIn = (output: string): number => readdirSync(join(output, '.flockstep/views')).length;
 
-const assertFinish = async (ground: Ground, masters: readonly Running[]): Promise<void> => {
-  ground.allow();
+const assertFinish = async (fixture: Fixture, masters: readonly Running[]): Promise<void> => {
+  fixture.allow();
   for (const { status, stderr } of await Promise.all(masters.map(({ ended }) => ended)))
     assert.equal(status, 0, stderr);
 };
@@ -66,72 +66,72 @@ const whileStopped = async (masters: readonly Running[], body: () => Promise<voi
 
 describe('on this host', { concurrency: 3 }, () => {
   test('P-198: a master that slept is named as lost until it joins again, and reads its standard input no more', async (t) => {
-    const ground = makeGround(t, 4);
-    const list = readdirSync(ground.input).map((name) => `${join(ground.input, name)}\n`);
+    const fixture = makeFixture(t, 4);
+    const list = readdirSync(fixture.input).map((name) => `${join(fixture.input, name)}\n`);
     const start = (rank: number, stdin: string | null): Running => {
       const member = ['--size', '2', '--rank', `${rank}`, '--run-id', 'one', '--member-ttl', '12'];
-      const places = ['--create', '--input', '-', '--output', ground.output, '--workers', '1'];
-      return flockstep(t, ['master', ...member, ...places, '--', ground.patient, '{}'], { stdin });
+      const places = ['--create', '--input', '-', '--output', fixture.output, '--workers', '1'];
+      return flockstep(t, ['master', ...member, ...places, '--', fixture.patient, '{}'], { stdin });
     };
     // As under a launcher, the standard input of the second master never ends.
     const [root, sleeper] = [start(0, list.join('')), start(1, null)];
-    await haveBegun(ground, 2);
+    await haveBegun(fixture, 2);
     await whileStopped([sleeper], async () => {
-      await waitUntil(() => viewsIn(ground.output) === 2, 'it to be dropped');
-      const { absent = [] } = await statusOf(ground.output);
+      await waitUntil(() => viewsIn(fixture.output) === 2, 'it to be dropped');
+      const { absent = [] } = await statusOf(fixture.output);
       assert.deepEqual(
         absent.map(({ host, pid, cause }) => [host, pid, cause]),
         [[hostname(), pidOf(sleeper), 'lost']],
       );
-      const { causes } = await whyOf(t, ground.output);
+      const { causes } = await whyOf(t, fixture.output);
       const lost = causes.find(({ cause }) => cause === 'lost-hosts');
       assert.ok(lost?.text.includes(`${hostname()} (pid ${pidOf(sleeper)}`), lost?.text);
     });
-    await haveBegun(ground, 3);
+    await haveBegun(fixture, 3);
     assert.match(sleeper.words(), /it joins again/);
-    const { absent, masters } = await statusOf(ground.output);
+    const { absent, masters } = await statusOf(fixture.output);
     assert.deepEqual(
       [absent, masters.map(({ pid }) => pid)],
       [undefined, [root, sleeper].map(pidOf)],
     );
-    await assertFinish(ground, [root, sleeper]);
+    await assertFinish(fixture, [root, sleeper]);
   });
 
   test('a suspended job is reported as such, without a wait for signs of life', async (t) => {
-    const ground = makeGround(t, 2);
-    const master = startJoining(t, ground);
-    await haveBegun(ground, 1);
+    const fixture = makeFixture(t, 2);
+    const master = startJoining(t, fixture);
+    await haveBegun(fixture, 1);
     await whileStopped([master], async () => {
-      const { masters } = await statusOf(ground.output);
+      const { masters } = await statusOf(fixture.output);
       assert.deepEqual([masters[0]?.stopped, masters[0]?.alive], [true, false]);
-      const waitMs = await statusWaitMs(join(ground.output, '.flockstep'));
+      const waitMs = await statusWaitMs(join(fixture.output, '.flockstep'));
       assert.ok(waitMs < 500, `it waits for ${waitMs} ms`);
-      const { stdout } = await command(['status', ground.output]);
+      const { stdout } = await command(['status', fixture.output]);
       assert.match(stdout, /^flockstep: run \S+ suspended/);
-      assert.equal((await whyOf(t, ground.output)).causes[0]?.cause, 'sleeping-master');
+      assert.equal((await whyOf(t, fixture.output)).causes[0]?.cause, 'sleeping-master');
     });
-    await assertFinish(ground, [master]);
+    await assertFinish(fixture, [master]);
   });
 
   test('`why` does not blame a lock that has been released', async (t) => {
-    const ground = makeGround(t, 4);
+    const fixture = makeFixture(t, 4);
     const more = ['--shards', '1'];
-    const root = startJoining(t, ground, { more });
-    await haveBegun(ground, 1);
-    const epochs = join(ground.output, '.flockstep/epochs');
+    const root = startJoining(t, fixture, { more });
+    await haveBegun(fixture, 1);
+    const epochs = join(fixture.output, '.flockstep/epochs');
     const lock = join(epochs, readdirSync(epochs)[0] ?? '', 'locks/0.2.lock');
     const holder = spawn('flock', [lock, 'cat'], { stdio: ['pipe', 'ignore', 'ignore'] });
     t.after(() => holder.stdin.end());
-    const joiner = startJoining(t, ground, { more });
-    await haveBegun(ground, 2);
+    const joiner = startJoining(t, fixture, { more });
+    await haveBegun(fixture, 2);
     holder.stdin.end();
     await once(holder, 'exit');
     await sleep(6_000);
-    const { causes } = await whyOf(t, ground.output);
+    const { causes } = await whyOf(t, fixture.output);
     // A busy machine may read slowly.
     const blamed = causes.filter(({ cause }) => cause !== 'goes-well' && cause !== 'slow-files');
     assert.deepEqual(blamed, []);
-    await assertFinish(ground, [root, joiner]);
+    await assertFinish(fixture, [root, joiner]);
   });
 });
 
@@ -141,13 +141,13 @@ describe('on other hosts', { skip: lyingMissing || otherHostsMissing }, () => {
   test('P-197: a joiner with local locks is refused by name, and the members go on', async (t) => {
     const { a, b, backing } = await pairs(t);
     b.set({ locks: 'local' });
-    const ground = makeGround(t, 3);
+    const fixture = makeFixture(t, 3);
     const output = join(backing, 'out');
-    const good = [startJoining(t, ground, { output, host: 'good1' })];
-    await haveBegun(ground, 1);
-    good.push(startJoining(t, ground, { output: join(a.point, 'out'), host: 'good2' }));
-    await haveBegun(ground, 2);
-    const bad = await startJoining(t, ground, { output: join(b.point, 'out'), host: 'bad' }).ended;
+    const good = [startJoining(t, fixture, { output, host: 'good1' })];
+    await haveBegun(fixture, 1);
+    good.push(startJoining(t, fixture, { output: join(a.point, 'out'), host: 'good2' }));
+    await haveBegun(fixture, 2);
+    const bad = await startJoining(t, fixture, { output: join(b.point, 'out'), host: 'bad' }).ended;
     assert.equal(bad.status, 65, bad.stderr);
     assert.match(bad.stderr, /host bad may not join/);
     assert.doesNotMatch(bad.stderr, /good.*\[E_NOT_QUALIFIED\]/);
@@ -158,17 +158,17 @@ describe('on other hosts', { skip: lyingMissing || otherHostsMissing }, () => {
     );
     const { causes } = await whyOnce(t, output, 'goes-well');
     assert.match(causes.at(-1)?.text ?? '', /^It has refused 1 host: bad /);
-    await assertFinish(ground, good);
-    assert.equal(ground.executions().filter((line) => line.startsWith('begin')).length, 3);
+    await assertFinish(fixture, good);
+    assert.equal(fixture.executions().filter((line) => line.startsWith('begin')).length, 3);
   });
 
   test('old file times spare status its wait only where one clock has set them', async (t) => {
     const { a, backing } = await pairs(t);
-    const ground = makeGround(t, 2);
+    const fixture = makeFixture(t, 2);
     const output = join(backing, 'out');
     mkdirSync(output, { mode: 0o700 });
-    const master = startJoining(t, ground, { output, host: 'far' });
-    await haveBegun(ground, 1);
+    const master = startJoining(t, fixture, { output, host: 'far' });
+    await haveBegun(fixture, 1);
     await whileStopped([master], async () => {
       const dir = join(output, '.flockstep');
       const then = new Date(Date.now() - 60_000);
@@ -183,6 +183,6 @@ describe('on other hosts', { skip: lyingMissing || otherHostsMissing }, () => {
       assert.ok(shared.watchedSeconds >= 5, `it waited for only ${shared.watchedSeconds} s`);
       assert.deepEqual(readdirSync(join(dir, 'tmp')), []);
     });
-    await assertFinish(ground, [master]);
+    await assertFinish(fixture, [master]);
   });
 });

@@ -13,34 +13,34 @@ import {
   resealed,
 } from '../bad-input-helpers.ts';
 import { masterHere } from '../masters-here.ts';
-import { makeGround, waitUntil } from '../cli-helpers.ts';
+import { makeFixture, waitUntil } from '../cli-helpers.ts';
 import { command } from '../../support/command.ts';
 
 test('another release: a master that meets one is refused by name, and the running job goes on', async (t) => {
-  const ground = makeGround(t, 2);
-  makePaths(ground);
-  const job = { command: [ground.patient, '{}'] };
+  const fixture = makeFixture(t, 2);
+  makePaths(fixture);
+  const job = { command: [fixture.patient, '{}'] };
   // As a master of another release, it takes nobody in.
-  const first = masterHere(t, ground, { ...job, more: ['--fail-fast'] });
-  await waitUntil(() => ground.executions().length === 1, 'the first one to work');
-  const roster = join(directoryOf(ground), 'roster', 'one');
+  const first = masterHere(t, fixture, { ...job, more: ['--fail-fast'] });
+  await waitUntil(() => fixture.executions().length === 1, 'the first one to work');
+  const roster = join(directoryOf(fixture), 'roster', 'one');
   const [name = ''] = readdirSync(roster);
   const path = join(roster, name);
   const record = readFileSync(path);
   for (const schema of ['flockstep-roster-v1', 'flockstep-roster-v2', 'flockstep-roster-v9']) {
     writeFileSync(path, resealed(record, { schema }));
-    const late = ['one', 'two'].map((run) => masterHere(t, ground, { ...job, run }));
+    const late = ['one', 'two'].map((run) => masterHere(t, fixture, { ...job, run }));
     for (const refused of await Promise.all(late)) {
       const code = refused.stderr.includes('[E_RECORD]') ? 'E_RECORD' : 'E_IN_USE';
-      assertRefused(refused, code, /another release of flockstep/, directoryOf(ground));
+      assertRefused(refused, code, /another release of flockstep/, directoryOf(fixture));
       assert.equal(refused.status, 69);
       assert.doesNotMatch(refused.stderr, /it is damaged|move the file away|move it away/);
     }
   }
   writeFileSync(path, record);
-  ground.allow();
-  assertComplete(await first, ground.output, 2);
-  assertExecutedOnce(ground, 2);
+  fixture.allow();
+  assertComplete(await first, fixture.output, 2);
+  assertExecutedOnce(fixture, 2);
 });
 
 const namesAndTimes = (root: string): string[] =>
@@ -49,7 +49,7 @@ const namesAndTimes = (root: string): string[] =>
     .toSorted();
 
 test('another release: every command refuses a job that requires a capability, and changes nothing', async (t) => {
-  const { input, output, quick } = makeGround(t, 2);
+  const { input, output, quick } = makeFixture(t, 2);
   const run = ['run', '--input', input, '--output', output, '--quiet', '--', quick, '{}'];
   assert.equal((await command(run)).status, 0);
   const required = join(output, '.flockstep', 'requires.steps');
@@ -77,7 +77,7 @@ test('another release: every command refuses a job that requires a capability, a
 });
 
 test('another release: a submission to an unknown batch system is refused', async (t) => {
-  const { input, output, quick } = makeGround(t, 1);
+  const { input, output, quick } = makeFixture(t, 1);
   await command(['run', '--input', input, '--output', output, '--', quick, '{}']);
   const path = join(output, '.flockstep');
   mkdirSync(join(path, 'submissions/1/closed'), { recursive: true });

@@ -30,27 +30,27 @@ import {
   masters,
 } from '../bad-input-helpers.ts';
 import { mastersHere } from '../masters-here.ts';
-import { makeGround, waitUntil, type Ground, type Running } from '../cli-helpers.ts';
+import { makeFixture, waitUntil, type Fixture, type Running } from '../cli-helpers.ts';
 import { runAsClient } from '../../support/synthetic-client.ts';
 
 /** Damage is named after 2 s. A longer TTL could slow the heartbeats that heal it before then. */
-const words = (ground: Ground) =>
+const words = (fixture: Fixture) =>
   ({
     size: 2,
-    command: [ground.patient, '{}'],
+    command: [fixture.patient, '{}'],
     ttlS: 6,
   }) as const;
 
-const startPatient = async (t: TestContext, ground: Ground): Promise<Running[]> => {
-  const before = ground.executions().length;
-  const running = masters(t, ground, words(ground));
-  await waitUntil(() => ground.executions().length >= before + 2, 'two commands to begin');
+const startPatient = async (t: TestContext, fixture: Fixture): Promise<Running[]> => {
+  const before = fixture.executions().length;
+  const running = masters(t, fixture, words(fixture));
+  await waitUntil(() => fixture.executions().length >= before + 2, 'two commands to begin');
   return running;
 };
 
 /** Path of the register of the master with that pid. */
-const registerOf = (ground: Ground, rank: number): string => {
-  const registers = join(directoryOf(ground), 'registers');
+const registerOf = (fixture: Fixture, rank: number): string => {
+  const registers = join(directoryOf(fixture), 'registers');
   // Beside a register there may be a directory: its trail.
   const files = readdirSync(registers).filter((each) => each.endsWith('.json'));
   const name = files.find((each) =>
@@ -91,22 +91,22 @@ const IN_PLACE: Readonly<Record<string, Mutation>> = {
 };
 
 test(`a live register overwritten in place heals: ${Object.keys(IN_PLACE).join(', ')}`, async (t) => {
-  const ground = makeGround(t, 4);
-  makePaths(ground);
-  const running = await startPatient(t, ground);
+  const fixture = makeFixture(t, 4);
+  makePaths(fixture);
+  const running = await startPatient(t, fixture);
   for (const rank of [0, 1]) {
-    const path = registerOf(ground, rank);
+    const path = registerOf(fixture, rank);
     for (const [name, mutation] of Object.entries(IN_PLACE)) {
       mutation(path, readFileSync(path));
       await waitUntil(() => isWhole(path), `the register to heal from ${name}`);
     }
   }
-  ground.allow();
+  fixture.allow();
   const [root, other] = await allEnded(running);
   assert.ok(root !== undefined && other !== undefined);
-  assertComplete(root, ground.output, 4);
+  assertComplete(root, fixture.output, 4);
   assert.equal(other.status, 0, other.stderr);
-  assertExecutedOnce(ground, 4);
+  assertExecutedOnce(fixture, 4);
 });
 
 const replaceByLink = (path: string): void => {
@@ -115,27 +115,27 @@ const replaceByLink = (path: string): void => {
 };
 
 test('a live register replaced by a symbolic link is named by every master', async (t) => {
-  const ground = makeGround(t, 3);
-  makePaths(ground);
-  const running = await startPatient(t, ground);
-  const path = registerOf(ground, 0);
+  const fixture = makeFixture(t, 3);
+  makePaths(fixture);
+  const running = await startPatient(t, fixture);
+  const path = registerOf(fixture, 0);
   replaceByLink(path);
   for (const ended of await allEnded(running)) assertRefused(ended, 'E_RECORD', path);
   for (const each of [path, `${path}.good`]) rmSync(each);
-  ground.allow();
-  const [ended] = await mastersHere(t, ground, words(ground));
+  fixture.allow();
+  const [ended] = await mastersHere(t, fixture, words(fixture));
   assert.ok(ended !== undefined);
-  assertComplete(ended, ground.output, 3);
-  assertExecutedOnce(ground, 3);
+  assertComplete(ended, fixture.output, 3);
+  assertExecutedOnce(fixture, 3);
 });
 
 /** Both clients of one run. Under injected identities they prove the lock as two hosts do. */
-const runClients = (ground: Ground): Promise<MasterOutcome[]> =>
+const runClients = (fixture: Fixture): Promise<MasterOutcome[]> =>
   Promise.all(
     [0, 1].map((rank) =>
       runAsClient(
         `client-${rank}`,
-        { dir: directoryOf(ground), output: ground.output, input: ground.input },
+        { dir: directoryOf(fixture), output: fixture.output, input: fixture.input },
         {
           run: 'clients',
           size: 2,
@@ -162,10 +162,10 @@ const plain: Readonly<Record<string, Mutation>> = {
 };
 
 test(`two clients, their lock file: ${Object.keys(plain).join(', ')}`, async (t) => {
-  const ground = makeGround(t, 3);
-  makePaths(ground);
-  assertClientsDone(await runClients(ground), 3);
-  const epochs = join(directoryOf(ground), 'epochs');
+  const fixture = makeFixture(t, 3);
+  makePaths(fixture);
+  assertClientsDone(await runClients(fixture), 3);
+  const epochs = join(directoryOf(fixture), 'epochs');
   const place = join(epochs, readdirSync(epochs)[0] as string);
   // Each view has locks of its own: one of those of the view which the next run will make.
   const path = join(place, 'cluster.2.0.lock');
@@ -173,10 +173,10 @@ test(`two clients, their lock file: ${Object.keys(plain).join(', ')}`, async (t)
   writeFileSync(path, good);
   await Promise.all(
     Object.entries(plain).map(async ([how, mutation]) => {
-      const copy = makeGround(t, 0);
+      const copy = makeFixture(t, 0);
       for (const part of ['in', 'out', 'dir'])
-        cpSync(join(ground.path, part), join(copy.path, part), { recursive: true });
-      const copied = path.replace(ground.path, copy.path);
+        cpSync(join(fixture.path, part), join(copy.path, part), { recursive: true });
+      const copied = path.replace(fixture.path, copy.path);
       mutation(copied, good);
       for (const outcome of await runClients(copy)) {
         assert.deepEqual([outcome.exitCode, outcome.error?.code], [65, 'E_NOT_QUALIFIED'], how);
@@ -185,12 +185,12 @@ test(`two clients, their lock file: ${Object.keys(plain).join(', ')}`, async (t)
     }),
   );
   truncateSync(path, 10);
-  const [refused] = await runClients(ground);
+  const [refused] = await runClients(fixture);
   assert.equal(refused?.exitCode, 65);
   writeFileSync(path, good);
-  writeFileSync(join(ground.input, 'new.txt'), 'input new\n');
-  assertClientsDone(await runClients(ground), 4);
+  writeFileSync(join(fixture.input, 'new.txt'), 'input new\n');
+  assertClientsDone(await runClients(fixture), 4);
   rmSync(path);
-  writeFileSync(join(ground.input, 'newer.txt'), 'input newer\n');
-  assertClientsDone(await runClients(ground), 5);
+  writeFileSync(join(fixture.input, 'newer.txt'), 'input newer\n');
+  assertClientsDone(await runClients(fixture), 5);
 });

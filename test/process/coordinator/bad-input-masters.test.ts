@@ -18,102 +18,102 @@ import {
   type MasterWords,
 } from '../bad-input-helpers.ts';
 import { masterHere, mastersHere } from '../masters-here.ts';
-import { makeGround, reportIn, waitUntil, type Ground, begun } from '../cli-helpers.ts';
+import { makeFixture, reportIn, waitUntil, type Fixture, begun } from '../cli-helpers.ts';
 import { untilListed } from '../../support/listed.ts';
 import { isLong } from '../../support/long.ts';
 import { isRunning } from '../../support/processes.ts';
 import { command } from '../../support/command.ts';
 import { namesIn } from '../../support/fs.ts';
 
-const patient = (ground: Ground): MasterWords => ({
-  command: [ground.patient, '{}'],
+const patient = (fixture: Fixture): MasterWords => ({
+  command: [fixture.patient, '{}'],
 });
 
-const untilFirstAnnounced = (ground: Ground): Promise<void> =>
+const untilFirstAnnounced = (fixture: Fixture): Promise<void> =>
   waitUntil(
-    () => namesIn(join(directoryOf(ground), 'roster', 'one')).length === 1,
+    () => namesIn(join(directoryOf(fixture), 'roster', 'one')).length === 1,
     'the first master',
   );
 
 test('more masters than there are places, and none', async (t) => {
-  const ground = makeGround(t, 2);
-  makePaths(ground);
-  const rank = await command(masterWords(ground, { size: 2, rank: 2 }));
+  const fixture = makeFixture(t, 2);
+  makePaths(fixture);
+  const rank = await command(masterWords(fixture, { size: 2, rank: 2 }));
   assertRefused(rank, 'E_USAGE', /--rank 2 .* 2/);
-  const many = await command(masterWords(ground, { size: 1025 }));
+  const many = await command(masterWords(fixture, { size: 1025 }));
   assertRefused(many, 'E_USAGE', /--size "1025" .* 1024/);
-  const none = await command(masterWords(ground, { size: 0 }));
+  const none = await command(masterWords(fixture, { size: 0 }));
   assertRefused(none, 'E_USAGE', '--size "0"');
 });
 
 test('two masters that claim one rank are refused by name, and the one beside them', async (t) => {
-  const ground = makeGround(t, 3);
-  makePaths(ground);
-  const claim = (rank: number) => master(t, ground, { size: 3, rank });
+  const fixture = makeFixture(t, 3);
+  makePaths(fixture);
+  const claim = (rank: number) => master(t, fixture, { size: 3, rank });
   const first = claim(0);
   // It has announced itself, so the two that come now see it, and it hears why they leave.
-  await untilFirstAnnounced(ground);
+  await untilFirstAnnounced(fixture);
   const running = [first, claim(1), claim(1)];
   const pids = running.slice(1).map(({ child }) => String(child.pid));
   for (const ended of await allEnded(running))
     assertRefused(ended, 'E_IN_USE', 'rank 1', hostname(), ...pids.map((pid) => `pid ${pid}`));
-  const [ended] = await mastersHere(t, ground, { size: 3 });
+  const [ended] = await mastersHere(t, fixture, { size: 3 });
   assert.ok(ended !== undefined);
-  assertComplete(ended, ground.output, 3);
-  assertExecutedOnce(ground, 3);
+  assertComplete(ended, fixture.output, 3);
+  assertExecutedOnce(fixture, 3);
 });
 
 test('a run that is under way: another run is refused, and whoever is of this one joins it', async (t) => {
-  const ground = makeGround(t, 4);
-  makePaths(ground);
-  const first = masters(t, ground, { size: 2, run: 'first', ...patient(ground) });
-  await waitUntil(() => begun(ground) === 2, 'the first run to work');
-  const joining = mastersHere(t, ground, { size: 2, run: 'first', ...patient(ground) });
+  const fixture = makeFixture(t, 4);
+  makePaths(fixture);
+  const first = masters(t, fixture, { size: 2, run: 'first', ...patient(fixture) });
+  await waitUntil(() => begun(fixture) === 2, 'the first run to work');
+  const joining = mastersHere(t, fixture, { size: 2, run: 'first', ...patient(fixture) });
   // A refusal names any living member, and those who join may be members by then.
   const pids = [process, ...first.map(({ child }) => child)].map(({ pid }) => `pid ${pid}`);
   const names = (text: string): boolean => pids.some((pid) => text.includes(pid));
   const late = await Promise.all([
-    mastersHere(t, ground, { size: 2, run: 'second', ...patient(ground) }),
-    masterHere(t, ground, { size: 1, run: 'third', ...patient(ground) }),
+    mastersHere(t, fixture, { size: 2, run: 'second', ...patient(fixture) }),
+    masterHere(t, fixture, { size: 1, run: 'third', ...patient(fixture) }),
   ]);
   for (const ended of late.flat()) {
     assertRefused(ended, 'E_IN_USE', /in use by run first/, hostname());
     assert.ok(names(ended.stderr), ended.stderr);
   }
-  await waitUntil(() => begun(ground) === 4, 'those who joined to work');
-  ground.allow();
+  await waitUntil(() => begun(fixture) === 4, 'those who joined to work');
+  fixture.allow();
   const [root, ...others] = [...(await allEnded(first)), ...(await joining)];
   assert.ok(root !== undefined);
-  assertComplete(root, ground.output, 4);
+  assertComplete(root, fixture.output, 4);
   for (const { status, stderr } of others) assert.equal(status, 0, stderr);
-  assertExecutedOnce(ground, 4);
+  assertExecutedOnce(fixture, 4);
 });
 
 test('two runs that begin at once: one of them works, the other is refused by its name', async (t) => {
-  const ground = makeGround(t, 4);
-  makePaths(ground);
+  const fixture = makeFixture(t, 4);
+  makePaths(fixture);
   const runs = ['red', 'blue'].map((run) =>
-    mastersHere(t, ground, { size: 2, run, ...patient(ground) }),
+    mastersHere(t, fixture, { size: 2, run, ...patient(fixture) }),
   );
-  await waitUntil(() => begun(ground) === 2, 'one of the runs to work');
+  await waitUntil(() => begun(fixture) === 2, 'one of the runs to work');
   const losers = await Promise.race(runs);
   for (const ended of losers)
     assertRefused(ended, 'E_IN_USE', /in use by run (red|blue)|gave up/, hostname());
-  ground.allow();
+  fixture.allow();
   const ends = await Promise.all(runs);
   const winners = ends.filter(([root]) => root?.status === 0);
   assert.equal(winners.length, 1);
-  assertComplete(winners[0]?.[0] as NonNullable<(typeof losers)[0]>, ground.output, 4);
-  assertExecutedOnce(ground, 4);
+  assertComplete(winners[0]?.[0] as NonNullable<(typeof losers)[0]>, fixture.output, 4);
+  assertExecutedOnce(fixture, 4);
 });
 
 const ROUNDS = isLong ? 5 : 1;
 
 test('three masters at one moment on an empty directory race for their ranks', async (t) => {
   for (let round = 0; round < ROUNDS; round++) {
-    const ground = makeGround(t, 6);
-    makePaths(ground);
-    const running = [0, 1, 2].map(() => master(t, ground, { size: 3, rank: null }));
+    const fixture = makeFixture(t, 6);
+    makePaths(fixture);
+    const running = [0, 1, 2].map(() => master(t, fixture, { size: 3, rank: null }));
     const ends = await allEnded(running);
     assert.deepEqual(
       ends.map(({ status }) => status),
@@ -122,15 +122,15 @@ test('three masters at one moment on an empty directory race for their ranks', a
     );
     const root = ends.filter(({ stdout }) => stdout !== '').map(reportIn)[0];
     assert.deepEqual([root?.items, root?.published, root?.failed], [6, 6, 0]);
-    assert.equal(visibleResults(ground.output).length, 6);
-    assertExecutedOnce(ground, 6);
-    assert.deepEqual(readdirSync(join(directoryOf(ground), 'views')), ['1.json']);
+    assert.equal(visibleResults(fixture.output).length, 6);
+    assertExecutedOnce(fixture, 6);
+    assert.deepEqual(readdirSync(join(directoryOf(fixture), 'views')), ['1.json']);
   }
 });
 
 /** Registers whose latest frame says so. */
-const draining = (ground: Ground): number => {
-  const registers = join(directoryOf(ground), 'registers');
+const draining = (fixture: Fixture): number => {
+  const registers = join(directoryOf(fixture), 'registers');
   // Beside them stand the places of fresh names, which are directories.
   return readdirSync(registers)
     .filter((name) => name.endsWith('.json'))
@@ -139,11 +139,11 @@ const draining = (ground: Ground): number => {
     ).length;
 };
 
-const resumes = async (t: TestContext, ground: Ground, items: number, size: number) => {
-  const [ended] = await mastersHere(t, ground, { size, ...patient(ground) });
+const resumes = async (t: TestContext, fixture: Fixture, items: number, size: number) => {
+  const [ended] = await mastersHere(t, fixture, { size, ...patient(fixture) });
   assert.ok(ended !== undefined);
-  assertComplete(ended, ground.output, items);
-  assertExecutedOnce(ground, items);
+  assertComplete(ended, fixture.output, items);
+  assertExecutedOnce(fixture, items);
 };
 
 for (const [name, more, asked] of [
@@ -151,45 +151,45 @@ for (const [name, more, asked] of [
   ['--fail-fast: TERM to root alone', ['--fail-fast'], [0]],
 ] as const)
   test(`${name} drains all: what runs is finished, the rest is resumed`, async (t) => {
-    const ground = makeGround(t, 7);
-    makePaths(ground);
-    const running = masters(t, ground, { size: 2, more, ...patient(ground) });
-    await waitUntil(() => begun(ground) === 2, 'two commands to begin');
-    await untilListed(ground.output, directoryOf(ground));
+    const fixture = makeFixture(t, 7);
+    makePaths(fixture);
+    const running = masters(t, fixture, { size: 2, more, ...patient(fixture) });
+    await waitUntil(() => begun(fixture) === 2, 'two commands to begin');
+    await untilListed(fixture.output, directoryOf(fixture));
     for (const rank of asked) running[rank]?.child.kill('SIGTERM');
-    await waitUntil(() => draining(ground) === 2, 'both to drain');
-    ground.allow();
+    await waitUntil(() => draining(fixture) === 2, 'both to drain');
+    fixture.allow();
     for (const ended of await allEnded(running))
       assertRefused(ended, 'E_INTERRUPTED', /with 5 items left/);
-    assert.equal(visibleResults(ground.output).length, 2, 'what ran was published');
-    await resumes(t, ground, 7, 1);
+    assert.equal(visibleResults(fixture.output).length, 2, 'what ran was published');
+    await resumes(t, fixture, 7, 1);
   });
 
 test('--fail-fast: TERM twice ends the commands now, and nothing counts as failed', async (t) => {
-  const ground = makeGround(t, 4);
-  makePaths(ground);
-  const running = masters(t, ground, { size: 2, more: ['--fail-fast'], ...patient(ground) });
-  await waitUntil(() => begun(ground) === 2, 'two commands to begin');
-  await untilListed(ground.output, directoryOf(ground));
-  const commands = ground.executions().map((line) => Number(line.replace('begin ', '')));
+  const fixture = makeFixture(t, 4);
+  makePaths(fixture);
+  const running = masters(t, fixture, { size: 2, more: ['--fail-fast'], ...patient(fixture) });
+  await waitUntil(() => begun(fixture) === 2, 'two commands to begin');
+  await untilListed(fixture.output, directoryOf(fixture));
+  const commands = fixture.executions().map((line) => Number(line.replace('begin ', '')));
   running[1]?.child.kill('SIGTERM');
-  await waitUntil(() => draining(ground) === 2, 'both to drain');
+  await waitUntil(() => draining(fixture) === 2, 'both to drain');
   running[1]?.child.kill('SIGTERM');
   for (const ended of await allEnded(running))
     assertRefused(ended, 'E_INTERRUPTED', /with 4 items left/);
   for (const pid of commands) assert.ok(!isRunning(pid), `command ${pid} was ended`);
-  ground.allow();
-  await resumes(t, ground, 4, 2);
+  fixture.allow();
+  await resumes(t, fixture, 4, 2);
 });
 
 test('TERM while masters gather ends them at once, those beside too', async (t) => {
-  const ground = makeGround(t, 3);
-  makePaths(ground);
+  const fixture = makeFixture(t, 3);
+  makePaths(fixture);
   const words = { size: 3, more: ['--join-timeout', '3600'] };
-  const running = [0, 1].map((rank) => master(t, ground, { ...words, rank }));
-  const registers = join(directoryOf(ground), 'registers');
+  const running = [0, 1].map((rank) => master(t, fixture, { ...words, rank }));
+  const registers = join(directoryOf(fixture), 'registers');
   const areMeeting = (): boolean =>
-    readdirSync(directoryOf(ground)).includes('registers') &&
+    readdirSync(directoryOf(fixture)).includes('registers') &&
     readdirSync(registers).filter((name) => {
       if (!name.endsWith('.json')) return false;
       const text = readFileSync(join(registers, name), 'utf8');
@@ -199,6 +199,6 @@ test('TERM while masters gather ends them at once, those beside too', async (t) 
   running[1]?.child.kill('SIGTERM');
   const ends = await allEnded(running);
   for (const ended of ends) assertRefused(ended, 'E_INTERRUPTED', /asked to stop before/);
-  ground.allow();
-  await resumes(t, ground, 3, 3);
+  fixture.allow();
+  await resumes(t, fixture, 3, 3);
 });

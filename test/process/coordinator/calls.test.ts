@@ -19,7 +19,7 @@ import type { Reply } from '../../../src/base/records/generated/reply.ts';
 import { layout } from '../../../src/base/records/layout.ts';
 import { ListingMail } from '../../support/listing-mail.ts';
 import type { CallsPlan, Question } from '../calls-master.ts';
-import { makeGround, type Ground } from '../cli-helpers.ts';
+import { makeFixture, type Fixture } from '../cli-helpers.ts';
 import { waitUntil } from '../../support/wait.ts';
 
 const program = resolve(import.meta.dirname, '../calls-master.js');
@@ -73,7 +73,7 @@ class Master {
 }
 
 interface Run {
-  readonly ground: Ground;
+  readonly fixture: Fixture;
   readonly dir: string;
   readonly epoch: string;
   readonly masters: readonly [Master, Master];
@@ -83,21 +83,21 @@ interface Run {
 const startRun = async (
   context: TestContext,
   plan: Partial<CallsPlan> & { readonly key?: Uint8Array } = {},
-  ground: Ground = makeGround(context, 1),
+  fixture: Fixture = makeFixture(context, 1),
 ): Promise<Run> => {
-  const marks = join(ground.path, 'executions');
+  const marks = join(fixture.path, 'executions');
   appendFileSync(marks, '');
-  const keyPath = join(ground.path, 'key');
+  const keyPath = join(fixture.path, 'key');
   if (plan.key !== undefined) writeFileSync(keyPath, plan.key, { mode: 0o600 });
-  const dir = join(ground.path, 'coordination');
+  const dir = join(fixture.path, 'coordination');
   const start = (rank: number): Master =>
     new Master(context, {
       rank,
       size: 2,
       dir,
-      input: ground.input,
-      output: ground.output,
-      command: [ground.patient, '{}'],
+      input: fixture.input,
+      output: fixture.output,
+      command: [fixture.patient, '{}'],
       clusterKey: plan.key === undefined ? null : keyPath,
       callJournal: plan.callJournal ?? 'state',
       persistent: plan.persistent ?? false,
@@ -110,7 +110,7 @@ const startRun = async (
   );
   await Promise.all(masters.map((master) => master.until((reported) => reported.open)));
   return {
-    ground,
+    fixture,
     dir,
     epoch: epoch ?? '',
     masters,
@@ -118,8 +118,8 @@ const startRun = async (
   };
 };
 
-const finish = async ({ ground, masters }: Run): Promise<void> => {
-  ground.allow();
+const finish = async ({ fixture, masters }: Run): Promise<void> => {
+  fixture.allow();
   for (const master of masters)
     assert.deepEqual(await master.ended(), { exitCode: 0, error: null });
 };
@@ -173,8 +173,8 @@ test('volatile sessions, journal in the state root', async (context) => {
 });
 
 test('persistent sessions under a cluster key, journal in a directory of the host', async (context) => {
-  const ground = makeGround(context, 0);
-  const callJournal = join(ground.path, 'journals', 'here');
+  const fixture = makeFixture(context, 0);
+  const callJournal = join(fixture.path, 'journals', 'here');
   const key = Buffer.from(realRandom.hex(32));
   const run = await startRun(context, { persistent: true, key, callJournal });
   await exchange(run);
@@ -279,17 +279,17 @@ test('a peer that is killed in the middle: unknown', async (context) => {
 });
 
 test('a caller with an outbox is killed before its reply: its next life learns what became of the call', async (context) => {
-  const ground = makeGround(context, 1);
-  const before = await startRun(context, { outbox: true }, ground);
+  const fixture = makeFixture(context, 1);
+  const before = await startRun(context, { outbox: true }, fixture);
   const [caller, replier] = before.masters;
   void caller.call(1, 'stamp', { text: 'once' });
   await waitUntil(() => before.marks().length > 0, 'the call');
   caller.child.kill('SIGKILL');
   await once(caller.child, 'exit');
-  writeFileSync(join(ground.path, 'executions.release'), '');
+  writeFileSync(join(fixture.path, 'executions.release'), '');
   assert.equal((await replier.ended()).error?.code, 'E_MEMBER_LOST');
 
-  const after = await startRun(context, { outbox: true }, ground);
+  const after = await startRun(context, { outbox: true }, fixture);
   assert.equal(after.epoch, before.epoch, 'resumed');
   const { result: said, ...call } = await after.masters[0].until(({ resumed }) => resumed);
   assert.deepEqual(call, { peer: 'rank-1', procedure: 'stamp', args: { text: 'once' } });

@@ -65,14 +65,14 @@ interface Cost {
   readonly item: number;
 }
 
-interface Ground {
+interface Fixture {
   readonly root: string;
   readonly mounts: CountingMount[];
   readonly masters: Started[];
 }
 
 /** Masters first, then their mounts, then the files: nothing is removed through a mount. */
-const clear = async ({ root, mounts, masters }: Ground): Promise<void> => {
+const clear = async ({ root, mounts, masters }: Fixture): Promise<void> => {
   for (const { pid } of masters) signalEach([-pid], 'SIGKILL');
   await Promise.allSettled(masters.map(({ ended }) => ended));
   for (const mount of mounts) await mount.close();
@@ -99,7 +99,7 @@ const COMMAND = [
   'echo "$RANK"',
 ].join('; ');
 
-const startMaster = (context: TestContext, { root, mounts }: Ground, rank: number): Started => {
+const startMaster = (context: TestContext, { root, mounts }: Fixture, rank: number): Started => {
   const point = mounts[rank]?.point ?? '';
   const options = [
     ...['master', '--create', '--json', '--size', `${mounts.length}`, '--rank', `${rank}`],
@@ -144,8 +144,8 @@ const counter = (
 /** In the long form one job at a time does its items: on busy processors an item takes longer than its 0.2 s. */
 const turns = new SerialQueue();
 
-const story = async (context: TestContext, ground: Ground, size: number): Promise<Cost> => {
-  const { root, mounts, masters } = ground;
+const story = async (context: TestContext, fixture: Fixture, size: number): Promise<Cost> => {
+  const { root, mounts, masters } = fixture;
   const quick = size * ITEMS_EACH;
   mkdirSync(join(root, 'files/in'), { recursive: true });
   for (const name of ['long', ...Array.from({ length: quick }, (_, index) => `${index}`)])
@@ -155,7 +155,7 @@ const story = async (context: TestContext, ground: Ground, size: number): Promis
     if (typeof mount === 'string') throw new Error(mount);
     mounts.push(mount);
   }
-  for (let rank = 0; rank < size; rank += 1) masters.push(startMaster(context, ground, rank));
+  for (let rank = 0; rank < size; rank += 1) masters.push(startMaster(context, fixture, rank));
 
   await waitUntil(
     () => begun(root).length === size,
@@ -212,11 +212,11 @@ const story = async (context: TestContext, ground: Ground, size: number): Promis
 
 const costOf = async (context: TestContext, size: number): Promise<Cost> => {
   const root = mkdtempSync(join(tmpdir(), 'flockstep-clients-'));
-  const ground: Ground = { root, mounts: [], masters: [] };
+  const fixture: Fixture = { root, mounts: [], masters: [] };
   try {
-    return await story(context, ground, size);
+    return await story(context, fixture, size);
   } finally {
-    await clear(ground);
+    await clear(fixture);
   }
 };
 

@@ -9,7 +9,7 @@ import {
   type Qualification,
 } from '../../../src/base/records/generated/qualification.ts';
 import { golden, maskRun } from '../../support/golden.ts';
-import { flockstep, makeGround, type Ended } from '../cli-helpers.ts';
+import { flockstep, makeFixture, type Ended } from '../cli-helpers.ts';
 import { capture } from '../../support/processes.ts';
 import { command } from '../../support/command.ts';
 
@@ -36,7 +36,7 @@ const asClient = (
 };
 
 test('one host is one client: exit 1 on every master, ranks by a race', async (context) => {
-  const { path } = makeGround(context, 0);
+  const { path } = makeFixture(context, 0);
   const words = ['qualify', '--create', '--dir', join(path, 'q'), '--size', '2', '--json'];
   const ends = await Promise.all(
     [0, 1].map(() => flockstep(context, [...words, '--renew', '2']).ended),
@@ -56,7 +56,7 @@ test('one host is one client: exit 1 on every master, ranks by a race', async (c
 });
 
 test('two clients: exit 0 on both, the same transcript, everything told and kept', async (context) => {
-  const { path } = makeGround(context, 0);
+  const { path } = makeFixture(context, 0);
   const dir = join(path, 'q');
   const words = ['qualify', '--create', '--dir', dir, '--size', '2', '--json', '--renew', '12'];
   const ends = await Promise.all(
@@ -98,7 +98,7 @@ test('two clients: exit 0 on both, the same transcript, everything told and kept
 });
 
 test('under a launcher the ranks are its own, and root alone prints the report', async (context) => {
-  const { path } = makeGround(context, 0);
+  const { path } = makeFixture(context, 0);
   const ends = await Promise.all(
     [0, 1].map(
       (rank) =>
@@ -124,7 +124,7 @@ test('under a launcher the ranks are its own, and root alone prints the report',
 });
 
 test('what cannot be asked is refused in one line', async (context) => {
-  const { path } = makeGround(context, 0);
+  const { path } = makeFixture(context, 0);
   const foreign = join(path, 'foreign');
   mkdirSync(foreign);
   writeFileSync(join(foreign, 'x'), '');

@@ -10,10 +10,10 @@ import { golden } from '../../support/golden.ts';
 import { parsePrometheus, valueOf, type Sample } from '../../support/prometheus.ts';
 import {
   flockstep,
-  makeGround,
+  makeFixture,
   otherHostsMissing,
   waitUntil,
-  type Ground,
+  type Fixture,
   begun,
 } from '../cli-helpers.ts';
 import { CLI, processesWith, signalEach } from '../../support/processes.ts';
@@ -27,7 +27,7 @@ interface Reported {
 const NAMES = ['EVENT', 'DONE', 'FAILED', 'LEFT', 'EXIT', 'JOB', 'MESSAGE'];
 
 /** A command that keeps what it is told in files, one for each notice. */
-const keeping = ({ path }: Ground): Reported => {
+const keeping = ({ path }: Fixture): Reported => {
   const directory = join(path, 'notices');
   mkdirSync(directory);
   const variables = NAMES.map((name) => `echo "${name}=$FLOCKSTEP_${name}"`).join('; ');
@@ -45,7 +45,7 @@ const keeping = ({ path }: Ground): Reported => {
   };
 };
 
-const run = (t: TestContext, { input, output }: Ground, words: readonly string[]) =>
+const run = (t: TestContext, { input, output }: Fixture, words: readonly string[]) =>
   flockstep(t, ['run', '--input', input, '--output', output, '--progress', 'none', ...words]);
 
 const checkByPrometheus = (text: string): void => {
@@ -55,28 +55,28 @@ const checkByPrometheus = (text: string): void => {
 
 describe('onlookers', { concurrency: 3 }, () => {
   test('two masters: one file, whole at each moment, and one notice', async (t) => {
-    const ground = makeGround(t, 24);
-    const output = join(ground.path, 'a "quoted" \\ name');
-    const metrics = join(ground.path, 'job.prom');
-    const { command, notices } = keeping(ground);
+    const fixture = makeFixture(t, 24);
+    const output = join(fixture.path, 'a "quoted" \\ name');
+    const metrics = join(fixture.path, 'job.prom');
+    const { command, notices } = keeping(fixture);
     const work = '"$0" "$1"; ! grep -q "input 7$" "$1"';
-    const running = run(t, { ...ground, output }, [
+    const running = run(t, { ...fixture, output }, [
       ...['--masters', '2', '--workers', '1', '--max-attempts', '1', '--metrics', metrics],
-      ...['--notify', command, '--', 'sh', '-c', work, ground.patient, '{}'],
+      ...['--notify', command, '--', 'sh', '-c', work, fixture.patient, '{}'],
     ]);
     const seen: (readonly Sample[])[] = [];
     const look = (): readonly Sample[] => {
       if (existsSync(metrics)) seen.push(parsePrometheus(readFileSync(metrics, 'utf8')));
       return seen.at(-1) ?? [];
     };
-    await waitUntil(() => begun(ground) === 2, 'both to be at work');
+    await waitUntil(() => begun(fixture) === 2, 'both to be at work');
     const heldFromMs = performance.now();
     await Promise.all([
       waitUntil(() => valueOf(look(), 'flockstep_workers_busy') === 2, 'two busy workers'),
       sleep(3_000),
     ]);
     const heldSeconds = Math.floor((performance.now() - heldFromMs) / 1000);
-    ground.allow();
+    fixture.allow();
     await waitUntil(() => valueOf(look(), 'flockstep_ended') === 1, 'the last metrics');
     await running.ended;
     const busy = seen.map((samples) => valueOf(samples, 'flockstep_workers_busy') ?? 0);
@@ -100,7 +100,7 @@ describe('onlookers', { concurrency: 3 }, () => {
       'of both masters',
     );
     assert.deepEqual(
-      readdirSync(ground.path).filter((name) => name.startsWith('job.prom')),
+      readdirSync(fixture.path).filter((name) => name.startsWith('job.prom')),
       ['job.prom'],
       'nothing is left beside it',
     );
@@ -115,16 +115,16 @@ describe('onlookers', { concurrency: 3 }, () => {
   });
 
   test('a job that stops early says why', async (t) => {
-    const ground = makeGround(t, 12);
-    const { command, notices } = keeping(ground);
+    const fixture = makeFixture(t, 12);
+    const { command, notices } = keeping(fixture);
     const failures = ['--max-failures', '2', '--max-attempts', '1', '--workers', '1'];
     const work = (script: string): string[] => ['--notify', command, '--', 'sh', '-c', script];
     const failing = work('sleep 0.5; echo no licence >&2; exit 3');
-    const { status, stderr } = await run(t, ground, [...failures, ...failing]).ended;
+    const { status, stderr } = await run(t, fixture, [...failures, ...failing]).ended;
     assert.equal(status, 75, stderr);
     assert.match(stderr, /have failed for good; .*exit status 3: no licence.*\[E_FAILURES\]/);
     const time = ['--max-time', '15', '--workers', '1', '--retry-failed'];
-    const late = run(t, ground, [...time, ...work('sleep 3600')]);
+    const late = run(t, fixture, [...time, ...work('sleep 3600')]);
     assert.equal((await late.ended).status, 75);
     const reported = notices().map(({ EVENT, EXIT, LEFT }) => `${EVENT} ${EXIT} ${LEFT !== '0'}`);
     assert.deepEqual(new Set(reported), new Set(['failures 75 true', 'time 75 true']));
@@ -132,26 +132,26 @@ describe('onlookers', { concurrency: 3 }, () => {
   });
 
   test('metrics that cannot be written fail the run at its end; a failed notice is only a line', async (t) => {
-    const ground = makeGround(t, 2);
-    const metrics = join(ground.path, 'nowhere', 'job.prom');
+    const fixture = makeFixture(t, 2);
+    const metrics = join(fixture.path, 'nowhere', 'job.prom');
     const words = [
       '--metrics',
       metrics,
       '--notify',
       'echo no mail >&2; exit 3',
       '--',
-      ground.quick,
+      fixture.quick,
     ];
-    const { status, stderr } = await run(t, ground, words).ended;
+    const { status, stderr } = await run(t, fixture, words).ended;
     assert.equal(status, 69, stderr);
-    assert.equal(ground.executions().length, 2);
+    assert.equal(fixture.executions().length, 2);
     assert.match(stderr, /^flockstep: write the metrics to \S+job\.prom: ENOENT .*\[E_STORE\]\n$/m);
     assert.ok(stderr.split('warning: write the metrics').length <= 2, 'at most one warning before');
     assert.match(stderr, /^flockstep: warning: the command of --notify ended with 3: no mail$/m);
   });
 
   test('a notice that takes too long is ended, with all that it started', async (t) => {
-    const { path } = makeGround(t, 0);
+    const { path } = makeFixture(t, 0);
     const said: string[] = [];
     const places = { output: path, dir: path };
     // The child of the shell has the path in its environment.
@@ -168,39 +168,39 @@ describe('onlookers', { concurrency: 3 }, () => {
   });
 
   test('a notice may ask for results: its numbers are no options', async (t) => {
-    const ground = makeGround(t, 2);
-    const list = join(ground.path, 'list');
+    const fixture = makeFixture(t, 2);
+    const list = join(fixture.path, 'list');
     const ask = `'${process.execPath}' '${CLI}' results "$FLOCKSTEP_JOB" >'${list}'`;
-    const { stderr } = await run(t, ground, ['--notify', ask, '--', 'cat', '{}']).ended;
+    const { stderr } = await run(t, fixture, ['--notify', ask, '--', 'cat', '{}']).ended;
     assert.equal(readFileSync(list, 'utf8').trimEnd().split('\n').length, 2, stderr);
   });
 
   test('the masters of all other hosts are lost: one notice, and one at the end', async (t) => {
     if (otherHostsMissing !== false) return t.skip(otherHostsMissing);
-    const ground = makeGround(t, 3);
-    const { command, notices } = keeping(ground);
+    const fixture = makeFixture(t, 3);
+    const { command, notices } = keeping(fixture);
     const words = (rank: number): string[] => [
       ...['master', '--create', '--size', '2', '--rank', `${rank}`, '--run-id', 'one'],
       ...[
         '--input',
-        ground.input,
+        fixture.input,
         '--output',
-        ground.output,
+        fixture.output,
         '--workers',
         '1',
         '--member-ttl',
         '10',
       ],
-      ...['--progress', 'none', '--notify', command, '--', ground.patient, '{}'],
+      ...['--progress', 'none', '--notify', command, '--', fixture.patient, '{}'],
     ];
     const [alpha, beta] = ['alpha', 'beta'].map((host, rank) =>
       flockstep(t, words(rank), { host }),
     );
     assert.ok(alpha !== undefined && beta !== undefined);
-    await waitUntil(() => ground.executions().length === 2, 'both to be at work');
+    await waitUntil(() => fixture.executions().length === 2, 'both to be at work');
     beta.child.kill('SIGKILL');
     await waitUntil(() => notices().length === 1, 'the notice');
-    ground.allow();
+    fixture.allow();
     const { status, stderr } = await alpha.ended;
     assert.equal(status, 0, stderr);
     const reported = notices().map(({ EVENT, EXIT }) => `${EVENT} ${EXIT}`);

@@ -5,13 +5,13 @@ import { existsSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync 
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { command } from '../../support/command.ts';
-import { flockstep, makeGround } from '../cli-helpers.ts';
+import { flockstep, makeFixture } from '../cli-helpers.ts';
 
 const LONG_BYTES = 3_000_000;
 
 test('--print passes each output on whole, from several masters, and not again when resumed', async (t) => {
-  const ground = makeGround(t, 0);
-  const joblog = join(ground.path, 'log');
+  const fixture = makeFixture(t, 0);
+  const joblog = join(fixture.path, 'log');
   const scripts: Readonly<Record<string, string>> = {
     first: 'echo 1a; sleep 0.2; echo 1b; echo one >&2',
     second: 'echo 2a; sleep 0.2; echo 2b',
@@ -19,10 +19,11 @@ test('--print passes each output on whole, from several masters, and not again w
     fails: 'echo half; exit 3',
     long: `head -c ${LONG_BYTES} /dev/zero; printf '\\377\\n'`,
   };
-  for (const [name, text] of Object.entries(scripts)) writeFileSync(join(ground.input, name), text);
+  for (const [name, text] of Object.entries(scripts))
+    writeFileSync(join(fixture.input, name), text);
   const run = (...words: readonly string[]) =>
     flockstep(t, [
-      ...['run', '--input', ground.input, '--output', ground.output, '--max-attempts', '2'],
+      ...['run', '--input', fixture.input, '--output', fixture.output, '--max-attempts', '2'],
       ...['--print', '--joblog', joblog, '--quiet', ...words, '--', 'sh'],
     ]).ended;
   const { status, stdout, stderr } = await run('--masters', '2', '--workers', '2');
@@ -39,42 +40,43 @@ test('--print passes each output on whole, from several masters, and not again w
   assert.equal(lines().length, 6);
   assert.match(lines().find((line) => line.endsWith('/fails')) ?? '', /\t5\t3\t0\tsh /);
 
-  writeFileSync(join(ground.input, 'later'), 'echo later');
+  writeFileSync(join(fixture.input, 'later'), 'echo later');
   const again = await run('--tag');
   assert.deepEqual([again.status, again.stdout], [1, 'later\tlater\n']);
   assert.equal(lines().length, 7);
-  const waiting = join(ground.output, '.flockstep-stage', 'print');
+  const waiting = join(fixture.output, '.flockstep-stage', 'print');
   assert.deepEqual(existsSync(waiting) ? readdirSync(waiting) : [], []);
 });
 
 test('--keep-order prints in the order of the inputs, whoever is quicker', async (t) => {
-  const ground = makeGround(t, 0);
+  const fixture = makeFixture(t, 0);
   const names = ['a', 'b', 'c', 'd'];
   for (const [index, name] of names.entries())
-    writeFileSync(join(ground.input, name), `sleep ${(3 - index) / 5}; echo ${name}`);
+    writeFileSync(join(fixture.input, name), `sleep ${(3 - index) / 5}; echo ${name}`);
   const { stdout } = await command([
-    ...['run', '--input', ground.input, '--output', ground.output, '--workers', '4'],
+    ...['run', '--input', fixture.input, '--output', fixture.output, '--workers', '4'],
     ...['--print', '--keep-order', '--', 'sh'],
   ]);
   assert.deepEqual(stdout.trimEnd().split('\n'), names);
 });
 
 test('results are listed and exported, also where .flockstep was removed', async (t) => {
-  const ground = makeGround(t, 0);
+  const fixture = makeFixture(t, 0);
   const scripts: Readonly<Record<string, string>> = {
     'case-2': 'echo two; echo x >$1/answer.txt; mkdir $1/d; echo y >$1/d/stdout',
     'case-10': `echo why >&2; exit 3`,
     silent: 'echo only an error >&2',
     long: `head -c ${LONG_BYTES} /dev/zero | tr '\\0' a; echo; echo end`,
   };
-  for (const [name, text] of Object.entries(scripts)) writeFileSync(join(ground.input, name), text);
+  for (const [name, text] of Object.entries(scripts))
+    writeFileSync(join(fixture.input, name), text);
   const run = await command([
     ...[
       'run',
       '--input',
-      ground.input,
+      fixture.input,
       '--output',
-      ground.output,
+      fixture.output,
       '--max-attempts',
       '1',
       '--quiet',
@@ -83,7 +85,7 @@ test('results are listed and exported, also where .flockstep was removed', async
   ]);
   assert.equal(run.status, 1, run.stderr);
   const results = async (...words: readonly string[]): Promise<string> => {
-    const { status, stdout, stderr } = await command(['results', ground.output, ...words]);
+    const { status, stdout, stderr } = await command(['results', fixture.output, ...words]);
     assert.equal(status, 0, stderr);
     return stdout;
   };
@@ -98,7 +100,7 @@ test('results are listed and exported, also where .flockstep was removed', async
   assert.deepEqual(inAnyOrder(await results(...columns)), listed.toSorted());
   assert.deepEqual(inAnyOrder(await results(...columns, '--failed')), [listed[1]]);
 
-  const target = join(ground.path, 'exported');
+  const target = join(fixture.path, 'exported');
   const read = (name: string): string => readFileSync(join(target, name), 'utf8');
   await results('--export', target, '--done');
   assert.ok(!existsSync(join(target, 'case-10')));
@@ -114,15 +116,15 @@ test('results are listed and exported, also where .flockstep was removed', async
     ['two\n', 'x\n', 'y\n', 'why\n', 'only an error\n'],
   );
   const digest = createHash('sha256').update(read('long/stdout')).digest('hex');
-  const stored = statSync(join(ground.output, 'files', digest.slice(0, 2), digest));
+  const stored = statSync(join(fixture.output, 'files', digest.slice(0, 2), digest));
   assert.equal(stored.ino, statSync(join(target, 'long/stdout')).ino, 'linked, not copied');
   assert.equal(statSync(join(target, 'case-2/answer.txt')).nlink, 1, 'safe to edit');
   rmSync(join(target, 'case-2/answer.txt'));
   await results('--export', target);
   assert.equal(read('case-2/answer.txt'), 'x\n', 'what is missing comes back');
-  const refused = await command(['results', ground.output, '--export', ground.input]);
+  const refused = await command(['results', fixture.output, '--export', fixture.input]);
   assert.equal(refused.status, 2);
 
-  rmSync(join(ground.output, '.flockstep'), { recursive: true });
+  rmSync(join(fixture.output, '.flockstep'), { recursive: true });
   assert.deepEqual(inAnyOrder(await results(...columns)), listed.slice(0, 3).toSorted());
 });

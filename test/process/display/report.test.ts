@@ -11,7 +11,7 @@ import { NOT_MEASURED } from '../../../src/jobs/reader/results/measures.ts';
 import { openBrowser, openReport } from '../../support/browser.ts';
 import { golden } from '../../support/golden.ts';
 import { command } from '../../support/command.ts';
-import { makeGround, type Ended, type Ground } from '../cli-helpers.ts';
+import { makeFixture, type Ended, type Fixture } from '../cli-helpers.ts';
 import { missingPrograms, programPath, repository } from '../targets/support.ts';
 
 const skip = missingPrograms({ chromium: 'chromium' });
@@ -20,9 +20,10 @@ const HOSTILE = '<img src=x onerror=alert(1)>.txt';
 /** What else a name or an output may hold that is more than text to somebody. */
 const ODD = ['</script><script>alert(2)</script>', 'a\u2028b', 'c\u001b[31md', '<!--', '$&$1'];
 
-const runJob = async (t: TestContext): Promise<Ground> => {
-  const ground = makeGround(t, 0);
-  const write = (name: string, text: string): void => writeFileSync(join(ground.input, name), text);
+const runJob = async (t: TestContext): Promise<Fixture> => {
+  const fixture = makeFixture(t, 0);
+  const write = (name: string, text: string): void =>
+    writeFileSync(join(fixture.input, name), text);
   write(HOSTILE, `printf '%s\\n' '${ODD[0]}'`);
   for (const [index, name] of ODD.entries())
     write(name.replaceAll('/', '_'), `printf '%b\\n' 'odd \\377\\001 ${index}'`);
@@ -30,13 +31,13 @@ const runJob = async (t: TestContext): Promise<Ground> => {
     write(`case-${index}`, `echo result ${index}; sleep 0.0${index}`);
   write('bad-1', 'echo "line 1: cannot open /tmp/1" >&2; exit 3');
   write('bad-2', 'echo "line 22: cannot open /tmp/2" >&2; exit 3');
-  const words = ['run', '--input', ground.input, '--output', ground.output, '--workers', '2'];
+  const words = ['run', '--input', fixture.input, '--output', fixture.output, '--workers', '2'];
   const ended = await command([...words, '--max-attempts', '2', '--', 'sh', '{}']);
   assert.equal(ended.status, 1, ended.stderr);
-  return ground;
+  return fixture;
 };
 
-const report = ({ path }: Ground, ...words: readonly string[]): Promise<Ended> =>
+const report = ({ path }: Fixture, ...words: readonly string[]): Promise<Ended> =>
   command(['report', ...words], { cwd: path });
 
 interface Shown {
@@ -67,10 +68,10 @@ test(
   'a browser shows the report of a job: names stay text, nothing is asked for',
   { skip },
   async (t) => {
-    const ground = await runJob(t);
-    const ended = await report(ground, 'out');
+    const fixture = await runJob(t);
+    const ended = await report(fixture, 'out');
     assert.equal(ended.status, 0, ended.stderr);
-    const file = join(ground.path, 'report.html');
+    const file = join(fixture.path, 'report.html');
     const { page, noise } = await show(t, file);
     assert.equal(await page.title(), 'Finished: 18 done, 2 failed');
     assert.equal(await page.locator('h1').textContent(), 'Finished: 18 done, 2 failed');
@@ -160,8 +161,8 @@ test(
   `${ITEMS} items open and are searched, and only the rows in view are drawn`,
   { skip },
   async (t) => {
-    const ground = makeGround(t, 0);
-    const file = join(ground.path, 'many.html');
+    const fixture = makeFixture(t, 0);
+    const file = join(fixture.path, 'many.html');
     const facts = {
       attempts: [],
       madeAt: 1_700_100_000_000,
@@ -190,30 +191,30 @@ test(
 );
 
 test('a report is replaced, another file only when asked; - is standard output', async (t) => {
-  const ground = await runJob(t);
-  const path = join(ground.path, 'report.html');
+  const fixture = await runJob(t);
+  const path = join(fixture.path, 'report.html');
   writeFileSync(path, 'my thesis');
-  const refused = await report(ground, 'out');
+  const refused = await report(fixture, 'out');
   assert.equal(refused.status, 2);
   golden(t, refused.stderr);
   assert.equal(readFileSync(path, 'utf8'), 'my thesis');
-  assert.equal((await report(ground, 'out', '--yes')).status, 0);
+  assert.equal((await report(fixture, 'out', '--yes')).status, 0);
   const first = readFileSync(path, 'utf8');
   assert.match(first, /^<!doctype html>[\s\S]*<\/html>\n$/);
   assert.ok(!first.includes('case-1') && !first.includes('onerror'), 'names are packed');
-  assert.equal((await report(ground, ground.output)).status, 0, 'it replaces its own');
+  assert.equal((await report(fixture, fixture.output)).status, 0, 'it replaces its own');
   assert.notEqual(readFileSync(path, 'utf8'), first);
-  const printed = await report(ground, 'out', '-o', '-');
+  const printed = await report(fixture, 'out', '-o', '-');
   assert.match(
     printed.stdout,
     /^<!doctype html>[\s\S]*<title>Finished: 18 done, 2 failed<\/title>/,
   );
   assert.equal(printed.stderr, '');
-  const folder = join(ground.path, 'folder');
+  const folder = join(fixture.path, 'folder');
   mkdirSync(folder);
-  assert.equal((await report(ground, 'out', '-o', folder)).status, 2);
-  assert.equal((await report(ground, 'out', '-o', 'no/such/place.html')).status, 69);
-  assert.equal((await report(ground, ground.input)).status, 69, 'no job there');
-  const left = readdirSync(ground.path).filter((name) => name.startsWith('.'));
+  assert.equal((await report(fixture, 'out', '-o', folder)).status, 2);
+  assert.equal((await report(fixture, 'out', '-o', 'no/such/place.html')).status, 69);
+  assert.equal((await report(fixture, fixture.input)).status, 69, 'no job there');
+  const left = readdirSync(fixture.path).filter((name) => name.startsWith('.'));
   assert.deepEqual(left, [], 'no part of a file is left');
 });

@@ -14,10 +14,10 @@ import { untilListed } from '../../support/listed.ts';
 import {
   askUntil,
   flockstep,
-  makeGround,
+  makeFixture,
   masterOf,
   waitUntil,
-  type Ground,
+  type Fixture,
   begun,
 } from '../cli-helpers.ts';
 import { command } from '../../support/command.ts';
@@ -34,7 +34,7 @@ const statusOf = async (dir: string): Promise<Status> => {
   return record;
 };
 
-const run = (t: TestContext, { path, input, output }: Ground, program: string) =>
+const run = (t: TestContext, { path, input, output }: Fixture, program: string) =>
   flockstep(t, [
     ...['run', '--input', input, '--output', output, '--dir', join(path, 'dir')],
     ...['--masters', '2', '--workers', '1', '--run-id', 'night'],
@@ -42,11 +42,11 @@ const run = (t: TestContext, { path, input, output }: Ground, program: string) =
   ]);
 
 test('a job that runs, that is killed, and that ended by a failure', async (t) => {
-  const ground = makeGround(t, 3);
-  const dir = join(ground.path, 'dir');
-  const running = run(t, ground, ground.patient);
-  await waitUntil(() => begun(ground) === 2, 'two items to run');
-  await untilListed(ground.output, dir);
+  const fixture = makeFixture(t, 3);
+  const dir = join(fixture.path, 'dir');
+  const running = run(t, fixture, fixture.patient);
+  await waitUntil(() => begun(fixture) === 2, 'two items to run');
+  await untilListed(fixture.output, dir);
   const live = await askUntil(
     () => statusOf(dir),
     ({ masters, items, incomplete }) =>
@@ -84,7 +84,7 @@ test('a job that runs, that is killed, and that ended by a failure', async (t) =
   );
 
   if (process.getuid?.() === 0) {
-    chmodSync(ground.path, 0o755);
+    chmodSync(fixture.path, 0o755);
     const asColleague = [asUser, NOBODY, 'status', dir];
     const { status, stdout } = spawnSync(process.execPath, asColleague, { encoding: 'utf8' });
     assert.deepEqual([status, stdout.includes('run night: running')], [0, true], 'may only read');
@@ -128,13 +128,13 @@ test('a job that runs, that is killed, and that ended by a failure', async (t) =
 });
 
 test('a finished job still tells its newest failures, and how long ago they were', async (t) => {
-  const ground = makeGround(t, 12);
+  const fixture = makeFixture(t, 12);
   const script = 'case $1 in *10.txt) exit 0; esac; echo "no luck with $1" >&2; exit 3';
   await command([
-    ...['run', '--input', ground.input, '--output', ground.output, '--max-attempts', '1'],
+    ...['run', '--input', fixture.input, '--output', fixture.output, '--max-attempts', '1'],
     ...['--progress', 'none', '--', 'sh', '-c', script, 'sh', '{}'],
   ]);
-  const { state, items, failures = [] } = await statusOf(ground.output);
+  const { state, items, failures = [] } = await statusOf(fixture.output);
   assert.deepEqual([state, items.done, items.failed, failures.length], ['done', 1, 11, 10]);
   const ages = failures.map(({ secondsAgo }) => secondsAgo);
   assert.deepEqual(
@@ -145,10 +145,10 @@ test('a finished job still tells its newest failures, and how long ago they were
   const [first] = failures;
   assert.deepEqual([first?.reason, first?.host], ['exit status 3', hostname()]);
   assert.match(first?.lastLine ?? '', /^no luck with /);
-  const words = (await command(['status', ground.output])).stdout;
+  const words = (await command(['status', fixture.output])).stdout;
   assert.match(words, /\n {2}failed item .*\n {2}\d+\.txt .* exit status 3: no luck with /);
 
-  const follower = await JobFollower.open(join(ground.output, '.flockstep'));
+  const follower = await JobFollower.open(join(fixture.output, '.flockstep'));
   const ageOf = (): number => follower.state.failures.at(-1)?.agoMs ?? 0;
   const before = ageOf();
   await sleep(50);
@@ -156,26 +156,26 @@ test('a finished job still tells its newest failures, and how long ago they were
 });
 
 test('a job that is done, and directories that hold none', async (t) => {
-  const ground = makeGround(t, 2);
-  const ended = await run(t, ground, 'true').ended;
+  const fixture = makeFixture(t, 2);
+  const ended = await run(t, fixture, 'true').ended;
   assert.equal(ended.status, 0, ended.stderr);
-  const done = await statusOf(join(ground.path, 'dir'));
+  const done = await statusOf(join(fixture.path, 'dir'));
   assert.deepEqual([done.state, done.exitCode, done.items.done], ['done', 0, 2]);
   assert.ok(done.masters.every(({ alive, lifecycle }) => !alive && lifecycle === 'left'));
   if (process.getuid?.() === 0) {
-    chmodSync(ground.path, 0o755);
-    chmodSync(ground.output, 0o700);
-    const asStranger = [asUser, NOBODY, 'status', ground.output];
+    chmodSync(fixture.path, 0o755);
+    chmodSync(fixture.output, 0o700);
+    const asStranger = [asUser, NOBODY, 'status', fixture.output];
     const { status, stderr } = spawnSync(process.execPath, asStranger, { encoding: 'utf8' });
     assert.equal(status, 69);
-    assert.ok(stderr.includes(`permission denied: this user may not look into ${ground.output}.`));
+    assert.ok(stderr.includes(`permission denied: this user may not look into ${fixture.output}.`));
   }
-  const empty = await command(['status', ground.input]);
+  const empty = await command(['status', fixture.input]);
   assert.equal(empty.status, 69);
   assert.equal(empty.stderr.trimEnd().split('\n').length, 1);
-  const none = await command(['status', join(ground.path, 'nowhere')]);
+  const none = await command(['status', join(fixture.path, 'nowhere')]);
   assert.equal(none.status, 69);
-  const nothing = await command(['status'], { cwd: ground.input });
+  const nothing = await command(['status'], { cwd: fixture.input });
   assert.deepEqual([nothing.status, nothing.stdout], [69, '']);
   golden(t, nothing.stderr);
 });

@@ -4,7 +4,7 @@ import { readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { command } from '../../support/command.ts';
-import { makeGround } from '../cli-helpers.ts';
+import { makeFixture } from '../cli-helpers.ts';
 
 const TOOL = `case $1 in
   open) printf 'no newline' ;;
@@ -18,7 +18,7 @@ const TOOL = `case $1 in
 esac`;
 
 const projectOf = (t: TestContext) => {
-  const { path } = makeGround(t, 0);
+  const { path } = makeFixture(t, 0);
   writeFileSync(join(path, 'tool'), TOOL);
   const typed = (line: string) => command(line.split(' '), { cwd: path });
   const run = (flags: string, values: string) =>

@@ -10,7 +10,7 @@ import { test, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Status } from '../../../src/base/records/generated/status.ts';
 import { amount, isLong } from '../../support/long.ts';
-import { begun, flockstep, makeGround, waitUntil } from '../cli-helpers.ts';
+import { begun, flockstep, makeFixture, waitUntil } from '../cli-helpers.ts';
 import { CLI } from '../../support/processes.ts';
 import { command } from '../../support/command.ts';
 
@@ -77,14 +77,14 @@ test(
   'status and top ask little, whatever the size of the job',
   { skip: !isTraceable && 'strace traces nothing here' },
   async (t) => {
-    const ground = makeGround(t, 0);
-    const list = join(ground.path, 'lines');
+    const fixture = makeFixture(t, 0);
+    const list = join(fixture.path, 'lines');
     writeFileSync(list, Array.from({ length: ITEMS }, (_, index) => `${index}\n`).join(''));
     const run = flockstep(t, [
-      ...['run', '--each-line', list, '--output', ground.output, '--masters', `${MASTERS}`],
-      ...['--workers', '1', '--progress', 'none', '--', ground.patient, '{}'],
+      ...['run', '--each-line', list, '--output', fixture.output, '--masters', `${MASTERS}`],
+      ...['--workers', '1', '--progress', 'none', '--', fixture.patient, '{}'],
     ]);
-    const words = ['status', ground.output, '--json'];
+    const words = ['status', fixture.output, '--json'];
     const isFull = async (): Promise<boolean> =>
       (await command(words)).stdout.includes(`"items":${ITEMS},`);
     const deadline = performance.now() + 400_000;
@@ -92,9 +92,9 @@ test(
       assert.ok(performance.now() < deadline && run.child.exitCode === null, run.words());
       await sleep(1_000);
     }
-    await waitUntil(() => begun(ground) === MASTERS, 'a command of each master');
-    const { atOnce: once, watchedSeconds } = await trace(t, ground, words);
-    const { later, seconds } = await trace(t, ground, [...words, '--follow']);
+    await waitUntil(() => begun(fixture) === MASTERS, 'a command of each master');
+    const { atOnce: once, watchedSeconds } = await trace(t, fixture, words);
+    const { later, seconds } = await trace(t, fixture, [...words, '--follow']);
     const each = later.requests / seconds;
     t.diagnostic(
       `${ITEMS} items, ${MASTERS} masters: status ${once.requests} requests (${once.polls} polls in ${watchedSeconds} s, ${once.calls} calls); ` +
@@ -107,7 +107,7 @@ test(
     assert.ok(once.polls <= watched * (12 + 8 * watchedSeconds), 'the polls of status');
     assert.ok(each > 0 && each <= REQUESTS_A_SECOND, 'top');
     run.child.kill('SIGTERM');
-    ground.allow();
+    fixture.allow();
     await run.ended;
   },
 );

@@ -4,7 +4,7 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { hasTmux, openTerminal, type Terminal } from '../../support/tmux.ts';
-import { flockstep, makeGround, masterOf, waitUntil, type Ground } from '../cli-helpers.ts';
+import { flockstep, makeFixture, masterOf, waitUntil, type Fixture } from '../cli-helpers.ts';
 import { childrenOf, isRunning, CLI } from '../../support/processes.ts';
 import { command } from '../../support/command.ts';
 
@@ -19,17 +19,17 @@ const SIZES = [
 /** Items that wait for `go`, and one whose name and last words would do something to a terminal. */
 const HOSTILE = 'evil\u001b[2J\u0007.txt';
 
-const makeJob = (t: TestContext): Ground => {
-  const ground = makeGround(t, 3);
-  writeFileSync(join(ground.input, HOSTILE), 'evil');
+const makeJob = (t: TestContext): Fixture => {
+  const fixture = makeFixture(t, 3);
+  writeFileSync(join(fixture.input, HOSTILE), 'evil');
   writeFileSync(
-    join(ground.path, 'mixed.sh'),
-    `case "$1" in *evil*) printf 'no \\033[31mreason\\033]0;owned\\007\\n' >&2; exit 3;; esac\nexec "${ground.patient}" "$1"\n`,
+    join(fixture.path, 'mixed.sh'),
+    `case "$1" in *evil*) printf 'no \\033[31mreason\\033]0;owned\\007\\n' >&2; exit 3;; esac\nexec "${fixture.patient}" "$1"\n`,
   );
-  return ground;
+  return fixture;
 };
 
-const run = (t: TestContext, { path, input, output }: Ground, id: string) =>
+const run = (t: TestContext, { path, input, output }: Fixture, id: string) =>
   flockstep(t, [
     ...['run', '--input', input, '--output', output, '--masters', '2', '--workers', '2'],
     ...['--run-id', id, '--max-attempts', '1', '--progress', 'none'],
@@ -47,10 +47,10 @@ const isGivenBack = async (terminal: Terminal): Promise<void> => {
 };
 
 test('a job at three sizes, its keys, its end and the next run', { skip }, async (t) => {
-  const ground = makeJob(t);
-  const running = run(t, ground, 'first');
-  await waitUntil(() => ground.executions().length >= 3, 'three items to run');
-  const terminals = SIZES.map((size) => openTerminal(t, { ...size, cwd: ground.path }));
+  const fixture = makeJob(t);
+  const running = run(t, fixture, 'first');
+  await waitUntil(() => fixture.executions().length >= 3, 'three items to run');
+  const terminals = SIZES.map((size) => openTerminal(t, { ...size, cwd: fixture.path }));
   for (const terminal of terminals) top(terminal);
   for (const [index, terminal] of terminals.entries()) {
     const text = await terminal.until(/1 of 4 items, 1 failed.* 3\/4 +0 +1 .*exit status 3/s);
@@ -90,26 +90,26 @@ test('a job at three sizes, its keys, its end and the next run', { skip }, async
   middle.keys('clear; fg', 'Enter');
   await middle.until(/^q quit/m);
 
-  ground.allow();
+  fixture.allow();
   assert.equal((await running.ended).status, 1);
   const ended = await large.until(/run first: done, nothing is left/);
   assert.match(ended, /\n\[#{20}\] 4 of 4 items, 1 failed/);
   assert.match(ended, /results: {2}flockstep results \S+out\n/);
   assert.match(ended, /exit status 3/, 'what failed is still there');
-  rmSync(join(ground.path, 'go'));
-  writeFileSync(join(ground.input, 'new.txt'), 'new');
-  const next = run(t, ground, 'second');
+  rmSync(join(fixture.path, 'go'));
+  writeFileSync(join(fixture.input, 'new.txt'), 'new');
+  const next = run(t, fixture, 'second');
   await large.until(/run second: running/);
-  ground.allow();
+  fixture.allow();
   await next.ended;
   await large.until(/run second: done/);
 });
 
 test('the terminal after a signal, and of a job whose masters were killed', { skip }, async (t) => {
-  const ground = makeJob(t);
-  const running = run(t, ground, 'night');
-  await waitUntil(() => ground.executions().length >= 3, 'three items to run');
-  const terminal = openTerminal(t, { columns: 80, rows: 24, cwd: ground.path });
+  const fixture = makeJob(t);
+  const running = run(t, fixture, 'night');
+  await waitUntil(() => fixture.executions().length >= 3, 'three items to run');
+  const terminal = openTerminal(t, { columns: 80, rows: 24, cwd: fixture.path });
   const shell = Number(terminal.ask('#{pane_pid}'));
   for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP'] as const) {
     terminal.keys('clear', 'Enter');
@@ -134,12 +134,12 @@ test(
   'where there is no terminal that can do it, the state is printed once',
   { skip },
   async (t) => {
-    const ground = makeGround(t, 1);
-    await command(['run', '--input', ground.input, '--output', ground.output, '--', 'true']);
-    const piped = await flockstep(t, ['top', ground.output]).ended;
+    const fixture = makeFixture(t, 1);
+    await command(['run', '--input', fixture.input, '--output', fixture.output, '--', 'true']);
+    const piped = await flockstep(t, ['top', fixture.output]).ended;
     assert.deepEqual([piped.status, piped.stderr.includes('this is the state once')], [0, true]);
     assert.match(piped.stdout, /done, nothing is left\n {2}items {2}1 done/);
-    const terminal = openTerminal(t, { columns: 80, rows: 24, cwd: ground.path });
+    const terminal = openTerminal(t, { columns: 80, rows: 24, cwd: fixture.path });
     terminal.keys('export TERM=dumb', 'Enter');
     top(terminal);
     const text = await terminal.until(/this is the state once/);
@@ -150,7 +150,7 @@ test(
     await terminal.until(/^q quit/m);
     // eslint-disable-next-line no-control-regex
     assert.doesNotMatch(terminal.screen(true), /\u001b\[[0-9;]*m/, 'no colours');
-    const none = await command(['top', ground.input]);
+    const none = await command(['top', fixture.input]);
     assert.equal(none.status, 69);
   },
 );

@@ -21,7 +21,7 @@ import {
   whyOnce,
 } from '../../support/why-jobs.ts';
 import { allEnded } from '../bad-input-helpers.ts';
-import { flockstep, makeGround, otherHostsMissing, waitUntil } from '../cli-helpers.ts';
+import { flockstep, makeFixture, otherHostsMissing, waitUntil } from '../cli-helpers.ts';
 import { CLI } from '../../support/processes.ts';
 import { skipUnlessLong } from '../../support/long.ts';
 import { Shell } from '../pipeline-helpers.ts';
@@ -45,12 +45,12 @@ const stateOf = (root: string): string[] =>
 
 describe('why', { concurrency: 3 }, () => {
   staged('it goes well; a master is dead; nobody works on it; it is finished', async (t) => {
-    const ground = makeGround(t, 4);
-    const dir = dirOf(ground);
-    const job = { command: [ground.patient, '{}'], more: NEVER_DROPPED };
-    const [root, victim] = startJob(t, ground, job);
+    const fixture = makeFixture(t, 4);
+    const dir = dirOf(fixture);
+    const job = { command: [fixture.patient, '{}'], more: NEVER_DROPPED };
+    const [root, victim] = startJob(t, fixture, job);
     assert.ok(root !== undefined && victim !== undefined);
-    await haveBegun(ground, 2);
+    await haveBegun(fixture, 2);
     const well = await whyOnce(t, dir, 'goes-well');
     assert.deepEqual([first(well).cause, well.causes.length, well.exitCode], ['goes-well', 1, 0]);
     assert.ok(well.readMs !== null && well.readMs > 0, 'the file system is measured');
@@ -69,54 +69,54 @@ describe('why', { concurrency: 3 }, () => {
     const nobody = await whyOf(t, dir);
     assert.equal(first(nobody).cause, 'nobody-works');
     assert.equal(nobody.exitCode, 1);
-    ground.allow();
-    await allEnded(startJob(t, ground, { ...job, masters: 1 }));
+    fixture.allow();
+    await allEnded(startJob(t, fixture, { ...job, masters: 1 }));
     const done = await whyOf(t, dir);
     assert.deepEqual([first(done).cause, done.exitCode, done.items?.done], ['finished', 0, 4]);
   });
 
   staged('one item that takes much longer than the others', async (t) => {
-    const ground = makeGround(t, 8);
+    const fixture = makeFixture(t, 8);
     const work = '"$0" "$1"; grep -q "input 5" "$1" && sleep 3600; cat "$1"';
-    startJob(t, ground, { command: ['sh', '-c', work, ground.quick, '{}'] });
-    await waitUntil(() => ground.executions().length === 8, 'all commands to begin');
+    startJob(t, fixture, { command: ['sh', '-c', work, fixture.quick, '{}'] });
+    await waitUntil(() => fixture.executions().length === 8, 'all commands to begin');
     // No command counts as long before this.
     await sleep(10_000);
-    const long = await whyOnce(t, dirOf(ground), 'long-item');
+    const long = await whyOnce(t, dirOf(fixture), 'long-item');
     assert.deepEqual([first(long).cause, first(long).item], ['long-item', '5.txt']);
     assert.equal(long.exitCode, 0, 'nothing is wrong');
   });
 
   staged('a program that is missing on one host', async (t) => {
-    const ground = makeGround(t, 200);
-    const tools = join(ground.path, 'tools');
+    const fixture = makeFixture(t, 200);
+    const tools = join(fixture.path, 'tools');
     mkdirSync(tools);
     const { PATH = '' } = process.env;
     writeFileSync(join(tools, 'solver'), '#!/bin/sh\nsleep 1; cat "$1"\n', { mode: 0o755 });
-    startJob(t, ground, {
-      command: ['sh', '-c', '"$0" "$1"; solver "$1"', ground.quick, '{}'],
+    startJob(t, fixture, {
+      command: ['sh', '-c', '"$0" "$1"; solver "$1"', fixture.quick, '{}'],
       environments: [{ PATH: `${tools}:${PATH}` }, {}],
     });
-    await waitUntil(() => ground.executions().length >= 10, 'several commands');
-    const failing = first(await whyOnce(t, dirOf(ground), 'failing-host'));
+    await waitUntil(() => fixture.executions().length >= 10, 'several commands');
+    const failing = first(await whyOnce(t, dirOf(fixture), 'failing-host'));
     assert.deepEqual([failing.cause, failing.master], ['failing-host', 1]);
     assert.match(failing.text, /solver: not found/);
   });
 
   staged('no new files for a watched input; inputs that have not come', async (t) => {
-    const ground = makeGround(t, 2);
-    const watching = { masters: 1, more: ['--watch'], command: [ground.quick, '{}'] };
-    const [watcher] = startJob(t, ground, watching);
-    await waitUntil(() => ground.executions().length === 2, 'the inputs there are');
-    assert.equal(first(await whyOnce(t, dirOf(ground), 'no-new-files')).cause, 'no-new-files');
+    const fixture = makeFixture(t, 2);
+    const watching = { masters: 1, more: ['--watch'], command: [fixture.quick, '{}'] };
+    const [watcher] = startJob(t, fixture, watching);
+    await waitUntil(() => fixture.executions().length === 2, 'the inputs there are');
+    assert.equal(first(await whyOnce(t, dirOf(fixture), 'no-new-files')).cause, 'no-new-files');
     watcher?.child.kill('SIGKILL');
     await watcher?.ended;
-    const killed = await whyOf(t, dirOf(ground));
+    const killed = await whyOf(t, dirOf(fixture));
     assert.deepEqual([first(killed).cause, killed.exitCode], ['nobody-works', 1]);
-    const status = await command(['status', '--json', dirOf(ground)]);
+    const status = await command(['status', '--json', dirOf(fixture)]);
     assert.equal((JSON.parse(status.stdout) as { state: string }).state, 'resumable');
 
-    const waiting = makeGround(t, 0);
+    const waiting = makeFixture(t, 0);
     const run = flockstep(
       t,
       ['run', '--input', '-', '--output', waiting.output, '--progress', 'none', '--', 'cat', '{}'],
@@ -130,10 +130,10 @@ describe('why', { concurrency: 3 }, () => {
   });
 
   staged('masters that have not come', async (t) => {
-    const ground = makeGround(t, 2);
-    startJob(t, ground, { started: 1, more: ['--join-timeout', '3600'], command: ['cat', '{}'] });
-    await waitUntil(() => existsSync(join(dirOf(ground), 'roster')), 'the master to start');
-    const missing = first(await whyOnce(t, dirOf(ground), 'masters-missing'));
+    const fixture = makeFixture(t, 2);
+    startJob(t, fixture, { started: 1, more: ['--join-timeout', '3600'], command: ['cat', '{}'] });
+    await waitUntil(() => existsSync(join(dirOf(fixture), 'roster')), 'the master to start');
+    const missing = first(await whyOnce(t, dirOf(fixture), 'masters-missing'));
     assert.equal(missing.cause, 'masters-missing');
     assert.match(missing.text, /1 of 2/);
   });
@@ -154,29 +154,29 @@ describe('why', { concurrency: 3 }, () => {
       }).status !== 0
     )
       return t.skip('needs root, and a checkout that others may read');
-    const ground = makeGround(t, 2);
-    chmodSync(ground.path, 0o755);
-    await allEnded(startJob(t, ground, { masters: 1, command: ['cat', '{}'] }));
-    const before = stateOf(ground.path);
-    const { status, stdout, stderr } = as(['why', dirOf(ground)]);
+    const fixture = makeFixture(t, 2);
+    chmodSync(fixture.path, 0o755);
+    await allEnded(startJob(t, fixture, { masters: 1, command: ['cat', '{}'] }));
+    const before = stateOf(fixture.path);
+    const { status, stdout, stderr } = as(['why', dirOf(fixture)]);
     assert.equal(status, 0, stderr);
     assert.match(stdout, /^The job is finished: 2 done, 0 failed\.\n/);
-    assert.deepEqual(stateOf(ground.path), before);
-    const nothing = flockstep(t, ['why', ground.input]);
+    assert.deepEqual(stateOf(fixture.path), before);
+    const nothing = flockstep(t, ['why', fixture.input]);
     assert.equal((await nothing.ended).status, 69);
     assert.match(nothing.words(), /^flockstep: \S+ holds no job: .*\[E_DIRECTORY\]\n$/);
   });
 
   staged('a master of another host gives no sign of life', async (t) => {
     if (otherHostsMissing !== false) return t.skip(otherHostsMissing);
-    const ground = makeGround(t, 4);
-    const job = { command: [ground.patient, '{}'], hosts: ['alpha', 'beta'], more: NEVER_DROPPED };
-    const [, victim] = startJob(t, ground, job);
-    await haveBegun(ground, 2);
+    const fixture = makeFixture(t, 4);
+    const job = { command: [fixture.patient, '{}'], hosts: ['alpha', 'beta'], more: NEVER_DROPPED };
+    const [, victim] = startJob(t, fixture, job);
+    await haveBegun(fixture, 2);
     victim?.child.kill('SIGKILL');
     // No master counts as silent before this.
     await sleep(8_000);
-    const silent = first(await whyOnce(t, dirOf(ground), 'silent-master'));
+    const silent = first(await whyOnce(t, dirOf(fixture), 'silent-master'));
     assert.deepEqual([silent.cause, silent.master], ['silent-master', 1]);
     assert.match(silent.text, /^Master 1 on beta .* cannot be seen from here/);
   });
@@ -186,17 +186,17 @@ describe('under the fault shim', { skip: shimMissing, concurrency: true }, () =>
   const shim = shimForSuite();
 
   staged('a master that sleeps with a lock', async (t) => {
-    const ground = makeGround(t, 200);
-    const dir = dirOf(ground);
+    const fixture = makeFixture(t, 200);
+    const dir = dirOf(fixture);
     // It holds a lock of the ledger for as long as its transaction takes.
-    const rules = shim.alone(join(ground.path, 'rules'), []);
-    const job = { command: busy(ground), environments: [{}, rules], more: NEVER_DROPPED };
-    const [, sleeper] = startJob(t, ground, job);
+    const rules = shim.alone(join(fixture.path, 'rules'), []);
+    const job = { command: busy(fixture), environments: [{}, rules], more: NEVER_DROPPED };
+    const [, sleeper] = startJob(t, fixture, job);
     assert.ok(sleeper !== undefined);
-    await areBoth(ground);
-    shim.alone(join(ground.path, 'rules'), ['link delay 3600000 * /ledger/ main.js']);
+    await areBoth(fixture);
+    shim.alone(join(fixture.path, 'rules'), ['link delay 3600000 * /ledger/ main.js']);
     const pid = pidOf(sleeper);
-    await waitUntil(() => shim.struck(join(ground.path, 'rules')).length > 0, 'a transaction');
+    await waitUntil(() => shim.struck(join(fixture.path, 'rules')).length > 0, 'a transaction');
     await waitUntil(() => lockedBy(pid, lockFilesIn(dir)) !== '', 'a lock');
     process.kill(pid, 'SIGSTOP');
     await sleep(2_000);
@@ -206,36 +206,36 @@ describe('under the fault shim', { skip: shimMissing, concurrency: true }, () =>
   });
 
   staged('a file call of a master that does not return', async (t) => {
-    const ground = makeGround(t, 200);
-    const rules = shim.alone(join(ground.path, 'rules'), []);
-    startJob(t, ground, { command: busy(ground), environments: [{}, rules] });
-    await areBoth(ground);
+    const fixture = makeFixture(t, 200);
+    const rules = shim.alone(join(fixture.path, 'rules'), []);
+    startJob(t, fixture, { command: busy(fixture), environments: [{}, rules] });
+    await areBoth(fixture);
     // Only one call hangs. One in each shard could take all threads, and leave none to write the note.
-    shim.alone(join(ground.path, 'rules'), ['link hang - 1 /ledger/ main.js']);
+    shim.alone(join(fixture.path, 'rules'), ['link hang - 1 /ledger/ main.js']);
     await sleep(5_000);
-    const hanging = first(await whyOnce(t, dirOf(ground), 'hanging-call'));
+    const hanging = first(await whyOnce(t, dirOf(fixture), 'hanging-call'));
     assert.deepEqual([hanging.cause, hanging.master], ['hanging-call', 1]);
     assert.match(hanging.text, /ledger/);
   });
 
   staged('a proof that takes long', async (t) => {
-    const ground = makeGround(t, 4);
+    const fixture = makeFixture(t, 4);
     shim.set(['link delay 3600000 * /evidence/ main.js']);
     const { environment } = shim;
-    startJob(t, ground, {
+    startJob(t, fixture, {
       command: ['cat', '{}'],
       environments: [environment, environment],
       more: [...NEVER_DROPPED, '--cluster-timeout', '3600'],
     });
     await waitUntil(() => shim.struck().length > 0, 'the end of the proof to hang');
-    assert.equal(first(await whyOnce(t, dirOf(ground), 'slow-proof')).cause, 'slow-proof');
+    assert.equal(first(await whyOnce(t, dirOf(fixture), 'slow-proof')).cause, 'slow-proof');
   });
 
   staged('a file system that never answers `why` itself', async (t) => {
-    const ground = makeGround(t, 1);
-    await allEnded(startJob(t, ground, { masters: 1, command: ['cat', '{}'] }));
-    const rules = shim.alone(join(ground.path, 'rules'), ['open hang - * /registers why']);
-    const hanging = await whyOf(t, dirOf(ground), rules);
+    const fixture = makeFixture(t, 1);
+    await allEnded(startJob(t, fixture, { masters: 1, command: ['cat', '{}'] }));
+    const rules = shim.alone(join(fixture.path, 'rules'), ['open hang - * /registers why']);
+    const hanging = await whyOf(t, dirOf(fixture), rules);
     assert.equal(first(hanging).cause, 'hanging-files');
   });
 });

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { lyingFileSystemMissing } from 'flockstep/testing';
 import { amount } from '../../support/long.ts';
-import { makeGround } from '../cli-helpers.ts';
+import { makeFixture } from '../cli-helpers.ts';
 import { startProgram } from '../own-process.ts';
 import { repository } from '../targets/support.ts';
 
@@ -70,7 +70,7 @@ test('every example of the manual compiles and ends by itself', async (context) 
   for (let round = 1; round <= REPETITIONS; round += 1)
     for (const examples of byPage.filter(({ length }) => length > 0)) {
       // The examples of a page share a directory, because one reads the job that another has run.
-      const { path } = makeGround(context, 0);
+      const { path } = makeFixture(context, 0);
       mkdirSync(join(path, 'corpus'));
       writeFileSync(join(path, 'corpus/one'), 'one\n');
       for (const { title, file, text } of examples) {

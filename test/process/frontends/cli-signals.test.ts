@@ -3,23 +3,23 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
-import { flockstep, makeGround, masterOf, reportIn, waitUntil } from '../cli-helpers.ts';
+import { flockstep, makeFixture, masterOf, reportIn, waitUntil } from '../cli-helpers.ts';
 import { untilListed } from '../../support/listed.ts';
 import { isLong } from '../../support/long.ts';
 import { childrenOf, isRunning } from '../../support/processes.ts';
 import { command } from '../../support/command.ts';
 
 test('a signal to the whole process group counts once: it drains, exit 75, and resumes', async (t) => {
-  const ground = makeGround(t, 12);
-  const words = ['run', '--input', ground.input, '--output', ground.output, '--masters', '2'];
-  const run = [...words, '--workers', '1', '--json', '--', ground.patient, '{}'];
+  const fixture = makeFixture(t, 12);
+  const words = ['run', '--input', fixture.input, '--output', fixture.output, '--masters', '2'];
+  const run = [...words, '--workers', '1', '--json', '--', fixture.patient, '{}'];
   // The time limit may be another one when the job is resumed, or none.
   const running = flockstep(t, [...words, '--timeout', '90', ...run.slice(words.length)]);
-  await waitUntil(() => ground.executions().length >= 2, 'two commands to begin');
-  await untilListed(ground.output);
+  await waitUntil(() => fixture.executions().length >= 2, 'two commands to begin');
+  await untilListed(fixture.output);
   process.kill(-(running.child.pid ?? 0), 'SIGTERM');
   await waitUntil(() => /stopping: finishing/.test(running.words()), 'the drain');
-  ground.allow();
+  fixture.allow();
   const ended = await running.ended;
   assert.equal(ended.status, 75, ended.stderr);
   const report = reportIn(ended);
@@ -45,10 +45,10 @@ const FIRST_MOMENT = `const on = process.on.bind(process); process.on = (name, .
   return process; };`;
 
 test('asked to stop before the job is open: exit 75 and how to go on, whatever was under way', async (t) => {
-  const ground = makeGround(t, 12);
+  const fixture = makeFixture(t, 12);
   const runOf = (name: string, masters: string): string[] => [
-    ...['run', '--input', ground.input, '--output', join(ground.path, name)],
-    ...['--masters', masters, '--workers', '1', '--json', '--', ground.patient],
+    ...['run', '--input', fixture.input, '--output', join(fixture.path, name)],
+    ...['--masters', masters, '--workers', '1', '--json', '--', fixture.patient],
   ];
   const moments = ['SIGINT', 'SIGTERM', 'SIGHUP'].map((signal) => {
     const preload = `--import=data:text/javascript,${encodeURIComponent(FIRST_MOMENT)}`;
@@ -67,7 +67,7 @@ test('asked to stop before the job is open: exit 75 and how to go on, whatever w
     process.kill(-pid, signal);
     moments.push(running);
   }
-  ground.allow();
+  fixture.allow();
   for (const { ended } of moments) {
     const { status, stdout, stderr } = await ended;
     assert.equal(status, 75, stderr);
@@ -82,14 +82,14 @@ test('asked to stop before the job is open: exit 75 and how to go on, whatever w
 });
 
 test('INT twice stops now, ends the commands, exit 75', async (t) => {
-  const ground = makeGround(t, 4);
+  const fixture = makeFixture(t, 4);
   const running = flockstep(t, [
-    ...['run', '--input', ground.input, '--output', ground.output, '--masters', '2'],
-    ...['--workers', '1', '--json', '--', ground.patient, '{}'],
+    ...['run', '--input', fixture.input, '--output', fixture.output, '--masters', '2'],
+    ...['--workers', '1', '--json', '--', fixture.patient, '{}'],
   ]);
-  await waitUntil(() => ground.executions().length >= 2, 'two commands to begin');
-  await untilListed(ground.output);
-  const commands = ground.executions().map((line) => Number(line.replace('begin ', '')));
+  await waitUntil(() => fixture.executions().length >= 2, 'two commands to begin');
+  await untilListed(fixture.output);
+  const commands = fixture.executions().map((line) => Number(line.replace('begin ', '')));
   running.child.kill('SIGINT');
   await waitUntil(() => /stopping: finishing/.test(running.words()), 'the drain');
   running.child.kill('SIGINT');
@@ -104,19 +104,19 @@ describe('killed processes', { concurrency: 3 }, () => {
   test('a master killed by SIGKILL: the others go on, exit 0, and the run says which was lost', async (t) => {
     // The other one in the long form, and in test/process/coordinator/views.test.ts.
     for (const rank of isLong ? [1, 0] : [1]) {
-      const ground = makeGround(t, 6);
-      const words = ['run', '--input', ground.input, '--output', ground.output, '--masters', '2'];
+      const fixture = makeFixture(t, 6);
+      const words = ['run', '--input', fixture.input, '--output', fixture.output, '--masters', '2'];
       const running = flockstep(t, [
         ...words,
         // Its process is gone from this host, so nobody waits for the TTL (P-172).
-        ...['--workers', '1', '--member-ttl', '3600', '--json', '--', ground.patient],
+        ...['--workers', '1', '--member-ttl', '3600', '--json', '--', fixture.patient],
       ]);
-      await waitUntil(() => ground.executions().length >= 2, 'two commands to begin');
+      await waitUntil(() => fixture.executions().length >= 2, 'two commands to begin');
       const pid = masterOf(running.child, rank);
       assert.ok(pid !== undefined);
       process.kill(pid, 'SIGKILL');
       await waitUntil(() => /was lost/.test(running.words()), 'the others to go on without it');
-      ground.allow();
+      fixture.allow();
       const ended = await running.ended;
       assert.equal(ended.status, 0, ended.stderr);
       const report = reportIn(ended);
@@ -126,14 +126,14 @@ describe('killed processes', { concurrency: 3 }, () => {
   });
 
   test('--fail-fast: a master killed by SIGKILL ends the run, exit 75, and the report says which', async (t) => {
-    const ground = makeGround(t, 6);
-    const words = ['run', '--input', ground.input, '--output', ground.output, '--masters', '2'];
+    const fixture = makeFixture(t, 6);
+    const words = ['run', '--input', fixture.input, '--output', fixture.output, '--masters', '2'];
     const options = ['--workers', '1', '--member-ttl', '8', '--fail-fast', '--json'];
-    const run = [...words, ...options, '--', ground.patient];
+    const run = [...words, ...options, '--', fixture.patient];
     for (const rank of isLong ? [1, 0] : [0]) {
-      const before = ground.executions().length;
+      const before = fixture.executions().length;
       const running = flockstep(t, run);
-      await waitUntil(() => ground.executions().length >= before + 2, 'two commands to begin');
+      await waitUntil(() => fixture.executions().length >= before + 2, 'two commands to begin');
       const pid = masterOf(running.child, rank);
       assert.ok(pid !== undefined);
       process.kill(pid, 'SIGKILL');
@@ -144,19 +144,19 @@ describe('killed processes', { concurrency: 3 }, () => {
       assert.match(ended.stderr, new RegExp(`\\[master ${rank}\\] was ended by SIGKILL`));
       assert.equal(report.published, 0);
     }
-    ground.allow();
+    fixture.allow();
     const resumed = await command(run);
     assert.equal(resumed.status, 0, resumed.stderr);
     assert.deepEqual([reportIn(resumed).published, reportIn(resumed).failed], [6, 0]);
   });
 
   test('all masters killed: exit 75, and the run still says so, also as JSON', async (t) => {
-    const ground = makeGround(t, 4);
+    const fixture = makeFixture(t, 4);
     const running = flockstep(t, [
-      ...['run', '--input', ground.input, '--output', ground.output, '--masters', '2'],
-      ...['--workers', '1', '--json', '--', ground.patient],
+      ...['run', '--input', fixture.input, '--output', fixture.output, '--masters', '2'],
+      ...['--workers', '1', '--json', '--', fixture.patient],
     ]);
-    await waitUntil(() => ground.executions().length >= 2, 'two commands to begin');
+    await waitUntil(() => fixture.executions().length >= 2, 'two commands to begin');
     for (const pid of childrenOf(running.child.pid ?? 0)) process.kill(pid, 'SIGKILL');
     const ended = await running.ended;
     assert.equal(ended.status, 75, ended.stderr);
@@ -166,17 +166,17 @@ describe('killed processes', { concurrency: 3 }, () => {
   });
 
   test('masters whose starting process was killed drain and end by themselves', async (t) => {
-    const ground = makeGround(t, 10);
+    const fixture = makeFixture(t, 10);
     const running = flockstep(t, [
-      ...['run', '--input', ground.input, '--output', ground.output, '--masters', '2'],
-      ...['--workers', '1', '--', ground.patient],
+      ...['run', '--input', fixture.input, '--output', fixture.output, '--masters', '2'],
+      ...['--workers', '1', '--', fixture.patient],
     ]);
-    await waitUntil(() => ground.executions().length >= 2, 'two commands to begin');
+    await waitUntil(() => fixture.executions().length >= 2, 'two commands to begin');
     const masters = childrenOf(running.child.pid ?? 0);
     assert.equal(masters.length, 2);
     running.child.kill('SIGKILL');
     await running.ended;
-    const registers = join(ground.output, '.flockstep', 'registers');
+    const registers = join(fixture.output, '.flockstep', 'registers');
     const areDraining = (): boolean =>
       readdirSync(registers)
         .filter((name) => name.endsWith('.json'))
@@ -184,9 +184,9 @@ describe('killed processes', { concurrency: 3 }, () => {
           readFileSync(join(registers, name), 'utf8').includes('"lifecycle":"draining"'),
         );
     await waitUntil(areDraining, 'the masters to drain');
-    ground.allow();
+    fixture.allow();
     await waitUntil(() => masters.every((pid) => !isRunning(pid)), 'the masters to end');
-    const finished = ground.executions().filter((line) => line.startsWith('input'));
+    const finished = fixture.executions().filter((line) => line.startsWith('input'));
     assert.equal(finished.length, 2, 'what ran was finished, and nothing else was begun');
   });
 });

@@ -4,7 +4,7 @@ import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { golden } from '../../support/golden.ts';
-import { flockstep, makeGround, reportIn } from '../cli-helpers.ts';
+import { flockstep, makeFixture, reportIn } from '../cli-helpers.ts';
 import { command } from '../../support/command.ts';
 
 const oneLine = (text: string): string => {
@@ -30,7 +30,7 @@ test('usage: a mistake is one line on standard error, and exit 2', async (t) => 
 });
 
 test('a usage error refers to the help of the command that was typed', async (t) => {
-  const { path: cwd } = makeGround(t, 0);
+  const { path: cwd } = makeFixture(t, 0);
   for (const [line, help] of [
     ['status --wrong', 'status --help'],
     ['--all logs a b c', 'logs --help'],
@@ -67,19 +67,19 @@ test('help, version, explain and completion go to standard output', async (t) =>
 });
 
 test('a directory that cannot be used is one line that names it, also with several masters', async (t) => {
-  const ground = makeGround(t, 1);
-  const link = join(ground.path, 'link');
-  mkdirSync(join(ground.path, 'real'));
-  symlinkSync(join(ground.path, 'real'), link);
-  const foreign = join(ground.path, 'foreign');
+  const fixture = makeFixture(t, 1);
+  const link = join(fixture.path, 'link');
+  mkdirSync(join(fixture.path, 'real'));
+  symlinkSync(join(fixture.path, 'real'), link);
+  const foreign = join(fixture.path, 'foreign');
   mkdirSync(foreign);
   writeFileSync(join(foreign, 'thesis.tex'), 'dear');
   for (const masters of ['1', '2'])
-    for (const dir of [link, foreign, join(ground.path, 'no', 'parent')]) {
-      const places = ['--input', ground.input, '--output', ground.output, '--dir', dir];
+    for (const dir of [link, foreign, join(fixture.path, 'no', 'parent')]) {
+      const places = ['--input', fixture.input, '--output', fixture.output, '--dir', dir];
       const ended = await command([
         ...['run', ...places, '--masters', masters, '--json'],
-        ...['--', ground.quick],
+        ...['--', fixture.quick],
       ]);
       assert.equal(ended.status, 69, ended.stderr);
       assert.ok(oneLine(ended.stderr).includes(dir), ended.stderr);
@@ -90,17 +90,17 @@ test('a directory that cannot be used is one line that names it, also with sever
 });
 
 test('a command that is not there is refused before anything is written', async (t) => {
-  const ground = makeGround(t, 1);
-  const places = ['--input', ground.input, '--output', ground.output];
+  const fixture = makeFixture(t, 1);
+  const places = ['--input', fixture.input, '--output', fixture.output];
   const ended = await command(['run', ...places, '--', './no-such-program', '{}']);
   assert.equal(ended.status, 2);
   assert.match(oneLine(ended.stderr), /no-such-program.*\[E_COMMAND\]/);
 });
 
 test('run: data on standard output, words on standard error; a second run finds it done', async (t) => {
-  const ground = makeGround(t, 20);
-  const words = ['run', '--input', ground.input, '--output', ground.output, '--masters', '2'];
-  const run = [...words, '--workers', '2', '--json', '--', ground.quick, '{}'];
+  const fixture = makeFixture(t, 20);
+  const words = ['run', '--input', fixture.input, '--output', fixture.output, '--masters', '2'];
+  const run = [...words, '--workers', '2', '--json', '--', fixture.quick, '{}'];
   const first = await flockstep(t, run).ended;
   assert.equal(first.status, 0, first.stderr);
   const report = reportIn(first);
@@ -126,16 +126,16 @@ test('run: data on standard output, words on standard error; a second run finds 
   const again = reportIn(second);
   assert.deepEqual([again.epoch, again.attempts, again.published], [report.epoch, 0, 20]);
   assert.match(second.stderr, /: all 20 items done already \(/);
-  assert.equal(ground.executions().length, 20);
-  const wrong = await command([...words, '--epoch', 'a'.repeat(64), '--', ground.quick, '{}']);
+  assert.equal(fixture.executions().length, 20);
+  const wrong = await command([...words, '--epoch', 'a'.repeat(64), '--', fixture.quick, '{}']);
   assert.equal(wrong.status, 64, wrong.stderr);
 });
 
 test('failed items: exit 1, named with their reason, and logs shows what they wrote', async (t) => {
-  const ground = makeGround(t, 3);
+  const fixture = makeFixture(t, 3);
   const script = `cat "$1"; case $(cat "$1") in *1) echo boom >&2; exit 3;; esac`;
   const ended = await command([
-    ...['run', '--input', ground.input, '--output', ground.output, '--max-attempts', '2'],
+    ...['run', '--input', fixture.input, '--output', fixture.output, '--max-attempts', '2'],
     ...['--json', '--', 'sh', '-c', script, 'sh', '{}'],
   ]);
   assert.equal(ended.status, 1, ended.stderr);
@@ -150,22 +150,32 @@ test('failed items: exit 1, named with their reason, and logs shows what they wr
   assert.deepEqual([last.status, last.stderr], [0, '']);
   assert.equal(last.stdout.match(/^boom$/gm)?.length, 1, 'the last attempt');
   assert.match(last.stdout, /exit 3 after/);
-  const whole = ['logs', ground.output, '1.txt'];
+  const whole = ['logs', fixture.output, '1.txt'];
   const logs = await command(whole);
   assert.equal(logs.stdout.match(/^boom$/gm)?.length, 2, logs.stderr);
   const asJson = await command([...whole, '--json']);
   const parsed = JSON.parse(asJson.stdout) as { schema: string; executions: unknown[] };
   assert.deepEqual([parsed.schema, parsed.executions.length], ['flockstep-logs-v1', 2]);
-  const file = await command([...['logs', '--output', ground.output, join(ground.input, '1.txt')]]);
+  const file = await command([
+    ...['logs', '--output', fixture.output, join(fixture.input, '1.txt')],
+  ]);
   assert.equal(file.stdout, logs.stdout, 'by the path of the input');
-  const none = await command(['logs', '--output', ground.output, 'ffff']);
+  const none = await command(['logs', '--output', fixture.output, 'ffff']);
   assert.deepEqual([none.status, none.stdout], [1, '']);
 });
 
 test('under a launcher run is one master, and root alone reports', async (t) => {
-  const ground = makeGround(t, 6);
-  mkdirSync(ground.output);
-  const words = ['--input', ground.input, '--output', ground.output, '--json', '--', ground.quick];
+  const fixture = makeFixture(t, 6);
+  mkdirSync(fixture.output);
+  const words = [
+    '--input',
+    fixture.input,
+    '--output',
+    fixture.output,
+    '--json',
+    '--',
+    fixture.quick,
+  ];
   const task = (rank: number): Record<string, string> => ({
     PMI_RANK: String(rank),
     PMI_SIZE: '2',

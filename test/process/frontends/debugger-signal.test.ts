@@ -11,7 +11,7 @@ import { test, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { projectFiles, projectRoot } from '../../tidy/files.ts';
 import { main } from '../agent-helpers.ts';
-import { makeGround, waitUntil, type Ground } from '../cli-helpers.ts';
+import { makeFixture, waitUntil, type Fixture } from '../cli-helpers.ts';
 import { isRunning, procFile, signalEach, withDescendants } from '../../support/processes.ts';
 
 const NAMESPACE = process.geteuid?.() === 0 ? ['--net'] : ['--net', '--map-root-user'];
@@ -32,7 +32,7 @@ interface Started {
 
 const startNode = (
   context: TestContext,
-  { path }: Ground,
+  { path }: Fixture,
   words: readonly string[],
   environment: Readonly<Record<string, string>> = {},
 ): Started => {
@@ -63,22 +63,22 @@ const listenersOf = (pid: number): string[] =>
 const commandLineOf = (pid: number): string => procFile(pid, 'cmdline');
 
 /** What the processes have noted since the last call, each kind once. */
-const takeEarly = ({ path }: Ground): string[] => {
+const takeEarly = ({ path }: Fixture): string[] => {
   const log = join(path, 'early-signal.log');
   const lines = readFileSync(log, 'utf8').trim().split('\n');
   rmSync(log);
   return [...new Set(lines)].toSorted();
 };
 
-const runWords = (ground: Ground): string[] => [
+const runWords = (fixture: Fixture): string[] => [
   ...[main, 'run', '--input', 'in', '--output', 'out', '--masters', '2', '--workers', '1'],
-  ...['--json', '--', ground.patient, '{}'],
+  ...['--json', '--', fixture.patient, '{}'],
 ];
 
 test('a job goes on when all its Node processes get the signal', { skip }, async (context) => {
-  const ground = makeGround(context, 4);
-  const { pid, ended } = startNode(context, ground, runWords(ground));
-  await waitUntil(() => ground.executions().length === 2, 'a command of each master');
+  const fixture = makeFixture(context, 4);
+  const { pid, ended } = startNode(context, fixture, runWords(fixture));
+  await waitUntil(() => fixture.executions().length === 2, 'a command of each master');
   const ours = withDescendants(pid).filter((each) =>
     commandLineOf(each).startsWith(process.execPath),
   );
@@ -89,30 +89,30 @@ test('a job goes on when all its Node processes get the signal', { skip }, async
   await sleep(OPENED_MS);
   assert.deepEqual(listenersOf(pid), []);
   assert.deepEqual(ours.filter(isRunning), ours);
-  ground.allow();
+  fixture.allow();
   const said = await ended;
   assert.match(said, /"exitCode": ?0,[^]*"published": ?4,[^]*"attempts": ?4,/);
   assert.doesNotMatch(said, /debugger|inspector/i);
 });
 
 test('a signal before the first line of each program', { skip }, async (context) => {
-  const ground = makeGround(context, 2);
+  const fixture = makeFixture(context, 2);
   const early = async (words: readonly string[]): Promise<string[]> => {
-    await startNode(context, ground, words, EARLY).ended;
-    return takeEarly(ground);
+    await startNode(context, fixture, words, EARLY).ended;
+    return takeEarly(fixture);
   };
   const program = (text: string): string[] => {
-    writeFileSync(join(ground.path, 'program.mjs'), text);
+    writeFileSync(join(fixture.path, 'program.mjs'), text);
     return ['program.mjs'];
   };
 
   await context.test('the command closes its debugger; a job opens none', async () => {
-    const { pid, ended } = startNode(context, ground, runWords(ground), EARLY);
-    await waitUntil(() => ground.executions().length > 0, 'a command');
+    const { pid, ended } = startNode(context, fixture, runWords(fixture), EARLY);
+    await waitUntil(() => fixture.executions().length > 0, 'a command');
     assert.deepEqual(listenersOf(pid), []);
-    ground.allow();
+    fixture.allow();
     await ended;
-    assert.deepEqual(takeEarly(ground), [
+    assert.deepEqual(takeEarly(fixture), [
       'host.js closed',
       'lock-process-child.js closed',
       'master closed',
@@ -141,9 +141,9 @@ test('a signal before the first line of each program', { skip }, async (context)
       import { join } from '${projectRoot}/dist/library/index.js';
       await (await join({ dir: 'job', output: 'joined', create: true })).leave();
       console.log('listeners', process.listenerCount('SIGUSR1'), url());`);
-    const said = await startNode(context, ground, words, EARLY).ended;
+    const said = await startNode(context, fixture, words, EARLY).ended;
     assert.match(said, /^listeners 0 ws:/m);
-    assert.deepEqual(takeEarly(ground), [
+    assert.deepEqual(takeEarly(fixture), [
       'agent closed',
       'lock-process-child.js closed',
       'program.mjs open',
@@ -152,19 +152,20 @@ test('a signal before the first line of each program', { skip }, async (context)
 });
 
 test('a debugger that the user asks for stays open', { skip }, async (context) => {
-  const ground = makeGround(context, 1);
-  const words = ['run', '--input', 'in', '--output', 'out', '--', ground.patient, '{}'];
-  const { pid, ended } = startNode(context, ground, ['--inspect', main, ...words]);
-  await waitUntil(() => ground.executions().length > 0, 'the command');
+  const fixture = makeFixture(context, 1);
+  const words = ['run', '--input', 'in', '--output', 'out', '--', fixture.patient, '{}'];
+  const { pid, ended } = startNode(context, fixture, ['--inspect', main, ...words]);
+  await waitUntil(() => fixture.executions().length > 0, 'the command');
   assert.equal(listenersOf(pid).length, 1);
-  ground.allow();
+  fixture.allow();
   await ended;
 });
 
 test('a command starts with no signal blocked or ignored', { skip }, async (context) => {
   const words = ['run', '--input', 'in', '--output', 'out', '--print', '--'];
   const command = ['grep', '-h', '^Sig[BI]', '/proc/self/status', '{}'];
-  const said = await startNode(context, makeGround(context, 1), [main, ...words, ...command]).ended;
+  const said = await startNode(context, makeFixture(context, 1), [main, ...words, ...command])
+    .ended;
   // The C library keeps signals 32 and 33 for itself.
   assert.match(said, /^SigBlk:\t0+\nSigIgn:\t0+(180000000)?$/m);
 });

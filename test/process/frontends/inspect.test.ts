@@ -23,7 +23,7 @@ import {
   replyOf,
   SESSION,
 } from '../../support/inspect-records.ts';
-import { flockstep, makeGround } from '../cli-helpers.ts';
+import { flockstep, makeFixture } from '../cli-helpers.ts';
 import { factsOf, looked, lookedAt, run, type File } from '../inspect-helpers.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 
@@ -33,13 +33,13 @@ const filesBelow = (root: string): string[] =>
     .map((entry) => join(entry.parentPath, entry.name));
 
 test('row 49: every file that a job leaves is known, and holds', async (context) => {
-  const ground = makeGround(context, 2);
+  const fixture = makeFixture(context, 2);
   const job = flockstep(context, [
-    ...['run', '--input', ground.input, '--output', ground.output, '--masters', '2', '--quiet'],
-    ...['--', ground.quick, '{}'],
+    ...['run', '--input', fixture.input, '--output', fixture.output, '--masters', '2', '--quiet'],
+    ...['--', fixture.quick, '{}'],
   ]);
   assert.equal((await job.ended).status, 0);
-  const { status, files } = await looked(context, filesBelow(ground.output));
+  const { status, files } = await looked(context, filesBelow(fixture.output));
   assert.deepEqual(
     files.filter(({ exitCode }) => exitCode !== 0),
     [],

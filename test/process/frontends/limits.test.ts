@@ -7,7 +7,7 @@ import { test } from 'node:test';
 import { addedThreads } from '../../../src/host/process/thread-pool.ts';
 import { whyTooLow } from '../../../src/jobs/site/process-limits.ts';
 import { golden } from '../../support/golden.ts';
-import { makeGround } from '../cli-helpers.ts';
+import { makeFixture } from '../cli-helpers.ts';
 import { CLI } from '../../support/processes.ts';
 
 test('what is needed grows with masters and workers', (t) => {
@@ -40,7 +40,7 @@ for (const [limit, named, who] of [
   for (const workers of ['1', '64'])
     test(`run with ulimit ${limit} and ${workers} workers: 78 in one line`, (t) => {
       if (who !== '' && !isRoot) return t.skip('needs another user');
-      const { input, output } = makeGround(t, 2);
+      const { input, output } = makeFixture(t, 2);
       chmodSync(join(output, '..'), 0o777);
       const words = ['run', '--workers', workers, '--input', input, '--output', output];
       const ended = spawnSync(

@@ -9,7 +9,7 @@ import { COMMANDS } from '../../../src/library/options/table.ts';
 import { capture } from '../../support/processes.ts';
 import { command as inProcess } from '../../support/command.ts';
 import { AgentProcess, agentOptions, workOff } from '../agent-helpers.ts';
-import { flockstep, makeGround, waitUntil, type Ended } from '../cli-helpers.ts';
+import { flockstep, makeFixture, waitUntil, type Ended } from '../cli-helpers.ts';
 
 const RECORDER = resolve(import.meta.dirname, '../../support/flags-read.js');
 
@@ -62,7 +62,7 @@ const flagsRead = async (t: TestContext, cwd: string, lines: string[]) => {
 };
 
 test('each command reads every flag that it accepts', async (t) => {
-  const { path: cwd } = makeGround(t, 1);
+  const { path: cwd } = makeFixture(t, 1);
   // An agent takes over the streams of its process.
   const others = COMMANDS.flatMap(({ name }) => (name === 'agent' ? [] : linesOf(name)));
   const byLine = {
@@ -80,29 +80,29 @@ test('each command reads every flag that it accepts', async (t) => {
 });
 
 test('an agent watches its inputs and writes tables if it is asked to', async (t) => {
-  const ground = makeGround(t, 1);
-  const options = ['--join', '--input', ground.input, '--watch', '--results', 'table'];
-  const agent = new AgentProcess(t, agentOptions(ground, options));
+  const fixture = makeFixture(t, 1);
+  const options = ['--join', '--input', fixture.input, '--watch', '--results', 'table'];
+  const agent = new AgentProcess(t, agentOptions(fixture, options));
   agent.hello();
   agent.say({ type: 'join' });
   let worked = 0;
   const done = workOff(agent, () => ({ stdout: `result ${(worked += 1)}\n` }));
   await waitUntil(() => worked === 1, 'the first item');
-  writeFileSync(join(ground.input, 'late.txt'), 'late\n');
+  writeFileSync(join(fixture.input, 'late.txt'), 'late\n');
   await waitUntil(() => worked === 2 || agent.child.exitCode !== null, 'the late item');
   agent.say({ type: 'stop', kind: 'drain' });
   assert.equal((await done).length, 2);
   await agent.ended;
-  const names = readdirSync(join(ground.output, 'results'), { recursive: true }).join(' ');
+  const names = readdirSync(join(fixture.output, 'results'), { recursive: true }).join(' ');
   assert.match(names, /\.jsonl\b/);
   assert.doesNotMatch(names, /\.json\b/);
-  const listed = await inProcess(['results', ground.output, '--columns', 'last']);
+  const listed = await inProcess(['results', fixture.output, '--columns', 'last']);
   assert.deepEqual(listed.stdout.trimEnd().split('\n').toSorted(), ['result 1', 'result 2']);
 });
 
 test('FLOCKSTEP_WATCH does not keep an agent from ending', async (t) => {
-  const ground = makeGround(t, 0);
-  const words = ['agent', ...agentOptions(ground, ['--join', '--input', ground.input])];
+  const fixture = makeFixture(t, 0);
+  const words = ['agent', ...agentOptions(fixture, ['--join', '--input', fixture.input])];
   const { child, ended } = flockstep(t, words, {
     stdin: null,
     environment: { FLOCKSTEP_WATCH: '1' },
@@ -118,7 +118,7 @@ const sayIn =
     inProcess(line.split(' '), { cwd });
 
 test('an option without effect is named once, and the command goes on', async (t) => {
-  const { path } = makeGround(t, 0);
+  const { path } = makeFixture(t, 0);
   const say = sayIn(path);
   const named = async (line: string, text: RegExp): Promise<void> => {
     const { status, stderr } = await say(line);
@@ -139,7 +139,7 @@ test('an option without effect is named once, and the command goes on', async (t
 });
 
 test('--dry-run with --json prints one object', async (t) => {
-  const say = sayIn(makeGround(t, 0).path);
+  const say = sayIn(makeFixture(t, 0).path);
   await say('run --max-attempts 1 -- test good = {} ::: good bad');
   const dry = await say('run --dry-run --json -- test good = {} ::: good bad new');
   assert.deepEqual(JSON.parse(dry.stdout), {

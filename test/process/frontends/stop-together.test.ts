@@ -1,24 +1,24 @@
 /** Many array elements that are asked to stop at once. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { flockstep, makeGround, reportIn, waitUntil } from '../cli-helpers.ts';
+import { flockstep, makeFixture, reportIn, waitUntil } from '../cli-helpers.ts';
 
 const MASTERS = 4;
 
 test('each tells its end in a few lines, and with --stopped-ok the status is 0', async (t) => {
-  const ground = makeGround(t, 12);
+  const fixture = makeFixture(t, 12);
   const master = (...more: string[]) =>
     flockstep(t, [
-      ...['master', '--join', '--create', '--input', ground.input, '--output', ground.output],
-      ...['--workers', '1', '--progress', 'none', ...more, '--', ground.patient, '{}'],
+      ...['master', '--join', '--create', '--input', fixture.input, '--output', fixture.output],
+      ...['--workers', '1', '--progress', 'none', ...more, '--', fixture.patient, '{}'],
     ]);
   // One of them is asked for JSON, which says the same status; another one ends as it always did.
   const masters = Array.from({ length: MASTERS }, (_, index) =>
     master(...(index === 0 ? [] : ['--stopped-ok']), ...(index === 1 ? ['--json'] : [])),
   );
-  await waitUntil(() => ground.executions().length === MASTERS, 'all of them to work');
+  await waitUntil(() => fixture.executions().length === MASTERS, 'all of them to work');
   for (const { child } of masters) child.kill('SIGTERM');
-  ground.allow();
+  fixture.allow();
   const ends = await Promise.all(masters.map(({ ended }) => ended));
   const said = ends.map(({ stderr }) => stderr).join('----\n');
   assert.deepEqual(

@@ -19,7 +19,7 @@ import { runCommand } from '../../support/bundle.ts';
 import { COMMANDS } from '../../../src/library/options/table.ts';
 import { buildShim, shimMissing } from '../../../src/testing/faults/index.ts';
 import { command as inProcess } from '../../support/command.ts';
-import { flockstep, makeGround, reportIn, type Ended, type Ground } from '../cli-helpers.ts';
+import { flockstep, makeFixture, reportIn, type Ended, type Fixture } from '../cli-helpers.ts';
 import { inLongForm, isLong } from '../../support/long.ts';
 import { removeTree } from '../../support/remove-tree.ts';
 
@@ -121,15 +121,15 @@ beforeAll(async () => {
   ]);
 });
 
-const groundWithJobs = (t: TestContext): Ground => {
-  const ground = makeGround(t, 0);
-  cpSync(template, ground.path, { recursive: true });
-  return ground;
+const fixtureWithJobs = (t: TestContext): Fixture => {
+  const fixture = makeFixture(t, 0);
+  cpSync(template, fixture.path, { recursive: true });
+  return fixture;
 };
 
 /** A sparse file that is `room` bytes short of the size limit. */
-const nearlyFull = (ground: Ground, name: string, room: number): string => {
-  const path = join(ground.path, name);
+const nearlyFull = (fixture: Fixture, name: string, room: number): string => {
+  const path = join(fixture.path, name);
   writeFileSync(path, '');
   truncateSync(path, LIMIT_BYTES - room);
   return path;
@@ -195,7 +195,7 @@ test('every command has a row in the table of this test', () => {
 });
 
 test('every command fails when its standard output is a full device', async (t) => {
-  const { path } = groundWithJobs(t);
+  const { path } = fixtureWithJobs(t);
   for (const words of isLong ? allLines : shortLines)
     await t.test(words.join(' '), { timeout: 60_000 }, async (each) => {
       const ended = needsProcess(words)
@@ -210,14 +210,14 @@ test('every command fails when its standard output is a full device', async (t) 
 });
 
 test('a command fails when its standard output is cut by a short write', async (t) => {
-  const ground = groundWithJobs(t);
+  const fixture = fixtureWithJobs(t);
   // The test above shows that the other commands write through the same stream as these.
   const sample = plainLines.filter(([name = '']) => ['run', 'agent', 'results'].includes(name));
   for (const words of isLong ? allLines : sample)
     await t.test(words.join(' '), { timeout: 60_000 }, async (each) => {
-      const file = nearlyFull(ground, 'stdout', 1);
+      const file = nearlyFull(fixture, 'stdout', 1);
       const before = `${LIMITED}; exec >>stdout`;
-      const ended = await runPrinting(each, words, { cwd: ground.path, before });
+      const ended = await runPrinting(each, words, { cwd: fixture.path, before });
       assertOneLine(
         withoutVerdict(words, ended),
         statusOf(words),
@@ -228,7 +228,7 @@ test('a command fails when its standard output is cut by a short write', async (
 });
 
 test('a closed pipe is no failure, and neither is a remark that cannot be written', async (t) => {
-  const { path } = groundWithJobs(t);
+  const { path } = fixtureWithJobs(t);
   const printing = ['run', '--output', 'piped', '--print', ...ECHO];
   for (const words of [...inLongForm(['--version']), ['results', 'out'], printing]) {
     const { child, ended } = flockstep(t, words, { cwd: path });
@@ -246,37 +246,37 @@ test('a closed pipe is no failure, and neither is a remark that cannot be writte
 
 test('a run whose --print fails keeps its results, and the next run reports the gap', async (t) => {
   for (const redirection of [TO_FULL_DEVICE, 'exec 2>/dev/full']) {
-    const ground = makeGround(t, 3);
-    const words = ['run', '--input', 'in', '--output', 'out', '--print', ground.quick];
-    const first = await flockstep(t, words, { cwd: ground.path, before: redirection }).ended;
+    const fixture = makeFixture(t, 3);
+    const words = ['run', '--input', 'in', '--output', 'out', '--print', fixture.quick];
+    const first = await flockstep(t, words, { cwd: fixture.path, before: redirection }).ended;
     assert.equal(first.status, 75);
     if (redirection === TO_FULL_DEVICE)
       assert.match(first.stderr, /all 3 items done \(.*, exit 75\)\n.*\n.*\[E_NO_SPACE\]\n$/);
-    const second = await inProcess(words, { cwd: ground.path });
+    const second = await inProcess(words, { cwd: fixture.path });
     assert.equal(second.status, 0);
     assert.match(second.stderr, /^flockstep: warning: --print may have skipped items/m);
-    assert.equal(ground.executions().length, 3);
+    assert.equal(fixture.executions().length, 3);
   }
 });
 
 test('a job log that is cut ends in a whole line, and fails the run and its report', async (t) => {
-  const ground = makeGround(t, 0);
-  const log = nearlyFull(ground, 'log', 10);
+  const fixture = makeFixture(t, 0);
+  const log = nearlyFull(fixture, 'log', 10);
   const words = ['run', '--output', 'out', '--joblog', 'log', '--json', '--metrics', 'm', ...ECHO];
-  const ended = await flockstep(t, words, { cwd: ground.path, before: LIMITED }).ended;
+  const ended = await flockstep(t, words, { cwd: fixture.path, before: LIMITED }).ended;
   assertOneLine(ended, 75, 'write to log: EFBIG');
   assert.equal(statSync(log).size, LIMIT_BYTES - 10);
   const { exitCode, error, published } = reportIn(ended);
   assert.deepEqual([exitCode, error?.code, published], [75, 'E_NO_SPACE', 2]);
-  assert.match(readFileSync(join(ground.path, 'm'), 'utf8'), /^flockstep_exit_status\S* 75$/m);
+  assert.match(readFileSync(join(fixture.path, 'm'), 'utf8'), /^flockstep_exit_status\S* 75$/m);
   const device = ['run', '--output', 'other', '--joblog', '/dev/full', ...ECHO];
-  const full = await inProcess(device, { cwd: ground.path });
+  const full = await inProcess(device, { cwd: fixture.path });
   assertOneLine(full, 75, 'write to /dev/full: ENOSPC');
 });
 
 test('an export or a report that is cut leaves no part of a file, and can be repeated', async (t) => {
   const noisy = ['--quiet', '--', 'sh', '-c', 'head -c 3000 /dev/zero >&$1', 'sh', '{}', ':::'];
-  const { path } = makeGround(t, 0);
+  const { path } = makeFixture(t, 0);
   await finish(path, ['run', '--output', 'out', ...noisy, '1', '2']);
   const sizes = (): number[] =>
     readdirSync(join(path, 'tree'), { recursive: true, encoding: 'utf8' })
@@ -297,7 +297,7 @@ test('an export or a report that is cut leaves no part of a file, and can be rep
 });
 
 test('an error that only fsync or close reports counts', { skip: shimMissing() }, async (t) => {
-  const { path } = groundWithJobs(t);
+  const { path } = fixtureWithJobs(t);
   const shim = buildShim(path);
   const running = ['run', '--output', 'new'];
   const cases = [

@@ -10,7 +10,7 @@ import { test, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { golden } from '../../support/golden.ts';
 import { command } from '../../support/command.ts';
-import { flockstep, makeGround, type Running } from '../cli-helpers.ts';
+import { flockstep, makeFixture, type Running } from '../cli-helpers.ts';
 import { missingPrograms, repository } from '../targets/support.ts';
 import { isRunning, signalEach } from '../../support/processes.ts';
 
@@ -38,8 +38,8 @@ const prepare = (t: TestContext, executor: string) => {
     for (const { child } of masters) child.kill('SIGKILL');
     await until('the fuzzers to end', () => fuzzers().length === 0);
   });
-  const ground = makeGround(t, 0);
-  const path = (name: string): string => join(ground.path, name);
+  const fixture = makeFixture(t, 0);
+  const path = (name: string): string => join(fixture.path, name);
   for (const folder of ['bin', 'tmp']) fs.mkdirSync(path(folder));
   const script = (name: string, text: string): void =>
     fs.writeFileSync(path(name), `#!/bin/sh\n${text}\n`, { mode: 0o755 });
@@ -51,7 +51,7 @@ const prepare = (t: TestContext, executor: string) => {
     AFL_I_DONT_CARE_ABOUT_MISSING_CRASHES: '1',
   };
   const optionsWith = (more: Record<string, string>) => ({
-    cwd: ground.path,
+    cwd: fixture.path,
     environment: { ...environment, ...more },
   });
   const start = (line: string): Running => {
@@ -64,7 +64,7 @@ const prepare = (t: TestContext, executor: string) => {
   const fuzzers = (): { pid: number; role: string }[] =>
     fs.readdirSync('/proc').flatMap((pid) => {
       const line = orEmpty(() => fs.readFileSync(`/proc/${pid}/cmdline`, 'utf8').split('\0'));
-      const at = line.indexOf(`${ground.path}/out/afl`);
+      const at = line.indexOf(`${fixture.path}/out/afl`);
       if (at <= 0) return [];
       const role = `${line[at + 1]} ${line[at + 2]?.replace(/^fuzzer-\w+-/, '')}`;
       // A child of the fuzzer has the same words until its exec, but leads no session then.

@@ -12,45 +12,45 @@ import {
   visibleResults,
 } from '../bad-input-helpers.ts';
 import { masterHere, mastersHere } from '../masters-here.ts';
-import { makeGround, reportIn, type Ground } from '../cli-helpers.ts';
+import { makeFixture, reportIn, type Fixture } from '../cli-helpers.ts';
 import { command } from '../../support/command.ts';
 
-const runOn = (ground: Ground, more: readonly string[], script: string): string[] => [
-  ...['run', '--input', ground.input, '--output', ground.output, '--workers', '1'],
+const runOn = (fixture: Fixture, more: readonly string[], script: string): string[] => [
+  ...['run', '--input', fixture.input, '--output', fixture.output, '--workers', '1'],
   ...['--max-attempts', '1', '--json', ...more, '--', 'sh', '-c', script, 'sh', '{}', '{out}'],
 ];
 
 test('a command that is not there, is no program, or is not executable', async (t) => {
-  const ground = makeGround(t, 1);
-  makePaths(ground);
-  const plain = join(ground.path, 'plain.sh');
+  const fixture = makeFixture(t, 1);
+  makePaths(fixture);
+  const plain = join(fixture.path, 'plain.sh');
   writeFileSync(plain, '#!/bin/sh\n', { mode: 0o644 });
   for (const program of [
-    join(ground.path, 'nowhere'),
+    join(fixture.path, 'nowhere'),
     plain,
-    ground.input,
+    fixture.input,
     'no-such-program-anywhere',
   ] as const)
-    for (const ended of await mastersHere(t, ground, { size: 2, command: [program, '{}'] })) {
+    for (const ended of await mastersHere(t, fixture, { size: 2, command: [program, '{}'] })) {
       assertRefused(ended, 'E_COMMAND');
       golden(t, ended.stderr);
     }
-  assert.ok(!existsSync(join(directoryOf(ground), 'flockstep.json')), 'nothing was written');
-  assertComplete(await masterHere(t, ground), ground.output, 1);
+  assert.ok(!existsSync(join(directoryOf(fixture), 'flockstep.json')), 'nothing was written');
+  assertComplete(await masterHere(t, fixture), fixture.output, 1);
 });
 
 test('one that dies by a signal, exits non-zero, cannot be interpreted', async (t) => {
-  const ground = makeGround(t, 3);
+  const fixture = makeFixture(t, 3);
   const script = 'case $(cat "$1") in *0) kill -SEGV $$;; *1) exit 9;; esac; cat "$1"';
-  const ended = await command(runOn(ground, [], script));
+  const ended = await command(runOn(fixture, [], script));
   assert.equal(ended.status, 1, ended.stderr);
   assert.deepEqual([reportIn(ended).published, reportIn(ended).failed], [1, 2]);
   assert.match(ended.stderr, /0\.txt: .*SIGSEGV/);
   assert.match(ended.stderr, /1\.txt: .*exit status 9/);
-  assert.equal(visibleResults(ground.output).length, 1);
-  const bad = join(ground.path, 'bad.sh');
+  assert.equal(visibleResults(fixture.output).length, 1);
+  const bad = join(fixture.path, 'bad.sh');
   writeFileSync(bad, '#!/no/such/interpreter\n', { mode: 0o755 });
-  const other = makeGround(t, 1);
+  const other = makeFixture(t, 1);
   const uninterpreted = await command([
     ...['run', '--input', other.input, '--output', other.output, '--json', '--', bad, '{}'],
   ]);
@@ -72,11 +72,11 @@ const LEFT: readonly (readonly [name: string, script: string, cause: RegExp])[] 
 ];
 
 test(`what must not be left in {out}: ${LEFT.map(([name]) => name).join(', ')}`, async (t) => {
-  const ground = makeGround(t, LEFT.length + 1);
+  const fixture = makeFixture(t, LEFT.length + 1);
   const cases = LEFT.map(([, script], index) => `*' ${index}') ${script};;`).join('\n');
   const script = `case $(cat "$1") in\n${cases}\n*) mkdir "$2/d"; echo fine >"$2/d/fine";; esac`;
   const limits = ['--max-out-files', '10', '--max-out-bytes', '3000', '--max-item-bytes', '2000'];
-  const ended = await command(runOn(ground, ['--feedback', ...limits], script));
+  const ended = await command(runOn(fixture, ['--feedback', ...limits], script));
   assert.equal(ended.status, 1, ended.stderr);
   const report = reportIn(ended);
   // The file that the last one leaves is adopted, and leaves itself again.

@@ -14,24 +14,24 @@ import {
   masterWords,
 } from '../bad-input-helpers.ts';
 import { masterHere, mastersHere } from '../masters-here.ts';
-import { makeGround, type Ground } from '../cli-helpers.ts';
+import { makeFixture, type Fixture } from '../cli-helpers.ts';
 import { CLI } from '../../support/processes.ts';
 import { mountSmall } from '../../support/mounts.ts';
 
 test('a missing coordination or output directory is named by every master', async (t) => {
-  const ground = makeGround(t, 2);
-  makePaths(ground);
-  for (const path of [directoryOf(ground), ground.output]) {
+  const fixture = makeFixture(t, 2);
+  makePaths(fixture);
+  for (const path of [directoryOf(fixture), fixture.output]) {
     rmSync(path, { recursive: true });
-    for (const ended of await mastersHere(t, ground, { size: 2 })) {
+    for (const ended of await mastersHere(t, fixture, { size: 2 })) {
       assertRefused(ended, 'E_DIRECTORY', path);
       golden(t, ended.stderr);
     }
     assert.ok(!existsSync(path), 'nothing was written');
     mkdirSync(path);
   }
-  assertComplete(await masterHere(t, ground), ground.output, 2);
-  assertExecutedOnce(ground, 2);
+  assertComplete(await masterHere(t, fixture), fixture.output, 2);
+  assertExecutedOnce(fixture, 2);
 });
 
 const NOBODY = 65_534;
@@ -42,12 +42,12 @@ const canBecomeNobody = (): boolean =>
     ...[process.execPath, '-e', '0'],
   ]).status === 0;
 
-const asNobody = (ground: Ground): { status: number | null; stderr: string; stdout: string } => {
+const asNobody = (fixture: Fixture): { status: number | null; stderr: string; stdout: string } => {
   return spawnSync(
     'setpriv',
     [
       ...['--reuid', `${NOBODY}`, '--regid', `${NOBODY}`, '--clear-groups'],
-      ...[process.execPath, CLI, ...masterWords(ground)],
+      ...[process.execPath, CLI, ...masterWords(fixture)],
     ],
     { encoding: 'utf8' },
   );
@@ -59,38 +59,38 @@ test(
     skip: canBecomeNobody() ? false : 'becoming another user needs root and setpriv',
   },
   async (t) => {
-    const ground = makeGround(t, 1);
-    makePaths(ground);
-    chmodSync(ground.path, 0o755);
-    chownSync(join(ground.path, 'marks'), NOBODY, NOBODY);
-    for (const path of [ground.output, directoryOf(ground)]) {
-      for (const each of [ground.output, directoryOf(ground)]) chownSync(each, NOBODY, NOBODY);
+    const fixture = makeFixture(t, 1);
+    makePaths(fixture);
+    chmodSync(fixture.path, 0o755);
+    chownSync(join(fixture.path, 'marks'), NOBODY, NOBODY);
+    for (const path of [fixture.output, directoryOf(fixture)]) {
+      for (const each of [fixture.output, directoryOf(fixture)]) chownSync(each, NOBODY, NOBODY);
       chownSync(path, 0, 0);
       chmodSync(path, 0o755);
-      assertRefused(asNobody(ground), 'E_DIRECTORY', path, /belongs to another user \(uid 0, we/);
+      assertRefused(asNobody(fixture), 'E_DIRECTORY', path, /belongs to another user \(uid 0, we/);
       chownSync(path, NOBODY, NOBODY);
       chmodSync(path, 0o500);
-      assertRefused(asNobody(ground), 'E_DIRECTORY', path, /change its mode/);
+      assertRefused(asNobody(fixture), 'E_DIRECTORY', path, /change its mode/);
       chmodSync(path, 0o700);
     }
-    chmodSync(ground.path, 0o700);
-    assertRefused(asNobody(ground), 'E_USAGE', ground.input, /--input .*(EACCES|permission)/);
-    chmodSync(ground.path, 0o755);
-    assertComplete(asNobody(ground), ground.output, 1);
+    chmodSync(fixture.path, 0o700);
+    assertRefused(asNobody(fixture), 'E_USAGE', fixture.input, /--input .*(EACCES|permission)/);
+    chmodSync(fixture.path, 0o755);
+    assertComplete(asNobody(fixture), fixture.output, 1);
   },
 );
 
 test('coordination and output directory on different file systems', async (t) => {
   const small = mountSmall(t, 'size=16m');
   if (small === null) return;
-  const ground = makeGround(t, 2);
-  makePaths(ground);
+  const fixture = makeFixture(t, 2);
+  makePaths(fixture);
   const other = join(small, 'out');
   mkdirSync(other);
-  for (const ended of await mastersHere(t, ground, { size: 2, output: other }))
+  for (const ended of await mastersHere(t, fixture, { size: 2, output: other }))
     assertRefused(ended, 'E_NOT_QUALIFIED', /publication_replace/, /on one file system/);
   assert.deepEqual(readdirSync(other), ['.flockstep-dir']);
-  const ended = await masterHere(t, ground);
-  assertComplete(ended, ground.output, 2);
+  const ended = await masterHere(t, fixture);
+  assertComplete(ended, fixture.output, 2);
   assert.ok(!existsSync(join(other, 'results')));
 });

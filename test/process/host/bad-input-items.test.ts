@@ -13,20 +13,20 @@ import {
 } from '../bad-input-helpers.ts';
 import { masterHere } from '../masters-here.ts';
 import { printable } from '../../../src/base/strings/words.ts';
-import { flockstep, makeGround, reportIn, waitUntil } from '../cli-helpers.ts';
+import { flockstep, makeFixture, reportIn, waitUntil } from '../cli-helpers.ts';
 import { command } from '../../support/command.ts';
 import { untilListed } from '../../support/listed.ts';
 
-const words = (ground: { input: string; output: string; quick: string }): string[] => [
-  ...['run', '--input', ground.input, '--output', ground.output, '--workers', '1'],
+const words = (fixture: { input: string; output: string; quick: string }): string[] => [
+  ...['run', '--input', fixture.input, '--output', fixture.output, '--workers', '1'],
   '--json',
 ];
 
 test('--quiet tells errors all the same, and --json names refused inputs of all masters', async (t) => {
-  const ground = makeGround(t, 2);
+  const fixture = makeFixture(t, 2);
   const names = Array.from({ length: 6 }, (_, index) => `gone-\u009b\u202e${index}`);
-  for (const name of names) symlinkSync('nowhere', join(ground.input, name));
-  const run = [...words(ground), '--quiet', '--max-attempts', '1', '--masters', '2'];
+  for (const name of names) symlinkSync('nowhere', join(fixture.input, name));
+  const run = [...words(fixture), '--quiet', '--max-attempts', '1', '--masters', '2'];
   const ended = await command([...run, '--', 'sh', '-c', 'grep -v 1 "$1"', 'sh', '{}']);
   assert.equal(ended.status, 1, ended.stderr);
   const { refusedInputs = [], perMaster } = reportIn(ended);
@@ -40,17 +40,17 @@ test('--quiet tells errors all the same, and --json names refused inputs of all 
 });
 
 test('inputs that cannot be read are named, the others are done; mended, they are done too', async (t) => {
-  const ground = makeGround(t, 3);
-  const [broken, outside] = [join(ground.input, 'broken'), join(ground.path, 'outside')];
+  const fixture = makeFixture(t, 3);
+  const [broken, outside] = [join(fixture.input, 'broken'), join(fixture.path, 'outside')];
   symlinkSync(outside, broken);
-  assert.equal(spawnSync('mkfifo', [join(ground.input, 'pipe')]).status, 0);
+  assert.equal(spawnSync('mkfifo', [join(fixture.input, 'pipe')]).status, 0);
   const badName = Buffer.concat([
-    Buffer.from(`${ground.input}/bad-`),
+    Buffer.from(`${fixture.input}/bad-`),
     Buffer.from([0xff, 0xfe]),
     Buffer.from('.txt'),
   ]);
   writeFileSync(badName, 'input bytes\n');
-  const run = [...words(ground), '--', ground.quick, '{}'];
+  const run = [...words(fixture), '--', fixture.quick, '{}'];
   const ended = await command(run);
   assert.equal(ended.status, 1, ended.stderr);
   const report = reportIn(ended);
@@ -62,27 +62,27 @@ test('inputs that cannot be read are named, the others are done; mended, they ar
   assert.match(ended.stderr, /broken.*does not exist/);
   assert.match(ended.stderr, /pipe.*is not a regular file/);
   writeFileSync(outside, 'input 3\n');
-  rmSync(join(ground.input, 'pipe'));
-  assertComplete(await command(run), ground.output, 5);
+  rmSync(join(fixture.input, 'pipe'));
+  assertComplete(await command(run), fixture.output, 5);
 });
 
 test('an input that is changed or removed before its turn is never worked on as it was', async (t) => {
-  const ground = makeGround(t, 3);
-  const run = [...words(ground), '--', ground.patient, '{}'];
+  const fixture = makeFixture(t, 3);
+  const run = [...words(fixture), '--', fixture.patient, '{}'];
   const running = flockstep(t, run);
-  await waitUntil(() => ground.executions().length > 0, 'the first command to begin');
-  await untilListed(ground.output);
-  writeFileSync(join(ground.input, '1.txt'), 'input changed\n');
-  rmSync(join(ground.input, '2.txt'));
+  await waitUntil(() => fixture.executions().length > 0, 'the first command to begin');
+  await untilListed(fixture.output);
+  writeFileSync(join(fixture.input, '1.txt'), 'input changed\n');
+  rmSync(join(fixture.input, '2.txt'));
   // Whichever was first, it was opened before and is not touched by this test.
-  ground.allow();
+  fixture.allow();
   const ended = await running.ended;
   assert.equal(ended.status, 1, ended.stderr);
   const report = reportIn(ended);
   assert.deepEqual([report.items, report.published, report.failed], [3, 2, 1]);
   assert.match(ended.stderr, /2\.txt: .*does not exist/);
-  assert.equal(visibleResults(ground.output).length, 2);
-  const done = ground.executions().filter((line) => line.startsWith('input'));
+  assert.equal(visibleResults(fixture.output).length, 2);
+  const done = fixture.executions().filter((line) => line.startsWith('input'));
   assert.deepEqual(done.slice(1), ['input changed'], 'as it was it is not worked on');
   const again = await command(run);
   assert.equal(again.status, 0, again.stderr);
@@ -91,11 +91,11 @@ test('an input that is changed or removed before its turn is never worked on as 
 });
 
 test('a list with missing, repeated and odd paths', async (t) => {
-  const ground = makeGround(t, 3);
-  makePaths(ground);
-  const list = join(ground.path, 'list');
+  const fixture = makeFixture(t, 3);
+  makePaths(fixture);
+  const list = join(fixture.path, 'list');
   const lines = [
-    ...['in/0.txt', 'in/0.txt', './in//../in/0.txt', join(ground.input, '0.txt'), ''],
+    ...['in/0.txt', 'in/0.txt', './in//../in/0.txt', join(fixture.input, '0.txt'), ''],
     ...['in/1.txt', 'in/missing.txt', '/dev/null', `in/${'x'.repeat(300)}`],
     ...['in/2.txt ', 'in/2.txt\r', '/', '-', '--', '"in/2.txt"', 'in/\u0007bell'],
   ];
@@ -105,12 +105,12 @@ test('a list with missing, repeated and odd paths', async (t) => {
     Buffer.from('\nin/2.txt'),
   ]);
   writeFileSync(list, bytes);
-  const run = ['run', '--input', list, '--output', ground.output, '--workers', '1', '--json'];
-  const ended = await command([...run, '--', ground.quick, '{}']);
+  const run = ['run', '--input', list, '--output', fixture.output, '--workers', '1', '--json'];
+  const ended = await command([...run, '--', fixture.quick, '{}']);
   assert.equal(ended.status, 1, ended.stderr);
   const report = reportIn(ended);
   assert.deepEqual([report.items, report.published], [3, 3]);
-  assertExecutedOnce(ground, 3);
+  assertExecutedOnce(fixture, 3);
   assert.match(ended.stderr, /in\/missing\.txt.*does not exist/);
   assert.match(ended.stderr, /\/dev\/null: is not a regular file/);
   assert.match(ended.stderr, /refused: \/: is the root of the file system/);
@@ -122,22 +122,22 @@ test('a list with missing, repeated and odd paths', async (t) => {
     9,
   );
   writeFileSync(list, 'in/0.txt\nin/1.txt\nin/2.txt');
-  assertComplete(await command([...run, '--', ground.quick, '{}']), ground.output, 3);
-  assertExecutedOnce(ground, 3);
+  assertComplete(await command([...run, '--', fixture.quick, '{}']), fixture.output, 3);
+  assertExecutedOnce(fixture, 3);
 });
 
 test('no list, an unreadable one, no inputs at all', async (t) => {
-  const ground = makeGround(t, 2);
-  makePaths(ground);
-  const gone = join(ground.path, 'no-list');
-  assertRefused(await masterHere(t, ground, { input: gone }), 'E_USAGE', gone, /does not exist/);
-  const list = join(ground.path, 'empty-list');
+  const fixture = makeFixture(t, 2);
+  makePaths(fixture);
+  const gone = join(fixture.path, 'no-list');
+  assertRefused(await masterHere(t, fixture, { input: gone }), 'E_USAGE', gone, /does not exist/);
+  const list = join(fixture.path, 'empty-list');
   writeFileSync(list, '\n\n');
-  const empty = join(ground.path, 'empty');
+  const empty = join(fixture.path, 'empty');
   mkdirSync(empty);
   const run = (input: string): string[] => [
-    ...['run', '--input', input, '--output', `${ground.output}-${input.length}`],
-    ...['--workers', '1', '--json', '--', ground.quick, '{}'],
+    ...['run', '--input', input, '--output', `${fixture.output}-${input.length}`],
+    ...['--workers', '1', '--json', '--', fixture.quick, '{}'],
   ];
   for (const ended of [
     await command(run(list)),
@@ -151,7 +151,7 @@ test('no list, an unreadable one, no inputs at all', async (t) => {
 });
 
 test('names with spaces, newlines, quotes, leading dashes and more reach the command whole', async (t) => {
-  const ground = makeGround(t, 0);
+  const fixture = makeFixture(t, 0);
   const names = [
     ...['a b', ' ', 'new\nline', `q"u'o\`te`, '-rf', '--help', '$(touch oops)', '*', '{}', '{id}'],
     ...[
@@ -167,17 +167,17 @@ test('names with spaces, newlines, quotes, leading dashes and more reach the com
       'x'.repeat(255),
     ],
   ];
-  const folder = join(ground.input, '-dir with\nnewline');
+  const folder = join(fixture.input, '-dir with\nnewline');
   mkdirSync(folder);
   for (const [index, name] of names.entries())
-    writeFileSync(join(index % 2 === 0 ? ground.input : folder, name), `input ${index}\n`);
-  const run = [...words(ground), '--masters', '2', '--', ground.quick, '{}'];
+    writeFileSync(join(index % 2 === 0 ? fixture.input : folder, name), `input ${index}\n`);
+  const run = [...words(fixture), '--masters', '2', '--', fixture.quick, '{}'];
   const ended = await command(run);
-  assertComplete(ended, ground.output, names.length);
-  assertExecutedOnce(ground, names.length);
-  assert.ok(!readdirSync(ground.path).includes('oops'));
+  assertComplete(ended, fixture.output, names.length);
+  assertExecutedOnce(fixture, names.length);
+  assert.ok(!readdirSync(fixture.path).includes('oops'));
   // A list knows names only by line, so it has all but the one with a newline.
-  const second = makeGround(t, 0);
+  const second = makeFixture(t, 0);
   const listed = names.filter((name) => !name.includes('\n'));
   for (const [index, name] of listed.entries())
     writeFileSync(join(second.path, 'in', name), `input ${index}\n`);

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { command as runCommand } from '../../support/command.ts';
 import { golden } from '../../support/golden.ts';
-import { flockstep, makeGround, reportIn } from '../cli-helpers.ts';
+import { flockstep, makeFixture, reportIn } from '../cli-helpers.ts';
 import { printedIn } from '../job-files.ts';
 import { startPool } from '../workers-helpers.ts';
 
@@ -13,7 +13,7 @@ import { startPool } from '../workers-helpers.ts';
 const WITH_BYTES = 'e=$(printf "\\351"); rest=("${@:3}"); set -- "$1" "$2" "${rest[@]//@/$e}"';
 
 test('a script gets odd names as text, and the dry run and the job log show it', async (t) => {
-  const { path: cwd, input, output } = makeGround(t, 0);
+  const { path: cwd, input, output } = makeFixture(t, 0);
   const names = ['$(touch ran)', "it's a", '`touch ran`'];
   for (const name of names) writeFileSync(join(input, name), name);
   const words = ['--input', 'in', '--output', 'out', '-I', '%', '--joblog', 'log'];
@@ -42,7 +42,7 @@ test('a script gets odd names as text, and the dry run and the job log show it',
 });
 
 test('a value that names a file is one word in a script, and empties no other file', async (t) => {
-  const { input: cwd } = makeGround(t, 0);
+  const { input: cwd } = makeFixture(t, 0);
   const names = ['day', 'day one', 'day (2)'];
   for (const name of names) writeFileSync(join(cwd, name), 'b\na\n');
   const words = ['--', 'sh', '-c', 'sort {} >{}.sorted', ':::', ...names];
@@ -58,7 +58,7 @@ test('a value that names a file is one word in a script, and empties no other fi
 });
 
 test('bytes that are not UTF-8 reach commands through several masters', async (t) => {
-  const { path: cwd, output } = makeGround(t, 0);
+  const { path: cwd, output } = makeFixture(t, 0);
   const before = `${WITH_BYTES}; mkdir -p d$e; cd d$e; export V=v$e; set -- env N$e=n "$@"`;
   const script =
     'echo "$1 $2 $V ${PWD##*/}" @ $(grep -az ^N@= /proc/$$/environ | tr -d "\\0") >>../got';
@@ -89,7 +89,7 @@ test('bytes that are not UTF-8 reach commands through several masters', async (t
 });
 
 test('a list names files below a working directory that is not UTF-8', async (t) => {
-  const { path: cwd, output } = makeGround(t, 0);
+  const { path: cwd, output } = makeFixture(t, 0);
   const before = `${WITH_BYTES}; mkdir d$e; cd d$e; echo text >a; cp /bin/cat cat$e`;
   const words = ['run', '--input', '-', '--output', output, '--', './cat@'];
   const ended = await flockstep(t, words, { cwd, before, stdin: 'a\n' }).ended;
@@ -98,7 +98,7 @@ test('a list names files below a working directory that is not UTF-8', async (t)
 });
 
 test('a path of the job that is not UTF-8 is refused before anything is created', async (t) => {
-  const { path: cwd } = makeGround(t, 1);
+  const { path: cwd } = makeFixture(t, 1);
   for (const [options, more] of [
     [['--input', 'in', '--output', 'o@'], ':'],
     [['--input', 'd@'], ':'],
@@ -132,7 +132,7 @@ test('both starters pass any bytes in arguments and variables', async (t) => {
 });
 
 test('a name with a tab or a return stays in the last column of the job log', async (t) => {
-  const { path: cwd } = makeGround(t, 0);
+  const { path: cwd } = makeFixture(t, 0);
   const words = ['run', '--joblog', 'log', '--workers', '1', '--', 'echo', ':::', 'a\tb', 'c\rd'];
   assert.equal((await flockstep(t, words, { cwd }).ended).status, 0);
   const lines = readFileSync(join(cwd, 'log'), 'utf8').trimEnd().split('\n').slice(1);

@@ -22,7 +22,7 @@ import { findSymbolizers, Symbolizer } from '../../../src/host/fuzzing/crashes/s
 import { Target } from '../../../src/host/fuzzing/crashes/target.ts';
 import { processesWith, signalEach } from '../../support/processes.ts';
 import { waitUntil } from '../../support/wait.ts';
-import { flockstep, makeGround } from '../cli-helpers.ts';
+import { flockstep, makeFixture } from '../cli-helpers.ts';
 import { missingPrograms, programPath, repository } from '../targets/support.ts';
 
 const skip = missingPrograms({
@@ -431,7 +431,7 @@ test('a build behind a wrapper has the arguments and the content of its own prog
 });
 
 test('explore stores the report of --sanitizer-build', { skip }, async (t) => {
-  const { path } = makeGround(t, 0);
+  const { path } = makeFixture(t, 0);
   mkdirSync(join(path, 'in'), { recursive: true });
   writeFileSync(join(path, 'in/seed'), 'z');
   symlinkSync(asan(), join(path, 'app asan'));

@@ -7,16 +7,16 @@ import {
   type Qualification,
 } from '../../../src/base/records/generated/qualification.ts';
 import { GRANTED_TWICE } from '../../support/lock-failures.ts';
-import { MountGround, bindfsMissing } from '../../support/mounts.ts';
+import { MountFixture, bindfsMissing } from '../../support/mounts.ts';
 import { flockstep } from '../cli-helpers.ts';
 
 describe('qualify between two bindfs mounts', { skip: bindfsMissing }, () => {
   const qualify = async (
     test: TestContext,
   ): Promise<{ status: number | null; record: Qualification }[]> => {
-    const ground = new MountGround(test);
-    mkdirSync(`${ground.root}/back/q`, { recursive: true });
-    const points = ['a', 'b'].map((name) => ground.bindfs('back', name, []));
+    const fixture = new MountFixture(test);
+    mkdirSync(`${fixture.root}/back/q`, { recursive: true });
+    const points = ['a', 'b'].map((name) => fixture.bindfs('back', name, []));
     const ends = points.map(
       (point, rank) =>
         flockstep(test, [

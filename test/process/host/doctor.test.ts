@@ -5,7 +5,7 @@ import { describe, it, type TestContext } from 'node:test';
 import { isDoctor, type Doctor } from '../../../src/base/records/generated/doctor.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 import {
-  MountGround,
+  MountFixture,
   bindfsMissing,
   makeExt4,
   mountsMissing,
@@ -141,9 +141,9 @@ describe('doctor', { concurrency: 2 }, () => {
 
 describe('doctor on mounts', { skip: mountsMissing }, () => {
   it('knows tmpfs, and that few inodes are left', async (test) => {
-    const ground = new MountGround(test);
-    const point = `${ground.root}/m`;
-    const why = ground.mount('m', [
+    const fixture = new MountFixture(test);
+    const point = `${fixture.root}/m`;
+    const why = fixture.mount('m', [
       '-t',
       'tmpfs',
       '-o',
@@ -159,11 +159,11 @@ describe('doctor on mounts', { skip: mountsMissing }, () => {
   });
 
   it('knows an ext4 of few inodes, and one that has none left', async (test) => {
-    const ground = new MountGround(test);
-    const { root } = ground;
+    const fixture = new MountFixture(test);
+    const { root } = fixture;
     const why =
       makeExt4(`${root}/image`, 128) ||
-      ground.mount('m', ['-t', 'ext4', '-o', 'loop', `${root}/image`]);
+      fixture.mount('m', ['-t', 'ext4', '-o', 'loop', `${root}/image`]);
     assert.equal(why, '');
     const few = await ask(`${root}/m`);
     assert.equal(few.record.mount?.type, 'ext4');
@@ -185,11 +185,11 @@ describe('doctor on mounts', { skip: mountsMissing }, () => {
   });
 
   it('knows an overlay, whatever is beneath it', async (test) => {
-    const ground = new MountGround(test);
-    const { root } = ground;
+    const fixture = new MountFixture(test);
+    const { root } = fixture;
     for (const name of ['lower', 'upper', 'work']) mkdirSync(`${root}/${name}`);
     const options = `lowerdir=${root}/lower,upperdir=${root}/upper,workdir=${root}/work`;
-    const why = ground.mount('m', ['-t', 'overlay', '-o', options, 'overlay']);
+    const why = fixture.mount('m', ['-t', 'overlay', '-o', options, 'overlay']);
     assert.equal(why, '');
     const answer = await ask(`${root}/m`);
     assert.deepEqual([answer.status, answer.codes[0]], [65, 'overlay']);
@@ -198,9 +198,9 @@ describe('doctor on mounts', { skip: mountsMissing }, () => {
   });
 
   it('knows a read-only mount, and a noexec one', async (test) => {
-    const ground = new MountGround(test);
-    const point = `${ground.root}/m`;
-    const why = ground.mount('m', ['-t', 'tmpfs', '-o', 'noexec,mode=700', 'tmpfs']);
+    const fixture = new MountFixture(test);
+    const point = `${fixture.root}/m`;
+    const why = fixture.mount('m', ['-t', 'tmpfs', '-o', 'noexec,mode=700', 'tmpfs']);
     assert.equal(why, '');
     const noexec = await ask(point);
     assert.ok(noexec.codes.includes('mount-noexec'));
@@ -211,10 +211,10 @@ describe('doctor on mounts', { skip: mountsMissing }, () => {
   });
 
   it('knows two mounts that are one client', async (test) => {
-    const ground = new MountGround(test);
-    const { root } = ground;
+    const fixture = new MountFixture(test);
+    const { root } = fixture;
     mkdirSync(`${root}/d`);
-    const why = ground.mount('twin', ['--bind', `${root}/d`]);
+    const why = fixture.mount('twin', ['--bind', `${root}/d`]);
     assert.equal(why, '');
     const answer = await ask(`${root}/d`, '--peer-dir', `${root}/twin`);
     assert.ok(answer.codes.includes('peer-same-client'));
@@ -222,7 +222,7 @@ describe('doctor on mounts', { skip: mountsMissing }, () => {
   });
 
   it('says when the second directory is another one', async (test) => {
-    const { root } = new MountGround(test);
+    const { root } = new MountFixture(test);
     for (const name of ['a', 'b']) mkdirSync(`${root}/${name}`);
     const answer = await ask(`${root}/a`, '--peer-dir', `${root}/b`);
     assert.deepEqual([answer.status, answer.codes[0]], [69, 'peer-other-directory']);
@@ -237,10 +237,10 @@ describe('doctor on bindfs', { skip: bindfsMissing }, () => {
   const FORWARDING = ['--multithreaded', '--enable-lock-forwarding'];
 
   const twins = (test: TestContext, words: readonly string[]): [string, string] => {
-    const ground = new MountGround(test);
-    const { root } = ground;
+    const fixture = new MountFixture(test);
+    const { root } = fixture;
     mkdirSync(`${root}/back`);
-    return [ground.bindfs('back', 'a', words), ground.bindfs('back', 'b', words)];
+    return [fixture.bindfs('back', 'a', words), fixture.bindfs('back', 'b', words)];
   };
 
   it('that forwards locks: fit, shown by two mounts', async (test) => {

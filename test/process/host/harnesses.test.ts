@@ -12,7 +12,7 @@ import { Workspace } from '../../../src/host/fuzzing/coverage/workspace.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 import { processesWith, signalEach } from '../../support/processes.ts';
 import { command } from '../../support/command.ts';
-import { flockstep, makeGround, waitUntil } from '../cli-helpers.ts';
+import { flockstep, makeFixture, waitUntil } from '../cli-helpers.ts';
 import { missingPrograms, repository } from '../targets/support.ts';
 
 const skip = missingPrograms({ 'afl-clang-fast': 'afl++', 'afl-fuzz': 'afl++', clang: 'clang' });
@@ -145,7 +145,7 @@ test('the status of a panic is a crash of a Rust program', { skip }, async (t) =
 });
 
 test('a kept input is found to crash once its status counts', { skip }, async (t) => {
-  const { path: cwd } = makeGround(t, 0);
+  const { path: cwd } = makeFixture(t, 0);
   fs.writeFileSync(join(cwd, 'in/seed'), 'x');
   const words = [
     ...['explore', '--input', 'in', '--output', 'out', '--hang-timeout', '60'],
@@ -179,7 +179,7 @@ test(
 
 /** A directory `job` with the seed `seed.img`, and `./executor` with this script. */
 const prepare = (t: TestContext, script: string, variables: Record<string, string> = {}) => {
-  const cwd = join(makeGround(t, 0).path, 'job');
+  const cwd = join(makeFixture(t, 0).path, 'job');
   const path = (name: string): string => join(cwd, name);
   for (const folder of ['seeds', '../tmp']) fs.mkdirSync(path(folder), { recursive: true });
   fs.writeFileSync(path('seeds/seed.img'), 'seed');

@@ -5,7 +5,7 @@ import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { command as inProcess } from '../../support/command.ts';
-import { flockstep, makeGround, reportIn, waitUntil } from '../cli-helpers.ts';
+import { flockstep, makeFixture, reportIn, waitUntil } from '../cli-helpers.ts';
 import { CLI } from '../../support/processes.ts';
 import { recordsIn } from '../job-files.ts';
 
@@ -32,66 +32,76 @@ const bash = async (context: TestContext, cwd: string, line: string): Promise<st
 };
 
 test('two directories, a list and standard input: all are run, and again nothing', async (t) => {
-  const ground = makeGround(t, 2);
-  const more = join(ground.path, 'more');
+  const fixture = makeFixture(t, 2);
+  const more = join(fixture.path, 'more');
   spawnSync('mkdir', [more]);
   writeFileSync(join(more, '0.txt'), 'more 0\n');
-  writeFileSync(join(ground.path, 'x'), 'x\n');
-  writeFileSync(join(ground.path, 'y'), 'y\n');
-  writeFileSync(join(ground.path, 'list'), 'x\n');
+  writeFileSync(join(fixture.path, 'x'), 'x\n');
+  writeFileSync(join(fixture.path, 'y'), 'y\n');
+  writeFileSync(join(fixture.path, 'list'), 'x\n');
   const words = ['--input', 'in', '--input', 'more/', '--input', 'list', '--input', '-'];
   const run = (masters: string) =>
     flockstep(
       t,
       [
         ...['run', ...words, '--output', 'new/out', '--masters', masters, '--workers', '1'],
-        ...['--json', '--', ground.quick, '{}'],
+        ...['--json', '--', fixture.quick, '{}'],
       ],
-      { cwd: ground.path, stdin: 'y\nmore/0.txt\n' },
+      { cwd: fixture.path, stdin: 'y\nmore/0.txt\n' },
     ).ended;
   const ended = await run('2');
   assert.equal(ended.status, 0, ended.stderr);
-  const output = join(ground.path, 'new', 'out');
+  const output = join(fixture.path, 'new', 'out');
   assert.deepEqual(namesIn(output), ['in/0.txt', 'in/1.txt', 'more/0.txt', 'x', 'y']);
   const again = await run('1');
   assert.deepEqual([again.status, reportIn(again).attempts], [0, 0], again.stderr);
 });
 
 test('older results are no inputs; what is left out is said in a line each', async (t) => {
-  const ground = makeGround(t, 2);
-  writeFileSync(join(ground.input, '.hidden'), 'x');
+  const fixture = makeFixture(t, 2);
+  writeFileSync(join(fixture.input, '.hidden'), 'x');
   for (const output of ['first', 'second']) {
     const words = ['run', '--input', '.', '--output', output, '--workers', '1', '--json'];
     const run = [...words, '--', 'cat', '{}'];
-    const ended = await inProcess(run, { cwd: ground.input });
+    const ended = await inProcess(run, { cwd: fixture.input });
     assert.equal(ended.status, 0, ended.stderr);
     assert.equal(reportIn(ended).items, 2, output);
     assert.equal(ended.stderr.match(/hidden files and directories left out: 1\n/g)?.length, 1);
     const places = ended.stderr.match(/directories of other jobs left out: 1 \(first\)\n/g);
     assert.equal(places?.length ?? 0, output === 'first' ? 0 : 1, ended.stderr);
   }
-  assert.deepEqual(readdirSync(ground.input).length, 5);
+  assert.deepEqual(readdirSync(fixture.input).length, 5);
 });
 
 test('a list that a command writes, slowly, for one master and for several', async (t) => {
-  const ground = makeGround(t, 2);
+  const fixture = makeFixture(t, 2);
   for (const masters of [1, 2]) {
     const options = `--masters ${masters} --output out${masters} --quiet`;
     const said = await bash(
       t,
-      ground.path,
+      fixture.path,
       `"$1" "$2" run --input <(sleep 1; ls in/*) ${options} -- cat {}`,
     );
     assert.equal(said, 'exit 0');
-    assert.deepEqual(namesIn(join(ground.path, `out${masters}`)), ['in/0.txt', 'in/1.txt']);
+    assert.deepEqual(namesIn(join(fixture.path, `out${masters}`)), ['in/0.txt', 'in/1.txt']);
   }
 });
 
 test('a pipe that nobody writes to keeps nobody from stopping', async (t) => {
-  const ground = makeGround(t, 0);
-  const pipe = join(ground.path, 'pipe');
+  const fixture = makeFixture(t, 0);
+  const pipe = join(fixture.path, 'pipe');
   assert.equal(spawnSync('mkfifo', [pipe]).status, 0);
-  const words = ['run', '--verbose', '--input', pipe, '--output', ground.output, '--', 'cat', '{}'];
+  const words = [
+    'run',
+    '--verbose',
+    '--input',
+    pipe,
+    '--output',
+    fixture.output,
+    '--',
+    'cat',
+    '{}',
+  ];
   const run = flockstep(t, words);
   await waitUntil(() => run.words().includes('1 master met'), 'the master');
   await new Promise((wake) => setTimeout(wake, 1_000));
@@ -102,48 +112,48 @@ test('a pipe that nobody writes to keeps nobody from stopping', async (t) => {
 });
 
 test('gzip unpacks a listed file beside it, as it does without flockstep', async (t) => {
-  const ground = makeGround(t, 2);
-  assert.equal(spawnSync('gzip', ['-r', ground.input]).status, 0);
+  const fixture = makeFixture(t, 2);
+  assert.equal(spawnSync('gzip', ['-r', fixture.input]).status, 0);
   const line = `ls in/* | "$1" "$2" run --input - --output out --masters 2 --quiet -- gzip -dk {}`;
-  assert.equal(await bash(t, ground.path, line), 'exit 0');
-  assert.deepEqual(readdirSync(ground.input), ['0.txt', '0.txt.gz', '1.txt', '1.txt.gz']);
-  assert.equal(readFileSync(join(ground.input, '1.txt'), 'utf8'), 'input 1\n');
+  assert.equal(await bash(t, fixture.path, line), 'exit 0');
+  assert.deepEqual(readdirSync(fixture.input), ['0.txt', '0.txt.gz', '1.txt', '1.txt.gz']);
+  assert.equal(readFileSync(join(fixture.input, '1.txt'), 'utf8'), 'input 1\n');
 });
 
 test('directories are items: each has its program in it, once', async (t) => {
-  const ground = makeGround(t, 2);
+  const fixture = makeFixture(t, 2);
   for (const name of ['a', 'b']) {
-    spawnSync('mkdir', ['-p', join(ground.path, 'cases', name)]);
-    writeFileSync(join(ground.path, 'cases', name, 'config'), 'same\n');
+    spawnSync('mkdir', ['-p', join(fixture.path, 'cases', name)]);
+    writeFileSync(join(fixture.path, 'cases', name, 'config'), 'same\n');
   }
   const work = `-- sh -c 'cat "$1/config" >>"$1/result"' sh {}`;
   for (const cases of ['cases/*', 'cases/*/'])
     assert.equal(
       await bash(
         t,
-        ground.path,
+        fixture.path,
         `ls -d ${cases} | "$1" "$2" run --input - --output out --quiet ${work}`,
       ),
       'exit 0',
     );
   for (const name of ['a', 'b'])
-    assert.equal(readFileSync(join(ground.path, 'cases', name, 'result'), 'utf8'), 'same\n');
+    assert.equal(readFileSync(join(fixture.path, 'cases', name, 'result'), 'utf8'), 'same\n');
 });
 
 test('an output below directories that are missing; an input that is too large stops nothing', async (t) => {
-  const ground = makeGround(t, 2);
-  writeFileSync(join(ground.input, 'large'), 'x'.repeat(2_000));
+  const fixture = makeFixture(t, 2);
+  writeFileSync(join(fixture.input, 'large'), 'x'.repeat(2_000));
   for (const [command, output] of [
     ['run', 'a/b/c'],
     ['master --create --size 1', 'd/e/f'],
   ]) {
     const words = [...(command ?? '').split(' '), '--input', 'in', '--output', output ?? ''];
     const more = ['--max-item-bytes', '1k', '--json', '--', 'cat', '{}'];
-    const ended = await inProcess([...words, ...more], { cwd: ground.path });
+    const ended = await inProcess([...words, ...more], { cwd: fixture.path });
     assert.equal(ended.status, 1, ended.stderr);
     const report = reportIn(ended);
     assert.deepEqual([report.items, report.refusedInputs?.length], [2, 1]);
     assert.match(ended.stderr, /large: is larger than 1024 bytes \(--max-item-bytes\)/);
-    assert.deepEqual(namesIn(join(ground.path, output ?? '')), ['0.txt', '1.txt']);
+    assert.deepEqual(namesIn(join(fixture.path, output ?? '')), ['0.txt', '1.txt']);
   }
 });

@@ -10,7 +10,7 @@ import { test, type TestContext } from 'node:test';
 import { bytesReadBy } from '../../support/bytes-read.ts';
 import { amount, inLongForm, isLong } from '../../support/long.ts';
 import { command } from '../../support/command.ts';
-import { flockstep, makeGround, reportIn, type Ground } from '../cli-helpers.ts';
+import { flockstep, makeFixture, reportIn, type Fixture } from '../cli-helpers.ts';
 import { printedIn } from '../job-files.ts';
 
 const MB = 1_000_000;
@@ -34,7 +34,7 @@ const SURVEY = `survey() {
 const numbersIn = (path: string): number[] =>
   readFileSync(path, 'utf8').trim().split('\n').map(Number);
 
-const putInputs = ({ input }: Ground, count: number, bytes: number): string[] =>
+const putInputs = ({ input }: Fixture, count: number, bytes: number): string[] =>
   Array.from({ length: count }, (_, index) => {
     const path = join(input, `${index}.bin`);
     writeFileSync(path, `${index}`);
@@ -42,9 +42,10 @@ const putInputs = ({ input }: Ground, count: number, bytes: number): string[] =>
     return path;
   });
 
-const measured = async (t: TestContext, ground: Ground, words: readonly string[]) => {
+const measured = async (t: TestContext, fixture: Fixture, words: readonly string[]) => {
   const before = bytesReadBy(process.pid);
-  const ended = await flockstep(t, ['run', '--workers', '1', ...words], { cwd: ground.path }).ended;
+  const ended = await flockstep(t, ['run', '--workers', '1', ...words], { cwd: fixture.path })
+    .ended;
   assert.equal(ended.status, 0, ended.stderr);
   return { ...ended, mb: Math.round((bytesReadBy(process.pid) - before) / MB) };
 };
@@ -60,12 +61,12 @@ const CASES = [
 
 for (const { masters, input } of CASES)
   test(`--masters ${masters} --input ${input}: each input is read once`, { skip }, async (t) => {
-    const ground = makeGround(t, 0);
-    writeFileSync(join(ground.path, 'list'), putInputs(ground, INPUTS, 100 * MB).join('\n'));
+    const fixture = makeFixture(t, 0);
+    writeFileSync(join(fixture.path, 'list'), putInputs(fixture, INPUTS, 100 * MB).join('\n'));
     const words = ['--masters', `${masters}`, '--input', input, '--', 'true'];
-    const first = await measured(t, ground, ['--json', ...words]);
-    const second = await measured(t, ground, ['--json', ...words]);
-    const dry = await measured(t, ground, ['--dry-run', ...words]);
+    const first = await measured(t, fixture, ['--json', ...words]);
+    const second = await measured(t, fixture, ['--json', ...words]);
+    const dry = await measured(t, fixture, ['--dry-run', ...words]);
     t.diagnostic(
       `${INPUTS} inputs of 100 MB, MB read: ` +
         `${first.mb} in the whole run, ${second.mb} in a second run, ${dry.mb} in a dry run`,
@@ -77,22 +78,22 @@ for (const { masters, input } of CASES)
   });
 
 test('a command starts while a later input is being hashed', async (t) => {
-  const ground = makeGround(t, 1);
+  const fixture = makeFixture(t, 1);
   // Hashing a terabyte takes many minutes, so the run ends only if the first command stops it.
-  writeFileSync(join(ground.input, 'z'), '');
-  truncateSync(join(ground.input, 'z'), 2 ** 40);
+  writeFileSync(join(fixture.input, 'z'), '');
+  truncateSync(join(fixture.input, 'z'), 2 ** 40);
   const words = ['run', '--input', 'in', '--max-failures', '1', '--max-attempts', '1', '--json'];
-  const ended = await command([...words, '--', 'false', '{id}'], { cwd: ground.path });
+  const ended = await command([...words, '--', 'false', '{id}'], { cwd: fixture.path });
   const { failed, refusedInputs = [] } = reportIn(ended);
   assert.deepEqual([ended.status, failed, refusedInputs], [75, 1, []], ended.stderr);
 });
 
 test('a watched file that is unchanged is not read in a later run', { skip }, async (t) => {
-  const ground = makeGround(t, 0);
-  putInputs(ground, 1, 20 * MB);
+  const fixture = makeFixture(t, 0);
+  putInputs(fixture, 1, 20 * MB);
   const words = ['--input', 'in', '--watch', '--watch-idle', '2', '--json', '--', 'true'];
-  assert.equal(reportIn(await measured(t, ground, words)).attempts, 1);
-  const again = await measured(t, ground, words);
+  assert.equal(reportIn(await measured(t, fixture, words)).attempts, 1);
+  const again = await measured(t, fixture, words);
   assert.deepEqual([reportIn(again).attempts, again.mb < 15], [0, true]);
   assert.match(again.stderr, /1 input found, 0 new/);
 });
@@ -100,16 +101,16 @@ test('a watched file that is unchanged is not read in a later run', { skip }, as
 const LARGE_MB = isLong ? 5_000 : 250;
 
 test(`an input of ${LARGE_MB} MB is hashed with little memory`, { skip }, async (t) => {
-  const ground = makeGround(t, 0);
-  putInputs(ground, 1, LARGE_MB * MB);
+  const fixture = makeFixture(t, 0);
+  putInputs(fixture, 1, LARGE_MB * MB);
   const script = `${SURVEY}; survey status VmHWM ${process.pid} >resident; echo {id}; sha256sum <in/0.bin`;
-  const words = ['--masters', '2', '--input', 'in', '--output', ground.output, '--json'];
-  const ended = await measured(t, ground, [...words, '--', 'sh', '-c', script]);
+  const words = ['--masters', '2', '--input', 'in', '--output', fixture.output, '--json'];
+  const ended = await measured(t, fixture, [...words, '--', 'sh', '-c', script]);
 
-  const residentMb = (Math.max(...numbersIn(join(ground.path, 'resident'))) * 1024) / MB;
+  const residentMb = (Math.max(...numbersIn(join(fixture.path, 'resident'))) * 1024) / MB;
   t.diagnostic(`at most ${Math.round(residentMb)} MB resident in a process`);
   assert.ok(residentMb > 0 && residentMb <= 200);
-  assert.match(printedIn(ground.output)['0.bin'] ?? '', /^([0-9a-f]{64})\n\1 /);
+  assert.match(printedIn(fixture.output)['0.bin'] ?? '', /^([0-9a-f]{64})\n\1 /);
   assert.equal(reportIn(ended).attempts, 1);
   assert.doesNotMatch(ended.stderr, /was lost/);
 });

@@ -20,7 +20,7 @@ import { processState } from '../../../src/host/process/process-table.ts';
 import { examine } from '../../../src/host/fuzzing/crashes/examine.ts';
 import { reproducingCommand } from '../../../src/host/fuzzing/crashes/reproducing-command.ts';
 import { command } from '../../support/command.ts';
-import { makeGround } from '../cli-helpers.ts';
+import { makeFixture } from '../cli-helpers.ts';
 import { missingPrograms, repository, scratchDirectory } from '../targets/support.ts';
 
 const skip = missingPrograms({ 'afl-clang-fast': 'afl++', 'afl-showmap': 'afl++', clang: 'clang' });
@@ -165,14 +165,14 @@ test('only the coverage build decides whether a crash is out of memory', { skip 
 
 /** A job with these seeds, and `./executor` with this script. */
 const prepare = (t: TestContext, seeds: readonly string[], script: string) => {
-  const ground = makeGround(t, 0);
-  const path = (name: string): string => join(ground.path, name);
+  const fixture = makeFixture(t, 0);
+  const path = (name: string): string => join(fixture.path, name);
   for (const seed of seeds) writeFileSync(path(`in/${seed}`), seed);
   writeFileSync(path('executor'), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
   mkdirSync(path('tmp'));
   const ask = (line: string) =>
     command(line.split(' '), {
-      cwd: ground.path,
+      cwd: fixture.path,
       environment: { TMPDIR: path('tmp'), AFL_I_DONT_CARE_ABOUT_MISSING_CRASHES: '1' },
     });
   const call = async (status: number, line: string) => {
@@ -188,7 +188,7 @@ const prepare = (t: TestContext, seeds: readonly string[], script: string) => {
     (await bugsOf(await openJob(path('out/.flockstep'), 'test'))).bugs.map(
       ({ type, count }) => `${type} ${count}`,
     );
-  return { ...ground, path, call, rows, bugs };
+  return { ...fixture, path, call, rows, bugs };
 };
 
 const EXPLORE = 'explore --input in --output out --workers 1';

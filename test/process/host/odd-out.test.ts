@@ -7,37 +7,37 @@ import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { collect, CollectionBudget } from '../../../src/host/fs/collect.ts';
 import { command } from '../../support/command.ts';
-import { makeGround, reportIn, waitUntil, type Ground } from '../cli-helpers.ts';
+import { makeFixture, reportIn, waitUntil, type Fixture } from '../cli-helpers.ts';
 
 /** `deep N LEAF` makes N levels of 200 bytes in the working directory, and a file at the bottom. */
 const DEEP = `deep() { n=$(printf 'd%.0s' $(seq 200))
   for _ in $(seq $1); do mkdir $n && cd $n || exit 9; done; echo x >$2; }`;
 
 /** Runs `script` in {out}, with the value as $1 and {out} as $2. */
-const run = (ground: Ground, script: string, values: string, attempts = 1) =>
+const run = (fixture: Fixture, script: string, values: string, attempts = 1) =>
   command([
-    ...['run', '--output', ground.output, '--json', '--workers', '1'],
+    ...['run', '--output', fixture.output, '--json', '--workers', '1'],
     ...['--max-attempts', String(attempts), '--', 'bash', '-c'],
-    `${DEEP}\necho "$1" >>'${ground.path}/starts'; cd "$2" || exit 9\n${script}`,
+    `${DEEP}\necho "$1" >>'${fixture.path}/starts'; cd "$2" || exit 9\n${script}`,
     ...['bash', '{}', '{out}', ':::', ...values.split(' ')],
   ]);
 
-const startsOf = ({ path }: Ground): string =>
+const startsOf = ({ path }: Fixture): string =>
   fs.readFileSync(join(path, 'starts'), 'utf8').trim().split('\n').toSorted().join(' ');
 
-const stagesIn = ({ output }: Ground): string[] => {
+const stagesIn = ({ output }: Fixture): string[] => {
   const root = join(output, '.flockstep-stage');
   return fs.existsSync(root) ? fs.readdirSync(root) : [];
 };
 
-const exported = async ({ path, output }: Ground, folder = 'exported') => {
+const exported = async ({ path, output }: Fixture, folder = 'exported') => {
   const root = join(path, folder);
   const ended = await command(['results', output, '--done', '--export', root]);
   return { ...ended, namesOf: (item: string) => fs.readdirSync(join(root, item)).join(' ') };
 };
 
 test('a tree that cannot be stored fails its item with the reason, and its stage goes', async (t) => {
-  const ground = makeGround(t, 0);
+  const fixture = makeFixture(t, 0);
   const script = `case $1 in
     deep) deep 45 file;;
     leaf) deep $(( (4090 - \${#2}) / 201 )) $(printf 'f%.0s' $(seq 250));;
@@ -46,7 +46,7 @@ test('a tree that cannot be stored fails its item with the reason, and its stage
     link) cd ..; rmdir out; ln -s .. out;;
     good) deep 15 file;;
   esac`;
-  const ended = await run(ground, script, 'deep leaf pipe file link good');
+  const ended = await run(fixture, script, 'deep leaf pipe file link good');
   assert.equal(ended.status, 1, ended.stderr);
   const { published, failedItems } = reportIn(ended);
   const reasons = new Map(failedItems.map(({ name, reason }) => [name, reason ?? '']));
@@ -55,22 +55,22 @@ test('a tree that cannot be stored fails its item with the reason, and its stage
     assert.match(reasons.get(name) ?? '', /^"d+….* in \{out\} has a path of more than 4095 bytes/);
   assert.match(reasons.get('pipe') ?? '', /"pipe" in \{out\} is not a regular file/);
   for (const name of ['file', 'link']) assert.match(reasons.get(name) ?? '', /no directory/);
-  assert.deepEqual(stagesIn(ground), []);
+  assert.deepEqual(stagesIn(fixture), []);
 });
 
 test('a result whose paths are too long for an export is left out alone', async (t) => {
-  const ground = makeGround(t, 0);
-  const ended = await run(ground, '[ $1 = deep ] && deep 18 f || echo x >f', 'deep flat');
+  const fixture = makeFixture(t, 0);
+  const ended = await run(fixture, '[ $1 = deep ] && deep 18 f || echo x >f', 'deep flat');
   assert.equal(ended.status, 0, ended.stderr);
-  const far = await exported(ground, Array(3).fill('e'.repeat(200)).join('/'));
+  const far = await exported(fixture, Array(3).fill('e'.repeat(200)).join('/'));
   assert.equal(far.status, 1, far.stderr);
   assert.match(far.stderr, /1 result written.*\n.*deep is not exported: .* too long a path/);
   assert.equal(far.namesOf('flat'), 'f stderr stdout');
-  assert.equal((await exported(ground)).status, 0);
+  assert.equal((await exported(fixture)).status, 0);
 });
 
 test('collecting removes a tree of any depth, also in several parts', async (t) => {
-  const { path } = makeGround(t, 0);
+  const { path } = makeFixture(t, 0);
   const root = join(path, 'tree');
   fs.mkdirSync(root);
   execFileSync('bash', ['-c', `${DEEP}; ln -s '${path}' link; deep 60 file`], { cwd: root });
@@ -86,7 +86,7 @@ test('collecting removes a tree of any depth, also in several parts', async (t) 
 });
 
 test('forbidden files fail their item, and forbidden directories are removed', (t) => {
-  const { path } = makeGround(t, 0);
+  const { path } = makeFixture(t, 0);
   fs.chmodSync(path, 0o777);
   const home = join(path, 'home');
   // Permissions do not bind root, and the other user may be unable to read this checkout.
@@ -124,24 +124,24 @@ for (const [how, rest] of [
   ['fails', 'echo 2 >"$2/second"'],
 ])
   test(`P-76: a command that loses its stage and ${how} runs again without using an attempt`, async (t) => {
-    const ground = makeGround(t, 0);
-    const [began, go] = [join(ground.path, 'began'), join(ground.path, 'go')];
+    const fixture = makeFixture(t, 0);
+    const [began, go] = [join(fixture.path, 'began'), join(fixture.path, 'go')];
     const script = `echo 1 >first; touch '${began}'; until [ -e '${go}' ]; do sleep 0.02; done; ${rest}`;
-    const running = run(ground, script, 'a');
+    const running = run(fixture, script, 'a');
     try {
       await waitUntil(() => fs.existsSync(began), 'the start');
-      fs.rmSync(join(ground.output, '.flockstep-stage'), { recursive: true });
+      fs.rmSync(join(fixture.output, '.flockstep-stage'), { recursive: true });
     } finally {
       fs.writeFileSync(go, '');
     }
     const ended = await running;
     assert.equal(ended.status, 0, ended.stderr);
     assert.match(ended.stderr, /a runs again: its directory in .flockstep-stage was removed/);
-    assert.equal((await exported(ground)).namesOf('a'), 'first second stderr stdout');
+    assert.equal((await exported(fixture)).namesOf('a'), 'first second stderr stdout');
   });
 
 test('P-76: long output whose stage is removed is not published in part', async (t) => {
-  const { path, output } = makeGround(t, 0);
+  const { path, output } = makeFixture(t, 0);
   const script = `seq 100000; mkdir '${path}/once' || exit 0
     until rm '${output}'/.flockstep-stage/*/*/stdout; do sleep 0.02; done 2>/dev/null`;
   const words = ['run', '--output', output, '--max-attempts', '1', '--print'];
@@ -151,20 +151,20 @@ test('P-76: long output whose stage is removed is not published in part', async 
 });
 
 test('P-76: a command may replace its {out}; one that removes its stage fails in the end', async (t) => {
-  const ground = makeGround(t, 0);
+  const fixture = makeFixture(t, 0);
   const script = `cd /; [ $1 = out ] && rm -rf "$2" || rm -rf "\${2%/out}"; mkdir -p "$2"; echo x >"$2/f"`;
-  const ended = await run(ground, script, 'out stage', 2);
+  const ended = await run(fixture, script, 'out stage', 2);
   assert.equal(ended.status, 1, ended.stderr);
-  assert.equal(startsOf(ground), 'out stage stage stage');
+  assert.equal(startsOf(fixture), 'out stage stage stage');
   const failures = reportIn(ended).failedItems.map(({ name, reason }) => `${name}: ${reason}`);
   assert.deepEqual(failures, [
     'stage: its directory in .flockstep-stage was removed while the command ran',
   ]);
-  assert.equal((await exported(ground)).namesOf('out'), 'f stderr stdout');
+  assert.equal((await exported(fixture)).namesOf('out'), 'f stderr stdout');
 });
 
 test('commands that run together each have the directory above {out} to themselves', async (t) => {
-  const { path, output } = makeGround(t, 0);
+  const { path, output } = makeFixture(t, 0);
   const script = `echo $1 >"$2/../tmp"; echo $1 >>'${path}/starts'
     until [ $(wc -l <'${path}/starts') -ge 2 ]; do sleep 0.02; done
     echo $1 got $(cat "$2/../tmp") beside $(basename "$2")`;

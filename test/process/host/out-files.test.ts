@@ -6,12 +6,12 @@ import { test } from 'node:test';
 import { readResults } from 'flockstep';
 import { isLong } from '../../support/long.ts';
 import { command } from '../../support/command.ts';
-import { flockstep, makeGround, reportIn, type Ground } from '../cli-helpers.ts';
+import { flockstep, makeFixture, reportIn, type Fixture } from '../cli-helpers.ts';
 import { procFile, withDescendants } from '../../support/processes.ts';
 
 /** Runs `script` with the input as $1, and with {out} as its working directory. */
-const runWords = (ground: Ground, options: readonly string[], script: string): string[] => [
-  ...['run', '--input', ground.input, '--output', ground.output, '--json', ...options],
+const runWords = (fixture: Fixture, options: readonly string[], script: string): string[] => [
+  ...['run', '--input', fixture.input, '--output', fixture.output, '--json', ...options],
   ...['--', 'sh', '-c', `cd "$2" || exit 9\n${script}`, 'sh', '{}', '{out}'],
 ];
 
@@ -21,7 +21,7 @@ const succeed = async (...words: readonly string[]): Promise<string> => {
   return stdout;
 };
 
-const exportAll = async ({ path, output }: Ground): Promise<string> => {
+const exportAll = async ({ path, output }: Fixture): Promise<string> => {
   await succeed('results', output, '--export', join(path, 'exported'));
   return join(path, 'exported');
 };
@@ -44,15 +44,15 @@ const treeOf = (root: string, prefix = ''): Record<string, string> => {
 const SILENT = { stdout: '', stderr: '' };
 
 test('links and odd names survive, and no later export follows a link', async (t) => {
-  const ground = makeGround(t, 1);
-  const outside = join(ground.path, 'outside');
+  const fixture = makeFixture(t, 1);
+  const outside = join(fixture.path, 'outside');
   fs.mkdirSync(outside);
   fs.writeFileSync(join(outside, 'x'), 'mine');
   const first = String.raw`odd=$(printf '\377'); mkdir "$odd" becomes-link
     printf 1 >"$odd/$odd"; printf 2 >'\xff'; printf 3 >"$(printf 'a\nb')"; printf 4 >becomes-link/x
     ln -s "$odd" "link$odd"; ln -s '${outside}' becomes-directory; ln -s '${outside}/x' becomes-file`;
-  assert.equal((await command(runWords(ground, [], first))).status, 0);
-  const exported = join(await exportAll(ground), '0.txt');
+  assert.equal((await command(runWords(fixture, [], first))).status, 0);
+  const exported = join(await exportAll(fixture), '0.txt');
   assert.deepEqual(treeOf(exported), {
     ...SILENT,
     '\xff/\xff': '1',
@@ -63,14 +63,14 @@ test('links and odd names survive, and no later export follows a link', async (t
     'becomes-directory': `-> ${outside}`,
     'becomes-file': `-> ${outside}/x`,
   });
-  await succeed('verify', ground.output);
-  for await (const { path } of readResults({ output: ground.output }))
-    assert.match(await succeed('inspect', join(ground.output, path ?? '')), /symbolic link/);
+  await succeed('verify', fixture.output);
+  for await (const { path } of readResults({ output: fixture.output }))
+    assert.match(await succeed('inspect', join(fixture.output, path ?? '')), /symbolic link/);
 
   const second = `mkdir becomes-directory; printf 5 >becomes-directory/x; printf 6 >becomes-file
     ln -s '${outside}' becomes-link`;
-  assert.equal((await command(runWords(ground, ['--rerun', 'all'], second))).status, 0);
-  await exportAll(ground);
+  assert.equal((await command(runWords(fixture, ['--rerun', 'all'], second))).status, 0);
+  await exportAll(fixture);
   assert.deepEqual(treeOf(exported), {
     ...SILENT,
     'becomes-directory/x': '5',
@@ -81,34 +81,34 @@ test('links and odd names survive, and no later export follows a link', async (t
 });
 
 test('with --feedback a link does not become an item, also in a second run', async (t) => {
-  const ground = makeGround(t, 1);
+  const fixture = makeFixture(t, 1);
   const script = 'echo child >child; ln -s "$1" link';
   for (let runs = 0; runs < 2; runs++) {
-    const ended = await command(runWords(ground, ['--feedback'], script));
+    const ended = await command(runWords(fixture, ['--feedback'], script));
     assert.deepEqual([ended.status, reportIn(ended).items], [0, 2], ended.stderr);
   }
 });
 
 for (const results of ['files', 'table'])
   test(`a failed item keeps its last files, and a limit fails it once (${results})`, async (t) => {
-    const ground = makeGround(t, 5);
-    const script = `cat "$1" >>'${ground.path}/marks'
+    const fixture = makeFixture(t, 5);
+    const script = `cat "$1" >>'${fixture.path}/marks'
       case $(cat "$1") in
-        *0) grep -c 0 '${ground.path}/marks' >attempt; ln -s attempt link; exit 3;;
+        *0) grep -c 0 '${fixture.path}/marks' >attempt; ln -s attempt link; exit 3;;
         *1) printf 12345678901 >large;;
         *2) touch a b c;;
         *3) mkfifo pipe; printf 1 >file;;
         *4) exit 3;;
       esac`;
     const limits = ['--max-out-bytes', '10', '--max-out-files', '2', '--max-attempts', '2'];
-    const ended = await command(runWords(ground, [...limits, '--results', results], script));
+    const ended = await command(runWords(fixture, [...limits, '--results', results], script));
     assert.equal(ended.status, 1, ended.stderr);
-    const executions = ground.executions().map((line) => line.slice(-1));
+    const executions = fixture.executions().map((line) => line.slice(-1));
     assert.equal(executions.toSorted().join(''), '00123344');
     const reasons = new Map(reportIn(ended).failedItems.map(({ name, reason }) => [name, reason]));
     assert.match(reasons.get('1.txt') ?? '', /--max-out-bytes/);
     assert.match(reasons.get('2.txt') ?? '', /--max-out-files/);
-    const exported = await exportAll(ground);
+    const exported = await exportAll(fixture);
     assert.deepEqual(
       [0, 1, 2, 3, 4].map((index) => treeOf(join(exported, `${index}.txt`))),
       [
@@ -126,11 +126,11 @@ const peakResidentBytes = (pid: number): number =>
   1024 * Number(/^VmHWM:\s*(\d+) kB$/m.exec(procFile(pid, 'status'))?.[1] ?? 0);
 
 test('a large output is linked into place in little memory, and no master is lost', async (t) => {
-  const ground = makeGround(t, 4);
+  const fixture = makeFixture(t, 4);
   const [bytes, memberTtl] = isLong ? [5e9, '3'] : [3e8, '60'];
   const script = `case $(cat "$1") in *0) truncate -s ${bytes} large; stat -c %i large;; esac`;
   const options = ['--masters', '2', '--workers', '1', '--member-ttl', memberTtl, '--fail-fast'];
-  const running = flockstep(t, runWords(ground, options, script));
+  const running = flockstep(t, runWords(fixture, options, script));
   let peakBytes = 0;
   const timer = setInterval(() => {
     peakBytes = Math.max(
@@ -144,7 +144,7 @@ test('a large output is linked into place in little memory, and no master is los
   assert.deepEqual({ published, masters, view }, { published: 4, masters: 2, view: 1 });
   t.diagnostic(`${bytes} bytes passed with at most ${Math.round(peakBytes / 1e6)} MB resident`);
   assert.ok(peakBytes > 0 && peakBytes <= 200e6, `${peakBytes} bytes resident`);
-  const exported = join(await exportAll(ground), '0.txt');
+  const exported = join(await exportAll(fixture), '0.txt');
   const { size, ino } = fs.statSync(join(exported, 'large'), { bigint: true });
   assert.equal(size, BigInt(bytes));
   assert.equal(`${ino}\n`, fs.readFileSync(join(exported, 'stdout'), 'utf8'));

@@ -8,7 +8,7 @@ import { bugsOf } from '../../../src/jobs/reader/exploration/bugs.ts';
 import { openJob } from '../../../src/jobs/reader/open.ts';
 import { waitUntil } from '../../support/wait.ts';
 import { command } from '../../support/command.ts';
-import { flockstep, makeGround } from '../cli-helpers.ts';
+import { flockstep, makeFixture } from '../cli-helpers.ts';
 import { missingPrograms } from '../targets/support.ts';
 
 const skip = missingPrograms({ 'afl-clang-fast': 'afl++', clang: 'clang', gdb: 'gdb' });
@@ -24,7 +24,7 @@ const EXPLORE =
   'explore --input in --output out --workers 1 --afl-sync sync --coverage ./app --hang-timeout 60';
 
 test('every saved crash is listed, and a fixed one does not come back', { skip }, async (t) => {
-  const { path: cwd } = makeGround(t, 0);
+  const { path: cwd } = makeFixture(t, 0);
   const path = (name: string): string => join(cwd, name);
   const save = (name: string, text: string): void =>
     writeFileSync(path(`sync/one/crashes/id:00000${name}`), text);

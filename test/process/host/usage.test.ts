@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { readResults, type ItemResult } from 'flockstep';
 import { command as inProcess } from '../../support/command.ts';
-import { makeGround } from '../cli-helpers.ts';
+import { makeFixture } from '../cli-helpers.ts';
 import { missingPrograms } from '../targets/support.ts';
 
 const MIB = 2 ** 20;
@@ -21,7 +21,7 @@ test(
   'usage is measured, or empty where a figure would be wrong, and moves no other column',
   { skip: missingPrograms({ python3: 'python3' }) },
   async (t) => {
-    const { path: cwd } = makeGround(t, 0);
+    const { path: cwd } = makeFixture(t, 0);
     const items = ['small', 'large', 'left', 'killed', 'killed-alone'];
     const limits = ['60', '60', '60', '5', '1'];
     const options = [
@@ -59,7 +59,7 @@ test(
 );
 
 test('results names the items whose last line looks like JSON and gives no fields', async (t) => {
-  const { path: cwd } = makeGround(t, 0);
+  const { path: cwd } = makeFixture(t, 0);
   const script = `case $1 in
     nan) echo '{"n":1,"loss":-nan}' ;; text) echo fine ;; dict) echo "{'n': 1}" ;;
     long) printf '{"n":1,"s":"%1100000s"}\\n' x ;; esac`;

@@ -6,7 +6,7 @@ import { test, type TestContext } from 'node:test';
 import { VALUES_BYTES_MAX } from '../../../src/base/records/items/values.ts';
 import { golden } from '../../support/golden.ts';
 import { command as inProcess } from '../../support/command.ts';
-import { flockstep, makeGround, reportIn, type Ended } from '../cli-helpers.ts';
+import { flockstep, makeFixture, reportIn, type Ended } from '../cli-helpers.ts';
 import { recordsIn } from '../job-files.ts';
 
 const printedIn = (output: string): string[] =>
@@ -15,14 +15,14 @@ const printedIn = (output: string): string[] =>
     .toSorted();
 
 const place = (t: TestContext) => {
-  const ground = makeGround(t, 0);
-  const options = { cwd: ground.path, environment: { taken: 'before' } };
+  const fixture = makeFixture(t, 0);
+  const options = { cwd: fixture.path, environment: { taken: 'before' } };
   const run = (words: readonly string[], stdin?: string): Promise<Ended> =>
     stdin === undefined
       ? inProcess(['run', ...words], options)
       : flockstep(t, ['run', ...words], { ...options, stdin }).ended;
-  const file = (name: string, text: string): void => writeFileSync(join(ground.path, name), text);
-  return { ...ground, run, file };
+  const file = (name: string, text: string): void => writeFileSync(join(fixture.path, name), text);
+  return { ...fixture, run, file };
 };
 
 test('lines from standard input, with two masters; again only what is new', async (t) => {

@@ -7,14 +7,14 @@ import { describe, test } from 'node:test';
 import { whyTooLong } from '../../../src/base/template/expansion.ts';
 import { startLimits } from '../../../src/host/workers/command/check.ts';
 import { command as inProcess } from '../../support/command.ts';
-import { flockstep, makeGround, reportIn, type Ground } from '../cli-helpers.ts';
+import { flockstep, makeFixture, reportIn, type Fixture } from '../cli-helpers.ts';
 import { visibleResults } from '../bad-input-helpers.ts';
 import { itemId, killAllWith, shell, startPool } from '../workers-helpers.ts';
 import { waitUntil } from '../../support/wait.ts';
 import { childrenOf, processesWith } from '../../support/processes.ts';
 
-const runOn = (ground: Ground, more: readonly string[], command: readonly string[]): string[] => [
-  ...['run', '--input', ground.input, '--output', ground.output, '--workers', '1', '--json'],
+const runOn = (fixture: Fixture, more: readonly string[], command: readonly string[]): string[] => [
+  ...['run', '--input', fixture.input, '--output', fixture.output, '--workers', '1', '--json'],
   ...[...more, '--', ...command],
 ];
 
@@ -45,33 +45,33 @@ test('the limits are the kernel’s own, for one text and for all together', () 
 });
 
 test('a command of 70 000 arguments is run', async (t) => {
-  const ground = makeGround(t, 1);
+  const fixture = makeFixture(t, 1);
   const numbers = Array.from({ length: 70_000 }, (_, index) => String(index + 1));
-  const words = runOn(ground, ['--timeout', '1h'], ['sh', '-c', 'echo $#', 'sh', ...numbers]);
+  const words = runOn(fixture, ['--timeout', '1h'], ['sh', '-c', 'echo $#', 'sh', ...numbers]);
   const ended = await flockstep(t, words).ended;
   assert.equal(ended.status, 0, ended.stderr);
-  const [item = ''] = visibleResults(ground.output);
-  const path = join(ground.output, 'results', item.slice(0, 2), `${item}.json`);
+  const [item = ''] = visibleResults(fixture.output);
+  const path = join(fixture.output, 'results', item.slice(0, 2), `${item}.json`);
   assert.match(readFileSync(path, 'utf8'), /"text":"70001\\n"/);
 });
 
 test('what is too long for every item is one line at the start', async (t) => {
-  const ground = makeGround(t, 1);
+  const fixture = makeFixture(t, 1);
   // Our own command line is bound as well, so only what is added to it can be too much.
   const long = 'x'.repeat(startLimits().textBytesMax - 10);
   for (const masters of ['1', '2']) {
-    const words = runOn(ground, ['--masters', masters], ['echo', `${long}{id}`]);
+    const words = runOn(fixture, ['--masters', masters], ['echo', `${long}{id}`]);
     const ended = await flockstep(t, words).ended;
     assert.equal(ended.status, 2, ended.stderr);
     assert.match(ended.stderr, /^flockstep: command: argument 1 has \d+ bytes, [^\n]+\n$/);
   }
-  assert.ok(!existsSync(ground.output), 'nothing was written');
+  assert.ok(!existsSync(fixture.output), 'nothing was written');
 });
 
 test('an item whose command grows too long fails by name, with its cause', async (t) => {
-  const ground = makeGround(t, 2);
+  const fixture = makeFixture(t, 2);
   const long = 'x'.repeat(startLimits().textBytesMax - 12);
-  const ended = await inProcess(runOn(ground, [], ['echo', `${long}{}`]));
+  const ended = await inProcess(runOn(fixture, [], ['echo', `${long}{}`]));
   assert.equal(ended.status, 1, ended.stderr);
   const { failedItems } = reportIn(ended);
   assert.deepEqual(failedItems.map(({ name }) => name ?? '').toSorted(), ['0.txt', '1.txt']);
@@ -119,9 +119,9 @@ describe('a suspended worker host', { concurrency: true }, () => {
   });
 
   test('two TERMs end a run whose worker host does not answer', async (t) => {
-    const ground = makeGround(t, 1);
-    const run = flockstep(t, runOn(ground, [], [ground.patient]));
-    await waitUntil(() => ground.executions().length > 0, 'the command');
+    const fixture = makeFixture(t, 1);
+    const run = flockstep(t, runOn(fixture, [], [fixture.patient]));
+    await waitUntil(() => fixture.executions().length > 0, 'the command');
     const host = childrenOf(run.child.pid ?? 0).find((pid) =>
       readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes('workers/host.js'),
     );

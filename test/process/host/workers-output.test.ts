@@ -19,7 +19,7 @@ import { STDOUT_KEPT_BYTES } from '../../../src/base/records/limits.ts';
 import { cutMarker } from '../../../src/base/records/output-cut.ts';
 import type { OutputSpool } from '../../../src/base/ports/workers.ts';
 import { command } from '../../support/command.ts';
-import { flockstep, makeGround } from '../cli-helpers.ts';
+import { flockstep, makeFixture } from '../cli-helpers.ts';
 import { recordsIn } from '../job-files.ts';
 import { itemId, shell, startPool, type Bench } from '../workers-helpers.ts';
 import { temporaryDirectory, sha256 } from '../../support/fs.ts';
@@ -161,9 +161,9 @@ test('a file that cannot be written cuts the output, is told, and fails no comma
 });
 
 test('long output of a command that is given back leaves nothing in the stage', async (t) => {
-  const ground = makeGround(t, 1);
-  const begun = join(ground.path, 'begun');
-  const run = ['run', '--input', ground.input, '--output', ground.output, '--', 'sh', '-c'];
+  const fixture = makeFixture(t, 1);
+  const begun = join(fixture.path, 'begun');
+  const run = ['run', '--input', fixture.input, '--output', fixture.output, '--', 'sh', '-c'];
   const running = flockstep(t, [...run, `seq 100000; touch ${begun}; sleep 60`]);
   await waitUntil(() => existsSync(begun), 'the output');
   running.child.kill('SIGTERM');
@@ -171,7 +171,7 @@ test('long output of a command that is given back leaves nothing in the stage', 
   running.child.kill('SIGTERM');
   const ended = await running.ended;
   assert.equal(ended.status, 75, ended.stderr);
-  const stage = join(ground.output, '.flockstep-stage');
+  const stage = join(fixture.output, '.flockstep-stage');
   const left = readdirSync(stage, { recursive: true, encoding: 'utf8' });
   assert.deepEqual(
     left.filter((name) => name.endsWith('stdout')),
@@ -180,38 +180,38 @@ test('long output of a command that is given back leaves nothing in the stage', 
 });
 
 test('logs hold 2 MB whole, and say what --max-output has cut', async (t) => {
-  const ground = makeGround(t, 1);
+  const fixture = makeFixture(t, 1);
   const script = 'seq 300000; seq 200000 >&2';
   const logsAfter = async (output: string, more: readonly string[]): Promise<string> => {
-    const run = ['run', '--input', ground.input, '--output', output, ...more, '--', 'sh', '-c'];
+    const run = ['run', '--input', fixture.input, '--output', output, ...more, '--', 'sh', '-c'];
     const ended = await command([...run, script]);
     assert.equal(ended.status, 0, ended.stderr);
     const logs = await command(['logs', '--output', output, '0.txt']);
     assert.equal(logs.status, 0, logs.stderr);
     return logs.stdout;
   };
-  const whole = await logsAfter(join(ground.path, 'whole'), []);
+  const whole = await logsAfter(join(fixture.path, 'whole'), []);
   const heads = whole.length - 1_988_895 - 1_288_895;
   assert.ok(heads > 0 && heads < 400, 'all of it, and two lines around');
   assert.match(whole, /\n300000\n/);
   assert.doesNotMatch(whole, /--max-output/);
   assert.match(whole, / on \S+, \d{4}-/);
-  const [kept] = recordsIn(join(ground.path, 'whole'), 'results');
+  const [kept] = recordsIn(join(fixture.path, 'whole'), 'results');
   for (const stream of [kept?.stdout, kept?.stderr]) {
     const key = stream?.file?.sha256 ?? '';
-    const bytes = readFileSync(join(ground.path, 'whole', 'files', key.slice(0, 2), key));
+    const bytes = readFileSync(join(fixture.path, 'whole', 'files', key.slice(0, 2), key));
     assert.deepEqual([sha256(bytes), bytes.length], [stream?.sha256, stream?.bytes]);
     assert.equal(stream?.truncated, true, 'the record has the beginning');
   }
-  const cut = await logsAfter(join(ground.path, 'cut'), ['--max-output', '1500k']);
+  const cut = await logsAfter(join(fixture.path, 'cut'), ['--max-output', '1500k']);
   assert.match(cut, /--- stdout had 1988895 bytes, not all were kept; --max-output .* keeps more/);
   assert.doesNotMatch(cut, /stderr had/);
-  const [result] = recordsIn(join(ground.path, 'cut'), 'results');
+  const [result] = recordsIn(join(fixture.path, 'cut'), 'results');
   const { stdout, stderr } = result ?? {};
   const keptBytes = 1_536_000 + cutMarker(387_359, 65_536).length + 65_536;
   assert.deepEqual([stdout?.bytes, stdout?.file?.bytes], [1_988_895, keptBytes]);
   assert.deepEqual([stderr?.bytes, stderr?.file?.bytes], [1_288_895, 1_288_895]);
-  const json = await command(['logs', '--output', join(ground.path, 'cut'), '0.txt', '--json']);
+  const json = await command(['logs', '--output', join(fixture.path, 'cut'), '0.txt', '--json']);
   const { executions } = JSON.parse(json.stdout) as {
     executions: { host: string; output: object[]; end: { stdout: { truncated: boolean } } }[];
   };

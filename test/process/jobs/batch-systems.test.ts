@@ -12,10 +12,10 @@ import { isLong } from '../../support/long.ts';
 import { PAST_SECOND_REQUEST_MS, untilDraining } from '../batch/draining.ts';
 import {
   flockstep,
-  makeGround,
+  makeFixture,
   reportIn,
   waitUntil,
-  type Ground,
+  type Fixture,
   type Running,
 } from '../cli-helpers.ts';
 import { signalEach, withDescendants, CLI } from '../../support/processes.ts';
@@ -24,13 +24,13 @@ const JOB = { SLURM_JOB_ID: '7', SLURMD_NODENAME: 'n0' };
 /** Much longer than the second within which a command's end is attributed to a warning. */
 const PAST_WARNING_MS = 5_000;
 
-const runOf = (ground: Ground, workers: number, command: readonly string[]): string[] => [
-  ...['run', '--json', '--input', ground.input, '--output', ground.output],
+const runOf = (fixture: Fixture, workers: number, command: readonly string[]): string[] => [
+  ...['run', '--json', '--input', fixture.input, '--output', fixture.output],
   ...['--workers', `${workers}`, '--', ...command, '{}'],
 ];
 
-const begun = (ground: Ground, count: number): Promise<void> =>
-  waitUntil(() => ground.executions().length >= count, `${count} commands to begin`);
+const begun = (fixture: Fixture, count: number): Promise<void> =>
+  waitUntil(() => fixture.executions().length >= count, `${count} commands to begin`);
 
 const outcomeOf = async ({ ended }: Running): Promise<(number | null)[]> => {
   const end = await ended;
@@ -39,41 +39,45 @@ const outcomeOf = async ({ ended }: Running): Promise<(number | null)[]> => {
 };
 
 /** A PATH with a program of this name in front. */
-const pathWith = (ground: Ground, name: string, text: string): string => {
-  const bin = join(ground.path, 'bin');
+const pathWith = (fixture: Fixture, name: string, text: string): string => {
+  const bin = join(fixture.path, 'bin');
   mkdirSync(bin, { recursive: true });
   writeFileSync(join(bin, name), `#!/bin/sh\n${text}\n`, { mode: 0o755 });
   return `${bin}:${process.env['PATH']}`;
 };
 
 const runningInSlurm = async (t: TestContext, state: string) => {
-  const ground = makeGround(t, 2);
-  const environment = { ...JOB, PATH: pathWith(ground, 'squeue', `echo 7 ${state}`) };
-  const running = flockstep(t, runOf(ground, 1, [ground.patient]), { environment });
-  await begun(ground, 1);
-  return { ground, running };
+  const fixture = makeFixture(t, 2);
+  const environment = { ...JOB, PATH: pathWith(fixture, 'squeue', `echo 7 ${state}`) };
+  const running = flockstep(t, runOf(fixture, 1, [fixture.patient]), { environment });
+  await begun(fixture, 1);
+  return { fixture, running };
 };
 
 const signalledBySlurm = async (t: TestContext, state: string) => {
-  const { ground, running } = await runningInSlurm(t, state);
+  const { fixture, running } = await runningInSlurm(t, state);
   running.child.kill('SIGCONT');
   await sleep(300);
   running.child.kill('SIGTERM');
-  return { ground, running };
+  return { fixture, running };
 };
 
 /** A master below a login shell that leads its session, in a PBS job of which qstat says `answer`. */
 const signalledInPbs = async (t: TestContext, answer: string, hitsShell: boolean) => {
-  const ground = makeGround(t, 2);
-  const qstat = `printf 'Job Id: 7.ctl\\n    job_state = R\\n    ${answer}\\n'; echo >>${ground.path}/asked`;
-  const pbs = { PBS_JOBID: '7.ctl', PBS_JOBCOOKIE: 'AB', PBS_CONF_FILE: join(ground.path, 'none') };
-  const env = { ...pbs, PATH: pathWith(ground, 'qstat', qstat) };
+  const fixture = makeFixture(t, 2);
+  const qstat = `printf 'Job Id: 7.ctl\\n    job_state = R\\n    ${answer}\\n'; echo >>${fixture.path}/asked`;
+  const pbs = {
+    PBS_JOBID: '7.ctl',
+    PBS_JOBCOOKIE: 'AB',
+    PBS_CONF_FILE: join(fixture.path, 'none'),
+  };
+  const env = { ...pbs, PATH: pathWith(fixture, 'qstat', qstat) };
   const words = [
     '-c',
     '"$@" & echo $! >&2; wait',
     'sh',
     CLI,
-    ...runOf(ground, 1, [ground.patient]),
+    ...runOf(fixture, 1, [fixture.patient]),
   ];
   const shell = spawn('sh', words, { env, detached: true, stdio: ['ignore', 'pipe', 'pipe'] });
   const pid = Number.parseInt(String((await once(shell.stderr, 'data'))[0]), 10);
@@ -82,12 +86,12 @@ const signalledInPbs = async (t: TestContext, answer: string, hitsShell: boolean
   shell.stdout.on('data', (text) => (report += String(text)));
   const closed = once(shell, 'close').then(() => (isClosed = true));
   t.after(() => isClosed || signalEach(withDescendants(pid), 'SIGKILL'));
-  await begun(ground, 1);
-  const asked = (): number => readFileSync(join(ground.path, 'asked')).length;
+  await begun(fixture, 1);
+  const asked = (): number => readFileSync(join(fixture.path, 'asked')).length;
   const before = asked();
   signalEach(hitsShell ? [shell.pid!, pid] : [pid], 'SIGTERM');
   const published = closed.then(() => (JSON.parse(report) as { published: number }).published);
-  return { ground, published, hasAsked: () => asked() > before };
+  return { fixture, published, hasAsked: () => asked() > before };
 };
 
 describe('signals', { concurrency: 4 }, () => {
@@ -97,18 +101,18 @@ describe('signals', { concurrency: 4 }, () => {
   });
 
   it("a user's TERM in a PBS job lets a command finish", async (t) => {
-    const { ground, published, hasAsked } = await signalledInPbs(t, 'substate = 42', false);
+    const { fixture, published, hasAsked } = await signalledInPbs(t, 'substate = 42', false);
     await waitUntil(hasAsked, 'the master to ask qstat');
     await sleep(1000);
-    ground.allow();
+    fixture.allow();
     assert.equal(await published, 1);
   });
 
   it("the ALRM of Flux's time limit ends the commands, which get none", async (t) => {
-    const ground = makeGround(t, 2);
+    const fixture = makeFixture(t, 2);
     const environment = { FLUX_JOB_ID: 'f1' };
-    const running = flockstep(t, runOf(ground, 1, [ground.patient]), { environment });
-    await begun(ground, 1);
+    const running = flockstep(t, runOf(fixture, 1, [fixture.patient]), { environment });
+    await begun(fixture, 1);
     running.child.kill('SIGALRM');
     assert.deepEqual(await outcomeOf(running), [75, 0, 0]);
     const { stdout, stderr } = await running.ended;
@@ -116,27 +120,27 @@ describe('signals', { concurrency: 4 }, () => {
   });
 
   it("Slurm's early warning lets a long command finish", async (t) => {
-    const { ground, running } = await signalledBySlurm(t, 'RUNNING');
-    await untilDraining(ground.output);
+    const { fixture, running } = await signalledBySlurm(t, 'RUNNING');
+    await untilDraining(fixture.output);
     await sleep(PAST_SECOND_REQUEST_MS);
-    ground.allow();
+    fixture.allow();
     assert.deepEqual(await outcomeOf(running), [75, 1, 0]);
   });
 
   it('the early warning does so too with --shutdown-grace and --masters', async (t) => {
-    const ground = makeGround(t, 8);
-    pathWith(ground, 'scontrol', 'echo JobId=7 PreemptTime=None');
-    const PATH = pathWith(ground, 'squeue', 'echo 7 RUNNING');
-    const environment = { ...JOB, PATH, SLURM_CONF: join(ground.path, 'none') };
+    const fixture = makeFixture(t, 8);
+    pathWith(fixture, 'scontrol', 'echo JobId=7 PreemptTime=None');
+    const PATH = pathWith(fixture, 'squeue', 'echo 7 RUNNING');
+    const environment = { ...JOB, PATH, SLURM_CONF: join(fixture.path, 'none') };
     const options = ['--masters', '2', '--shutdown-grace', '60'];
-    const words = runOf(ground, 1, [ground.patient]).toSpliced(1, 0, ...options);
+    const words = runOf(fixture, 1, [fixture.patient]).toSpliced(1, 0, ...options);
     const running = flockstep(t, words, { environment });
-    await begun(ground, 2);
+    await begun(fixture, 2);
     running.child.kill('SIGCONT');
     running.child.kill('SIGTERM');
-    await untilDraining(ground.output);
+    await untilDraining(fixture.output);
     await sleep(PAST_WARNING_MS);
-    ground.allow();
+    fixture.allow();
     assert.deepEqual(await outcomeOf(running), [75, 2, 0]);
   });
 
@@ -153,24 +157,24 @@ describe('signals', { concurrency: 4 }, () => {
       process.emit('SIGTERM', 'SIGTERM');
       process.emit('SIGCONT', 'SIGCONT');
       setTimeout(() => {}, 1000);`;
-    const env = { ...JOB, PATH: pathWith(makeGround(t, 0), 'squeue', 'echo 7 COMPLETING') };
+    const env = { ...JOB, PATH: pathWith(makeFixture(t, 0), 'squeue', 'echo 7 COMPLETING') };
     const words = ['--input-type=module', '--eval', program];
     const { stdout } = await promisify(execFile)(process.execPath, words, { env });
     assert.equal(stdout, 'SIGTERM\nSIGTERM\n', 'a second request follows the first');
   });
 
   it('the time limit after a warning ends the commands', async (t) => {
-    const { ground, running } = await signalledBySlurm(t, 'RUNNING');
-    await untilDraining(ground.output);
+    const { fixture, running } = await signalledBySlurm(t, 'RUNNING');
+    await untilDraining(fixture.output);
     running.child.kill('SIGTERM');
     assert.deepEqual(await outcomeOf(running), [75, 0, 0]);
   });
 
   it("the job's state identifies a warning, and without it the time that is left", async (t) => {
-    const ground = makeGround(t, 0);
+    const fixture = makeFixture(t, 0);
     const isWarning = async (squeue: string, leftSeconds: number): Promise<boolean> => {
       const SLURM_JOB_END_TIME = `${Math.round(Date.now() / 1000) + leftSeconds}`;
-      const PATH = pathWith(ground, 'squeue', squeue);
+      const PATH = pathWith(fixture, 'squeue', squeue);
       const term = { hasContinued: () => true, signal: t.signal };
       return (await slurm.isEnding?.({ ...JOB, SLURM_JOB_END_TIME, PATH }, term)) === false;
     };
@@ -183,23 +187,23 @@ describe('signals', { concurrency: 4 }, () => {
 
   for (const signal of ['SIGUSR2', 'SIGXCPU'] as const)
     it(`${signal} to every process, twice: only a command that ignores it is done`, async (t) => {
-      const ground = makeGround(t, 4);
+      const fixture = makeFixture(t, 4);
       const script = `ulimit -c 0; case $1 in
-        */0.txt) trap '' USR2 XCPU; exec ${ground.patient} "$1";;
-        */1.txt) trap 'trap "" USR2 XCPU; sleep 2; exit 0' USR2 XCPU; ${ground.patient} "$1";;
-        *) exec ${ground.patient} "$1";; esac`;
-      const running = flockstep(t, runOf(ground, 4, ['sh', '-c', script, 'sh']));
-      await begun(ground, 4);
+        */0.txt) trap '' USR2 XCPU; exec ${fixture.patient} "$1";;
+        */1.txt) trap 'trap "" USR2 XCPU; sleep 2; exit 0' USR2 XCPU; ${fixture.patient} "$1";;
+        *) exec ${fixture.patient} "$1";; esac`;
+      const running = flockstep(t, runOf(fixture, 4, ['sh', '-c', script, 'sh']));
+      await begun(fixture, 4);
       // The worker host must have seen which command ignores the signal from its start.
       await sleep(5_000);
       for (const pauseMs of [500, PAST_WARNING_MS]) {
         signalEach(withDescendants(running.child.pid!), signal);
-        await untilDraining(ground.output);
+        await untilDraining(fixture.output);
         await sleep(pauseMs);
       }
-      ground.allow();
+      fixture.allow();
       assert.deepEqual(await outcomeOf(running), [75, 1, 0]);
-      assert.equal(ground.executions().at(-1), 'input 0');
+      assert.equal(fixture.executions().at(-1), 'input 0');
     });
 
   for (const [starter, status] of [
@@ -207,21 +211,21 @@ describe('signals', { concurrency: 4 }, () => {
     ['env', 75],
   ] as const)
     it(`HUP to a run that ${starter} started: exit ${status}`, async (t) => {
-      const ground = makeGround(t, 2);
-      const words = [CLI, ...runOf(ground, 1, [ground.patient])];
+      const fixture = makeFixture(t, 2);
+      const words = [CLI, ...runOf(fixture, 1, [fixture.patient])];
       const child = spawn(starter, words, { stdio: 'ignore' });
       t.after(() => child.kill('SIGKILL'));
       const exit = once(child, 'exit');
-      await begun(ground, 1);
+      await begun(fixture, 1);
       child.kill('SIGHUP');
-      await (status === 75 ? untilDraining(ground.output) : sleep(1000));
-      ground.allow();
+      await (status === 75 ? untilDraining(fixture.output) : sleep(1000));
+      fixture.allow();
       assert.deepEqual(await exit, [status, null]);
     });
 });
 
 it('the shell header passes on arguments, exported functions and odd variables', (t) => {
-  const { path } = makeGround(t, 0);
+  const { path } = makeFixture(t, 0);
   const odd = { 'a.b': `it's "$(exit 3)" \\ \n two\n`, 'BASH_FUNC_f%%': '() {  echo called\n}' };
   const command = ['bash', '-c', 'f; printenv a.b FLOCKSTEP_NOHUP; echo "$1"', 'bash', '{}'];
   const words = [CLI, 'run', '--quiet', '--print', '--', ...command, ':::', 'x  *'];
@@ -231,7 +235,7 @@ it('the shell header passes on arguments, exported functions and odd variables',
 });
 
 it('each Slurm task uses all devices that are bound to it', async (t) => {
-  const ground = makeGround(t, 4);
+  const fixture = makeFixture(t, 4);
   const environmentOf = (rank: string) => ({
     SLURM_JOB_ID: `${process.pid}`,
     SLURM_STEP_ID: '0',
@@ -242,20 +246,20 @@ it('each Slurm task uses all devices that are bound to it', async (t) => {
     CUDA_VISIBLE_DEVICES: '0,1',
   });
   const words = ['master', '--create', '--gpus-per-item', '1'];
-  const rest = runOf(ground, 2, [ground.patient]).slice(1);
+  const rest = runOf(fixture, 2, [fixture.patient]).slice(1);
   const masters = ['0', '1'].map((rank) =>
     flockstep(t, [...words, ...rest], { environment: environmentOf(rank) }),
   );
-  await begun(ground, 4);
-  ground.allow();
+  await begun(fixture, 4);
+  fixture.allow();
   for (const { ended } of masters) assert.equal((await ended).status, 0);
 });
 
 it('a command gets its master’s rank only in a variable that its line names', async (t) => {
-  const ground = makeGround(t, 0);
+  const fixture = makeFixture(t, 0);
   const environment = { SLURM_STEP_ID: '0', SLURM_LOCALID: '3', SLURM_NODEID: '5' };
   const script = 'echo $SLURM_LOCALID; printenv SLURM_{}';
-  const words = ['run', '--output', ground.output, '--print', '--', 'sh', '-c', script];
+  const words = ['run', '--output', fixture.output, '--print', '--', 'sh', '-c', script];
   const { stdout, stderr } = await flockstep(t, [...words, ':::', 'NODEID'], { environment }).ended;
   assert.equal(stdout, '3\n0\n', stderr);
 });
@@ -263,13 +267,13 @@ it('a command gets its master’s rank only in a variable that its line names', 
 const hasPython = spawnSync('/usr/bin/python3', ['-c', 'from os import posix_spawn']).status === 0;
 
 it('the next python3 starts commands if the first is unfit', { skip: !hasPython }, async (t) => {
-  const ground = makeGround(t, 1);
-  symlinkSync('/bin/false', join(ground.path, 'python3'));
-  const parents = join(ground.path, 'parents');
+  const fixture = makeFixture(t, 1);
+  symlinkSync('/bin/false', join(fixture.path, 'python3'));
+  const parents = join(fixture.path, 'parents');
   // Node starts the commands until Python is ready, so the item fails until then.
   const script = `cat /proc/$PPID/comm >${parents}; grep -q python ${parents} || ! sleep 1`;
-  const environment = { PATH: `${ground.path}:/usr/bin:/bin`, FLOCKSTEP_MAX_ATTEMPTS: '60' };
-  await flockstep(t, runOf(ground, 1, ['sh', '-c', script]), { environment }).ended;
+  const environment = { PATH: `${fixture.path}:/usr/bin:/bin`, FLOCKSTEP_MAX_ATTEMPTS: '60' };
+  await flockstep(t, runOf(fixture, 1, ['sh', '-c', script]), { environment }).ended;
   assert.match(readFileSync(parents, 'utf8'), /^python/);
 });
 
@@ -284,15 +288,15 @@ for (const [count, isStopped] of [
     `${count} commands run at once within the stated limit of open files${isStopped ? ', and are stopped' : ''}`,
     { skip: !hasFiles },
     async (t) => {
-      const ground = makeGround(t, count);
-      const gate = join(ground.path, 'gate');
+      const fixture = makeFixture(t, count);
+      const gate = join(fixture.path, 'gate');
       const holder = spawn('flock', [gate, 'sh', '-c', 'echo; read line']);
       t.after(() => holder.stdin.end());
       await once(holder.stdout, 'data');
-      const script = `echo >>${ground.path}/marks; exec flock --shared ${gate} sleep 1`;
+      const script = `echo >>${fixture.path}/marks; exec flock --shared ${gate} sleep 1`;
       const before = `ulimit -n ${FILES_NEEDED[count]}`;
-      const running = flockstep(t, runOf(ground, count, ['sh', '-c', script]), { before });
-      await begun(ground, count);
+      const running = flockstep(t, runOf(fixture, count, ['sh', '-c', script]), { before });
+      await begun(fixture, count);
       if (isStopped)
         for (const signal of ['SIGTERM', 'SIGINT'] as const) running.child.kill(signal);
       else holder.stdin.end();

@@ -7,12 +7,12 @@ import { test, type TestContext } from 'node:test';
 import { digestOf, ExportGuard } from '../../../src/jobs/export/guard.ts';
 import { ExportTree } from '../../../src/jobs/export/tree.ts';
 import { command } from '../../support/command.ts';
-import { bindfsMissing, MountGround } from '../../support/mounts.ts';
-import { makeGround } from '../cli-helpers.ts';
+import { bindfsMissing, MountFixture } from '../../support/mounts.ts';
+import { makeFixture } from '../cli-helpers.ts';
 import { Shell } from '../pipeline-helpers.ts';
 
 const jobOn = (t: TestContext) => {
-  const { path: cwd } = makeGround(t, 0);
+  const { path: cwd } = makeFixture(t, 0);
   const call = async (...words: string[]): Promise<string> => {
     const { status, stderr } = await command(words, { cwd });
     assert.equal(status, 0, stderr);
@@ -244,7 +244,7 @@ test(
 );
 
 test('a file that grows while it is compared belongs to the user', async (t) => {
-  const { path: root } = makeGround(t, 0);
+  const { path: root } = makeFixture(t, 0);
   const tree = new ExportTree(root);
   const bytes = Buffer.from('result\n');
   await tree.put('f', { bytes });
@@ -270,10 +270,10 @@ test(
   'an export writes again what another client has removed',
   { skip: bindfsMissing },
   async (t) => {
-    const ground = new MountGround(t);
-    const server = join(ground.root, 'server');
+    const fixture = new MountFixture(t);
+    const server = join(fixture.root, 'server');
     fs.mkdirSync(server);
-    const client = ground.bindfs('server', 'client', [
+    const client = fixture.bindfs('server', 'client', [
       '-o',
       'attr_timeout=3600,entry_timeout=3600',
     ]);

@@ -9,11 +9,11 @@ import { CollectionBudget, collect } from '../../../src/host/fs/collect.ts';
 import { golden } from '../../support/golden.ts';
 import {
   flockstep,
-  makeGround,
+  makeFixture,
   reportIn,
   waitUntil,
   type Ended,
-  type Ground,
+  type Fixture,
 } from '../cli-helpers.ts';
 import { command } from '../../support/command.ts';
 import { shimForSuite, shimMissing } from '../../fault/shim.ts';
@@ -22,25 +22,25 @@ import { survey } from '../../../src/jobs/gc/survey.ts';
 import { openJob } from '../../../src/jobs/reader/open.ts';
 import { processFacts } from '../../../src/host/process/process-facts.ts';
 
-const directoryOf = ({ path }: Ground): string => join(path, 'dir');
+const directoryOf = ({ path }: Fixture): string => join(path, 'dir');
 
-const runWords = (ground: Ground, program: string, masters = 1): string[] => [
-  ...['run', '--input', ground.input, '--output', ground.output, '--dir', directoryOf(ground)],
+const runWords = (fixture: Fixture, program: string, masters = 1): string[] => [
+  ...['run', '--input', fixture.input, '--output', fixture.output, '--dir', directoryOf(fixture)],
   ...['--masters', String(masters), '--workers', '1', '--member-ttl', '15', '--json'],
   ...['--progress', 'none', '--', program, '{}'],
 ];
 
-const run = (ground: Ground): Promise<Ended> => command(runWords(ground, ground.quick));
+const run = (fixture: Fixture): Promise<Ended> => command(runWords(fixture, fixture.quick));
 
-const gcWords = (ground: Ground, words: readonly string[]): string[] => [
-  ...['gc', '--dir', directoryOf(ground), '--member-ttl', '2', '--json', ...words],
+const gcWords = (fixture: Fixture, words: readonly string[]): string[] => [
+  ...['gc', '--dir', directoryOf(fixture), '--member-ttl', '2', '--json', ...words],
 ];
 
 const gc = async (
-  ground: Ground,
+  fixture: Fixture,
   ...words: string[]
 ): Promise<{ status: number | null; record: Collection; words: string }> => {
-  const ended = await command(gcWords(ground, words));
+  const ended = await command(gcWords(fixture, words));
   const record: unknown = ended.stdout === '' ? null : JSON.parse(ended.stdout);
   if (record !== null) assert.ok(isCollection(record), ended.stdout);
   return { status: ended.status, record: record as Collection, words: ended.stderr };
@@ -51,26 +51,26 @@ const treeOf = (path: string): string[] =>
   readdirSync(path, { recursive: true, encoding: 'utf8' }).sort();
 
 test('a finished job: said first, then done; the next run begins a new one', async (t) => {
-  const ground = makeGround(t, 3);
-  const first = await run(ground);
+  const fixture = makeFixture(t, 3);
+  const first = await run(fixture);
   assert.equal(first.status, 0, first.stderr);
   const { epoch } = reportIn(first);
-  const dir = directoryOf(ground);
+  const dir = directoryOf(fixture);
   writeFileSync(join(dir, 'tmp', 'f'.repeat(32)), 'left by a crash');
-  const before = treeOf(ground.path);
-  const dry = await gc(ground, '--retire', '--output', ground.output);
+  const before = treeOf(fixture.path);
+  const dry = await gc(fixture, '--retire', '--output', fixture.output);
   assert.equal(dry.status, 0, dry.words);
   assert.ok(dry.record.dryRun && dry.record.open === 0 && dry.record.epoch === epoch);
   assert.ok(dry.record.actions.some(({ kind }) => kind === 'retire'));
-  assert.deepEqual(treeOf(ground.path), before, 'nothing was changed');
-  const results = treeOf(ground.output);
-  const swept = await gc(ground, '--yes');
+  assert.deepEqual(treeOf(fixture.path), before, 'nothing was changed');
+  const results = treeOf(fixture.output);
+  const swept = await gc(fixture, '--yes');
   assert.equal(swept.status, 0, swept.words);
   assert.ok(existsSync(join(dir, 'epochs', epoch ?? '')), 'the job itself stays');
   assert.deepEqual(readdirSync(join(dir, 'tmp')), []);
-  const again = await run(ground);
+  const again = await run(fixture);
   assert.deepEqual([again.status, reportIn(again).epoch], [0, epoch], 'and is resumed');
-  const done = await gc(ground, '--yes', '--retire');
+  const done = await gc(fixture, '--yes', '--retire');
   assert.equal(done.status, 0, done.words);
   for (const folder of ['epochs', 'retired', 'registers', 'roster', 'tmp'])
     assert.deepEqual(
@@ -79,16 +79,16 @@ test('a finished job: said first, then done; the next run begins a new one', asy
       folder,
     );
   assert.deepEqual(
-    treeOf(ground.output),
+    treeOf(fixture.output),
     [...results, '.flockstep-retired'].toSorted(),
     'results are never touched',
   );
-  const nothing = await gc(ground, '--yes');
+  const nothing = await gc(fixture, '--yes');
   assert.deepEqual([nothing.status, nothing.record.removed], [0, 0]);
-  assert.equal((await gc(ground, '--yes', '--retire')).status, 69, 'no job is left');
+  assert.equal((await gc(fixture, '--yes', '--retire')).status, 69, 'no job is left');
   for (const name of ['status', 'verify'])
     assert.equal((await command([name, dir])).status, 69, name);
-  const fresh = await run(ground);
+  const fresh = await run(fixture);
   assert.notEqual(reportIn(fresh).epoch, epoch);
   assert.deepEqual([fresh.status, reportIn(fresh).resumed], [0, false]);
   const verified = await command(['verify', dir]);
@@ -96,69 +96,69 @@ test('a finished job: said first, then done; the next run begins a new one', asy
 });
 
 test('a living run is left alone, and resumed after its death', async (t) => {
-  const ground = makeGround(t, 2);
-  const running = flockstep(t, runWords(ground, ground.patient));
-  await waitUntil(() => ground.executions().length > 0, 'a command to run');
+  const fixture = makeFixture(t, 2);
+  const running = flockstep(t, runWords(fixture, fixture.patient));
+  await waitUntil(() => fixture.executions().length > 0, 'a command to run');
   const patiently = ['--member-ttl', '3600'];
-  const refused = await gc(ground, '--yes', '--retire', ...patiently);
+  const refused = await gc(fixture, '--yes', '--retire', ...patiently);
   assert.equal(refused.status, 69);
   golden(t, refused.words);
-  const swept = await gc(ground, '--yes', ...patiently);
+  const swept = await gc(fixture, '--yes', ...patiently);
   assert.deepEqual([swept.status, swept.record.live, swept.record.removed], [0, 1, 0]);
   running.child.kill('SIGKILL');
   await running.ended;
-  const unfinished = await gc(ground, '--yes', '--retire');
+  const unfinished = await gc(fixture, '--yes', '--retire');
   assert.equal(unfinished.status, 69);
   golden(t, unfinished.words);
-  assert.equal((await gc(ground, '--yes', '--output', ground.output)).status, 0);
-  ground.allow();
-  const resumed = await run(ground);
+  assert.equal((await gc(fixture, '--yes', '--output', fixture.output)).status, 0);
+  fixture.allow();
+  const resumed = await run(fixture);
   assert.equal(resumed.status, 0, resumed.stderr);
   assert.ok(reportIn(resumed).resumed);
 });
 
 test('a master that stalls beyond the TTL of its job runs the item again, and its result is whole', async (t) => {
-  const ground = makeGround(t, 1);
-  const [began, go] = [join(ground.path, 'began'), join(ground.path, 'go')];
+  const fixture = makeFixture(t, 1);
+  const [began, go] = [join(fixture.path, 'began'), join(fixture.path, 'go')];
   const script = `echo 1 >"$1/first"; touch ${began}; until [ -e ${go} ]; do sleep 0.1; done; mkdir -p "$1"; echo 2 >"$1/second"`;
   const running = flockstep(t, [
-    ...['master', '--join', '--create', '--input', ground.input, '--output', ground.output],
+    ...['master', '--join', '--create', '--input', fixture.input, '--output', fixture.output],
     ...['--workers', '1', '--member-ttl', '8', '--', 'sh', '-c', script, 'sh', '{out}', '{}'],
   ]);
   await waitUntil(() => existsSync(began), 'the command');
   running.child.kill('SIGSTOP');
   await waitUntil(() => processFacts(running.child.pid ?? 0).state === 'stopped', 'the stop');
-  const { ports } = await openJob(join(ground.output, '.flockstep'), 'status');
+  const { ports } = await openJob(join(fixture.output, '.flockstep'), 'status');
   const clock = skippingClock();
   await survey({ ...ports, clock, output: null, removeTree: collect }, null);
-  const collected = await command(['gc', ground.output, '--yes']);
-  const stages = treeOf(join(ground.output, '.flockstep-stage'));
+  const collected = await command(['gc', fixture.output, '--yes']);
+  const stages = treeOf(join(fixture.output, '.flockstep-stage'));
   running.child.kill('SIGCONT');
   assert.equal(collected.status, 0, collected.stderr);
   assert.equal(clock.now(), 8_000, 'it waits for the TTL of the job');
   assert.equal(stages.length, 1, 'only the folder of the stage is left');
-  const leases = await command(['leases', 'list', ground.output, '--json']);
+  const leases = await command(['leases', 'list', fixture.output, '--json']);
   assert.doesNotMatch(leases.stdout, /"token": ?1\b/, 'the lease was revoked');
   writeFileSync(go, '');
   const ended = await running.ended;
   assert.equal(ended.status, 0, ended.stderr);
-  const exported = join(ground.path, 'exported');
-  await command(['results', ground.output, '--export', exported]);
+  const exported = join(fixture.path, 'exported');
+  await command(['results', fixture.output, '--export', exported]);
   const files = treeOf(exported).map((path) => basename(path));
   assert.ok(files.includes('first') && files.includes('second'), files.join());
 });
 
 test('frames under fresh names go with their register: by the next run, and by gc (P-146)', async (t) => {
-  const ground = makeGround(t, 1);
+  const fixture = makeFixture(t, 1);
   const trails = (): string[] =>
-    readdirSync(join(directoryOf(ground), 'registers')).filter((name) => name.endsWith('.d'));
+    readdirSync(join(directoryOf(fixture), 'registers')).filter((name) => name.endsWith('.d'));
   const once = async (): Promise<Ended> =>
     command([
-      ...runWords(ground, ground.quick, 2).slice(0, -3),
+      ...runWords(fixture, fixture.quick, 2).slice(0, -3),
       '--carrier',
       'fresh-name',
       '--',
-      ground.quick,
+      fixture.quick,
       '{}',
     ]);
   const first = await once();
@@ -168,30 +168,30 @@ test('frames under fresh names go with their register: by the next run, and by g
   assert.equal((await once()).status, 0);
   const after = trails();
   assert.ok(after.length === 2 && !after.includes(one) && !after.includes(two), after.join());
-  const retired = await gc(ground, '--yes', '--retire', '--output', ground.output);
+  const retired = await gc(fixture, '--yes', '--retire', '--output', fixture.output);
   assert.equal(retired.status, 0, retired.words);
   assert.deepEqual(trails(), []);
 });
 
 /** A directory with much that was retired. */
-const withRetired = async (t: TestContext, files: number): Promise<Ground> => {
-  const ground = makeGround(t, 1);
-  assert.equal((await run(ground)).status, 0);
+const withRetired = async (t: TestContext, files: number): Promise<Fixture> => {
+  const fixture = makeFixture(t, 1);
+  assert.equal((await run(fixture)).status, 0);
   for (let folder = 0; folder * 500 < files; folder++) {
-    const path = join(directoryOf(ground), 'retired', 'f'.repeat(64), String(folder));
+    const path = join(directoryOf(fixture), 'retired', 'f'.repeat(64), String(folder));
     mkdirSync(path, { recursive: true });
     for (let index = 0; index < 500; index++) writeFileSync(join(path, String(index)), '');
   }
-  return ground;
+  return fixture;
 };
 
 test('budgets end with 68 and are gone on with', async (t) => {
-  const ground = await withRetired(t, 1000);
-  const retired = join(directoryOf(ground), 'retired');
-  const first = await gc(ground, '--yes', '--max-files', '300');
+  const fixture = await withRetired(t, 1000);
+  const retired = join(directoryOf(fixture), 'retired');
+  const first = await gc(fixture, '--yes', '--max-files', '300');
   assert.deepEqual([first.status, first.record.removed, first.record.budgetEnded], [68, 300, true]);
   assert.ok(treeOf(retired).length > 600);
-  const rest = await gc(ground, '--yes', '--max-files', '100000');
+  const rest = await gc(fixture, '--yes', '--max-files', '100000');
   assert.deepEqual([rest.status, rest.record.budgetEnded], [0, false]);
   assert.deepEqual(treeOf(retired), []);
 });
@@ -200,53 +200,53 @@ describe('under the fault shim', { skip: shimMissing }, () => {
   const shim = shimForSuite();
 
   test('kill -9 in the middle of a collection: the same command goes on', async (t) => {
-    const ground = await withRetired(t, 500);
-    const retired = join(directoryOf(ground), 'retired');
+    const fixture = await withRetired(t, 500);
+    const retired = join(directoryOf(fixture), 'retired');
     const whole = treeOf(retired).length;
     shim.set(['unlink kill after 100 *']);
     const { environment } = shim;
-    const killed = await flockstep(t, gcWords(ground, ['--yes']), { environment }).ended;
+    const killed = await flockstep(t, gcWords(fixture, ['--yes']), { environment }).ended;
     assert.equal(killed.status, null, killed.stderr);
     const left = treeOf(retired).length;
     assert.ok(left > 0 && left < whole, `${left} of ${whole} names are left`);
     const dateLock = (fromNowMs: number): void => {
       const time = new Date(Date.now() + fromNowMs);
-      utimesSync(join(directoryOf(ground), 'gc.lock'), time, time);
+      utimesSync(join(directoryOf(fixture), 'gc.lock'), time, time);
     };
     dateLock(3_600_000);
-    const beside = await gc(ground, '--yes');
+    const beside = await gc(fixture, '--yes');
     assert.equal(beside.status, 69, 'its lock stands until it expires');
     assert.match(beside.words, /gc\.lock is held by another collection/);
     dateLock(-40_000);
-    const last = await gc(ground, '--yes');
+    const last = await gc(fixture, '--yes');
     assert.equal(last.status, 0, last.words);
     assert.deepEqual(treeOf(retired), []);
   });
 });
 
 test('retirement replaces nothing, and that of an earlier release is finished', async (t) => {
-  const ground = makeGround(t, 1);
-  const epoch = reportIn(await run(ground)).epoch ?? '';
-  const dir = directoryOf(ground);
+  const fixture = makeFixture(t, 1);
+  const epoch = reportIn(await run(fixture)).epoch ?? '';
+  const dir = directoryOf(fixture);
   const target = join(dir, 'retired', epoch);
   mkdirSync(target, { recursive: true });
-  const refused = await gc(ground, '--yes', '--retire');
+  const refused = await gc(fixture, '--yes', '--retire');
   assert.equal(refused.status, 67, refused.words);
   golden(t, refused.words);
   assert.ok(existsSync(join(dir, layout.view(1))), 'nothing was moved');
   // Without --retire it is what was retired, and goes.
-  assert.equal((await gc(ground, '--yes')).status, 0);
+  assert.equal((await gc(fixture, '--yes')).status, 0);
 
   // An earlier release was killed after it had moved the views into the epoch.
   renameSync(join(dir, layout.views), join(dir, layout.state(epoch), layout.views));
-  const orphaned = await gc(ground, '--yes');
+  const orphaned = await gc(fixture, '--yes');
   assert.equal(orphaned.status, 0, orphaned.words);
   assert.deepEqual(readdirSync(join(dir, 'epochs')), []);
-  assert.equal((await run(ground)).status, 0);
+  assert.equal((await run(fixture)).status, 0);
 });
 
 test('what cannot be removed is told, the rest is gone on with, and the exit status is 66', async (t) => {
-  const { path } = makeGround(t, 2);
+  const { path } = makeFixture(t, 2);
   const budget = new CollectionBudget({ filesMax: 1000, secondsMax: 1000 }, () => 0);
   // The kernel lets nobody remove this one.
   await collect('/proc/version', budget);

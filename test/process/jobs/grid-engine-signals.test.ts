@@ -3,21 +3,21 @@ import assert from 'node:assert/strict';
 import { it, type TestContext } from 'node:test';
 import { signalEach, withDescendants } from '../../support/processes.ts';
 import { NO_SUBMIT_HOST, RecordedGridEngine, TRACED } from '../../support/recorded-grid-engine.ts';
-import { flockstep, makeGround, reportIn, waitUntil } from '../cli-helpers.ts';
+import { flockstep, makeFixture, reportIn, waitUntil } from '../cli-helpers.ts';
 
 /** Two items and one worker. USR1 goes to every process, and ends the first command. */
 const afterUsr1 = async (t: TestContext, trace: string) => {
-  const ground = makeGround(t, 2);
+  const fixture = makeFixture(t, 2);
   const recorded = new RecordedGridEngine(t, { '*': NO_SUBMIT_HOST });
-  const places = ['--input', ground.input, '--output', ground.output];
+  const places = ['--input', fixture.input, '--output', fixture.output];
   const options = ['--json', '--workers', '1', '--max-attempts', '1', ...places];
-  const running = flockstep(t, ['run', ...options, '--', ground.patient, '{}'], {
+  const running = flockstep(t, ['run', ...options, '--', fixture.patient, '{}'], {
     environment: recorded.ofJob,
   });
-  await waitUntil(() => ground.executions().length > 0, 'a command to begin');
+  await waitUntil(() => fixture.executions().length > 0, 'a command to begin');
   recorded.write('trace', trace);
   signalEach(withDescendants(running.child.pid!), 'SIGUSR1');
-  ground.allow();
+  fixture.allow();
   const end = await running.ended;
   const { published, failed } = reportIn(end);
   return { outcome: [end.status, published, failed], text: end.stdout + end.stderr };

@@ -8,7 +8,7 @@ import { layout } from '../../../src/base/records/layout.ts';
 import { LogWriter } from '../../../src/host/workers/log-writer.ts';
 import { extractLog, IndexedLogs } from '../../../src/jobs/reader/logs/log-reader.ts';
 import { command } from '../../support/command.ts';
-import { makeGround } from '../cli-helpers.ts';
+import { makeFixture } from '../cli-helpers.ts';
 import { sha256 } from '../../support/fs.ts';
 import { CLI } from '../../support/processes.ts';
 
@@ -56,7 +56,7 @@ test(
   'one item of 20 000 costs a small part of the log, and not the ledger',
   { skip },
   async (t) => {
-    const { input, output, quick } = makeGround(t, 1);
+    const { input, output, quick } = makeFixture(t, 1);
     await command(['run', '--input', input, '--output', output, '--', quick, '{}']);
     const dir = join(output, '.flockstep');
     const [epoch = ''] = readdirSync(join(dir, layout.epochs));
@@ -81,7 +81,7 @@ test(
 );
 
 test('every attempt is found with a missing, damaged or outdated index', async (t) => {
-  const { path: dir } = makeGround(t, 0);
+  const { path: dir } = makeFixture(t, 0);
   const epoch = 'e'.repeat(64);
   const path = join(dir, layout.log(epoch, 'a'.repeat(32)));
   const index = path.replace('.ndjson', '.index');
@@ -112,7 +112,7 @@ test('every attempt is found with a missing, damaged or outdated index', async (
 });
 
 test('an indexed item of an earlier run does not hide a newer one that has not started', async (t) => {
-  const { input, output } = makeGround(t, 0);
+  const { input, output } = makeFixture(t, 0);
   const run = () => command(['run', '--input', input, '--output', output, '--', 'sh', '{}']);
   writeFileSync(join(input, 'kept'), 'seq 20000');
   writeFileSync(join(input, 'edited'), 'echo old');

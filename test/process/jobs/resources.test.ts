@@ -5,14 +5,14 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { golden } from '../../support/golden.ts';
 import { command } from '../../support/command.ts';
-import { flockstep, makeGround, reportIn } from '../cli-helpers.ts';
+import { flockstep, makeFixture, reportIn } from '../cli-helpers.ts';
 
 // model/time-limits.test.ts checks the moment, and that another master goes on.
 test('a master stops because its batch job ends, and the next one completes the job', async (context) => {
-  const ground = makeGround(context, 3);
+  const fixture = makeFixture(context, 3);
   const words = [
     ...['master', '--join', '--create', '--json', '--workers', '1'],
-    ...['--input', ground.input, '--output', ground.output, '--', ground.patient, '{}'],
+    ...['--input', fixture.input, '--output', fixture.output, '--', fixture.patient, '{}'],
   ];
   const environment = {
     SLURM_JOB_ID: '7',
@@ -21,21 +21,21 @@ test('a master stops because its batch job ends, and the next one completes the 
   const left = reportIn(await command(words, { environment }));
   assert.equal(left.exitCode, 75);
   assert.match(left.error?.message ?? '', /in time.*\(the end of the Slurm job is near\)/);
-  ground.allow();
+  fixture.allow();
   const done = reportIn(await command(words));
   assert.deepEqual([done.exitCode, done.published, done.failed], [0, 3, 0]);
 });
 
 test('masters of one host set it up once, and their commands share its devices', async (context) => {
-  const ground = makeGround(context, 8);
-  const place = (name: string): string => join(ground.path, name);
+  const fixture = makeFixture(context, 8);
+  const place = (name: string): string => join(fixture.path, name);
   const say = `ln -s x "${place('device')}-$CUDA_VISIBLE_DEVICES" || exit 9; cat "$FLOCKSTEP_HOST_SCRATCH/data"; echo "$FLOCKSTEP_WORKER" >{scratch}/x; sleep 0.1; rm "${place('device')}-$CUDA_VISIBLE_DEVICES"`;
   const { ended } = flockstep(
     context,
     [
       ...['run', '--json', '--masters', '2', '--workers', '4', '--gpus-per-item', '1'],
       ...['--setup', `echo . >>"${place('setups')}"; echo data >"$FLOCKSTEP_SCRATCH/data"`],
-      ...['--input', ground.input, '--output', ground.output, '--max-attempts', '1'],
+      ...['--input', fixture.input, '--output', fixture.output, '--max-attempts', '1'],
       ...['--', 'sh', '-c', say],
     ],
     { environment: { CUDA_VISIBLE_DEVICES: '4,5,6,7' } },
@@ -52,8 +52,16 @@ test('masters of one host set it up once, and their commands share its devices',
 });
 
 test('without a device there is one clear line', async (context) => {
-  const ground = makeGround(context, 1);
-  const words = ['run', '--gpus-per-item', '1', '--input', ground.input, '--output', ground.output];
+  const fixture = makeFixture(context, 1);
+  const words = [
+    'run',
+    '--gpus-per-item',
+    '1',
+    '--input',
+    fixture.input,
+    '--output',
+    fixture.output,
+  ];
   const environment = { CUDA_VISIBLE_DEVICES: '' };
   const end = await command([...words, '--', 'true'], { environment });
   assert.equal(end.status, 69);

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { readResults } from 'flockstep';
 import { command } from '../../support/command.ts';
-import { makeGround } from '../cli-helpers.ts';
+import { makeFixture } from '../cli-helpers.ts';
 
 const padded = (bytes: number): string => `printf '{"pad":"%0${bytes}d","v":1.50}\\n'`;
 const SCRIPTS: Readonly<Record<string, readonly [string, string | undefined]>> = {
@@ -20,7 +20,7 @@ const SCRIPTS: Readonly<Record<string, readonly [string, string | undefined]>> =
 
 for (const form of ['files', 'table'])
   test(`--results ${form}: fields of long lines, of cut output and of failed items`, async (t) => {
-    const { input, output } = makeGround(t, 0);
+    const { input, output } = makeFixture(t, 0);
     for (const [name, [script]] of Object.entries(SCRIPTS))
       writeFileSync(join(input, name), script);
     const run = await command([

@@ -9,7 +9,7 @@ import { readResults, type ItemResult } from 'flockstep';
 import { NOT_MEASURED } from '../../../src/jobs/reader/results/measures.ts';
 import { segmentStart } from '../../../src/base/records/segment.ts';
 import { command } from '../../support/command.ts';
-import { flockstep, makeGround, waitUntil } from '../cli-helpers.ts';
+import { flockstep, makeFixture, waitUntil } from '../cli-helpers.ts';
 import { recordsIn, runWords } from '../job-files.ts';
 import { sha256 } from '../../support/fs.ts';
 
@@ -26,9 +26,9 @@ const resultsOf = async (output: string): Promise<Map<string, ItemResult>> => {
 const SILENT = 24;
 
 test('readResults tells how each item ended, while the job runs and after its log was cut', async (t) => {
-  const ground = makeGround(t, 0);
-  const go = join(ground.path, 'go');
-  const seen = join(ground.path, 'seen');
+  const fixture = makeFixture(t, 0);
+  const go = join(fixture.path, 'go');
+  const seen = join(fixture.path, 'seen');
   const inputs: Readonly<Record<string, string>> = {
     prints: 'echo words',
     accepted: 'exit 10',
@@ -39,18 +39,18 @@ test('readResults tells how each item ended, while the job runs and after its lo
       Array.from({ length: SILENT }, (_, n) => [`silent-${n}`, `sleep 0.1; : ${n}`]),
     ),
   };
-  for (const [name, text] of Object.entries(inputs)) writeFileSync(join(ground.input, name), text);
+  for (const [name, text] of Object.entries(inputs)) writeFileSync(join(fixture.input, name), text);
   const startedAt = Date.now();
   const run = flockstep(
     t,
-    runWords(ground, [
+    runWords(fixture, [
       ...['--shards', '1', '--snapshot-every', '2', '--accept-exit', '10'],
       // No command starts before the test has seen the beginning of the log.
       ...['--setup', `until [ -e ${seen} ]; do sleep 0.05; done`],
       ...['--max-attempts', '2', '--', 'sh', '{}'],
     ]),
   );
-  const epochs = join(ground.output, '.flockstep', 'epochs');
+  const epochs = join(fixture.output, '.flockstep', 'epochs');
   /** Whether the beginning of the log is there. */
   const hasFirst = (): boolean => {
     const [epoch = ''] = existsSync(epochs) ? readdirSync(epochs) : [];
@@ -63,7 +63,7 @@ test('readResults tells how each item ended, while the job runs and after its lo
   const hasRecord = (epoch: string): boolean => existsSync(join(epochs, epoch, 'job.json'));
   await waitUntil(() => readdirSync(epochs).some(hasRecord), 'the record of the job');
   for (let found = 0; found < SILENT + 4; await sleep(20)) {
-    const during = await resultsOf(ground.output);
+    const during = await resultsOf(fixture.output);
     found = during.size;
     for (const [name, { attempts, host }] of during)
       assert.deepEqual([attempts !== null, host], [true, hostname()], `${name} of ${found}`);
@@ -73,7 +73,7 @@ test('readResults tells how each item ended, while the job runs and after its lo
   writeFileSync(go, '');
   const ended = await run.ended;
   assert.equal(ended.status, 1, ended.stderr);
-  const results = await resultsOf(ground.output);
+  const results = await resultsOf(fixture.output);
   assert.deepEqual([...results.keys()].toSorted(), Object.keys(inputs).toSorted());
 
   const expected: Readonly<Record<string, Partial<ItemResult>>> = {
@@ -130,7 +130,7 @@ test('readResults tells how each item ended, while the job runs and after its lo
     const at = folder === undefined ? null : `${folder}/${key.slice(0, 2)}/${key}.json`;
     assert.equal(path, at, name);
   }
-  const [failure, ...others] = recordsIn(ground.output, 'failures');
+  const [failure, ...others] = recordsIn(fixture.output, 'failures');
   assert.equal(others.length, 0);
   assert.deepEqual(
     [failure?.name, failure?.reason, failure?.stdout.text, failure?.stderr.text],
@@ -139,15 +139,15 @@ test('readResults tells how each item ended, while the job runs and after its lo
 });
 
 test('--results table: a few files hold the same results, also of items that were run again', async (t) => {
-  const ground = makeGround(t, 0);
+  const fixture = makeFixture(t, 0);
   const inputs = { prints: 'echo $1', fails: 'echo half; exit 3', silent: ': nothing' };
-  for (const [name, text] of Object.entries(inputs)) writeFileSync(join(ground.input, name), text);
+  for (const [name, text] of Object.entries(inputs)) writeFileSync(join(fixture.input, name), text);
   const run = (...words: readonly string[]) =>
     command(
-      runWords(ground, ['--results', 'table', '--max-attempts', '1', ...words, '--', 'sh', '{}']),
+      runWords(fixture, ['--results', 'table', '--max-attempts', '1', ...words, '--', 'sh', '{}']),
     );
   const lineOf = (path: string | null, item: string): Record<string, unknown> => {
-    const lines = readFileSync(join(ground.output, path ?? ''), 'utf8')
+    const lines = readFileSync(join(fixture.output, path ?? ''), 'utf8')
       .trimEnd()
       .split('\n');
     const records = lines.map((line) => JSON.parse(line) as Record<string, unknown>);
@@ -156,7 +156,7 @@ test('--results table: a few files hold the same results, also of items that wer
   for (const words of [[], ['--rerun', 'all']]) {
     const { status, stderr } = await run(...words);
     assert.equal(status, 1, stderr);
-    const results = await resultsOf(ground.output);
+    const results = await resultsOf(fixture.output);
     const [prints, fails, silent] = ['prints', 'fails', 'silent'].map((name) => results.get(name));
     assert.ok(prints && fails && silent);
     assert.match(prints.path ?? '', /^results\/.*\.jsonl$/);
@@ -167,10 +167,10 @@ test('--results table: a few files hold the same results, also of items that wer
     assert.equal(lineOf(fails.path, fails.item)['reason'], 'exit status 3');
     const audit = await command([
       'verify',
-      ...[join(ground.output, '.flockstep'), '--output', ground.output],
+      ...[join(fixture.output, '.flockstep'), '--output', fixture.output],
     ]);
     assert.equal(audit.status, 0, audit.stdout + audit.stderr);
   }
-  const folders = readdirSync(join(ground.output, 'results'));
+  const folders = readdirSync(join(fixture.output, 'results'));
   assert.equal(folders.length, 2, 'one table for each run');
 });

@@ -4,15 +4,15 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { chmodSync, existsSync, lstatSync, readdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { makeGround, type Ground } from '../cli-helpers.ts';
+import { makeFixture, type Fixture } from '../cli-helpers.ts';
 import { CLI } from '../../support/processes.ts';
 
 const COLLEAGUE = 54_321;
 const skip = process.getuid?.() === 0 ? false : 'needs root, to be two users';
 const asUser = resolve(import.meta.dirname, '../../support/as-user.js');
 
-const say = (ground: Ground, ...words: string[]) =>
-  spawnSync(process.execPath, words, { cwd: ground.path, encoding: 'utf8' });
+const say = (fixture: Fixture, ...words: string[]) =>
+  spawnSync(process.execPath, words, { cwd: fixture.path, encoding: 'utf8' });
 
 /** The page of `report` stands in this checkout. */
 const page = resolve(import.meta.dirname, '../../../src/report/page.html');
@@ -21,15 +21,15 @@ const isPageOpen = (): boolean => {
   return spawnSync(process.execPath, ['-e', look, page]).status === 0;
 };
 
-const jobWithMask = (context: TestContext, mask: number): Ground => {
-  const ground = makeGround(context, 3);
-  chmodSync(ground.path, 0o755);
+const jobWithMask = (context: TestContext, mask: number): Fixture => {
+  const fixture = makeFixture(context, 3);
+  chmodSync(fixture.path, 0o755);
   const before = process.umask(mask);
-  const words = ['run', '--input', ground.input, '--output', ground.output, '--', ground.quick];
-  const { status, stderr } = say(ground, CLI, ...words, '{}');
+  const words = ['run', '--input', fixture.input, '--output', fixture.output, '--', fixture.quick];
+  const { status, stderr } = say(fixture, CLI, ...words, '{}');
   process.umask(before);
   assert.equal(status, 0, stderr);
-  return ground;
+  return fixture;
 };
 
 /** Of all files and directories, those whose mode has a bit of `bits`. */
@@ -39,8 +39,8 @@ const withBits = (root: string, bits: number): string[] =>
   );
 
 test('a colleague reads results and state, and cannot work there', { skip }, (context) => {
-  const ground = jobWithMask(context, 0o022);
-  const { output } = ground;
+  const fixture = jobWithMask(context, 0o022);
+  const { output } = fixture;
   assert.equal(lstatSync(output).mode & 0o777, 0o755);
   const dir = join(output, '.flockstep');
   for (const words of [
@@ -50,24 +50,24 @@ test('a colleague reads results and state, and cannot work there', { skip }, (co
     ['logs', '--output', output, '0.txt'],
     ...(isPageOpen() ? [['report', output, '-o', '-']] : []),
   ]) {
-    const { status, stdout, stderr } = say(ground, asUser, String(COLLEAGUE), ...words);
+    const { status, stdout, stderr } = say(fixture, asUser, String(COLLEAGUE), ...words);
     assert.equal(status, 0, `${words.join(' ')}: ${stderr}`);
     assert.notEqual(stdout + stderr, '');
   }
-  const run = ['run', '--input', ground.input, '--output', output, '--', 'cat', '{}'];
-  const refused = say(ground, asUser, String(COLLEAGUE), ...run);
+  const run = ['run', '--input', fixture.input, '--output', output, '--', 'cat', '{}'];
+  const refused = say(fixture, asUser, String(COLLEAGUE), ...run);
   assert.equal(refused.status, 69, refused.stderr);
   assert.match(refused.stderr, /belongs to another user \(uid 0, we are 54321\)/);
 });
 
 test('a colleague who may write is refused by gc and leases as by cancel', { skip }, (context) => {
-  const ground = jobWithMask(context, 0o002);
-  const { output } = ground;
+  const fixture = jobWithMask(context, 0o002);
+  const { output } = fixture;
   execFileSync('chgrp', ['-R', String(COLLEAGUE), output]);
   const leftover = join(output, '.flockstep', 'tmp', 'f'.repeat(32));
   writeFileSync(leftover, '');
   const asColleague = (...words: string[]) => {
-    const { status, stderr } = say(ground, asUser, String(COLLEAGUE), ...words);
+    const { status, stderr } = say(fixture, asUser, String(COLLEAGUE), ...words);
     return { status, stderr };
   };
   const refusal = asColleague('cancel', output, '0.txt');

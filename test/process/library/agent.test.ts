@@ -9,14 +9,14 @@ import { isReport } from '../../../src/base/records/generated/report.ts';
 import { outputLayout } from '../../../src/base/records/output-layout.ts';
 import { openResult } from '../../../src/base/records/result.ts';
 import { golden } from '../../support/golden.ts';
-import { makeGround } from '../cli-helpers.ts';
+import { makeFixture } from '../cli-helpers.ts';
 import { publishedResults } from '../targets/support.ts';
 
 const digest = (text: string): string => createHash('sha256').update(text).digest('hex');
 
 test('two agents share the items of a directory and of each other, each done once', async (context) => {
-  const ground = makeGround(context, 12);
-  const [first, second] = await startAgents(context, ground, 2, ['--input', ground.input]);
+  const fixture = makeFixture(context, 12);
+  const [first, second] = await startAgents(context, fixture, 2, ['--input', fixture.input]);
   assert.ok(first !== undefined && second !== undefined);
   const published = await second.ask({ type: 'publish', name: 'extra', content: 'brought' });
   assert.deepEqual(published, { type: 'published', id: 1, item: digest('brought'), added: true });
@@ -37,9 +37,9 @@ test('two agents share the items of a directory and of each other, each done onc
   assert.equal(new Set(all).size, 13);
   assert.ok(contents.includes('brought') && contents.includes('input 3\n'));
   assert.deepEqual([await first.ended, await second.ended], [0, 0], first.words + second.words);
-  assert.equal(publishedResults(ground.output).length, 13);
+  assert.equal(publishedResults(fixture.output).length, 13);
   const item = digest('brought');
-  const record = readFileSync(join(ground.output, outputLayout.result(item)));
+  const record = readFileSync(join(fixture.output, outputLayout.result(item)));
   const opened = openResult(record);
   assert.ok(opened.ok);
   assert.equal(opened.value.stdout.text, 'did extra');
@@ -50,8 +50,8 @@ test('two agents share the items of a directory and of each other, each done onc
 });
 
 test('lines that are no requests cost one error each, and sixteen of them the agent', async (context) => {
-  const ground = makeGround(context, 0);
-  const agent = new AgentProcess(context, agentOptions(ground, ['--size', '1', '--rank', '0']));
+  const fixture = makeFixture(context, 0);
+  const agent = new AgentProcess(context, agentOptions(fixture, ['--size', '1', '--rank', '0']));
   const refusal = async (line: string): Promise<string> => {
     agent.line(line);
     return (await agent.next('error')).text;
@@ -87,9 +87,9 @@ test('lines that are no requests cost one error each, and sixteen of them the ag
 });
 
 test('a program that dies gives its items back: the agent ends by itself', async (context) => {
-  const ground = makeGround(context, 1);
-  const options = ['--size', '1', '--rank', '0', '--input', ground.input];
-  const agent = new AgentProcess(context, agentOptions(ground, options));
+  const fixture = makeFixture(context, 1);
+  const options = ['--size', '1', '--rank', '0', '--input', fixture.input];
+  const agent = new AgentProcess(context, agentOptions(fixture, options));
   agent.hello();
   agent.say({ type: 'join' });
   agent.say({ type: 'claim', count: 1 });
@@ -99,7 +99,7 @@ test('a program that dies gives its items back: the agent ends by itself', async
   assert.equal(await agent.ended, 75, agent.words);
   context.diagnostic(`ended after ${Math.round(performance.now() - startedMs)} ms`);
   assert.ok(!existsSync(held.out), 'its stage is gone');
-  const next = new AgentProcess(context, agentOptions(ground, options));
+  const next = new AgentProcess(context, agentOptions(fixture, options));
   next.hello();
   next.say({ type: 'join' });
   next.say({ type: 'claim', count: 1 });
@@ -111,8 +111,8 @@ test('a program that dies gives its items back: the agent ends by itself', async
 });
 
 test('a program that reads no more ends its agent, and a job without it goes on', async (context) => {
-  const ground = makeGround(context, 2);
-  const [first, second] = await startAgents(context, ground, 2, ['--input', ground.input]);
+  const fixture = makeFixture(context, 2);
+  const [first, second] = await startAgents(context, fixture, 2, ['--input', fixture.input]);
   assert.ok(first !== undefined && second !== undefined);
   second.say({ type: 'claim', count: 1 });
   const held = await second.next('item');
@@ -126,9 +126,9 @@ test('a program that reads no more ends its agent, and a job without it goes on'
 });
 
 test('an item that is not completed in time is taken back, and its late completion refused', async (context) => {
-  const ground = makeGround(context, 1);
-  const options = ['--input', ground.input, '--timeout', '0.2', '--max-attempts', '2'];
-  const [agent] = await startAgents(context, ground, 1, options);
+  const fixture = makeFixture(context, 1);
+  const options = ['--input', fixture.input, '--timeout', '0.2', '--max-attempts', '2'];
+  const [agent] = await startAgents(context, fixture, 1, options);
   assert.ok(agent !== undefined);
   agent.say({ type: 'claim', count: 1 });
   const { item, token } = await agent.next('item');
@@ -146,14 +146,14 @@ test('an item that is not completed in time is taken back, and its late completi
 });
 
 test('the job waits for a program that may still publish', async (context) => {
-  const ground = makeGround(context, 0);
-  const [agent, feeder] = await startAgents(context, ground, 2);
+  const fixture = makeFixture(context, 0);
+  const [agent, feeder] = await startAgents(context, fixture, 2);
   assert.ok(agent !== undefined && feeder !== undefined);
   agent.say({ type: 'claim', count: 1 });
   // Nothing is left anywhere, and the other one claims nothing: it holds the job open.
   await new Promise((wake) => setTimeout(wake, 1500));
   assert.ok(!agent.has('ended'));
-  const path = join(ground.path, 'late');
+  const path = join(fixture.path, 'late');
   writeFileSync(path, 'late');
   const published = await feeder.ask({ type: 'publish', name: 'late', path });
   assert.equal(published.type, 'published');
@@ -168,11 +168,11 @@ test('the job waits for a program that may still publish', async (context) => {
 });
 
 test('agents call each other, exchange payloads and send messages', async (context) => {
-  const ground = makeGround(context, 0);
+  const fixture = makeFixture(context, 0);
   const agents = [0, 1].map((rank) => {
     const agent = new AgentProcess(
       context,
-      agentOptions(ground, ['--size', '2', '--rank', `${rank}`]),
+      agentOptions(fixture, ['--size', '2', '--rank', `${rank}`]),
     );
     agent.hello();
     agent.say({ type: 'serve', procedure: 'greet', effect: 'none' });
@@ -226,9 +226,9 @@ test('agents call each other, exchange payloads and send messages', async (conte
 });
 
 test('an agent that is killed: the other one goes on and does its items again', async (context) => {
-  const ground = makeGround(context, 4);
-  const extra = ['--input', ground.input, '--member-ttl', '8', '--json'];
-  const [first, second] = await startAgents(context, ground, 2, extra);
+  const fixture = makeFixture(context, 4);
+  const extra = ['--input', fixture.input, '--member-ttl', '8', '--json'];
+  const [first, second] = await startAgents(context, fixture, 2, extra);
   assert.ok(first !== undefined && second !== undefined);
   second.say({ type: 'claim', count: 2 });
   const held = await second.next('item');
@@ -251,9 +251,9 @@ test('an agent that is killed: the other one goes on and does its items again', 
 });
 
 test('agents join and leave while the job goes on; what waits for their meeting ends with its program', async (context) => {
-  const ground = makeGround(context, 0);
+  const fixture = makeFixture(context, 0);
   const joined = async (): Promise<AgentProcess> => {
-    const agent = new AgentProcess(context, agentOptions(ground, ['--join']));
+    const agent = new AgentProcess(context, agentOptions(fixture, ['--join']));
     agent.hello();
     agent.say({ type: 'join' });
     await agent.next('open');
@@ -284,7 +284,7 @@ test('agents join and leave while the job goes on; what waits for their meeting 
   assert.equal((await first.next('ended')).exitCode, 0);
   const lonely = new AgentProcess(
     context,
-    agentOptions({ ...ground, path: join(ground.path, 'in') }, ['--size', '2', '--rank', '0']),
+    agentOptions({ ...fixture, path: join(fixture.path, 'in') }, ['--size', '2', '--rank', '0']),
   );
   lonely.hello();
   lonely.say({ type: 'join' });
@@ -294,9 +294,10 @@ test('agents join and leave while the job goes on; what waits for their meeting 
 });
 
 test('a client of lines alone gets large values, and a line that is refused counts as its round', async (context) => {
-  const ground = makeGround(context, 0);
+  const fixture = makeFixture(context, 0);
   const both = [0, 1].map(
-    (rank) => new AgentProcess(context, agentOptions(ground, ['--size', '2', '--rank', `${rank}`])),
+    (rank) =>
+      new AgentProcess(context, agentOptions(fixture, ['--size', '2', '--rank', `${rank}`])),
   );
   const [first, second] = both as [AgentProcess, AgentProcess];
   for (const agent of both) agent.hello();

@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { amount } from '../../support/long.ts';
-import { makeGround, waitUntil } from '../cli-helpers.ts';
+import { makeFixture, waitUntil } from '../cli-helpers.ts';
 import { endingNames } from '../ending-program.ts';
 import { startProgram } from '../own-process.ts';
 
@@ -13,7 +13,7 @@ const EVICTED = 'a master is evicted';
 const REPETITIONS = amount('FLOCKSTEP_TEST_ENDINGS', 1, 10);
 
 const end = async (context: TestContext, name: string): Promise<void> => {
-  const { path } = makeGround(context, 0);
+  const { path } = makeFixture(context, 0);
   const { child, ended } = startProgram(context, [PROGRAM, name], path);
   if (name === EVICTED) {
     await waitUntil(() => existsSync(join(path, 'started')), 'the first command');

@@ -7,14 +7,14 @@ import { join, type Cluster, type FlockstepError, type JoinOptions } from 'flock
 import { outputLayout } from '../../../src/base/records/output-layout.ts';
 import { openResult } from '../../../src/base/records/result.ts';
 import { startCluster } from 'flockstep/testing';
-import { makeGround, type Ground } from '../cli-helpers.ts';
+import { makeFixture, type Fixture } from '../cli-helpers.ts';
 import { command } from '../../support/command.ts';
 import { parsePrometheus, valueOf } from '../../support/prometheus.ts';
 import { isLong } from '../../support/long.ts';
 
-const optionsOf = (ground: Ground, size: number, rank: number): JoinOptions => ({
-  dir: joinPath(ground.path, 'coordination'),
-  output: ground.output,
+const optionsOf = (fixture: Fixture, size: number, rank: number): JoinOptions => ({
+  dir: joinPath(fixture.path, 'coordination'),
+  output: fixture.output,
   create: true,
   size,
   rank,
@@ -23,21 +23,21 @@ const optionsOf = (ground: Ground, size: number, rank: number): JoinOptions => (
 
 const members = async (
   context: TestContext,
-  ground: Ground,
+  fixture: Fixture,
   size: number,
   more: Partial<JoinOptions> = {},
 ): Promise<Cluster[]> => {
   const clusters = await Promise.all(
-    Array.from({ length: size }, (_, rank) => join({ ...optionsOf(ground, size, rank), ...more })),
+    Array.from({ length: size }, (_, rank) => join({ ...optionsOf(fixture, size, rank), ...more })),
   );
   context.after(() => Promise.all(clusters.map((cluster) => cluster.stop('now').catch(() => {}))));
   return clusters;
 };
 
 test('two members share inputs, exchange values, and end together', async (context) => {
-  const ground = makeGround(context, 6);
+  const fixture = makeFixture(context, 6);
   const handlers = process.listenerCount('SIGTERM') + process.listenerCount('SIGINT');
-  const clusters = await members(context, ground, 2, { input: ground.input });
+  const clusters = await members(context, fixture, 2, { input: fixture.input });
   assert.equal(process.listenerCount('SIGTERM') + process.listenerCount('SIGINT'), handlers);
   const [first] = clusters;
   assert.ok(first !== undefined);
@@ -59,7 +59,7 @@ test('two members share inputs, exchange values, and end together', async (conte
   const ids = done.flat();
   assert.equal(new Set(ids).size, 6);
   for (const id of ids) {
-    const opened = openResult(readFileSync(joinPath(ground.output, outputLayout.result(id))));
+    const opened = openResult(readFileSync(joinPath(fixture.output, outputLayout.result(id))));
     assert.ok(opened.ok);
     assert.deepEqual(
       opened.value.files.map(({ name, sha256 }) => [name, sha256]),
@@ -74,9 +74,9 @@ test('two members share inputs, exchange values, and end together', async (conte
 });
 
 test('a member keeps the metrics of its calls in a file', async (context) => {
-  const ground = makeGround(context, 0);
-  const metrics = joinPath(ground.path, 'member.prom');
-  const [member] = await members(context, ground, 1, { metrics });
+  const fixture = makeFixture(context, 0);
+  const metrics = joinPath(fixture.path, 'member.prom');
+  const [member] = await members(context, fixture, 1, { metrics });
   const end = await member?.leave();
   assert.deepEqual(end, { exitCode: 0, error: null });
   const samples = parsePrometheus(readFileSync(metrics, 'utf8'));
@@ -88,10 +88,10 @@ test('a member keeps the metrics of its calls in a file', async (context) => {
 });
 
 test('a program that blocks its event loop for longer than the TTL stays a member', async (context) => {
-  const ground = makeGround(context, 2);
+  const fixture = makeFixture(context, 2);
   const blockedMs = isLong ? 60_000 : 12_000;
   const memberTtlMs = 10_000;
-  const [first, second] = await members(context, ground, 2, { input: ground.input, memberTtlMs });
+  const [first, second] = await members(context, fixture, 2, { input: fixture.input, memberTtlMs });
   assert.ok(first !== undefined && second !== undefined);
   const item = await first.claim();
   assert.ok(item !== null);
@@ -112,12 +112,12 @@ test('a program that blocks its event loop for longer than the TTL stays a membe
 });
 
 test('what cannot be joined rejects with the code of the agent', async (context) => {
-  const ground = makeGround(context, 0);
+  const fixture = makeFixture(context, 0);
   const code = (expected: string) => (error: FlockstepError) => {
     assert.equal(error.code, expected, error.message);
     return true;
   };
-  const options = optionsOf(ground, 1, 0);
+  const options = optionsOf(fixture, 1, 0);
   await assert.rejects(join({ ...options, create: false }), code('E_DIRECTORY'));
   await assert.rejects(join({ ...options, rank: 4 }), code('E_USAGE'));
   await assert.rejects(
@@ -132,11 +132,11 @@ test('what cannot be joined rejects with the code of the agent', async (context)
 });
 
 test('the cluster for tests runs on a real directory as well', async (context) => {
-  const ground = makeGround(context, 0);
+  const fixture = makeFixture(context, 0);
   const cluster = await startCluster({
     masters: 2,
     inputs: { a: 'a', b: 'b' },
-    directory: joinPath(ground.path, 'cluster'),
+    directory: joinPath(fixture.path, 'cluster'),
     options: { renewIntervalMs: 0 },
   });
   context.after(() => cluster.close());
@@ -162,8 +162,8 @@ test('the cluster for tests runs on a real directory as well', async (context) =
 });
 
 test('two members add arrays of 20 MB, and gc removes the value that nobody has read', async (context) => {
-  const ground = makeGround(context, 0);
-  const clusters = await members(context, ground, 2);
+  const fixture = makeFixture(context, 0);
+  const clusters = await members(context, fixture, 2);
   const length = 2_500_000;
   const numbers = (factor: number) => Float64Array.from({ length }, (_, index) => index * factor);
   const add = (left: Float64Array, right: Float64Array) =>
@@ -174,7 +174,7 @@ test('two members add arrays of 20 MB, and gc removes the value that nobody has 
   for (const sum of sums) assert.deepEqual(sum, numbers(3));
   // A message of this size is too large for a register, so it needs a mailbox.
   await clusters[0]?.communicator().send(1, 0, 'x'.repeat(20_000));
-  const dir = joinPath(ground.path, 'coordination');
+  const dir = joinPath(fixture.path, 'coordination');
   const [id, epoch] = [clusters[0]?.id, clusters[0]?.epoch ?? ''];
   const ends = await Promise.all(clusters.map((each) => each.leave()));
   assert.deepEqual(
@@ -186,17 +186,17 @@ test('two members add arrays of 20 MB, and gc removes the value that nobody has 
   const mailboxes = () => readdirSync(joinPath(dir, 'epochs', epoch, 'calls'));
   assert.deepEqual([values(), mailboxes().length], [[], 1]);
   writeFileSync(joinPath(dir, 'payloads', `${id}.9.value`), 'unread');
-  const collect = async () => (await command(['gc', '--yes', ground.output])).status;
+  const collect = async () => (await command(['gc', '--yes', fixture.output])).status;
   assert.deepEqual([await collect(), readdirSync(joinPath(dir, 'payloads'))], [0, []]);
-  await (await join(optionsOf(ground, 1, 0))).leave();
+  await (await join(optionsOf(fixture, 1, 0))).leave();
   assert.deepEqual([await collect(), mailboxes()], [0, []]);
 });
 
 test('calls have the types of their procedures, and `await using` ends a member', async (context) => {
-  const ground = makeGround(context, 0);
+  const fixture = makeFixture(context, 0);
   const run = async () => {
     await using cluster = await join({
-      ...optionsOf(ground, 1, 0),
+      ...optionsOf(fixture, 1, 0),
       procedures: {
         square: { effect: 'none', run: async ({ side }: { side: number }) => side * side },
         take: {
@@ -230,7 +230,7 @@ test('members take their place from a launcher, unless their options give it', a
     return joined;
   };
   const place = (): JoinOptions => {
-    const { path, output } = makeGround(context, 0);
+    const { path, output } = makeFixture(context, 0);
     return { dir: joinPath(path, 'coordination'), output, create: true };
   };
   const task = (rank: number) => ({ OMPI_COMM_WORLD_RANK: `${rank}`, OMPI_COMM_WORLD_SIZE: '2' });
@@ -256,7 +256,7 @@ test('members take their place from a launcher, unless their options give it', a
 
 test('more operations at once than the agent takes in do not block each other', async (context) => {
   const procedures = { echo: { effect: 'none', run: (args: object) => args } } as const;
-  const clusters = await members(context, makeGround(context, 0), 2, { procedures });
+  const clusters = await members(context, makeFixture(context, 0), 2, { procedures });
   const many = <T>(operation: (index: number) => Promise<T>): Promise<T[]> =>
     Promise.all(Array.from({ length: 300 }, (_, index) => operation(index)));
   await Promise.all(
@@ -270,10 +270,10 @@ test('more operations at once than the agent takes in do not block each other', 
 });
 
 test('a program without a listener is warned when a map reuses results', async (context) => {
-  const ground = makeGround(context, 0);
+  const fixture = makeFixture(context, 0);
   const warn = context.mock.method(process, 'emitWarning', () => {});
   for (const warnings of [[], ['ResumeWarning']]) {
-    await using cluster = await join(optionsOf(ground, 1, 0));
+    await using cluster = await join(optionsOf(fixture, 1, 0));
     assert.deepEqual(await cluster.map([1, 2], (value) => 2 * value), [2, 4]);
     assert.deepEqual(
       warn.mock.calls.map((call) => call.arguments[1]),

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import type * as Library from '../../../src/index.ts';
-import { makeGround } from '../cli-helpers.ts';
+import { makeFixture } from '../cli-helpers.ts';
 
 test('a master runs in the user’s process, takes no signal handler and tells its outcome', async (t) => {
   // By the package's own name, so that what `exports` says is what is tested.
@@ -11,7 +11,7 @@ test('a master runs in the user’s process, takes no signal handler and tells i
   const { openHost, runMaster, reportOf, isReport, silentLog } = (await import(
     name
   )) as typeof Library;
-  const ground = makeGround(t, 4);
+  const fixture = makeFixture(t, 4);
   const handlers = process.listenerCount('SIGTERM') + process.listenerCount('SIGINT');
   const options: Library.MasterOptions = {
     run: 'library',
@@ -19,7 +19,7 @@ test('a master runs in the user’s process, takes no signal handler and tells i
     rank: 0,
     epoch: null,
     workers: 1,
-    command: [ground.quick, '{}'],
+    command: [fixture.quick, '{}'],
     feedback: false,
     timeoutMs: 60_000,
     maxAttempts: 1,
@@ -34,9 +34,9 @@ test('a master runs in the user’s process, takes no signal handler and tells i
   };
   const ports = await openHost(
     {
-      dir: join(ground.path, 'coordination'),
-      output: ground.output,
-      input: ground.input,
+      dir: join(fixture.path, 'coordination'),
+      output: fixture.output,
+      input: fixture.input,
       create: true,
       maxItemBytes: 1024,
       probeTimeoutMs: 60_000,

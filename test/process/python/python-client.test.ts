@@ -4,7 +4,7 @@ import { execFileSync, spawn } from 'node:child_process';
 import { join, resolve } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { main } from '../agent-helpers.ts';
-import { makeGround } from '../cli-helpers.ts';
+import { makeFixture } from '../cli-helpers.ts';
 import { missingPrograms, publishedResults, repository } from '../targets/support.ts';
 import { capture } from '../../support/processes.ts';
 
@@ -30,8 +30,8 @@ const member = async (context: TestContext, options: object): Promise<Said> => {
 };
 
 test('two members in Python: items, calls, exchanges and messages', { skip }, async (context) => {
-  const ground = makeGround(context, 5);
-  const { path, output, input } = ground;
+  const fixture = makeFixture(context, 5);
+  const { path, output, input } = fixture;
   const common = { dir: join(path, 'coordination'), output, input, create: true, size: 2 };
   const said = await Promise.all(
     [0, 1].map((rank) => member(context, { ...common, rank, renew_interval: 0 })),
@@ -68,8 +68,8 @@ test('two members in Python: items, calls, exchanges and messages', { skip }, as
 });
 
 test('what cannot be joined raises the code of the agent', { skip }, async (context) => {
-  const ground = makeGround(context, 0);
-  const options = { dir: join(ground.path, 'absent'), output: ground.output, size: 1, rank: 0 };
+  const fixture = makeFixture(context, 0);
+  const options = { dir: join(fixture.path, 'absent'), output: fixture.output, size: 1, rank: 0 };
   assert.equal((await member(context, options)).error, 'E_DIRECTORY');
   assert.equal((await member(context, { ...options, dance: true })).error, 'E_USAGE');
 });

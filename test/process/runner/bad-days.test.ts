@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { describe, test, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { master } from '../bad-input-helpers.ts';
-import { makeGround, waitUntil, type Ground, type Running, begun } from '../cli-helpers.ts';
+import { makeFixture, waitUntil, type Fixture, type Running, begun } from '../cli-helpers.ts';
 import { publishedResults } from '../targets/support.ts';
 import { signalEach, withDescendants } from '../../support/processes.ts';
 import { inLongForm } from '../../support/long.ts';
@@ -17,46 +17,46 @@ const signal = (running: readonly Running[], name: NodeJS.Signals): void => {
     if (child.pid !== undefined) signalEach(withDescendants(child.pid), name);
 };
 
-const startMasters = (context: TestContext, ground: Ground, size: number): Running[] =>
+const startMasters = (context: TestContext, fixture: Fixture, size: number): Running[] =>
   Array.from({ length: size }, (_, rank) =>
-    master(context, ground, {
+    master(context, fixture, {
       size,
       rank,
-      command: [ground.patient, '{}'],
+      command: [fixture.patient, '{}'],
       more: ['--create', '--member-ttl', String(TTL_S)],
     }),
   );
 
-const assertDone = async (running: readonly Running[], ground: Ground): Promise<void> => {
+const assertDone = async (running: readonly Running[], fixture: Fixture): Promise<void> => {
   for (const { status, stderr } of await Promise.all(running.map(({ ended }) => ended)))
     assert.equal(status, 0, stderr);
-  assert.equal(publishedResults(ground.output).length, ITEMS);
+  assert.equal(publishedResults(fixture.output).length, ITEMS);
 };
 
 describe('bad days', { concurrency: true }, () => {
   for (const size of [2, ...inLongForm(1)])
     test(`${size === 1 ? 'a master alone' : 'all masters'} may sleep for longer than the member TTL`, async (context) => {
-      const ground = makeGround(context, ITEMS);
-      const masters = startMasters(context, ground, size);
-      await waitUntil(() => begun(ground) === size, 'the masters to work');
+      const fixture = makeFixture(context, ITEMS);
+      const masters = startMasters(context, fixture, size);
+      await waitUntil(() => begun(fixture) === size, 'the masters to work');
       signal(masters, 'SIGSTOP');
       await sleep(SLEEP_MS);
       signal(masters, 'SIGCONT');
-      ground.allow();
-      await assertDone(masters, ground);
-      assert.equal(begun(ground), ITEMS, 'what ran before was not run again');
+      fixture.allow();
+      await assertDone(masters, fixture);
+      assert.equal(begun(fixture), ITEMS, 'what ran before was not run again');
     });
 
   test('masters that are started again join the survivor of their run', async (context) => {
-    const ground = makeGround(context, ITEMS);
-    const first = startMasters(context, ground, 2);
-    await waitUntil(() => begun(ground) === 2, 'the masters to work');
+    const fixture = makeFixture(context, ITEMS);
+    const first = startMasters(context, fixture, 2);
+    await waitUntil(() => begun(fixture) === 2, 'the masters to work');
     const [survivor, lost] = first;
     assert.ok(survivor !== undefined && lost !== undefined);
     signal([lost], 'SIGKILL');
-    const again = startMasters(context, ground, 2);
-    await waitUntil(() => begun(ground) >= 4, 'those who came again to work');
-    ground.allow();
-    await assertDone([survivor, ...again], ground);
+    const again = startMasters(context, fixture, 2);
+    await waitUntil(() => begun(fixture) >= 4, 'those who came again to work');
+    fixture.allow();
+    await assertDone([survivor, ...again], fixture);
   });
 });

@@ -29,7 +29,7 @@ import {
   type MasterWords,
 } from '../bad-input-helpers.ts';
 import { masterHere, mastersHere } from '../masters-here.ts';
-import { flockstep, makeGround, waitUntil, type Ground } from '../cli-helpers.ts';
+import { flockstep, makeFixture, waitUntil, type Fixture } from '../cli-helpers.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 import { untilListed } from '../../support/listed.ts';
 import { flipped, truncated } from '../../support/damage.ts';
@@ -53,34 +53,38 @@ const MUTATIONS = {
 } satisfies Record<string, Mutation>;
 
 /** A job of one shard and one master, stopped after its first item. Its inputs are a list. */
-const makeStoppedJob = async (t: TestContext, ground: Ground, isStored = false): Promise<void> => {
-  makePaths(ground);
+const makeStoppedJob = async (
+  t: TestContext,
+  fixture: Fixture,
+  isStored = false,
+): Promise<void> => {
+  makePaths(fixture);
   // Listed files are stored where they lie on another file system than a job that others may join.
   const elsewhere = temporaryDirectory(t, '/dev/shm');
-  cpSync(ground.input, elsewhere, { recursive: true });
+  cpSync(fixture.input, elsewhere, { recursive: true });
   writeFileSync(
-    join(ground.path, 'list'),
+    join(fixture.path, 'list'),
     Array.from({ length: ITEMS }, (_, index) => `${elsewhere}/${index}.txt\n`).join(''),
   );
   const words = masterWords(
-    ground,
-    jobWords(ground, { rank: null, command: [ground.patient, '{}'] }),
+    fixture,
+    jobWords(fixture, { rank: null, command: [fixture.patient, '{}'] }),
   );
   const running = flockstep(
     t,
     isStored ? words.toSpliced(words.indexOf('--size'), 2, '--join') : words,
   );
-  await waitUntil(() => ground.executions().length > 0, 'the first command to begin');
-  await untilListed(ground.output, directoryOf(ground));
+  await waitUntil(() => fixture.executions().length > 0, 'the first command to begin');
+  await untilListed(fixture.output, directoryOf(fixture));
   running.child.kill('SIGTERM');
-  ground.allow();
+  fixture.allow();
   const ended = await running.ended;
   assertRefused(ended, 'E_INTERRUPTED', /with \d items? left/);
-  rmSync(join(ground.path, 'go'));
+  rmSync(join(fixture.path, 'go'));
 };
 
-const jobWords = (ground: Ground, words: MasterWords = {}): MasterWords => ({
-  input: join(ground.path, 'list'),
+const jobWords = (fixture: Fixture, words: MasterWords = {}): MasterWords => ({
+  input: join(fixture.path, 'list'),
   // The command is part of what all masters must have equal, and every copy has its own path.
   command: ['sh', '-c', 'cat "$1"', 'sh', '{}'],
   more: ['--shards', '1'],
@@ -88,11 +92,11 @@ const jobWords = (ground: Ground, words: MasterWords = {}): MasterWords => ({
 });
 
 /** The same job in a directory of its own. */
-const copyOf = (t: TestContext, template: Ground): Ground => {
-  const ground = makeGround(t, 0);
+const copyOf = (t: TestContext, template: Fixture): Fixture => {
+  const fixture = makeFixture(t, 0);
   for (const name of ['in', 'out', 'dir', 'list'])
-    cpSync(join(template.path, name), join(ground.path, name), { recursive: true });
-  return ground;
+    cpSync(join(template.path, name), join(fixture.path, name), { recursive: true });
+  return fixture;
 };
 
 const onlyNameIn = (path: string, pick: (names: string[]) => string | undefined): string => {
@@ -101,21 +105,21 @@ const onlyNameIn = (path: string, pick: (names: string[]) => string | undefined)
   return join(path, name);
 };
 
-const epochOf = (ground: Ground): string =>
-  onlyNameIn(join(directoryOf(ground), 'epochs'), ([first]) => first);
+const epochOf = (fixture: Fixture): string =>
+  onlyNameIn(join(directoryOf(fixture), 'epochs'), ([first]) => first);
 
-const ledgerOf = (ground: Ground): string =>
-  onlyNameIn(join(epochOf(ground), 'ledger', '0'), ([first]) => first);
+const ledgerOf = (fixture: Fixture): string =>
+  onlyNameIn(join(epochOf(fixture), 'ledger', '0'), ([first]) => first);
 
-const transactions = (ground: Ground): number[] =>
-  readdirSync(ledgerOf(ground))
+const transactions = (fixture: Fixture): number[] =>
+  readdirSync(ledgerOf(fixture))
     .map((name) => Number.parseInt(name, 10))
     .toSorted((a, b) => a - b);
 
 interface Kind {
   readonly name: string;
   readonly mutations: readonly (keyof typeof MUTATIONS)[];
-  readonly path: (ground: Ground) => string;
+  readonly path: (fixture: Fixture) => string;
   /** How the job completes once the bad file is moved away; null: it must be put back. */
   readonly away: 'completes' | null;
 }
@@ -126,54 +130,54 @@ const KINDS: readonly Kind[] = [
   {
     name: 'flockstep.json',
     mutations: ['a flipped byte', ...inLongForm('a directory')],
-    path: (ground) => join(directoryOf(ground), 'flockstep.json'),
+    path: (fixture) => join(directoryOf(fixture), 'flockstep.json'),
     away: 'completes',
   },
   {
     name: 'the latest view',
     mutations: ['a symbolic link'],
-    path: (ground) => join(directoryOf(ground), 'views', '1.json'),
+    path: (fixture) => join(directoryOf(fixture), 'views', '1.json'),
     // A job without any view counts as purged.
     away: null,
   },
   {
     name: 'a roster record of this run',
     mutations: inLongForm('a symbolic link'),
-    path: (ground) => onlyNameIn(join(directoryOf(ground), 'roster', RUN), ([first]) => first),
+    path: (fixture) => onlyNameIn(join(directoryOf(fixture), 'roster', RUN), ([first]) => first),
     away: 'completes',
   },
   {
     name: 'the register of a master of the latest view',
     mutations: inLongForm('a symbolic link'),
-    path: (ground) => onlyNameIn(join(directoryOf(ground), 'registers'), ([first]) => first),
+    path: (fixture) => onlyNameIn(join(directoryOf(fixture), 'registers'), ([first]) => first),
     away: 'completes',
   },
   {
     name: 'job.json',
     mutations: inLongForm('a symbolic link'),
-    path: (ground) => join(epochOf(ground), 'job.json'),
+    path: (fixture) => join(epochOf(fixture), 'job.json'),
     away: null,
   },
   {
     name: 'the last ledger transaction',
     mutations: inLongForm('a symbolic link'),
-    path: (ground) => join(ledgerOf(ground), `${transactions(ground).at(-1)}.json`),
+    path: (fixture) => join(ledgerOf(fixture), `${transactions(fixture).at(-1)}.json`),
     away: 'completes',
   },
   {
     name: 'an earlier ledger transaction',
     mutations: ['a symbolic link'],
-    path: (ground) => join(ledgerOf(ground), '2.json'),
+    path: (fixture) => join(ledgerOf(fixture), '2.json'),
     away: null,
   },
   {
     name: 'a stored input',
     // A copy with a wrong content is made again from the list.
     mutations: ['a directory', 'a symbolic link'],
-    path: (ground) => {
+    path: (fixture) => {
       // One that is not done yet, whichever was the first.
-      const done = visibleResults(ground.output);
-      const inputs = join(epochOf(ground), 'inputs');
+      const done = visibleResults(fixture.output);
+      const inputs = join(epochOf(fixture), 'inputs');
       const stored = readdirSync(inputs, { recursive: true, withFileTypes: true })
         .filter((entry) => entry.isFile() && !done.some((id) => entry.parentPath.includes(id)))
         .map((entry) => join(entry.parentPath, entry.name));
@@ -184,9 +188,9 @@ const KINDS: readonly Kind[] = [
   {
     name: 'a shard lock',
     mutations: ['a directory', 'a symbolic link'],
-    path: (ground) => {
+    path: (fixture) => {
       // Of the view that comes next.
-      const path = join(epochOf(ground), 'locks', '0.2.lock');
+      const path = join(epochOf(fixture), 'locks', '0.2.lock');
       writeFileSync(path, 'of somebody else\n');
       return path;
     },
@@ -206,25 +210,25 @@ const putBack = (path: string, good: Buffer): void => {
   writeFileSync(path, good);
 };
 
-const checkKind = async (t: TestContext, kind: Kind, template: Ground): Promise<void> => {
+const checkKind = async (t: TestContext, kind: Kind, template: Fixture): Promise<void> => {
   for (const name of kind.mutations) {
-    const ground = copyOf(t, template);
-    const path = kind.path(ground);
+    const fixture = copyOf(t, template);
+    const path = kind.path(fixture);
     const good = spoil(path, MUTATIONS[name]);
-    const words = jobWords(ground);
-    for (const ended of await mastersHere(t, ground, { ...words, size: 2 }))
+    const words = jobWords(fixture);
+    for (const ended of await mastersHere(t, fixture, { ...words, size: 2 }))
       assertRefused(ended, 'E_RECORD', path);
     if (kind.away === null) putBack(path, good);
-    else renameSync(path, join(ground.path, 'away'));
-    assertComplete(await masterHere(t, ground, words), ground.output, ITEMS);
+    else renameSync(path, join(fixture.path, 'away'));
+    assertComplete(await masterHere(t, fixture, words), fixture.output, ITEMS);
     if (name === 'a symbolic link' && kind.away !== null)
       assert.deepEqual(readFileSync(`${path}.good`), good, 'its target is neither cut nor written');
   }
 };
 
 test('damaged records', { concurrency: 3 }, async (t) => {
-  const template = makeGround(t, ITEMS);
-  const stored = makeGround(t, ITEMS);
+  const template = makeFixture(t, ITEMS);
+  const stored = makeFixture(t, ITEMS);
   await Promise.all([makeStoppedJob(t, template), makeStoppedJob(t, stored, true)]);
   await Promise.all(
     KINDS.filter(({ mutations }) => mutations.length > 0).map((kind) =>
@@ -236,42 +240,44 @@ test('damaged records', { concurrency: 3 }, async (t) => {
 });
 
 /** A job whose only item has a committed and sealed, but no published result. */
-const makeCommitting = async (t: TestContext): Promise<{ ground: Ground; sealed: string }> => {
-  const ground = makeGround(t, 1);
-  makePaths(ground);
-  const results = join(ground.output, 'results');
+const makeCommitting = async (t: TestContext): Promise<{ fixture: Fixture; sealed: string }> => {
+  const fixture = makeFixture(t, 1);
+  makePaths(fixture);
+  const results = join(fixture.output, 'results');
   writeFileSync(results, 'in the way');
   // Too long for the ledger to hold.
-  const command = ['sh', '-c', 'echo >>"$0"; seq 5000', join(ground.path, 'ran')];
+  const command = ['sh', '-c', 'echo >>"$0"; seq 5000', join(fixture.path, 'ran')];
   assertRefused(
-    await masterHere(t, ground, { command }),
+    await masterHere(t, fixture, { command }),
     'E_DIRECTORY',
     results,
     /is not a directory/,
   );
   rmSync(results);
-  const stage = join(ground.output, '.flockstep-stage');
+  const stage = join(fixture.output, '.flockstep-stage');
   const fan = onlyNameIn(stage, ([first]) => first);
   const sealed = join(
     onlyNameIn(fan, ([first]) => first),
     'result.json',
   );
   assert.ok(existsSync(sealed));
-  return { ground, sealed };
+  return { fixture, sealed };
 };
 
 test('an item that is committing: its cut sealed result is named, and a cut published one is replaced', async (t) => {
-  const { ground, sealed } = await makeCommitting(t);
+  const { fixture, sealed } = await makeCommitting(t);
   const item = /([0-9a-f]{64})-1/.exec(sealed)?.[1] ?? '';
-  const published = join(ground.output, 'results', item.slice(0, 2), `${item}.json`);
+  const published = join(fixture.output, 'results', item.slice(0, 2), `${item}.json`);
   const whole = readFileSync(sealed);
   const words = { size: 2, command: ['sh', '-c', 'cat "$1"', 'sh', '{}'] };
   writeFileSync(sealed, truncated(whole));
-  for (const ended of await mastersHere(t, ground, words)) assertRefused(ended, 'E_RECORD', sealed);
+  for (const ended of await mastersHere(t, fixture, words))
+    assertRefused(ended, 'E_RECORD', sealed);
   putBack(sealed, whole);
   mkdirSync(dirname(published), { recursive: true });
   writeFileSync(published, truncated(whole));
-  for (const ended of await mastersHere(t, ground, words)) assertComplete(ended, ground.output, 1);
+  for (const ended of await mastersHere(t, fixture, words))
+    assertComplete(ended, fixture.output, 1);
   assert.deepEqual(readFileSync(published), whole, 'what was sealed is what is published');
-  assert.equal(readFileSync(join(ground.path, 'ran'), 'utf8'), '\n');
+  assert.equal(readFileSync(join(fixture.path, 'ran'), 'utf8'), '\n');
 });

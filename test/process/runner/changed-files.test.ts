@@ -7,10 +7,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { openHost, readResults, runMaster } from 'flockstep';
 import { presentPrograms } from '../../../src/runner/changes/attempt-dependencies.ts';
 import { command as inProcess } from '../../support/command.ts';
-import { askUntil, flockstep, makeGround } from '../cli-helpers.ts';
+import { askUntil, flockstep, makeFixture } from '../cli-helpers.ts';
 
 const jobOn = (t: TestContext) => {
-  const { path: cwd } = makeGround(t, 0);
+  const { path: cwd } = makeFixture(t, 0);
   const write = (name: string, text: string): void =>
     fs.writeFileSync(join(cwd, name), text, { mode: 0o755 });
   /** `ran` is what the commands have appended to the file `ran`. */

@@ -7,7 +7,7 @@ import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { seeded } from '../../support/ledger-world.ts';
-import { flockstep, makeGround, reportIn, waitUntil } from '../cli-helpers.ts';
+import { flockstep, makeFixture, reportIn, waitUntil } from '../cli-helpers.ts';
 import { childrenOf } from '../../support/processes.ts';
 import { command } from '../../support/command.ts';
 
@@ -23,18 +23,18 @@ const shardNames = (dir: string): string[] => {
 };
 
 test('killed around snapshots and retirement, and resumed', { timeout: 280_000 }, async (t) => {
-  const ground = makeGround(t, ITEMS);
-  const dir = join(ground.path, 'dir');
+  const fixture = makeFixture(t, ITEMS);
+  const dir = join(fixture.path, 'dir');
   const random = seeded(7);
   const words = [
-    ...['run', '--input', ground.input, '--output', ground.output, '--dir', dir],
+    ...['run', '--input', fixture.input, '--output', fixture.output, '--dir', dir],
     ...['--masters', '2', '--workers', '2', '--shards', '1', '--snapshot-every', '20'],
     ...['--member-ttl', '12', '--json', '--progress', 'none', '--max-attempts', '50'],
     ...['--', 'cat', '{}'],
   ];
   const settledNow = (): number => {
     try {
-      return readdirSync(join(ground.output, 'results'), { recursive: true }).length;
+      return readdirSync(join(fixture.output, 'results'), { recursive: true }).length;
     } catch {
       return 0;
     }
@@ -68,7 +68,7 @@ test('killed around snapshots and retirement, and resumed', { timeout: 280_000 }
     names.filter((name) => /^[0-9]+-/.test(name)).every((name) => !name.startsWith('1-')),
     'the beginning of the log is gone',
   );
-  const verified = await command(['verify', dir, '--output', ground.output]);
+  const verified = await command(['verify', dir, '--output', fixture.output]);
   assert.equal(verified.status, 0, verified.stderr + verified.stdout);
   const header = names.find((name) => name.startsWith('snapshot-')) ?? '';
   assert.match(header, /^snapshot-[0-9]+\.jsonl$/);

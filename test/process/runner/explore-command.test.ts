@@ -15,7 +15,7 @@ import { command as inProcess } from '../../support/command.ts';
 import {
   askUntil,
   flockstep,
-  makeGround,
+  makeFixture,
   reportIn,
   waitUntil,
   type Ended,
@@ -26,12 +26,12 @@ const skip = missingPrograms({ 'afl-clang-fast': 'afl++', 'afl-showmap': 'afl++'
 
 /** A directory with the seed `seed`, a private TMPDIR, and `./executor` with this script. */
 const prepare = (t: TestContext, script: string) => {
-  const ground = makeGround(t, 0);
-  const path = (name: string): string => join(ground.path, name);
+  const fixture = makeFixture(t, 0);
+  const path = (name: string): string => join(fixture.path, name);
   writeFileSync(path('in/seed'), 'seed');
   writeFileSync(path('executor'), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
   mkdirSync(path('tmp'));
-  const where = { cwd: ground.path, environment: { TMPDIR: path('tmp') } };
+  const where = { cwd: fixture.path, environment: { TMPDIR: path('tmp') } };
   const start = (line: string, ...more: string[]) =>
     flockstep(t, [...line.split(' '), ...more], where);
   const ask = (line: string, ...more: string[]): Promise<Ended> =>
@@ -50,7 +50,7 @@ const prepare = (t: TestContext, script: string) => {
     const env = { ...process.env, AFL_QUIET: '1' };
     execFileSync('afl-clang-fast', [...options, '-o', path('faulty'), source], { env });
   };
-  return { ...ground, path, start, ask, call, contents, build };
+  return { ...fixture, path, start, ask, call, contents, build };
 };
 
 const EXPLORE = 'explore --input in --output out --workers 1';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { amount } from '../../support/long.ts';
 import { processesWith, signalEach } from '../../support/processes.ts';
-import { flockstep, makeGround, waitUntil, type Running } from '../cli-helpers.ts';
+import { flockstep, makeFixture, waitUntil, type Running } from '../cli-helpers.ts';
 import { missingPrograms } from '../targets/support.ts';
 
 const skip = missingPrograms({ 'afl-fuzz': 'afl++', 'afl-clang-fast': 'afl++', clang: 'clang' });
@@ -46,8 +46,8 @@ const prepare = (t: TestContext, executor: string, seeds: Record<string, string>
     signalEach(processesWith(path('target')), 'SIGKILL');
     await until('the fuzzer to end', () => processesWith(path('target')).length === 0);
   });
-  const ground = makeGround(t, 0);
-  const path = (name: string): string => join(ground.path, name);
+  const fixture = makeFixture(t, 0);
+  const path = (name: string): string => join(fixture.path, name);
   fs.mkdirSync(path('tmp'));
   fs.writeFileSync(path('executor'), `#!/bin/sh\n${executor}\n`, { mode: 0o755 });
   for (const [name, text] of Object.entries(seeds)) fs.writeFileSync(path(`in/${name}`), text);
@@ -60,7 +60,7 @@ const prepare = (t: TestContext, executor: string, seeds: Record<string, string>
     AFL_I_DONT_CARE_ABOUT_MISSING_CRASHES: '1',
   };
   const start = (line: string): Running => {
-    masters.push(flockstep(t, line.split(' '), { cwd: ground.path, environment }));
+    masters.push(flockstep(t, line.split(' '), { cwd: fixture.path, environment }));
     return masters.at(-1) as Running;
   };
   const list = (folder: string): string[] =>
@@ -76,7 +76,7 @@ const prepare = (t: TestContext, executor: string, seeds: Record<string, string>
     list,
     contents,
     instance,
-    executions: ground.executions,
+    executions: fixture.executions,
     explore: (options: string): Running => start(`${job} ${options} -- ./executor {} {out}`),
     exported: (): string[] => contents(`${instance('flockstep-')}/queue`),
   };

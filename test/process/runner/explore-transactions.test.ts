@@ -4,12 +4,12 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import type { Transaction } from '../../../src/base/records/record-kinds.ts';
-import { flockstep, makeGround } from '../cli-helpers.ts';
+import { flockstep, makeFixture } from '../cli-helpers.ts';
 
 const SEEDS = 8;
 
 test('in an exploration, a result and the next claim share a transaction', async (t) => {
-  const { path, output } = makeGround(t, SEEDS);
+  const { path, output } = makeFixture(t, SEEDS);
   const options = 'explore --input in --output out --engine command --workers 1 --shards 1';
   // A result of this size is written to a file first, so the claim must wait for it.
   const command = ['sh', '-c', 'sleep 0.1; seq 3000', 'sh', '{}', '{out}'];

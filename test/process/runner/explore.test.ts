@@ -4,18 +4,21 @@ import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { flockstep, makeGround, masterOf, reportIn, waitUntil } from '../cli-helpers.ts';
+import { flockstep, makeFixture, masterOf, reportIn, waitUntil } from '../cli-helpers.ts';
 import { missingPrograms, publishedResults, repository } from '../targets/support.ts';
 
 const skip = missingPrograms({ python3: 'python3', z3: 'z3' });
 const EXECUTOR = ['python3', '-IS', join(repository, 'test/process/targets/concolic.py')];
 
 const begin = (t: TestContext, options: readonly string[], wrapper: readonly string[] = []) => {
-  const ground = makeGround(t, 0);
-  writeFileSync(join(ground.input, 'seed'), 'hello');
-  const words = ['explore', '--input', ground.input, '--output', ground.output, '--json'];
+  const fixture = makeFixture(t, 0);
+  writeFileSync(join(fixture.input, 'seed'), 'hello');
+  const words = ['explore', '--input', fixture.input, '--output', fixture.output, '--json'];
   const command = ['--workers', '1', '--', ...wrapper, ...EXECUTOR, '{}', '{out}'];
-  return { ...ground, run: flockstep(t, [...words, ...options, ...command], { cwd: ground.path }) };
+  return {
+    ...fixture,
+    run: flockstep(t, [...words, ...options, ...command], { cwd: fixture.path }),
+  };
 };
 
 const assertBugFound = async ({ run, output }: ReturnType<typeof begin>): Promise<void> => {

@@ -6,7 +6,7 @@ import test, { type TestContext } from 'node:test';
 import type { ItemResult } from '../../../src/jobs/reader/results/item-result.ts';
 import { readResults } from 'flockstep';
 import { command } from '../../support/command.ts';
-import { flockstep, makeGround, waitUntil, type Ended, type Running } from '../cli-helpers.ts';
+import { flockstep, makeFixture, waitUntil, type Ended, type Running } from '../cli-helpers.ts';
 import { recordsIn } from '../job-files.ts';
 import { processesWith } from '../../support/processes.ts';
 
@@ -21,7 +21,7 @@ interface Job {
 
 /** A job of one input, 0.txt, with one attempt. */
 const makeJob = (t: TestContext): Job => {
-  const { path, input, output } = makeGround(t, 1);
+  const { path, input, output } = makeFixture(t, 1);
   const run = ['run', '--input', input, '--output', output, '--max-attempts', '1'];
   const options = { cwd: path, environment: { JOB_MARK: path } };
   return {

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { golden } from '../../support/golden.ts';
 import { command } from '../../support/command.ts';
-import { flockstep, makeGround, reportIn, waitUntil } from '../cli-helpers.ts';
+import { flockstep, makeFixture, reportIn, waitUntil } from '../cli-helpers.ts';
 
 /** Logs its start and end. An item called `held…` waits for the file `go`. */
 const WORK = `echo "+ $name $HOST $CUDA_VISIBLE_DEVICES" >>log
@@ -21,7 +21,7 @@ const hostWith = (megabytes: number) => ({
 });
 
 const job = (t: TestContext, rows: readonly string[]) => {
-  const { path: cwd, allow } = makeGround(t, 0);
+  const { path: cwd, allow } = makeFixture(t, 0);
   writeFileSync(join(cwd, 'runs.csv'), ['name,size', ...rows].join('\n'));
   const path = join(cwd, 'log');
   const log = (): string[][] =>

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { makeGround, type Ground } from '../cli-helpers.ts';
+import { makeFixture, type Fixture } from '../cli-helpers.ts';
 import { printedIn, recordsIn, runToEnd } from '../job-files.ts';
 import { sha256 } from '../../support/fs.ts';
 
@@ -12,27 +12,27 @@ const NAMES = ['1', '2', '3', 'caseA/config.ini', 'caseB/config.ini'];
 const TELL = ['--', 'sh', '-c', 'echo "$1 $FLOCKSTEP_ITEM"', 'sh', '{id}', '{}'];
 
 /** Three empty files, and two equal ones in directories of their own. */
-const equalInputs = (context: TestContext): Ground => {
-  const ground = makeGround(context, 0);
+const equalInputs = (context: TestContext): Fixture => {
+  const fixture = makeFixture(context, 0);
   for (const name of NAMES) {
     const isCase = name.startsWith('case');
-    if (isCase) mkdirSync(join(ground.input, name, '..'));
-    writeFileSync(join(ground.input, name), isCase ? INI : '');
+    if (isCase) mkdirSync(join(fixture.input, name, '..'));
+    writeFileSync(join(fixture.input, name), isCase ? INI : '');
   }
-  return ground;
+  return fixture;
 };
 
-const jobOf = ({ output }: Ground): unknown => {
+const jobOf = ({ output }: Fixture): unknown => {
   const epochs = join(output, '.flockstep', 'epochs');
   const [epoch = ''] = readdirSync(epochs);
   return JSON.parse(readFileSync(join(epochs, epoch, 'job.json'), 'utf8'));
 };
 
 test('equal inputs with names of their own are run each, also those added later', async (t) => {
-  const ground = equalInputs(t);
-  const first = await runToEnd(ground, TELL);
+  const fixture = equalInputs(t);
+  const first = await runToEnd(fixture, TELL);
   assert.deepEqual([first.status, first.report.items, first.report.attempts], [0, 5, 5]);
-  const results = recordsIn(ground.output, 'results');
+  const results = recordsIn(fixture.output, 'results');
   assert.deepEqual(results.map(({ name }) => name ?? '').toSorted(), NAMES);
   for (const { name, content, stdout } of results) {
     assert.equal(content, sha256(name?.startsWith('case') === true ? INI : ''), name ?? '');
@@ -43,22 +43,22 @@ test('equal inputs with names of their own are run each, also those added later'
   assert.equal(keys.size, 5);
   assert.ok(keys.has(sha256('')) && keys.has(sha256(INI)));
 
-  writeFileSync(join(ground.input, '4'), '');
-  const later = await runToEnd(ground, ['--once-per-content', ...TELL]);
+  writeFileSync(join(fixture.input, '4'), '');
+  const later = await runToEnd(fixture, ['--once-per-content', ...TELL]);
   assert.deepEqual([later.status, later.report.items, later.report.attempts], [0, 6, 1]);
-  assert.equal((jobOf(ground) as { items: string }).items, 'named', 'a job stays as it began');
+  assert.equal((jobOf(fixture) as { items: string }).items, 'named', 'a job stays as it began');
 });
 
 test('--once-per-content runs equal inputs once, for the whole life of the job', async (t) => {
-  const ground = equalInputs(t);
-  const first = await runToEnd(ground, ['--once-per-content', ...TELL]);
+  const fixture = equalInputs(t);
+  const first = await runToEnd(fixture, ['--once-per-content', ...TELL]);
   assert.deepEqual([first.status, first.report.items, first.report.attempts], [0, 2, 2]);
-  const keys = recordsIn(ground.output, 'results').map(({ item }) => item);
+  const keys = recordsIn(fixture.output, 'results').map(({ item }) => item);
   assert.deepEqual(keys, [sha256(INI), sha256('')].toSorted());
-  writeFileSync(join(ground.input, '4'), '');
-  const later = await runToEnd(ground, TELL);
+  writeFileSync(join(fixture.input, '4'), '');
+  const later = await runToEnd(fixture, TELL);
   assert.deepEqual([later.status, later.report.items, later.report.attempts], [0, 2, 0]);
-  assert.equal((jobOf(ground) as { items: string }).items, 'content', 'a job stays as it began');
+  assert.equal((jobOf(fixture) as { items: string }).items, 'content', 'a job stays as it began');
 });
 
 /** Inputs that say how their command ends, having left files for others. */
@@ -76,10 +76,10 @@ const ENDINGS = ['abort', 'segv', 'kill', 'late'];
 const endings = ['--timeout', '2', '--max-attempts', '2', '--', 'sh', '-c', ENDS, 'sh'];
 
 test('with --feedback a crash is a finding, and what it left is adopted once per content', async (t) => {
-  const ground = makeGround(t, 0);
-  for (const name of ENDINGS) writeFileSync(join(ground.input, name), name);
-  const found = await runToEnd(ground, ['--feedback', ...endings, '{}', '{out}']);
-  const results = new Map(recordsIn(ground.output, 'results').map((each) => [each.content, each]));
+  const fixture = makeFixture(t, 0);
+  for (const name of ENDINGS) writeFileSync(join(fixture.input, name), name);
+  const found = await runToEnd(fixture, ['--feedback', ...endings, '{}', '{out}']);
+  const results = new Map(recordsIn(fixture.output, 'results').map((each) => [each.content, each]));
   for (const [name, signal] of Object.entries({ abort: 'SIGABRT', segv: 'SIGSEGV' })) {
     const result = results.get(sha256(name));
     assert.deepEqual(
@@ -107,8 +107,8 @@ test('with --feedback a crash is a finding, and what it left is adopted once per
   );
   assert.deepEqual([found.status, found.report.attempts], [1, 8]);
 
-  const output = join(ground.path, 'plain');
-  const plain = await runToEnd({ ...ground, output }, [...endings, '{}', '{out}']);
+  const output = join(fixture.path, 'plain');
+  const plain = await runToEnd({ ...fixture, output }, [...endings, '{}', '{out}']);
   assert.deepEqual([plain.status, plain.report.failed], [1, 4], 'without --feedback as before');
   assert.deepEqual(printedIn(output), {});
   // The silent ones have a record too, because it keeps their files.

@@ -12,23 +12,23 @@ import { golden } from '../../support/golden.ts';
 import {
   askUntil,
   flockstep,
-  makeGround,
+  makeFixture,
   masterOf,
   reportIn,
   waitUntil,
   type Ended,
-  type Ground,
+  type Fixture,
   type Running,
   begun,
 } from '../cli-helpers.ts';
 import { command } from '../../support/command.ts';
 
-const directoryOf = ({ path }: Ground): string => join(path, 'dir');
+const directoryOf = ({ path }: Fixture): string => join(path, 'dir');
 
 /** With so long a TTL, a master learns of a released lease only when it completes the item. */
-const run = (t: TestContext, ground: Ground, program: string, masters = 1): Running =>
+const run = (t: TestContext, fixture: Fixture, program: string, masters = 1): Running =>
   flockstep(t, [
-    ...['run', '--input', ground.input, '--output', ground.output, '--dir', directoryOf(ground)],
+    ...['run', '--input', fixture.input, '--output', fixture.output, '--dir', directoryOf(fixture)],
     ...['--masters', String(masters), '--workers', '1', '--member-ttl', '3600', '--json'],
     ...['--timeout', '300', '--progress', 'none', '--', program, '{}'],
   ]);
@@ -50,10 +50,10 @@ const killAll = async (running: Running, masters: number): Promise<void> => {
 };
 
 test('a lease of a running job: taken back, run again, the old completion refused', async (t) => {
-  const ground = makeGround(t, 2);
-  const dir = directoryOf(ground);
-  const running = run(t, ground, ground.patient, 2);
-  await waitUntil(() => begun(ground) === 2, 'both items to run');
+  const fixture = makeFixture(t, 2);
+  const dir = directoryOf(fixture);
+  const running = run(t, fixture, fixture.patient, 2);
+  await waitUntil(() => begun(fixture) === 2, 'both items to run');
   const listed = await askUntil(
     async () => recordIn(await leases('list', dir, '--json')),
     (record) => record.leases.every(({ lifecycle }) => lifecycle !== 'qualifying'),
@@ -81,18 +81,18 @@ test('a lease of a running job: taken back, run again, the old completion refuse
   const again = await leases('release', dir, target.item, '--yes');
   assert.equal(again.status, 1);
   golden(t, again.stderr);
-  ground.allow();
+  fixture.allow();
   const ended = await running.ended;
   assert.equal(ended.status, 0, ended.stderr);
   const report = reportIn(ended);
   assert.equal(report.published, 2);
-  const inputs = ground.executions().filter((line) => line.startsWith('input'));
+  const inputs = fixture.executions().filter((line) => line.startsWith('input'));
   assert.equal(inputs.length, 3, 'the released item ran twice');
-  const results = readdirSync(join(ground.output, 'results'), { recursive: true });
+  const results = readdirSync(join(fixture.output, 'results'), { recursive: true });
   assert.equal(results.filter((name) => String(name).endsWith('.json')).length, 2);
   const refused = report.staleRefused;
   assert.equal(refused, 1, 'the old completion is refused and counted');
-  const verified = await command(['verify', dir, '--output', ground.output]);
+  const verified = await command(['verify', dir, '--output', fixture.output]);
   assert.equal(verified.status, 0, verified.stdout + verified.stderr);
 });
 
@@ -111,10 +111,10 @@ const lastTransactions = (dir: string): { path: string; record: Record<string, u
 };
 
 test('leases of a dead job: listed, decided ones kept, the others given back uncounted', async (t) => {
-  const ground = makeGround(t, 2);
-  const dir = directoryOf(ground);
-  const running = run(t, ground, ground.patient, 2);
-  await waitUntil(() => begun(ground) === 2, 'both items to run');
+  const fixture = makeFixture(t, 2);
+  const dir = directoryOf(fixture);
+  const running = run(t, fixture, fixture.patient, 2);
+  await waitUntil(() => begun(fixture) === 2, 'both items to run');
   await askUntil(
     async () => recordIn(await leases('list', dir, '--json')),
     (record) => record.leases.every(({ lifecycle }) => lifecycle === 'running'),
@@ -127,7 +127,7 @@ test('leases of a dead job: listed, decided ones kept, the others given back unc
     'what their registers say is no sign of life',
   );
   assert.match((await leases('list', dir)).stdout, /by master 0 \(.*, no sign of life\)/);
-  const table = await command(['results', ground.output, '--dir', dir, '--all']);
+  const table = await command(['results', fixture.output, '--dir', dir, '--all']);
   assert.match(table.stdout, /waiting/);
   assert.doesNotMatch(table.stdout, /running/, 'nobody runs them any more');
   // One of the dead had decided, and linked that as its last word.
@@ -166,11 +166,11 @@ test('leases of a dead job: listed, decided ones kept, the others given back unc
 });
 
 test('bad words and bad directories', async (t) => {
-  const ground = makeGround(t, 1);
-  const dir = directoryOf(ground);
-  const finished = await run(t, ground, ground.quick).ended;
+  const fixture = makeFixture(t, 1);
+  const dir = directoryOf(fixture);
+  const finished = await run(t, fixture, fixture.quick).ended;
   assert.equal(finished.status, 0, finished.stderr);
-  const empty = join(ground.path, 'empty');
+  const empty = join(fixture.path, 'empty');
   mkdirSync(empty);
   const table: readonly (readonly [string[], number])[] = [
     [[], 2],
@@ -185,7 +185,7 @@ test('bad words and bad directories', async (t) => {
     [['list', dir, '--master', 'x'], 2],
     [['release', dir, 'abc', '--yes'], 2],
     [['release', dir, 'nothing\nsuch'], 2],
-    [['list', join(ground.path, 'absent')], 69],
+    [['list', join(fixture.path, 'absent')], 69],
     [['list', empty], 69],
     [['release', empty, '--all', '--yes'], 69],
     [['list', dir, 'nope'], 2],

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { flockstep, makeGround, reportIn, waitUntil } from '../cli-helpers.ts';
+import { flockstep, makeFixture, reportIn, waitUntil } from '../cli-helpers.ts';
 import { linesIn } from '../../support/fs.ts';
 
 /** Takes longer to save than a command has by default. */
@@ -10,7 +10,7 @@ const SAVES = `trap 'sleep 3; echo saved >>log; exit 0' TERM
 echo "attempt $FLOCKSTEP_ATTEMPT" >>log; [ -e go ] && exit; sleep 120 & wait`;
 
 const job = (t: TestContext) => {
-  const { path: cwd, allow } = makeGround(t, 0);
+  const { path: cwd, allow } = makeFixture(t, 0);
   const log = (): string[] => linesIn(join(cwd, 'log'));
   const run = (...options: string[]) =>
     flockstep(t, ['run', '--json', ...options, '--', 'sh', '-c', SAVES, ':::', 'long'], { cwd });

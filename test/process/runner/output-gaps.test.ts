@@ -6,18 +6,18 @@ import { test, type TestContext } from 'node:test';
 import { buildShim, shimMissing } from '../../../src/testing/faults/index.ts';
 import { isLong } from '../../support/long.ts';
 import { command } from '../../support/command.ts';
-import { flockstep, makeGround, masterOf, waitUntil } from '../cli-helpers.ts';
-import type { Ground, Running } from '../cli-helpers.ts';
+import { flockstep, makeFixture, masterOf, waitUntil } from '../cli-helpers.ts';
+import type { Fixture, Running } from '../cli-helpers.ts';
 import { linesIn } from '../../support/fs.ts';
 
 const PRINT_GAP = /^flockstep: warning: --print may have skipped .*`flockstep (results .*)`/m;
 const JOBLOG_GAP = /^flockstep: warning: --joblog may lack items/m;
 const ITEMS = ['1', '2', '3', '4'];
 
-/** Item 1 waits for `ground.allow`, so that --keep-order holds the others back. */
+/** Item 1 waits for `fixture.allow`, so that --keep-order holds the others back. */
 const FIRST_WAITS = 'while [ "$1" = 1 ] && [ ! -e go ]; do sleep 0.2; done; echo "$1"';
 
-const start = (t: TestContext, ground: Ground, words: readonly string[]): Running =>
+const start = (t: TestContext, fixture: Fixture, words: readonly string[]): Running =>
   flockstep(
     t,
     [
@@ -25,69 +25,69 @@ const start = (t: TestContext, ground: Ground, words: readonly string[]): Runnin
       ...['--print', '--keep-order', '--joblog', 'log', ...words],
       ...['--', 'sh', '-c', FIRST_WAITS, 'sh', '{}', ':::', ...ITEMS],
     ],
-    { cwd: ground.path },
+    { cwd: fixture.path },
   );
 
 /** The rows of the job log below its header, as columns. */
-const logged = (ground: Ground): string[][] =>
-  linesIn(join(ground.path, 'log'))
+const logged = (fixture: Fixture): string[][] =>
+  linesIn(join(fixture.path, 'log'))
     .slice(1)
     .map((line) => line.split('\t'));
 
 const startUntilHeld = async (
   t: TestContext,
-  ground: Ground,
+  fixture: Fixture,
   words: string[],
 ): Promise<Running> => {
-  const running = start(t, ground, words);
-  await waitUntil(() => logged(ground).length === 3, 'the three quick items');
+  const running = start(t, fixture, words);
+  await waitUntil(() => logged(fixture).length === 3, 'the three quick items');
   return running;
 };
 
 for (const masters of isLong ? ['1', '2'] : ['2'])
   test(`a run of ${masters} master(s) that was killed with output held back: the next says so`, async (t) => {
-    const ground = makeGround(t, 0);
-    const first = await startUntilHeld(t, ground, ['--masters', masters]);
+    const fixture = makeFixture(t, 0);
+    const first = await startUntilHeld(t, fixture, ['--masters', masters]);
     const children = [0, 1].flatMap((rank) => masterOf(first.child, rank) ?? []);
     first.child.kill('SIGKILL');
     for (const pid of children) process.kill(pid, 'SIGKILL');
     assert.equal((await first.ended).stdout, '');
-    ground.allow();
-    const second = await start(t, ground, ['--masters', masters]).ended;
+    fixture.allow();
+    const second = await start(t, fixture, ['--masters', masters]).ended;
     assert.deepEqual([second.status, second.stdout], [0, '1\n']);
     assert.match(second.stderr, JOBLOG_GAP);
     const advice = PRINT_GAP.exec(second.stderr)?.[1] ?? assert.fail(second.stderr);
-    assert.equal((await command(advice.split(' '), { cwd: ground.path })).stdout, '1\n2\n3\n4\n');
-    const third = await start(t, ground, ['--masters', masters]).ended;
+    assert.equal((await command(advice.split(' '), { cwd: fixture.path })).stdout, '1\n2\n3\n4\n');
+    const third = await start(t, fixture, ['--masters', masters]).ended;
     assert.deepEqual([third.status, third.stdout], [0, '']);
     assert.match(third.stderr, /^flockstep: warning: --print has left out 4 of 4 items.*\n$/);
   });
 
 test('a run that goes on without a killed master reports the gap itself', async (t) => {
-  const ground = makeGround(t, 0);
-  const running = await startUntilHeld(t, ground, ['--masters', '2']);
+  const fixture = makeFixture(t, 0);
+  const running = await startUntilHeld(t, fixture, ['--masters', '2']);
   process.kill(masterOf(running.child, 0) ?? assert.fail('no root'), 'SIGKILL');
-  ground.allow();
+  fixture.allow();
   const { status, stdout, stderr } = await running.ended;
   assert.deepEqual([status, stdout], [0, '1\n2\n3\n4\n']);
   assert.match(stderr, PRINT_GAP);
 });
 
 test('a run that is stopped prints what it held back, and leaves no gap', async (t) => {
-  const ground = makeGround(t, 0);
-  const first = await startUntilHeld(t, ground, ['--masters', '2', '--member-ttl', '60']);
+  const fixture = makeFixture(t, 0);
+  const first = await startUntilHeld(t, fixture, ['--masters', '2', '--member-ttl', '60']);
   // To the process group, as a terminal sends it. The second signal ends the waiting command.
   const group = -(first.child.pid ?? assert.fail('not started'));
   process.kill(group, 'SIGINT');
   process.kill(group, 'SIGTERM');
   const stopped = await first.ended;
   assert.deepEqual([stopped.status, stopped.stdout], [75, '2\n3\n4\n']);
-  ground.allow();
-  const resumed = await start(t, ground, []).ended;
+  fixture.allow();
+  const resumed = await start(t, fixture, []).ended;
   assert.deepEqual([resumed.status, resumed.stdout], [0, '1\n']);
   assert.match(resumed.stderr, /^flockstep: warning: --print has left out 3 of 4 items.*\n$/);
   assert.deepEqual(
-    logged(ground)
+    logged(fixture)
       .map(([place]) => place)
       .toSorted((a, b) => Number(a) - Number(b)),
     ITEMS,
@@ -98,13 +98,13 @@ test(
   'masters take turns at one job log, also as they come and go',
   { skip: shimMissing() },
   async (t) => {
-    const ground = makeGround(t, 0);
+    const fixture = makeFixture(t, 0);
     // The shim notes the first and the last call of each append, and makes the time between them long.
-    const shim = buildShim(ground.path);
+    const shim = buildShim(fixture.path);
     shim.set(['write delay 60 * /log$', 'fsync delay 1 * /log$']);
     const places = Array.from({ length: 30 }, (_, index) => index + 1);
-    writeFileSync(join(ground.path, 'values'), places.map((place) => `${place}\n`).join(''));
-    mkdirSync(join(ground.output, '.flockstep'), { recursive: true });
+    writeFileSync(join(fixture.path, 'values'), places.map((place) => `${place}\n`).join(''));
+    mkdirSync(join(fixture.output, '.flockstep'), { recursive: true });
     const joiner = (name: string): Running =>
       flockstep(
         t,
@@ -124,19 +124,19 @@ test(
           'echo "$1" >>"by-$WHO"; while [ ! -e go ]; do sleep 0.2; done; sleep 0.1',
           ...['sh', '{}'],
         ],
-        { cwd: ground.path, environment: { ...shim.environment, WHO: name } },
+        { cwd: fixture.path, environment: { ...shim.environment, WHO: name } },
       );
     const masters: Running[] = [];
     for (const name of ['first', 'second', 'third']) {
       masters.push(joiner(name));
-      await waitUntil(() => existsSync(join(ground.path, `by-${name}`)), `the ${name} master`);
+      await waitUntil(() => existsSync(join(fixture.path, `by-${name}`)), `the ${name} master`);
     }
-    ground.allow();
-    await waitUntil(() => logged(ground).length >= 10, 'some lines');
+    fixture.allow();
+    await waitUntil(() => logged(fixture).length >= 10, 'some lines');
     masters[0]?.child.kill('SIGTERM');
     const ends = await Promise.all(masters.map(({ ended }) => ended));
     for (const { status, stderr } of ends.slice(1)) assert.deepEqual([status, stderr], [0, '']);
-    const numbers = logged(ground).map(([place]) => Number(place));
+    const numbers = logged(fixture).map(([place]) => Number(place));
     assert.deepEqual(
       numbers.toSorted((a, b) => a - b),
       places,

@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { command } from '../../support/command.ts';
-import { askUntil, flockstep, makeGround, waitUntil } from '../cli-helpers.ts';
+import { askUntil, flockstep, makeFixture, waitUntil } from '../cli-helpers.ts';
 
 const HOST = { SLURM_JOB_ID: '1', SLURM_MEM_PER_NODE: '600' };
 
@@ -18,7 +18,7 @@ held = b'x' * (megabytes << 20)
 if megabytes > (100, 500)[int(os.environ['FLOCKSTEP_ATTEMPT']) - 1]: time.sleep(600)`;
 
 const jobOf = (t: TestContext) => {
-  const { path: cwd, allow } = makeGround(t, 0);
+  const { path: cwd, allow } = makeFixture(t, 0);
   const start = (flags: string, ...words: string[]) =>
     flockstep(t, [...flags.split(' '), ...words], { cwd, environment: HOST });
   const call = (flags: string, ...words: string[]) =>

@@ -3,18 +3,18 @@ import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
-import { flockstep, makeGround, reportIn, waitUntil } from '../cli-helpers.ts';
+import { flockstep, makeFixture, reportIn, waitUntil } from '../cli-helpers.ts';
 import { command } from '../../support/command.ts';
 
 describe('small failures', { concurrency: 2 }, () => {
   test('an input that kills its only master fails, and the others are done', async (context) => {
-    const ground = makeGround(context, 4);
-    const marks = join(ground.path, 'deaths');
-    writeFileSync(join(ground.input, '1.txt'), 'deadly\n');
+    const fixture = makeFixture(context, 4);
+    const marks = join(fixture.path, 'deaths');
+    writeFileSync(join(fixture.input, '1.txt'), 'deadly\n');
     // Waits to be killed with its master, as where memory runs out.
     const script = `if grep -q deadly "$1"; then echo >>"${marks}"; sleep 600; fi; cat "$1"`;
     const words = [
-      ...['run', '--input', ground.input, '--output', ground.output, '--json', '--workers', '2'],
+      ...['run', '--input', fixture.input, '--output', fixture.output, '--json', '--workers', '2'],
       ...['--member-ttl', '10', '--max-attempts', '2', '--', 'sh', '-c', script, 'sh', '{}'],
     ];
     const deaths = (): number => (existsSync(marks) ? readFileSync(marks, 'utf8').length : 0);
@@ -31,7 +31,7 @@ describe('small failures', { concurrency: 2 }, () => {
     const [failed] = report.failedItems;
     assert.equal(failed?.reason, 'its master died 2 times');
     assert.equal(deaths(), 4);
-    const path = join(ground.output, 'failures', failed.item.slice(0, 2), `${failed.item}.json`);
+    const path = join(fixture.output, 'failures', failed.item.slice(0, 2), `${failed.item}.json`);
     const record = JSON.parse(readFileSync(path, 'utf8')) as Record<string, unknown>;
     assert.deepEqual(
       [record['reason'], record['exitStatus'], record['signal']],
@@ -40,12 +40,12 @@ describe('small failures', { concurrency: 2 }, () => {
   });
 
   test('of three masters one lacks the program: no item fails, and it says so', async (context) => {
-    const ground = makeGround(context, 40);
-    const programs = join(ground.path, 'programs');
+    const fixture = makeFixture(context, 40);
+    const programs = join(fixture.path, 'programs');
     mkdirSync(programs);
     writeFileSync(
       join(programs, 'tool-of-one-host'),
-      `#!/bin/sh\nexec "${ground.patient}" "$1"\n`,
+      `#!/bin/sh\nexec "${fixture.patient}" "$1"\n`,
       {
         mode: 0o755,
       },
@@ -56,7 +56,7 @@ describe('small failures', { concurrency: 2 }, () => {
         context,
         [
           ...['master', '--create', '--size', '3', '--rank', `${rank}`, '--workers', '2', '--json'],
-          ...['--input', ground.input, '--output', ground.output, '--max-attempts', '2'],
+          ...['--input', fixture.input, '--output', fixture.output, '--max-attempts', '2'],
           ...['--', 'sh', '-c', 'tool-of-one-host "$1"', 'sh', '{}'],
         ],
         { environment: { PATH: rank === 1 ? PATH : `${programs}:${PATH}` } },
@@ -66,7 +66,7 @@ describe('small failures', { concurrency: 2 }, () => {
       () => masters[1]?.words().includes('all failed at once') === true,
       'its notice',
     );
-    ground.allow();
+    fixture.allow();
     const ended = await Promise.all(masters.map((master) => master.ended));
     for (const { status, stderr } of ended) assert.equal(status, 0, stderr);
     const [root, lacking] = ended;

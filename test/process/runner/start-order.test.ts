@@ -3,12 +3,12 @@ import assert from 'node:assert/strict';
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { flockstep, makeGround, waitUntil } from '../cli-helpers.ts';
+import { flockstep, makeFixture, waitUntil } from '../cli-helpers.ts';
 
 const numbers = (count: number): string[] => Array.from({ length: count }, (_, at) => `${at}`);
 
 test('one worker starts lines in list order, also after a stop and with a reordered list', async (t) => {
-  const { path: cwd, allow } = makeGround(t, 0);
+  const { path: cwd, allow } = makeFixture(t, 0);
   // Quick commands make the master work ahead, and the slow ones among them interrupt that.
   const script =
     'echo $1 >>began; case $1 in *7) sleep 0.08 ;; 60) touch stop; until [ -e go ]; do sleep 0.02; done ;; esac';
@@ -38,7 +38,7 @@ test('one worker starts lines in list order, also after a stop and with a reorde
 });
 
 test('one worker starts listed files in list order, also those with equal content', async (t) => {
-  const { path: cwd } = makeGround(t, 0);
+  const { path: cwd } = makeFixture(t, 0);
   const names = numbers(40).toReversed();
   for (const name of names) writeFileSync(join(cwd, name), `${Number(name) % 30}`);
   const words = ['run', '--workers', '1', '--input', '-', '--', 'sh', '-c', 'echo {/} >>began'];

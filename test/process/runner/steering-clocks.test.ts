@@ -4,7 +4,7 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import type { Status } from '../../../src/base/records/generated/status.ts';
-import { bindfsMissing, MountGround } from '../../support/mounts.ts';
+import { bindfsMissing, MountFixture } from '../../support/mounts.ts';
 import { faketime } from '../../support/storm-processes.ts';
 import { otherHostsMissing, type Ended } from '../cli-helpers.ts';
 import { steeredJob } from '../steering-helpers.ts';
@@ -27,10 +27,10 @@ const assertConfirmed = ({ status, stdout, stderr }: Ended, live: boolean): void
 
 /** The output directory as the master's host and the user's host see it. */
 const twoMounts = (t: TestContext): [string, string] => {
-  const ground = new MountGround(t);
-  mkdirSync(join(ground.root, 'back'));
+  const fixture = new MountFixture(t);
+  mkdirSync(join(fixture.root, 'back'));
   const mount = (name: string): string =>
-    join(ground.bindfs('back', name, ['--multithreaded', '--enable-lock-forwarding']), 'out');
+    join(fixture.bindfs('back', name, ['--multithreaded', '--enable-lock-forwarding']), 'out');
   return [mount('node'), mount('user')];
 };
 

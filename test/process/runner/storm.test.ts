@@ -19,14 +19,14 @@ import { stormFault, type Execution } from '../../support/storm-judge.ts';
 import {
   executionsOf,
   faketime,
-  makeGround,
+  makeFixture,
   membersOf,
   signal,
   startMember,
   startsIn,
   stopWithLock,
   viewsOf,
-  type Ground,
+  type Fixture,
   type Member,
 } from '../../support/storm-processes.ts';
 import { ACTIONS, StormUser } from '../../support/storm-user.ts';
@@ -77,7 +77,7 @@ test('the judge sees an old token, a token twice, and two valid ones at once', (
 });
 
 class Storm {
-  readonly ground: Ground;
+  readonly fixture: Fixture;
   readonly members: Member[] = [];
   readonly happened = new Map<string, number>();
   readonly random: SeededRandom;
@@ -94,7 +94,7 @@ class Storm {
     this.context = context;
     this.random = about.random;
     this.environment = about.environment;
-    this.ground = makeGround(context, SIZE.items);
+    this.fixture = makeFixture(context, SIZE.items);
   }
 
   get living(): Member[] {
@@ -104,7 +104,7 @@ class Storm {
   join(more: Readonly<Record<string, string>> = {}): Member {
     const { environment } = this;
     const preload = [environment['LD_PRELOAD'], more['LD_PRELOAD']].filter(Boolean).join(':');
-    const member = startMember(this.context, this.ground, {
+    const member = startMember(this.context, this.fixture, {
       who: `m${this.members.length}`,
       writesOut: this.user !== null,
       words: [
@@ -165,11 +165,11 @@ class Storm {
     if (awake().length < 2) return null;
     // Earlier, SIGURG is not listened to and has no effect.
     if (what === 'block') {
-      const pids = membersOf(this.ground);
+      const pids = membersOf(this.fixture);
       const grown = awake().filter(({ pid }) => pids.has(pid));
       return grown.length === 0 ? null : this.random.pick(grown);
     }
-    if (what.endsWith('locked')) return stopWithLock(this.ground, awake, 5_000);
+    if (what.endsWith('locked')) return stopWithLock(this.fixture, awake, 5_000);
     return this.random.pick(awake());
   }
 
@@ -196,7 +196,7 @@ class Storm {
   /** Until that many items were begun, or nothing has moved for a while. */
   async progress(starts: number): Promise<void> {
     for (let seen = -1, sinceMs = performance.now(); ;) {
-      const now = startsIn(this.ground);
+      const now = startsIn(this.fixture);
       if (now >= starts || this.living.length === 0) return;
       if (now !== seen) [seen, sinceMs] = [now, performance.now()];
       else if (performance.now() - sinceMs > STILL_MS) return;
@@ -225,10 +225,10 @@ class Storm {
 }
 
 const assertHolds = async (context: TestContext, storm: Storm): Promise<void> => {
-  const { ground, members } = storm;
-  const executions = executionsOf(ground, members);
-  assert.equal(stormFault(executions, viewsOf(ground)), null);
-  const results = publishedResults(ground.output);
+  const { fixture, members } = storm;
+  const executions = executionsOf(fixture, members);
+  assert.equal(stormFault(executions, viewsOf(fixture)), null);
+  const results = publishedResults(fixture.output);
   if (storm.user === null) assert.equal(results.length, SIZE.items);
   else {
     const records = results.map(({ bytes }) => JSON.parse(bytes) as Result);
@@ -244,13 +244,13 @@ const assertHolds = async (context: TestContext, storm: Storm): Promise<void> =>
   );
   for (const { item, record } of results)
     assert.ok(ran.has(`${item} ${record.token}`), 'what is published ran to its end');
-  const places = [ground.directory, '--output', ground.output];
+  const places = [fixture.directory, '--output', fixture.output];
   const verified = await startCli(context, ['verify', ...places]).ended;
   assert.equal(verified.status, 0, verified.stdout);
   const again = executions.filter(({ token }) => token > 1).length;
   const counts = [...storm.happened].map(([what, count]) => `${what} ${count}`).toSorted();
   context.diagnostic(
-    `seed ${SEED}: ${counts.join(', ')}; ${members.length} masters, ${viewsOf(ground).length} views, ${again} executions under later tokens`,
+    `seed ${SEED}: ${counts.join(', ')}; ${members.length} masters, ${viewsOf(fixture).length} views, ${again} executions under later tokens`,
   );
 };
 

@@ -7,7 +7,7 @@ import {
   completeListing,
   type ListingReport,
 } from '../../../src/base/records/items/input-share.ts';
-import { ground, put, scan } from '../support/inputs.ts';
+import { fixture, put, scan } from '../support/inputs.ts';
 
 test('a listing is whole once each of its shares is in the ledger', () => {
   const share = (names: string): ListingReport => ({ names, shares: 2, found: 3, added: 2 });
@@ -21,7 +21,7 @@ test('a listing is whole once each of its shares is in the ledger', () => {
 const withOrigin = (name: string): string => `${name}\0in/${name}`;
 
 test('each share tells the whole listing; an input that is gone meanwhile makes it another one', async (context) => {
-  const { inputs, corpus } = ground(context);
+  const { inputs, corpus } = fixture(context);
   put(inputs, { b: '2', a: '1', 'c/d': '3' });
   for (const rank of [0, 1, 2]) {
     const names: string[] = [];
@@ -38,7 +38,7 @@ test('each share tells the whole listing; an input that is gone meanwhile makes 
 });
 
 test('sources are equal for the very same directory, under whatever path', (context) => {
-  const { root, inputs, corpus } = ground(context);
+  const { root, inputs, corpus } = fixture(context);
   put(root, { 'in/a': '1', 'twin/a': '2' });
   symlinkSync(inputs, join(root, 'link'));
   const sources = corpus().sources();

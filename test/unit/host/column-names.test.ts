@@ -9,7 +9,7 @@ import { commandExpander } from '../../../src/base/template/expansion.ts';
 import { Values } from '../../../src/host/inputs/values/value-inputs.ts';
 import { command } from '../../support/command.ts';
 import { failsWith } from '../../support/fs.ts';
-import { ground, linesNamedIn } from '../support/values.ts';
+import { fixture, linesNamedIn } from '../support/values.ts';
 import { workbookOf } from '../support/workbook.ts';
 
 const SHEET = 'sample,id,,id,\nann,1,x,2,p\nann,1,x,3,p\nann,1,y,3,p\n';
@@ -21,7 +21,7 @@ const asTextAndWorkbook = (text: string): (string | Uint8Array)[] => [
 
 test('columns with a repeated or an empty heading keep their values under names of their own', async (t) => {
   for (const content of asTextAndWorkbook(SHEET)) {
-    const { items } = await ground(t).table(content, ['{sample}']);
+    const { items } = await fixture(t).table(content, ['{sample}']);
     assert.equal(new Set(items.map(({ id }) => id)).size, 3);
     assert.deepEqual(variablesOf(items[0]?.parameters), {
       sample: 'ann',
@@ -31,11 +31,11 @@ test('columns with a repeated or an empty heading keep their values under names 
       column_5: 'p',
     });
   }
-  assert.deepEqual((await ground(t).table('a,,a\n x, y, z\n')).rows, [' x| y| z']);
+  assert.deepEqual((await fixture(t).table('a,,a\n x, y, z\n')).rows, [' x| y| z']);
 });
 
 test('a line that uses a repeated heading is refused, wherever it does', async (t) => {
-  const { root: cwd } = ground(t);
+  const { root: cwd } = fixture(t);
   writeFileSync(join(cwd, 'f'), SHEET);
   const dryRun = (line: string) => command(`run --dry-run --table f ${line}`.split(' '), { cwd });
   for (const line of [
@@ -54,13 +54,13 @@ test('a line that uses a repeated heading is refused, wherever it does', async (
 });
 
 test('a stored item does not run with a command that uses its repeated heading', async (t) => {
-  const parameters = (await ground(t).table(SHEET)).items[0]?.parameters ?? [];
+  const parameters = (await fixture(t).table(SHEET)).items[0]?.parameters ?? [];
   const expand = commandExpander({ command: ['echo', '{id}'] });
   assert.ok('refusal' in expand({ path: '', id: '', out: null, parameters }));
 });
 
 test('a note beside the table belongs to its row, and changes no other item', async (t) => {
-  const { table } = ground(t);
+  const { table } = fixture(t);
   const plain = await table('a,b\n1,2\n3,4\n');
   for (const content of asTextAndWorkbook('a,b,\n1,2,\n3,4,check\n')) {
     const { items, rows } = await table(content);
@@ -72,7 +72,7 @@ test('a note beside the table belongs to its row, and changes no other item', as
 });
 
 test('neither a title nor a decimal comma makes a column without a name', async (t) => {
-  const { table } = ground(t);
+  const { table } = fixture(t);
   for (const title of ['Made by,Ann,', 'Run,Size,Size'])
     await assert.rejects(
       table(`${title}\na,b,c\n1,2,3\n`),
@@ -83,7 +83,7 @@ test('neither a title nor a decimal comma makes a column without a name', async 
 });
 
 test('a table is described again only if it has a new row or the line has a mistake', async (t) => {
-  const file = join(ground(t).root, 'f');
+  const file = join(fixture(t).root, 'f');
   const catalog = catalogInMemory();
   const names = new Set<string | null>();
   const saidOf = async (text: string, word: string): Promise<string> => {

@@ -18,7 +18,7 @@ import { PathRule, withDeclared } from '../../../src/runner/changes/rules/path-r
 import type { AttemptResult, ComparedPath } from '../../../src/base/records/items/item.ts';
 import { pathsOf } from '../../../src/base/records/legacy/named-files.ts';
 import { DIRECTORY_NAMES_MAX } from '../../../src/base/records/limits.ts';
-import { ground } from '../support/inputs.ts';
+import { fixture } from '../support/inputs.ts';
 import { JobPaths } from '../../../src/runner/changes/rules/job-paths.ts';
 import { verdictOn } from '../support/line.ts';
 
@@ -73,7 +73,7 @@ const edit = (...names: string[]): void => {
 const jobOf = (context: TestContext, ...command: string[]) => {
   const before = process.cwd();
   context.after(() => process.chdir(before));
-  process.chdir(ground(context).inputs);
+  process.chdir(fixture(context).inputs);
   const wordsOf = fileWordsOf({ command }, { environment: {}, here: process.cwd() }, () => false);
   const recorder = new PathRecorder();
   const replaced: (readonly ComparedPath[])[] = [];

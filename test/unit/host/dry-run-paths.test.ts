@@ -7,7 +7,7 @@ import { commandValuesOf, preview, previewCorpus } from '../../../src/host/input
 import { inputSources } from '../../../src/host/inputs/files/source.ts';
 import { bytesReadBy } from '../../support/bytes-read.ts';
 import { failsWith } from '../../support/fs.ts';
-import { ground, put } from '../support/inputs.ts';
+import { fixture, put } from '../support/inputs.ts';
 
 test('a file that a command left has its path before it is published', async () => {
   const [id, output] = ['a'.repeat(64), '/nonexistent/out'];
@@ -31,7 +31,7 @@ test('a list on standard input is refused at the limit, not after its end', asyn
 });
 
 test('the dry run of a new job reads only the files of the items that it describes', async (t) => {
-  const { root, inputs } = ground(t);
+  const { root, inputs } = fixture(t);
   const content = 'x'.repeat(256 * 1024);
   const files = Array.from({ length: 40 }, (_, at) => [`file${at}`, content] as const);
   put(inputs, { 'a refused file': `${content}x`, ...Object.fromEntries(files) });

@@ -15,7 +15,7 @@ import { enteredJob, newItemOf } from '../../../src/runner/scheduler/input-impor
 import { bytesReadBy } from '../../support/bytes-read.ts';
 import { golden } from '../../support/golden.ts';
 import { someResult } from '../../support/ledger-world.ts';
-import { ALL, ground, namesOf, refusedIn, scan, taken } from '../support/inputs.ts';
+import { ALL, fixture, namesOf, refusedIn, scan, taken } from '../support/inputs.ts';
 
 const MIB = 2 ** 20;
 
@@ -34,7 +34,7 @@ interface Run extends Partial<CorpusOptions> {
 
 /** A job in memory. Each run scans, opens and completes its inputs, and reports the MiB it read. */
 const jobOn = (t: TestContext, isNamed = true) => {
-  const place = ground(t);
+  const place = fixture(t);
   const state = emptyShard('e'.repeat(64), 0, 1);
   let view = 0;
   const run = async ({ isStopped, isOld, isRerun, ...more }: Run = {}) => {
@@ -105,7 +105,7 @@ test('a very large file stays done when a copy cuts its time to seconds', async 
 });
 
 test('an opened input counts as changed after cp -p, but not after chmod', async (t) => {
-  const { inputs, corpus } = ground(t);
+  const { inputs, corpus } = fixture(t);
   const path = join(inputs, 'a');
   const put = (content: string): void => {
     sparse(path, 2 * MIB, content);
@@ -123,7 +123,7 @@ test('an opened input counts as changed after cp -p, but not after chmod', async
 });
 
 test('a file that changes before its turn is opened as changed', async (t) => {
-  const { inputs, corpus } = ground(t);
+  const { inputs, corpus } = fixture(t);
   for (const more of [{}, { hashedBytesMax: MIB }]) {
     sparse(join(inputs, 'a'), 2 * MIB, 'first');
     const master = corpus(undefined, more);
@@ -135,7 +135,7 @@ test('a file that changes before its turn is opened as changed', async (t) => {
 });
 
 test('another file with the same size and time is read, before an attempt and in a later run', async (t) => {
-  const { inputs, corpus } = ground(t);
+  const { inputs, corpus } = fixture(t);
   sparse(join(inputs, 'a'), 2 * MIB);
   const master = corpus();
   const [found] = taken(await scan(master));
@@ -156,7 +156,7 @@ test('another file with the same size and time is read, before an attempt and in
 });
 
 test('the time of a small file that has just changed is not recorded', async (t) => {
-  const { inputs, corpus } = ground(t);
+  const { inputs, corpus } = fixture(t);
   let nowMs = performance.now();
   t.mock.method(performance, 'now', () => nowMs);
   const master = corpus();
@@ -195,7 +195,7 @@ test('a file above 256 MiB is identified by size and time, and refused only on r
 });
 
 test('an unhashed item is hashed when a command needs its digest', async (t) => {
-  const { inputs, corpus } = ground(t);
+  const { inputs, corpus } = fixture(t);
   sparse(join(inputs, 'a'), 2 * MIB);
   const [unhashed] = taken(await scan(corpus(undefined, { hashedBytesMax: MIB })));
   const master = corpus(undefined, { hashedBytesMax: MIB, needsDigest: true });
@@ -206,7 +206,7 @@ test('an unhashed item is hashed when a command needs its digest', async (t) => 
 });
 
 test('the masters divide the large files of a list, and each is passed on at once', async (t) => {
-  const { root, inputs, corpus } = ground(t);
+  const { root, inputs, corpus } = fixture(t);
   const names = ['a', 'b', 'c', 'd', 'e', 'small'];
   for (const name of names) sparse(join(inputs, name), name === 'small' ? 9 : 16 * MIB);
   writeFileSync(join(root, 'list'), names.map((name) => `in/${name}\n`).join(''));
@@ -229,7 +229,7 @@ test('the masters divide the large files of a list, and each is passed on at onc
 });
 
 test('a stop ends a long read, and does not blame the input', async (t) => {
-  const { inputs, corpus } = ground(t);
+  const { inputs, corpus } = fixture(t);
   sparse(join(inputs, 'a'), 2 ** 36);
   const master = corpus(undefined, { needsDigest: true });
   assert.deepEqual(taken(await scan(master, { ...ALL, signal: AbortSignal.timeout(50) })), []);
@@ -237,7 +237,7 @@ test('a stop ends a long read, and does not blame the input', async (t) => {
 });
 
 test('a time is reliable one tick after it, by the clock of its own device', (t) => {
-  const { root } = ground(t);
+  const { root } = fixture(t);
   const { dev: device, ctimeNs } = statSync(root, { bigint: true });
   const second = 1_000_000_000n;
   const waitMs = (changedNs: bigint, on = device + 1n): number =>

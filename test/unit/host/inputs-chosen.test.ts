@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import type { ScanEntry } from '../../../src/base/ports/inputs.ts';
 import { goldenError } from '../../support/golden.ts';
-import { ALL, ground, namesOf, put, scan } from '../support/inputs.ts';
+import { ALL, fixture, namesOf, put, scan } from '../support/inputs.ts';
 
 const TREE = {
   'a.cnf': '1',
@@ -31,7 +31,7 @@ const CHOICES: readonly [include: string[], exclude: string[], left: string][] =
 ];
 
 test('patterns: without a slash of the last part of a name, with one of the path below', async (t) => {
-  const { inputs, corpus } = ground(t);
+  const { inputs, corpus } = fixture(t);
   put(inputs, TREE);
   for (const [include, exclude, left] of CHOICES) {
     const entries = await scan(corpus(undefined, { patterns: { include, exclude } }));
@@ -44,7 +44,7 @@ test('patterns: without a slash of the last part of a name, with one of the path
 });
 
 test('patterns hold for each of several directories, and for no list', async (t) => {
-  const { root, inputs, corpus } = ground(t);
+  const { root, inputs, corpus } = fixture(t);
   put(inputs, TREE);
   put(root, { 'more/hard/g.cnf': '7', 'more/g.txt': '8', 'x.txt': '9', list: 'x.txt\n' });
   const patterns = { include: ['hard/*'], exclude: [] };
@@ -54,7 +54,7 @@ test('patterns hold for each of several directories, and for no list', async (t)
 });
 
 test('an excluded directory is not looked into', async (t) => {
-  const { inputs, corpus, remarks } = ground(t);
+  const { inputs, corpus, remarks } = fixture(t);
   put(inputs, TREE);
   const patterns = { include: [], exclude: ['old', 'hard', 'nothing'] };
   assert.deepEqual(namesOf(await scan(corpus(undefined, { patterns }))), ['a.cnf', 'b.txt']);
@@ -62,7 +62,7 @@ test('an excluded directory is not looked into', async (t) => {
 });
 
 test('a pattern that fits nothing is told; a job without inputs for that reason does not begin', async (t) => {
-  const { inputs, corpus, remarks } = ground(t);
+  const { inputs, corpus, remarks } = fixture(t);
   put(inputs, TREE);
   const patterns = { include: ['*.cnf', '*.cfn'], exclude: ['nothing'] };
   assert.equal((await scan(corpus(undefined, { patterns }))).length, 4);
@@ -77,7 +77,7 @@ test('a pattern that fits nothing is told; a job without inputs for that reason 
 });
 
 test('patterns choose among watched files too', async (t) => {
-  const { inputs, corpus } = ground(t);
+  const { inputs, corpus } = fixture(t);
   put(inputs, TREE);
   const ending = new AbortController();
   const patterns = { include: ['*.cnf'], exclude: ['hard'] };

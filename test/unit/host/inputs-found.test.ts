@@ -19,7 +19,7 @@ import type { FoundInput, ScanEntry } from '../../../src/base/ports/inputs.ts';
 import { contentDigest } from '../../../src/base/records/content.ts';
 import { failsWith } from '../../support/fs.ts';
 import { goldenError } from '../../support/golden.ts';
-import { ALL, ground, namesOf, put, refusedIn, scan, taken } from '../support/inputs.ts';
+import { ALL, fixture, namesOf, put, refusedIn, scan, taken } from '../support/inputs.ts';
 
 const NOBODY = 65_534;
 
@@ -27,7 +27,7 @@ const numbered = (count: number): Record<string, string> =>
   Object.fromEntries(Array.from({ length: count }, (_, index) => [`f${index}`, `${index}`]));
 
 test('what any master sees is found, also when another one’s listing lacks a name', async (t) => {
-  const { inputs, corpus } = ground(t);
+  const { inputs, corpus } = fixture(t);
   put(inputs, numbered(40));
   const first = namesOf(await scan(corpus(), { rank: 0, size: 2 }));
   const [lost = ''] = namesOf(await scan(corpus(), { rank: 1, size: 2 }));
@@ -41,7 +41,7 @@ test('what any master sees is found, also when another one’s listing lacks a n
 });
 
 test('a second look asks once for each name, and reads only what is wanted', async (t) => {
-  const { inputs, corpus } = ground(t);
+  const { inputs, corpus } = fixture(t);
   put(inputs, { ...numbered(20), 'deep/er': 'x', large: 'x'.repeat(101), '.hidden': 'x' });
   const master = corpus(undefined, { itemBytesMax: 100 });
   assert.equal(refusedIn(await scan(master, { rank: 0, size: 1 })).length, 1);
@@ -59,7 +59,7 @@ test('a second look asks once for each name, and reads only what is wanted', asy
 });
 
 test('a file that both scans refuse is reported by one master', async (t) => {
-  const { inputs, corpus } = ground(t);
+  const { inputs, corpus } = fixture(t);
   put(inputs, Object.fromEntries(Object.keys(numbered(12)).map((name) => [name, 'x'.repeat(101)])));
   const reported = [];
   for (const rank of [0, 1, 2]) {
@@ -71,7 +71,7 @@ test('a file that both scans refuse is reported by one master', async (t) => {
 });
 
 test('lists are their reader’s: a second look of the others does not read them', async (t) => {
-  const { root, inputs, corpus } = ground(t);
+  const { root, inputs, corpus } = fixture(t);
   put(inputs, { a: 'a' });
   put(root, { list: 'in/a\nin/gone\n' });
   const [root0, other] = [corpus(join(root, 'list')), corpus(join(root, 'list'))];
@@ -82,7 +82,7 @@ test('lists are their reader’s: a second look of the others does not read them
 });
 
 test('files that go, come or are replaced during a scan take no other one with them', async (t) => {
-  const { inputs, corpus } = ground(t);
+  const { inputs, corpus } = fixture(t);
   put(inputs, { ...numbered(30), 'gone/x': 'x', 'z/last': 'z' });
   symlinkSync('nowhere', join(inputs, 'dangling'));
   const entries: ScanEntry[] = [];
@@ -107,7 +107,7 @@ test('files that go, come or are replaced during a scan take no other one with t
 });
 
 test('an input that is gone is no other file of its name in the working directory', async (t) => {
-  const { root, inputs, corpus } = ground(t);
+  const { root, inputs, corpus } = fixture(t);
   put(inputs, { a: 'a' });
   const [found] = taken(await scan(corpus()));
   const item = { id: found?.id ?? '', name: 'a', adopted: false };
@@ -126,7 +126,7 @@ test('an input that is gone is no other file of its name in the working director
 });
 
 test('listed names tell items apart', async (t) => {
-  const { inputs, corpus } = ground(t);
+  const { inputs, corpus } = fixture(t);
   put(inputs, { 'caseA/config.ini': 'same', 'caseB/config.ini': 'same', 'ü/x': 'x' });
   const list = ['caseA/config.ini', `${inputs}/caseB/config.ini`, './ü/../ü//x'].join('\n');
   put(inputs, { list });
@@ -135,7 +135,7 @@ test('listed names tell items apart', async (t) => {
 });
 
 test('several inputs: all of them, each file once, under names that hold for the next run', async (t) => {
-  const { root, corpus } = ground(t);
+  const { root, corpus } = fixture(t);
   put(root, { 'in/x': '1', 'b/x': '2', 'b/c/y': '3', 'l/list': 'only\n../b/x\n', 'l/only': '4' });
   const inputs = ['in', 'b/', 'b/c', './in', 'l/list'].map((name) => `${root}/${name}`);
   const entries = await scan(corpus(inputs));
@@ -150,7 +150,7 @@ test('several inputs: all of them, each file once, under names that hold for the
 });
 
 test('relative inputs: names begin as typed', async (t) => {
-  const { root } = ground(t);
+  const { root } = fixture(t);
   put(root, { 'in/x': '1', 'b/x': '2' });
   const before = process.cwd();
   t.after(() => process.chdir(before));
@@ -163,7 +163,7 @@ test('relative inputs: names begin as typed', async (t) => {
 });
 
 test('what other jobs wrote is left out, whatever it is called, and that is said once', async (t) => {
-  const { inputs, corpus, remarks } = ground(t);
+  const { inputs, corpus, remarks } = fixture(t);
   const item = 'ab'.repeat(32);
   put(inputs, {
     'o1/.flockstep/flockstep.json': '{"schema":"flockstep-directory-v1"}\n',
@@ -205,7 +205,7 @@ const asNobody = async <T>(owned: string, work: () => Promise<T>): Promise<T> =>
 };
 
 test('a closed directory and one too deep to open are refused, the rest is found', async (t) => {
-  const { root, inputs, corpus, remarks } = ground(t);
+  const { root, inputs, corpus, remarks } = fixture(t);
   put(inputs, { a: 'a', 'shut/x': 'x', '.git/x': '', '.env': '', 'sub/.x': '' });
   const half = `/${'d'.repeat(200)}`.repeat(11);
   mkdirSync(join(inputs, 'deep', half), { recursive: true });
@@ -230,7 +230,7 @@ test('a closed directory and one too deep to open are refused, the rest is found
 });
 
 test('names that are not UTF-8 are stored and run, and are told apart', async (t) => {
-  const { inputs, corpus } = ground(t);
+  const { inputs, corpus } = fixture(t);
   const odd = (...parts: (string | number)[]): Buffer =>
     Buffer.concat(
       parts.map((part) => (typeof part === 'string' ? Buffer.from(part) : Buffer.from([part]))),
@@ -262,7 +262,7 @@ test('names that are not UTF-8 are stored and run, and are told apart', async (t
 });
 
 test('what is not a list of paths is refused in one short line', async (t) => {
-  const { root, corpus } = ground(t);
+  const { root, corpus } = fixture(t);
   const long = 'x'.repeat(70_000);
   put(root, { long, late: `in\n${long}\n`, 'in/a': 'a' });
   writeFileSync(join(root, 'binary'), Buffer.from([0x7f, 0x45, 0x4c, 0x46, 0, 0xff, 0, 10, 0x61]));
@@ -276,14 +276,14 @@ test('what is not a list of paths is refused in one short line', async (t) => {
 });
 
 test('a file that is listed again and again is read once', async (t) => {
-  const { root, inputs, corpus } = ground(t);
+  const { root, inputs, corpus } = fixture(t);
   put(inputs, { a: 'a' });
   put(root, { list: `in/a\n./in/a\n${inputs}/a\n`.repeat(30_000) });
   assert.deepEqual(namesOf(await scan(corpus(join(root, 'list')))), ['in/a']);
 });
 
 test('a watched file is taken as it was found; it may be written anew', async (t) => {
-  const { inputs, corpus } = ground(t);
+  const { inputs, corpus } = fixture(t);
   const name = 'fuzzer/queue/id:000007,src:000001';
   put(inputs, { [name]: 'before', 'fuzzer/fuzzer_stats': '', plain: 'before' });
   const ending = new AbortController();
@@ -310,7 +310,7 @@ test('a watched file is taken as it was found; it may be written anew', async (t
 });
 
 test('a chain of links is followed, and a loop of links is refused as one', async (t) => {
-  const { inputs, corpus } = ground(t);
+  const { inputs, corpus } = fixture(t);
   put(inputs, { file: 'text' });
   symlinkSync('file', join(inputs, 'link'));
   symlinkSync('link', join(inputs, 'chain'));

@@ -6,13 +6,13 @@ import { test, type TestContext } from 'node:test';
 import { linesOf } from '../../../src/host/inputs/lists/lines.ts';
 import { directoryContent } from '../../../src/base/records/items/item-key.ts';
 import { golden } from '../../support/golden.ts';
-import { ALL, ground, namesOf, put, refusedIn, scan, taken } from '../support/inputs.ts';
+import { ALL, fixture, namesOf, put, refusedIn, scan, taken } from '../support/inputs.ts';
 
 const NAMES = ['in/a', 'in/two words', 'in/é'];
 
 /** Three files, and a list of them that is saved as these bytes. */
 const withList = (t: TestContext, bytes: Uint8Array | string) => {
-  const place = ground(t);
+  const place = fixture(t);
   put(place.root, Object.fromEntries(NAMES.map((name) => [name, name])));
   const list = join(place.root, 'list');
   writeFileSync(list, bytes);
@@ -56,13 +56,13 @@ test('a line has no part of its end', () => {
 });
 
 test('names of one letter that end with NUL are no UTF-16', async (t) => {
-  const { root, corpus } = ground(t);
+  const { root, corpus } = fixture(t);
   put(root, { 1: 'one', 2: 'two', 3: 'three', list: '1\x002\x003\0' });
   assert.deepEqual(namesOf(await scan(corpus(join(root, 'list')))), ['1', '2', '3']);
 });
 
 test('with --null names may hold whatever a name may, and the text is asked nothing', async (t) => {
-  const { root, corpus } = ground(t);
+  const { root, corpus } = fixture(t);
   const names = ['new\nline', 'bell\x07', 'return\r', ' blanks '];
   put(root, Object.fromEntries(names.map((name) => [name, name])));
   writeFileSync(join(root, 'list'), names.map((name) => `${name}\0`).join(''));
@@ -71,7 +71,7 @@ test('with --null names may hold whatever a name may, and the text is asked noth
 });
 
 test('a name is what is written, if that is there', async (t) => {
-  const { root, corpus } = ground(t);
+  const { root, corpus } = fixture(t);
   put(root, { a: 'short', 'a ': 'long', 'Icon\r': 'mac', list: 'a \nIcon\r\na\n' });
   assert.deepEqual(namesOf(await scan(corpus(join(root, 'list')))), ['a ', 'Icon\r', 'a']);
 });
@@ -106,7 +106,7 @@ test('a line that names nothing is one message with its place and its cause; the
 });
 
 test('a path is found beside the list, else from the working directory, else told with both', async (t) => {
-  const { root, corpus } = ground(t);
+  const { root, corpus } = fixture(t);
   put(root, { 'lists/beside': '1', 'i/a': '2', both: 'far', 'lists/both': 'near' });
   put(root, { 'lists/l': 'beside\ni/a\nboth\ngone\n' });
   const before = process.cwd();
@@ -130,7 +130,7 @@ test('a path is found beside the list, else from the working directory, else tol
 });
 
 test('a listed file is opened where it is; who does not see it leaves it to others', async (t) => {
-  const { root, inputs, corpus } = ground(t);
+  const { root, inputs, corpus } = fixture(t);
   put(inputs, { 'x.gz': 'packed' });
   put(root, { list: 'in/x.gz\n', 'other/list': '' });
   const [found] = taken(await scan(corpus(join(root, 'list'))));
@@ -145,7 +145,7 @@ test('a listed file is opened where it is; who does not see it leaves it to othe
 });
 
 test('a listed directory is an item by its origin, whatever programs write into it', async (t) => {
-  const { root, corpus } = ground(t);
+  const { root, corpus } = fixture(t);
   put(root, { 'cases/a/config': 'same', 'cases/b/config': 'same', list: 'cases/a/\ncases/b\n' });
   const master = corpus(join(root, 'list'));
   const found = taken(await scan(master));
@@ -168,7 +168,7 @@ test('a listed directory is an item by its origin, whatever programs write into 
 });
 
 test('a listed directory in which a job works is no input', async (t) => {
-  const { root, corpus, remarks } = ground(t);
+  const { root, corpus, remarks } = fixture(t);
   put(root, { list: 'in\nout\nolder\n', 'older/.flockstep-stage/x': '' });
   assert.deepEqual(namesOf(await scan(corpus(join(root, 'list')))), ['in']);
   assert.deepEqual(
@@ -178,7 +178,7 @@ test('a listed directory in which a job works is no input', async (t) => {
 });
 
 test('a copy ends in the name of its input, also if that is no text', async (t) => {
-  const { root, corpus } = ground(t);
+  const { root, corpus } = fixture(t);
   const odd = Buffer.concat([Buffer.from(`${root}/in/x`), Buffer.from([0xff]), Buffer.from('.gz')]);
   writeFileSync(odd, 'odd');
   const [found] = taken(await scan(corpus()));
@@ -192,7 +192,7 @@ const places = (entries: Awaited<ReturnType<typeof scan>>): string[] =>
   taken(entries).map(({ name, parameters }) => `${parameters?.[0]?.value} ${name}`);
 
 test('each input has its place: by name in directories, then by line in lists', async (t) => {
-  const { root, inputs, corpus } = ground(t);
+  const { root, inputs, corpus } = fixture(t);
   put(inputs, { b: 'b', a: 'a', 'c/d': 'd' });
   put(root, { z: 'z', y: 'y', list: 'z\ngone\ny\nz\n' });
   const both = () => corpus([inputs, join(root, 'list')]);
@@ -207,7 +207,7 @@ test('each input has its place: by name in directories, then by line in lists', 
 });
 
 test('inputs that come later have places behind those that a job had', async (t) => {
-  const { inputs, corpus } = ground(t);
+  const { inputs, corpus } = fixture(t);
   put(inputs, { a: 'a', b: 'b', c: 'c', d: 'd' });
   const known = { count: 2, has: (name: string) => name === 'b' || name === 'd' };
   const added = places(await scan(corpus(), { ...ALL, known })).filter((reported) =>

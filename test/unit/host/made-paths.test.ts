@@ -4,7 +4,7 @@ import { chmodSync, mkdirSync } from 'node:fs';
 import { test } from 'node:test';
 import type { CommandSource } from '../../../src/base/template/template.ts';
 import { DeclaredOutputs } from '../../../src/host/inputs/paths/declared-outputs.ts';
-import { ground, namesOf, put, scan } from '../support/inputs.ts';
+import { fixture, namesOf, put, scan } from '../support/inputs.ts';
 import { enterNewDirectory, itemOf, Line, recordsOf } from '../support/line.ts';
 
 /** Why the item `a` fails if only `action` happens during its attempt. */
@@ -44,7 +44,7 @@ test('an item is lost once its declared file is edited', async (t) => {
 });
 
 test('a declared path below the input directory is no input, even when its source is gone', async (t) => {
-  const { inputs, corpus } = ground(t);
+  const { inputs, corpus } = fixture(t);
   const declared = { makes: ['{.}', `${inputs}/sums/{rel}.sum`], inputPrefixes: [] };
   const found = async (): Promise<string[]> => namesOf(await scan(corpus(inputs, { declared })));
   put(inputs, { 'a.gz': 'a', 'sums/gone.gz.sum': 'of a source that is gone' });

@@ -21,7 +21,7 @@ const FILES = {
   'in/a b.txt': 'a',
 };
 
-const ground = (t: TestContext) => {
+const fixture = (t: TestContext) => {
   const cwd = temporaryDirectory(t);
   mkdirSync(join(cwd, 'in'));
   for (const [name, text] of Object.entries(FILES)) writeFileSync(join(cwd, name), text);
@@ -32,7 +32,7 @@ const ground = (t: TestContext) => {
 };
 
 test('each row, line or file runs with each combination', async (t) => {
-  const dryRun = ground(t);
+  const dryRun = fixture(t);
   const expected = {
     '--table grid.csv -- echo {n}{k}{1} ::: x y': ['10ax', '10ay', '50bx', '50by'],
     '--table grid.csv --no-header -- echo {1}{3} ::: x': ['nx', '10x', '50x'],
@@ -59,7 +59,7 @@ test('each row, line or file runs with each combination', async (t) => {
 });
 
 test('the run says what becomes of values and placeholders that do not meet', async (t) => {
-  const dryRun = ground(t);
+  const dryRun = fixture(t);
   const expected: [line: string, first: string, said: RegExp][] = [
     ['--input in -- echo ::: x', "echo 'in/a b.txt' x", /no \{1\}.* after the path.* sh -c /],
     ['--each-line lines -- echo {} ::: x', 'echo p x', /no \{2\}.* after the other values/],
@@ -79,13 +79,13 @@ test('the run says what becomes of values and placeholders that do not meet', as
 
 test("the placeholders that a Python executor's calls fill in cause no notice", async (t) => {
   const worker = 'echo x/_worker.py out --flockstep-resident {python-function} {python-arguments}';
-  const { status, stderr } = await ground(t)(`--each-line lines -- ${worker}`);
+  const { status, stderr } = await fixture(t)(`--each-line lines -- ${worker}`);
   assert.equal(status, 0, stderr);
   assert.doesNotMatch(stderr, /stays as it is/);
 });
 
 test('groups that cannot be named or combined are refused', async (t) => {
-  const dryRun = ground(t);
+  const dryRun = fixture(t);
   const expected = {
     '--header : -- echo ::: 0.1 0.5': /"0.1" of source 1 cannot be/,
     '--header : -- echo ::: rate': /has no values/,

@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import type { EarlierAttempt } from '../../../src/base/ports/inputs.ts';
 import { layout } from '../../../src/base/records/layout.ts';
 import { DeclaredOutputs } from '../../../src/host/inputs/paths/declared-outputs.ts';
-import { ground, namesOf, put, scan } from '../support/inputs.ts';
+import { fixture, namesOf, put, scan } from '../support/inputs.ts';
 import { awaitTick, enterNewDirectory, itemOf, Line, recordsOf } from '../support/line.ts';
 
 interface Options {
@@ -211,7 +211,7 @@ test('without a record, only what dates from the period of an earlier command is
 });
 
 test('a kept copy is no input', async (t) => {
-  const { inputs, corpus } = ground(t);
+  const { inputs, corpus } = fixture(t);
   put(inputs, { a: '1', 'a.yours': '2', 'b.yours2/c': '3', 'd.yourself': '4' });
   assert.deepEqual(namesOf(await scan(corpus(inputs))), ['a', 'd.yourself']);
 });

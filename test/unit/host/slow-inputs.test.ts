@@ -14,7 +14,7 @@ import { poolThreads } from '../../../src/host/process/thread-pool.ts';
 import { DamageCheck, FileHistories } from '../../../src/jobs/pipelines/damage.ts';
 import { bytesReadBy } from '../../support/bytes-read.ts';
 import { sha256, temporaryDirectory } from '../../support/fs.ts';
-import { MountGround, mountsMissing } from '../../support/mounts.ts';
+import { MountFixture, mountsMissing } from '../../support/mounts.ts';
 import { waitUntil } from '../../support/wait.ts';
 
 test('more hanging calls on inputs than the pool has threads leave a thread to other calls', async (context) => {
@@ -44,10 +44,10 @@ test(
   'a listing without types does not queue a call for each name',
   { skip: mountsMissing },
   async (context) => {
-    const ground = new MountGround(context);
-    const [image, directory] = [`${ground.root}/image`, `${ground.root}/untyped`];
+    const fixture = new MountFixture(context);
+    const [image, directory] = [`${fixture.root}/image`, `${fixture.root}/untyped`];
     execFileSync('mkfs.ext4', ['-q', '-O', '^filetype', image, '16M']);
-    const why = ground.mount('untyped', ['-o', 'loop', image]);
+    const why = fixture.mount('untyped', ['-o', 'loop', image]);
     if (why !== '') return context.skip(why);
     for (let name = 0; name < 1000; name++) fs.writeFileSync(`${directory}/${name}`, '');
     let requests = 0;

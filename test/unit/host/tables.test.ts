@@ -5,7 +5,7 @@ import * as fc from 'fast-check';
 import Papa from 'papaparse';
 import { failsWith } from '../../support/fs.ts';
 import { golden, goldenError } from '../../support/golden.ts';
-import { ground, linesNamedIn, utf16, type Seen } from '../support/values.ts';
+import { fixture, linesNamedIn, utf16, type Seen } from '../support/values.ts';
 import { STYLE, workbookOf, zipOf, type Cell } from '../support/workbook.ts';
 
 type Grid = readonly (readonly string[])[];
@@ -59,7 +59,7 @@ const SAVES: Readonly<Record<string, (text: string) => string | Buffer>> = {
 };
 
 test('every layout, format and encoding gives the items of the clean table', async (t) => {
-  const { table } = ground(t);
+  const { table } = fixture(t);
   const clean = await table(separated(',', false)(GRID));
   assert.deepEqual(
     clean.rows,
@@ -84,7 +84,7 @@ test('every layout, format and encoding gives the items of the clean table', asy
 });
 
 test('any cells that a CSV writer saves are read back unchanged', async (t) => {
-  const { table } = ground(t);
+  const { table } = fixture(t);
   const unit = fc.constantFrom('a', '1', ' ', '"', ',', ';', '\t', '\n', '\r', '#');
   const cell = fc.string({ unit, maxLength: 5 });
   const rows = fc.array(fc.tuple(fc.constant('x'), cell, cell), { minLength: 1, maxLength: 4 });
@@ -99,7 +99,7 @@ test('any cells that a CSV writer saves are read back unchanged', async (t) => {
 });
 
 test('a line that may be a row is never skipped', async (t) => {
-  const { table } = ground(t);
+  const { table } = fixture(t);
   const doubtful = [
     'file,\na.txt,\nb.txt,\nc.txt,check\nd.txt,\n',
     'file,\nalpha,check\nbeta,fine\n',
@@ -116,7 +116,7 @@ test('a line that may be a row is never skipped', async (t) => {
 });
 
 test('the names in the command show where the header is', async (t) => {
-  const { table } = ground(t);
+  const { table } = fixture(t);
   const commented = '# made on Monday, second try\nname,size\nA,1\n';
   assert.deepEqual((await table(commented, ['p', '{name/.}'])).rows, ['A|1']);
   assert.deepEqual((await table('Runs,\nname,mode\nA,x\n', ['sh', '-c', 'p $mode'])).rows, ['A|x']);
@@ -127,7 +127,7 @@ test('the names in the command show where the header is', async (t) => {
 });
 
 test('a first line of values is refused, and years may be names', async (t) => {
-  const { table } = ground(t);
+  const { table } = fixture(t);
   const headless = [
     'a.txt,fast\nb.txt,slow\n',
     'minisat,fast\nkissat,fast\n',
@@ -147,7 +147,7 @@ test('a first line of values is refused, and years may be names', async (t) => {
 });
 
 test('a given header line ignores what is above it, and must have names', async (t) => {
-  const { table } = ground(t);
+  const { table } = fixture(t);
   const text = '"odd; title\r\n\r\na,b\r\n1,2\r\n3,4,5\r\n';
   const { rows, refused } = await table(text, [], { header: 3 });
   assert.deepEqual(rows, ['1|2']);
@@ -160,14 +160,14 @@ test('a given header line ignores what is above it, and must have names', async 
 });
 
 test('blanks around quotes are dropped, and blanks inside them are kept', async (t) => {
-  const { table } = ground(t);
+  const { table } = fixture(t);
   const { rows } = await table('"a", "b", "c"\nx, " y, z " , 1\nx, 5" wide, "q" r\n');
   assert.deepEqual(rows, ['x| y, z |1', 'x|5" wide|"q" r']);
   await assert.rejects(table('a, b\nx, "\ny, "\n'), goldenError(t, 'E_USAGE'));
 });
 
 test('positions in the command, and rows that may not be meant as rows, cause notices', async (t) => {
-  const { table } = ground(t);
+  const { table } = fixture(t);
   const { rows, remarks } = await table('a,b\n"1\n2",3\n# 4,5\na,b\n', ['{1}', '{2/}', '{3}']);
   assert.equal(rows.length, 3);
   assert.deepEqual(linesNamedIn(remarks), [2, 4, 5]);
@@ -175,14 +175,14 @@ test('positions in the command, and rows that may not be meant as rows, cause no
 });
 
 test('any key or string of JSON is data', async (t) => {
-  const { table } = ground(t);
+  const { table } = fixture(t);
   const first = '{"a":"\uE000x","constructor":"y","__proto__":{"toJSON":1},"valueOf":["\uE0001"]}';
   const { rows } = await table(`${first}\n{"a":"z"}\n`);
   assert.deepEqual(rows, ['\uE000x|y|{"toJSON":1}|["\uE0001"]', 'z|||']);
 });
 
 test('the cells of a workbook read as in its CSV', async (t) => {
-  const { table } = ground(t);
+  const { table } = fixture(t);
   const cells: (readonly [Cell, string])[] = [
     [['', '<v>1.1000000000000001</v>'], '1.1'],
     [['', '<v>1234567890123456</v>'], '1234567890123456'],
@@ -211,7 +211,7 @@ test('the cells of a workbook read as in its CSV', async (t) => {
 });
 
 test('a sheet is chosen by name or number, unless only one has values', async (t) => {
-  const { table } = ground(t);
+  const { table } = fixture(t);
   assert.deepEqual((await table(workbookOf({ Empty: [], Runs: [['a'], ['x']] }))).rows, ['x']);
   const two = workbookOf({ Runs: [['a'], ['x']], constructor: [['a'], ['y']] });
   assert.deepEqual((await table(two, [], { sheet: 'constructor' })).rows, ['y']);
@@ -221,7 +221,7 @@ test('a sheet is chosen by name or number, unless only one has values', async (t
 });
 
 test('other, damaged and oversized workbooks are refused in one line', async (t) => {
-  const { table } = ground(t);
+  const { table } = fixture(t);
   const large = zipOf({ 'xl/workbook.xml': 'x' });
   // The directory of the archive says that the entry is not compressed and has 1 GiB.
   const entry = large.indexOf('PK\u0001\u0002');

@@ -14,12 +14,12 @@ import {
 } from '../../../src/base/records/items/combinations.ts';
 import { failsWith } from '../../support/fs.ts';
 import { golden, goldenError } from '../../support/golden.ts';
-import { ground, linesNamedIn, look, utf16, type Seen } from '../support/values.ts';
+import { fixture, linesNamedIn, look, utf16, type Seen } from '../support/values.ts';
 
 const namesOf = ({ items }: Seen): (string | null)[] => items.map(({ name }) => name);
 
 test('lines as people and Windows save them are the same items', async (t) => {
-  const { lines } = ground(t);
+  const { lines } = fixture(t);
   const clean = await lines('über a\n/x/y z\n');
   assert.deepEqual(namesOf(clean), ['über a', '/x/y z']);
   const texts = {
@@ -46,13 +46,13 @@ test('lines as people and Windows save them are the same items', async (t) => {
 });
 
 test('lines that end with NUL may hold anything else', async (t) => {
-  const { lines } = ground(t);
+  const { lines } = fixture(t);
   assert.deepEqual((await lines('a\nb \0\0c\0', true)).rows, ['a\nb ', 'c']);
   await assert.rejects(lines('a\0b\0'), failsWith('E_USAGE', /f: .*--null/));
 });
 
 test('a line that is too long is refused by its number, and stops nothing', async (t) => {
-  const { lines } = ground(t);
+  const { lines } = fixture(t);
   const { rows, refused } = await lines(`a\n\n${'é'.repeat(65_528)}\n${'y'.repeat(131_055)}\n`);
   assert.deepEqual(
     rows.map(({ length }) => length),
@@ -63,7 +63,7 @@ test('a line that is too long is refused by its number, and stops nothing', asyn
 });
 
 test('equal lines are as many items, each with a name and a place of its own', async (t) => {
-  const { lines } = ground(t);
+  const { lines } = fixture(t);
   const { items } = await lines('a\na (2)\na\na\n');
   assert.deepEqual(
     items.map(({ name }) => name),
@@ -78,7 +78,7 @@ const CLEAN = 'solver,alpha,note\nminisat,007,"a, b"\nkissat,1e3,2024-01-02\n';
 const CLEAN_ROWS = ['minisat|007|a, b', 'kissat|1e3|2024-01-02'];
 
 test('a separator line, and JSON with keys in any order, give the rows of the plain table', async (t) => {
-  const { table } = ground(t);
+  const { table } = fixture(t);
   const clean = await table(CLEAN);
   assert.deepEqual(clean.rows, CLEAN_ROWS);
   assert.deepEqual(clean.remarks, ['columns of f: solver, alpha, note']);
@@ -100,7 +100,7 @@ test('a separator line, and JSON with keys in any order, give the rows of the pl
 });
 
 test('a comma may be a decimal one, and a table may have one column', async (t) => {
-  const { table } = ground(t);
+  const { table } = fixture(t);
   assert.deepEqual((await table('a;b\n1,5;2\n2,5;3\n')).rows, ['1,5|2', '2,5|3']);
   const commas = 'x, in mm;y, in mm\n1,5;2,5\n3,5;4,5\n';
   assert.deepEqual((await table(commas)).rows, ['1,5|2,5', '3,5|4,5']);
@@ -109,7 +109,7 @@ test('a comma may be a decimal one, and a table may have one column', async (t) 
 });
 
 test('cells hold separators, quotes and line ends', async (t) => {
-  const { table } = ground(t);
+  const { table } = fixture(t);
   const { rows, refused } = await table('a,b\r\n"x\r\ny, ""z""",1\r\n1,2,3\r\n');
   assert.deepEqual(rows, ['x\r\ny, "z"|1']);
   assert.deepEqual(linesNamedIn(refused), [4]);
@@ -117,7 +117,7 @@ test('cells hold separators, quotes and line ends', async (t) => {
 });
 
 test('titles above a table are told, or refused with their line', async (t) => {
-  const { table } = ground(t);
+  const { table } = fixture(t);
   const padded = await table('Sweep of March,,\n,,\na,b,c\n1,2,3\n');
   assert.deepEqual(padded.rows, ['1|2|3']);
   assert.deepEqual(linesNamedIn(padded.remarks), [3]);
@@ -128,7 +128,7 @@ test('titles above a table are told, or refused with their line', async (t) => {
 });
 
 test('a table that may mean two things is refused in one line, with its line', async (t) => {
-  const { table } = ground(t);
+  const { table } = fixture(t);
   const refusals: string[] = [
     'a,b\n1,2,3\n',
     'x.cnf,10\ny.cnf,20\n',
@@ -146,7 +146,7 @@ test('a table that may mean two things is refused in one line, with its line', a
 });
 
 test('the numbers of rows that programs write are the first value; gaps are told', async (t) => {
-  const { table } = ground(t);
+  const { table } = fixture(t);
   const { items, remarks } = await table(',a,b\n0,5,6\n1,7,8\nTotal,12,\n');
   assert.deepEqual(items[0]?.parameters, [
     { name: '#', value: '1' },
@@ -159,7 +159,7 @@ test('the numbers of rows that programs write are the first value; gaps are told
 });
 
 test('JSON keeps its numbers as they are written, and what is nested as JSON', async (t) => {
-  const { table } = ground(t);
+  const { table } = fixture(t);
   const first = '{"a":1.50,"b":[1.0,"x"],"c":null,"d":true}';
   const { rows, refused } = await table(`${first}\n{"a":12345678901234567890}\n{"a":\n`);
   assert.deepEqual(rows, ['1.50|[1.0,"x"]||true', '12345678901234567890|||']);
@@ -168,7 +168,7 @@ test('JSON keeps its numbers as they are written, and what is nested as JSON', a
 });
 
 test('what a command says of columns fits the table, or it is told', async (t) => {
-  const { table } = ground(t);
+  const { table } = fixture(t);
   const meant = table('Solver,x\na,1\n', ['p', '{solver}']);
   await assert.rejects(meant, goldenError(t, 'E_USAGE'));
   const hidden = table('out,x\na,1\n', ['p', '{out}']);
@@ -182,7 +182,7 @@ test('what a command says of columns fits the table, or it is told', async (t) =
 });
 
 test('a changed table has new items where a row is new, wherever it stands', async (t) => {
-  const { table } = ground(t);
+  const { table } = fixture(t);
   const ids = ({ items }: Seen): string[] => items.map(({ id }) => id);
   const before = ids(await table('a,b\n1,2\n3,4\n'));
   const after = ids(await table('a,b\n9,9\n3,4\n1,2\n'));
@@ -209,7 +209,7 @@ test('combinations come in the order of GNU parallel, linked ones go together', 
 });
 
 test('sources are words and files, and a million combinations take no room', async (t) => {
-  const { root } = ground(t);
+  const { root } = fixture(t);
   writeFileSync(join(root, 'one'), 'a b\r\n\r\nc\r\n');
   const words = ['::::', join(root, 'one'), ':::', 'x', ''];
   const spec = { kind: 'combinations', sources: sourcesOf(words), endsWithNul: false } as const;
@@ -237,7 +237,7 @@ test('sources are words and files, and a million combinations take no room', asy
 });
 
 test('an empty line never shifts the pairs of linked files', async (t) => {
-  const { root } = ground(t);
+  const { root } = fixture(t);
   const linked = (left: string, right: string): Promise<Seen> => {
     writeFileSync(join(root, 'left'), left);
     writeFileSync(join(root, 'right'), right);
@@ -253,7 +253,7 @@ test('an empty line never shifts the pairs of linked files', async (t) => {
 });
 
 test('a pipe is refused at the limit, long before it ends', async (t) => {
-  const file = join(ground(t).root, 'pipe');
+  const file = join(fixture(t).root, 'pipe');
   execFileSync('mkfifo', [file]);
   const cases = [
     [{ kind: 'lines', file, endsWithNul: false }, 'a'],
@@ -274,14 +274,14 @@ test('a pipe is refused at the limit, long before it ends', async (t) => {
 });
 
 test('a file has the same limit for a line as a pipe', async (t) => {
-  const { lines } = ground(t);
+  const { lines } = fixture(t);
   const line = 'x'.repeat(16 * 2 ** 20);
   assert.deepEqual((await lines(`a\r\n${line}\r\nb`)).rows, ['a', 'b']);
   await assert.rejects(lines(`a\r\n${line}x\r\nb`), goldenError(t, 'E_USAGE'));
 });
 
 test('all values of an item have a bound', async (t) => {
-  const { table } = ground(t);
+  const { table } = fixture(t);
   const names = Array.from({ length: 17 }, (_, at) => `c${at}`).join(',');
   const long = names.replaceAll(/c\d+/g, 'x'.repeat(8000));
   const { rows, refused } = await table(`${names}\n${names}\n${long}\n`);

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { failsWith } from '../../support/fs.ts';
 import { golden, goldenError } from '../../support/golden.ts';
-import { ground } from '../support/values.ts';
+import { fixture } from '../support/values.ts';
 import { partsOf, zipOf, type Extras } from '../support/workbook.ts';
 
 const text = (value: string, address = ''): string =>
@@ -58,7 +58,7 @@ const DATES_FROM_1904: readonly Dated[] = [
 ];
 
 test('the format of a number decides whether it is a date, a time or a duration', async (t) => {
-  const { table } = ground(t);
+  const { table } = fixture(t);
   const systems = { false: DATES, 1: DATES_FROM_1904, true: DATES_FROM_1904 };
   for (const [date1904, dates] of Object.entries(systems)) {
     // A file may define an id that is otherwise built in, and a conditional format may repeat an id.
@@ -80,7 +80,7 @@ test('the format of a number decides whether it is a date, a time or a duration'
 });
 
 test('every spelling of a text in XML gives the same characters', async (t) => {
-  const { table } = ground(t);
+  const { table } = fixture(t);
   const spellings = {
     '<t>&#128512;&#x20BB7;&amp;lt;</t>': '😀𠮷&lt;',
     '<t>a<![CDATA[<b>&amp;]]>c<!-- no -->d</t>': 'a<b>&amp;cd',
@@ -103,7 +103,7 @@ test('every spelling of a text in XML gives the same characters', async (t) => {
 });
 
 test('prefixes, the names of parts, and the order and addresses of cells change no value', async (t) => {
-  const { table } = ground(t);
+  const { table } = fixture(t);
   const plain = sheet([row(['a', 'b']), row(['x', '<c t="s"><v>0</v></c>'])]);
   const parts = Object.entries(partsOf({ S: plain }, { strings: ['<t>y</t>'] }));
   const changed = (change: (name: string, xml: string) => [string, string]): Buffer =>
@@ -124,7 +124,7 @@ test('prefixes, the names of parts, and the order and addresses of cells change 
 });
 
 test('a merged cell gives its value to each of its rows, and a merged title stays a title', async (t) => {
-  const { table } = ground(t);
+  const { table } = fixture(t);
   const rows = [
     row(['Runs']),
     row([]),
@@ -149,7 +149,7 @@ test('a merged cell gives its value to each of its rows, and a merged title stay
 });
 
 test('a line into which a heading is merged is no row', async (t) => {
-  const { table } = ground(t);
+  const { table } = fixture(t);
   const rows = [row(['sample', 'dose']), row(['', 'mg']), row(['a', '1']), row(['', '2'])];
   const found = await table(book(sheet(rows, ['A1:A2', 'A3:A4'])), ['echo', '{sample}']);
   assert.deepEqual(found.rows, ['a|1', 'a|2']);
@@ -157,7 +157,7 @@ test('a line into which a heading is merged is no row', async (t) => {
 });
 
 test('hidden rows run with a notice, unless they are skipped', async (t) => {
-  const { table } = ground(t);
+  const { table } = fixture(t);
   const rows = [
     row(['name', 'group'], 'hidden="1"'),
     row(['s1', 'control'], 'hidden="true"'),
@@ -178,14 +178,14 @@ test('hidden rows run with a notice, unless they are skipped', async (t) => {
 });
 
 test('only the chosen sheet is read', async (t) => {
-  const { table } = ground(t);
+  const { table } = fixture(t);
   const bytes = zipOf(partsOf({ Broken: '<worksheet><row>', S: column(['x']) }));
   assert.deepEqual((await table(bytes, [], { sheet: 'S' })).rows, ['r0|x']);
   await assert.rejects(table(bytes, [], { sheet: '1' }), goldenError(t, 'E_USAGE'));
 });
 
 test('a refused workbook is told its own cause', async (t) => {
-  const { table } = ground(t);
+  const { table } = fixture(t);
   const { 'xl/worksheets/sheet0.xml': _, ...withoutSheet } = partsOf({ S: '' });
   const chart = partsOf({ S: '<chartsheet/>' });
   const relations = 'xl/_rels/workbook.xml.rels';
@@ -204,7 +204,7 @@ test('a refused workbook is told its own cause', async (t) => {
 });
 
 test('three cells take little memory, however far apart they are', (t) => {
-  const file = join(ground(t).root, 'sparse.xlsx');
+  const file = join(fixture(t).root, 'sparse.xlsx');
   writeFileSync(file, book(sheet([row(['a']), row(['x']), row([text('y', 'XFD1048576')])])));
   const reader = new URL('../../../src/host/inputs/values/table.js', import.meta.url).href;
   const script = `

@@ -4,10 +4,10 @@ import { writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { sourcesOf } from '../../../src/base/records/items/combinations.ts';
 import { failsWith } from '../../support/fs.ts';
-import { ground, linesNamedIn, look } from '../support/values.ts';
+import { fixture, linesNamedIn, look } from '../support/values.ts';
 
 test('the row names of R and pandas are the first value, however they are written', async (t) => {
-  const { table } = ground(t);
+  const { table } = fixture(t);
   const texts = {
     'write.csv': '"","rate","kind"\n"1",0.25,"a b"\n"2",0.5,"c"\n',
     'write.table': '"rate" "kind"\n"1" 0.25 "a b"\n"2" 0.5 "c"\n',
@@ -30,7 +30,7 @@ test('the row names of R and pandas are the first value, however they are writte
 });
 
 test('an empty last column shifts no column of R, or the table is refused', async (t) => {
-  const { table } = ground(t);
+  const { table } = fixture(t);
   const quoted = '"sample"|"note"\n"1"|"ann"|\n"2"|"bob"|\n';
   for (const separator of ['\t', ',', ' ']) {
     const { rows } = await table(quoted.replaceAll('|', separator), ['{sample}']);
@@ -50,7 +50,7 @@ test('an empty last column shifts no column of R, or the table is refused', asyn
 });
 
 test('a row that begins with # gets a notice, unless all rows do', async (t) => {
-  const { table } = ground(t);
+  const { table } = fixture(t);
   assert.match(
     (await table('s,n\nann,1\n#bob,2\n', ['{s}'])).remarks.join(),
     /line 3 begins with #/,
@@ -59,7 +59,7 @@ test('a row that begins with # gets a notice, unless all rows do', async (t) => 
 });
 
 test('a surplus value is no row name if R would not have written the table so', async (t) => {
-  const { table } = ground(t);
+  const { table } = fixture(t);
   const unclear = ['a,b\nx,1,5\ny,2,5\n', 'a\tb\nx\t1\t2\nx\t3\t4\n', 'a\tb\nx\t1\tnote\ny\t2\n'];
   for (const text of unclear)
     await assert.rejects(table(text), failsWith('E_USAGE', /column 3 has no name.*first column/));
@@ -68,7 +68,7 @@ test('a surplus value is no row name if R would not have written the table so', 
 });
 
 test('beside :::, row names leave the number 1 to the first value', async (t) => {
-  const table = { kind: 'table', file: `${ground(t).root}/f` } as const;
+  const table = { kind: 'table', file: `${fixture(t).root}/f` } as const;
   writeFileSync(table.file, '"","n"\n"low",10\n');
   const sources = sourcesOf([':::', 'x']);
   const { items } = await look({ kind: 'combinations', table, sources, endsWithNul: false });
@@ -96,7 +96,7 @@ const SHEET = [
 ].join('\r\n');
 
 test('of a sample sheet, the section with the command’s columns runs', async (t) => {
-  const { table } = ground(t);
+  const { table } = fixture(t);
   const lanes = ['1|s1|ACGT', '2|s1|ACGT'];
   assert.deepEqual((await table(SHEET, ['{index}'])).rows, lanes);
   assert.deepEqual((await table(SHEET, ['{Sample_ID}', '$Project'])).rows, ['s1|p']);
@@ -109,7 +109,7 @@ test('of a sample sheet, the section with the command’s columns runs', async (
 });
 
 test('values and names in brackets make no sample sheet of an ordinary table', async (t) => {
-  const { table } = ground(t);
+  const { table } = fixture(t);
   for (const header of ['tag', '[x]'])
     for (const rows of [
       ['[a]', 'b', '[c]'],
@@ -122,7 +122,7 @@ test('values and names in brackets make no sample sheet of an ordinary table', a
 });
 
 test('rows with long values keep their names when they are reordered', async (t) => {
-  const { table } = ground(t);
+  const { table } = fixture(t);
   const [one, two] = [1, 2].map((seed) => `${'x'.repeat(100_000)},${seed}`);
   const namesOf = async (text: string) => (await table(text)).items.map(({ name }) => name);
   const names = await namesOf(`text,seed\n${one}\n${two}\n`);
@@ -132,6 +132,6 @@ test('rows with long values keep their names when they are reordered', async (t)
 
 test('a row of JSON that is nested too deep is refused by its line', async (t) => {
   const row = (depth: number): string => `{"v":${'['.repeat(depth)}${']'.repeat(depth)}}\n`;
-  const { rows, refused } = await ground(t).table(row(20_000) + row(2047));
+  const { rows, refused } = await fixture(t).table(row(20_000) + row(2047));
   assert.deepEqual([rows.length, linesNamedIn(refused)], [1, [1]]);
 });

@@ -164,8 +164,8 @@ test('names that lead elsewhere, are too long or meet each other get places of t
 });
 
 test('an export follows no link out of its directory, and spares what a link leads to', async (t) => {
-  const ground = temporaryDirectory(t);
-  const [outside, root] = [join(ground, 'outside'), join(ground, 'root')];
+  const fixture = temporaryDirectory(t);
+  const [outside, root] = [join(fixture, 'outside'), join(fixture, 'root')];
   mkdirSync(outside);
   writeFileSync(join(outside, 'stdout'), 'mine');
   const tree = new ExportTree(root);

@@ -5,7 +5,7 @@ import { PARALLEL_OPTIONS } from '../../../src/library/options/parallel-options.
 import { hintForOption } from '../../../src/library/options/foreign-options.ts';
 import { parse, type Parsed } from '../../../src/library/options/parse.ts';
 import { placeholderWarnings } from '../../../src/library/options/placeholders.ts';
-import { ground } from '../support/values.ts';
+import { fixture } from '../support/values.ts';
 
 const parsed = (line: string): Parsed => {
   const result = parse(['run', ...line.split(' ')], { FLOCKSTEP_JOBS: '9' });
@@ -76,7 +76,7 @@ test('our own placeholders, values and the braces of other languages cause none'
 });
 
 test('a table with spaces is refused if the command expects several columns', async (t) => {
-  const { table } = ground(t);
+  const { table } = fixture(t);
   const text = 'rate  size\n0.1   10\n';
   const refusal = { code: 'E_USAGE', message: /spaces do not separate columns/ };
   for (const word of ['{rate}', 's={size/.}', '{2}'])

@@ -13,11 +13,11 @@ import { contentDigest } from '../../../src/base/records/content.ts';
 import { UNKNOWN_VERSION, type Lease } from '../../../src/base/records/items/item.ts';
 import { DependencyRecorder } from '../../../src/runner/changes/attempt-dependencies.ts';
 import { RewrittenInputs } from '../../../src/runner/scheduler/rewritten-inputs.ts';
-import { ground } from '../support/inputs.ts';
+import { fixture } from '../support/inputs.ts';
 import { FileFinder } from '../../../src/host/inputs/paths/file-finder.ts';
 
 test('a program that is edited and restored under a command counts as unknown; a new link does not', async (t) => {
-  const path = join(ground(t).inputs, 'solve');
+  const path = join(fixture(t).inputs, 'solve');
   const write = (text: string): void => {
     fs.writeFileSync(path, text);
     fs.utimesSync(path, 1000, 1000);
@@ -88,7 +88,7 @@ test('quick commands share one look, which comes after their end', async () => {
 
 test('a listing that rules out most values hides no file, not even a new one', async (t) => {
   const before = process.cwd();
-  process.chdir(ground(t).inputs);
+  process.chdir(fixture(t).inputs);
   try {
     fs.mkdirSync('sub');
     for (const name of ['é.dat', 'sub/b']) fs.writeFileSync(name, name);

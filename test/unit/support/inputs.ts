@@ -17,7 +17,7 @@ export const put = (root: string, contents: Readonly<Record<string, string>>): v
   }
 };
 
-export const ground = (context: TestContext) => {
+export const fixture = (context: TestContext) => {
   const root = temporaryDirectory(context);
   for (const name of ['in', 'job', 'out']) mkdirSync(join(root, name));
   const remarks: string[] = [];

@@ -38,7 +38,7 @@ export const look = async (spec: ValuesSpec, command: readonly string[] = []): P
   };
 };
 
-export const ground = (context: TestContext) => {
+export const fixture = (context: TestContext) => {
   const root = temporaryDirectory(context);
   const file = join(root, 'f');
   const written = (content: string | Uint8Array): string => {
