@@ -62,7 +62,6 @@ export class Replier {
   private expiryAtMs = 0;
   private isDelaying = false;
   private wake: (() => void) | null = null;
-  private reopened = 0;
 
   constructor(context: ReplierContext) {
     this.context = context;
@@ -181,7 +180,7 @@ export class Replier {
   }
 
   statistics(): ReplierStatistics {
-    return statisticsOf(this.life, this.publisher, this.inbox, this.reopened);
+    return statisticsOf(this.life, this.publisher, this.inbox);
   }
 
   /**
@@ -243,7 +242,6 @@ export class Replier {
       if (signal.aborted) return;
       try {
         await this.begin();
-        this.reopened += 1;
         this.wake?.();
         return;
       } catch (error) {

@@ -129,11 +129,6 @@ export class JobReader<D extends SharedDirectory = RealDirectory> {
     this.#options = options;
   }
 
-  /** The job as of the latest view now, over the same ports. Null if it has no view any more. */
-  reopen(): Promise<JobReader<D> | null> {
-    return findJobOver(this.#given, this.#options);
-  }
-
   /** A reader of the same view that has nothing cached. */
   afresh(): JobReader<D> {
     return new JobReader(this.#given, this.view, this.#options);

@@ -169,8 +169,6 @@ export interface RequesterCounters {
   readonly ignored: number;
   readonly flagged: number;
   readonly repeats: number;
-  readonly sessionsMade: number;
-  readonly sessionsLost: number;
 }
 
 export interface RequesterState {
@@ -241,6 +239,6 @@ export const initialRequester = (random: RequesterDraw): RequesterState => ({
   queue: [],
   queueDeadlineAt: Infinity,
   delayed: [],
-  counters: { ignored: 0, flagged: 0, repeats: 0, sessionsMade: 0, sessionsLost: 0 },
+  counters: { ignored: 0, flagged: 0, repeats: 0 },
   closed: false,
 });
