@@ -89,14 +89,14 @@ export interface WaitOptions {
   readonly maxBytes?: number;
 }
 
-type Ports = { readonly directory: SharedDirectory; readonly clock: Clock };
+export type ReadPorts = { readonly directory: SharedDirectory; readonly clock: Clock };
 
 /**
  * Reads a record that was listed or announced by a peer, and that is never removed. Waits until
  * this client sees its name and its content.
  */
 export const readRecord = async <T extends { digest: string }>(
-  ports: Ports,
+  ports: ReadPorts,
   path: string,
   kind: RecordKind<T>,
   waiting: WaitOptions = {},
@@ -110,14 +110,14 @@ export const readRecord = async <T extends { digest: string }>(
  * Like `readRecord`, for a record that may be removed. Returns null once it is no longer listed.
  */
 export const readUnlessRemoved = <T extends { digest: string }>(
-  ports: Ports,
+  ports: ReadPorts,
   path: string,
   kind: RecordKind<T>,
   waiting: WaitOptions = {},
 ): Promise<T | null> => pollRecord(ports, path, kind, { ...waiting, isRemovable: true });
 
 const pollRecord = async <T extends { digest: string }>(
-  { directory, clock }: Ports,
+  { directory, clock }: ReadPorts,
   path: string,
   kind: RecordKind<T>,
   about: WaitOptions & { readonly isRemovable: boolean },

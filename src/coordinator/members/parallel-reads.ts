@@ -2,10 +2,9 @@
  * Prefetches registers concurrently on a slow file system, so that polling many of them does not
  * block the event loop for the sum of all reads [P-190].
  */
-import type { Clock } from '../../base/ports/clock.ts';
-import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { MASTERS_INLINE_MAX } from '../../base/records/limits.ts';
 import { REGISTER_BYTES_MAX, type PeerRegister } from './peers.ts';
+import type { ReadPorts } from '../../base/async/record-reader.ts';
 
 /** Reads stay sequential while their expected total is below this. */
 const SEQUENTIAL_MS_MAX = 20;
@@ -17,7 +16,7 @@ export const isSequentialTooSlow = (reads: number, readMs: number): boolean =>
  * Reads the registers concurrently for their next poll, if sequential reads would take too long.
  */
 export const prefetchRegisters = async (
-  { directory, clock }: { readonly directory: SharedDirectory; readonly clock: Clock },
+  { directory, clock }: ReadPorts,
   registers: readonly PeerRegister[],
 ): Promise<void> => {
   if (registers.length < 2) return;

@@ -2,9 +2,8 @@
 import { layout } from '../../base/records/layout.ts';
 import { MEMBERSHIP_DEFAULTS } from './options.ts';
 import { ROSTER, VIEW, type Roster, type View } from '../../base/records/record-kinds.ts';
-import type { Clock } from '../../base/ports/clock.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
-import { readRecord, readRecordOnce } from '../../base/async/record-reader.ts';
+import { readRecord, readRecordOnce, type ReadPorts } from '../../base/async/record-reader.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
 import { isRetirement, latestViewNumber } from './rules/view.ts';
 
@@ -30,10 +29,7 @@ export const memberTtlOf = (directory: SharedDirectory, { run, members }: Member
   );
 
 /** Null if there is no view, or the latest one has retired its job. */
-export const latestView = async (ports: {
-  readonly directory: SharedDirectory;
-  readonly clock: Clock;
-}): Promise<View | null> => {
+export const latestView = async (ports: ReadPorts): Promise<View | null> => {
   const { directory } = ports;
   const names = await withRetry(directory, () => directory.listFresh(layout.views));
   const latest = latestViewNumber(names ?? []);

@@ -14,7 +14,7 @@
 import { randomBytes } from 'node:crypto';
 import type { Clock } from '../../base/ports/clock.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
-import { readRecord } from '../../base/async/record-reader.ts';
+import { readRecord, type ReadPorts } from '../../base/async/record-reader.ts';
 import { sealRecord } from '../../base/records/envelope.ts';
 import { RECORD_BYTES_MAX } from '../../base/records/limits.ts';
 import { TICKET, type Ticket } from '../../base/records/record-kinds.ts';
@@ -33,7 +33,7 @@ const returnIn = (marks: readonly string[]): Return | null =>
   (['due', 'idle'] as const).find((kind) => marks.includes(kind)) ?? null;
 
 export class TicketLog {
-  private readonly ports: { readonly directory: SharedDirectory; readonly clock: Clock };
+  private readonly ports: ReadPorts;
   private readonly folder: string;
   private readonly records = new Map<number, Ticket>();
   /** What this process knows to exist, because a listing may be stale. */

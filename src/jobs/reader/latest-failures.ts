@@ -3,11 +3,9 @@ import { searchEnded, type FoundEnding } from '../../runner/ledger/ended-items.t
 import type { Ending } from '../../runner/ledger/endings.ts';
 import type { ShardState } from '../../runner/ledger/rules/ledger.ts';
 import { FLAG } from '../../runner/ledger/rules/pack.ts';
-import type { LedgerPorts } from '../../runner/ledger/types.ts';
 import type { Overview } from '../../base/records/record-kinds.ts';
 import { displayFailure, displayHost } from '../../runner/scheduler/work-status.ts';
-
-type Ports = Pick<LedgerPorts, 'directory' | 'clock'>;
+import type { ReadPorts } from '../../base/async/record-reader.ts';
 
 export type Failure = Pick<
   Overview['failures'][number],
@@ -39,7 +37,7 @@ const failureOf = ({ ending, state }: FoundEnding, nowMs: number): Failure | nul
   return { ...shown, host: displayHost(host), agoMs: Math.max(0, nowMs - startedAt - durationMs) };
 };
 
-const failuresIn = ({ directory }: Ports, shard: ShardState, nowMs: number): Failure[] => {
+const failuresIn = ({ directory }: ReadPorts, shard: ShardState, nowMs: number): Failure[] => {
   const expected = countExpected(shard);
   const found = new Map<string, Failure>();
   const isWanted = ({ item }: Ending): boolean => shard.failed.has(item);
@@ -59,7 +57,7 @@ const failuresIn = ({ directory }: Ports, shard: ShardState, nowMs: number): Fai
  * Newest last. Omits items that failed because their masters died, since no command of theirs has
  * ended.
  */
-export const latestFailures = (ports: Ports, states: readonly ShardState[]): Failure[] => {
+export const latestFailures = (ports: ReadPorts, states: readonly ShardState[]): Failure[] => {
   const nowMs = ports.clock.wall();
   return states
     .flatMap((shard) => failuresIn(ports, shard, nowMs))

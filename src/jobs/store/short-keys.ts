@@ -1,6 +1,7 @@
 /** Sets of digests, of which the first 52 bits count. A million take 8 MB. */
 import { hash } from 'node:crypto';
 import type { Result } from '../../base/records/result.ts';
+import { firstNot } from '../../base/async/binary-search.ts';
 
 const DIGITS = 13;
 
@@ -34,12 +35,7 @@ export class ShortKeys {
       this.isSorted = true;
     }
     const wanted = Number.parseInt(shortKey(digest), 16);
-    let [low, high] = [0, numbers.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((numbers[middle] as number) < wanted) low = middle + 1;
-      else high = middle;
-    }
-    return numbers[low] === wanted;
+    const index = firstNot(numbers.length, (at) => (numbers[at] as number) < wanted);
+    return numbers[index] === wanted;
   }
 }

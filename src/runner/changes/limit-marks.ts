@@ -9,9 +9,7 @@ import { withRetry } from '../../base/async/retry-policy.ts';
 import { ACCEPTED_WORDS, type AcceptedEnds } from '../../base/records/items/accepted-ends.ts';
 import { layout } from '../../base/records/layout.ts';
 import type { LineLimits } from './rules/line-limits.ts';
-import type { LedgerPorts } from '../ledger/types.ts';
-
-type Ports = Pick<LedgerPorts, 'directory' | 'clock'>;
+import type { ReadPorts } from '../../base/async/record-reader.ts';
 
 const NAME = /^limits\.(\d+)\.([0-9a-f]+\.(?:\d+|column)\.(?:\d+|column))$/;
 const OF_NO_LIMITS = '0.0.0';
@@ -47,7 +45,7 @@ const namesIn = async (directory: SharedDirectory, epoch: string): Promise<reado
 
 /** Root calls this before it opens the revision of a run. */
 export const markLimits = async (
-  { directory, clock }: Ports,
+  { directory, clock }: ReadPorts,
   epoch: string,
   limits: LineLimits,
 ): Promise<void> => {
@@ -60,7 +58,7 @@ export const markLimits = async (
 
 /** The current limits and their start, or null if they have never changed. `today` defaults to the last run's. */
 export const changedLimits = async (
-  { directory }: Pick<Ports, 'directory'>,
+  { directory }: Pick<ReadPorts, 'directory'>,
   epoch: string,
   today?: LineLimits,
 ): Promise<{ today: LineLimits; sinceMs: number } | null> => {

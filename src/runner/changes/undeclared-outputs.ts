@@ -6,15 +6,13 @@ import type { Ending } from '../ledger/endings.ts';
 import { searchEnded, type FoundEnding } from '../ledger/ended-items.ts';
 import { shardOf, type ShardState } from '../ledger/rules/ledger.ts';
 import { isSelected } from '../ledger/rules/selection.ts';
-import type { LedgerPorts } from '../ledger/types.ts';
 import { pacer } from '../../base/async/pacer.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
 import type { AttemptResult, ComparedPath } from '../../base/records/items/item.ts';
 import { escapeRawBytes } from '../../base/strings/bytes.ts';
 import { printable } from '../../base/strings/words.ts';
 import type { OutputChanges } from '../../base/ports/inputs.ts';
-
-type Ports = Pick<LedgerPorts, 'directory' | 'clock'>;
+import type { ReadPorts } from '../../base/async/record-reader.ts';
 
 const isKept = (
   states: readonly ShardState[],
@@ -72,7 +70,7 @@ export class WrittenPaths {
 }
 
 const visitMentioning = async (
-  ports: Ports,
+  ports: ReadPorts,
   states: readonly ShardState[],
   mentioning: readonly string[],
   visit: (found: FoundEnding) => void,
@@ -106,7 +104,7 @@ const identityOf = ({ origin, name }: AttemptResult): string | undefined => orig
 
 /** A notice about kept results whose input has since run with another content. Null if there are none. */
 export const restoredText = async (
-  ports: Ports,
+  ports: ReadPorts,
   states: readonly ShardState[],
 ): Promise<string | null> => {
   const others = unselectedIn(states);

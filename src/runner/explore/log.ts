@@ -7,10 +7,8 @@
  * segment at most. No entry is ever removed. The directory of a segment is created before the entry
  * that precedes it, so no reader looks up an absent name [P-2].
  */
-import type { Clock } from '../../base/ports/clock.ts';
-import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { pacer } from '../../base/async/pacer.ts';
-import { readRecord, withRemedy } from '../../base/async/record-reader.ts';
+import { readRecord, withRemedy, type ReadPorts } from '../../base/async/record-reader.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
 import { COVERAGE_BYTES_MAX, type CoverageEntry } from '../../base/records/exploration/entry.ts';
 import { sealedDigest, sealRecord } from '../../base/records/envelope.ts';
@@ -24,8 +22,6 @@ import { COVERAGE } from '../../base/records/generated/coverage.ts';
 export const SEGMENT_ENTRIES = 256;
 const BOUND = { maxBytes: COVERAGE_BYTES_MAX };
 
-type Ports = { readonly directory: SharedDirectory; readonly clock: Clock };
-
 export type NewEntry = Omit<CoverageEntry, 'schema' | 'epoch' | 'number' | 'before' | 'digest'>;
 
 const segmentOf = (number: number): number => Math.floor((number - 1) / SEGMENT_ENTRIES);
@@ -35,14 +31,14 @@ export const startsSegment = (number: number): boolean =>
 export const entryPath = (epoch: string, number: number): string =>
   `${layout.coverageSegment(epoch, segmentOf(number))}/${number}.json`;
 
-const list = async ({ directory }: Ports, path: string): Promise<string[]> =>
+const list = async ({ directory }: ReadPorts, path: string): Promise<string[]> =>
   (await withRetry(directory, () => directory.listFresh(path))) ?? [];
 
-const highestIn = async (ports: Ports, epoch: string, segment: number): Promise<number> =>
+const highestIn = async (ports: ReadPorts, epoch: string, segment: number): Promise<number> =>
   highestNumber(await list(ports, layout.coverageSegment(epoch, segment)), TRANSACTION_NAME);
 
 /** The highest number that listings show, or 0. */
-const lastNumber = async (ports: Ports, epoch: string): Promise<number> => {
+const lastNumber = async (ports: ReadPorts, epoch: string): Promise<number> => {
   const names = await list(ports, layout.coverage(epoch));
   const segments = names.filter((name) => /^\d+$/.test(name)).map(Number);
   for (const segment of segments.toSorted((a, b) => b - a)) {
@@ -52,7 +48,7 @@ const lastNumber = async (ports: Ports, epoch: string): Promise<number> => {
   return 0;
 };
 
-const damaged = ({ directory }: Ports, path: string, reason: string): FlockstepError => {
+const damaged = ({ directory }: ReadPorts, path: string, reason: string): FlockstepError => {
   const remedy = 'restore it from a copy, or explore corpus/ into a new output directory';
   return new FlockstepError(
     'E_RECORD',
@@ -62,7 +58,7 @@ const damaged = ({ directory }: Ports, path: string, reason: string): FlockstepE
 
 /** Reads an entry that is known to exist. */
 export const readEntry = async (
-  ports: Ports,
+  ports: ReadPorts,
   epoch: string,
   number: number,
 ): Promise<CoverageEntry> => {
@@ -78,7 +74,7 @@ export const readEntry = async (
 
 /** Yields the entries in order. Without `last`, up to the last one that listings show. */
 export async function* entriesOf(
-  ports: Ports,
+  ports: ReadPorts,
   epoch: string,
   { first = 1, last }: { readonly first?: number; readonly last?: number } = {},
 ): AsyncGenerator<CoverageEntry> {
@@ -91,7 +87,7 @@ export async function* entriesOf(
 }
 
 /** The last entry has the totals of the campaign. The cost does not depend on the log's length. */
-export const lastEntry = async (ports: Ports, epoch: string): Promise<CoverageEntry | null> => {
+export const lastEntry = async (ports: ReadPorts, epoch: string): Promise<CoverageEntry | null> => {
   const number = await lastNumber(ports, epoch);
   return number === 0 ? null : readEntry(ports, epoch, number);
 };
@@ -102,11 +98,11 @@ export type OnEntry = (entry: CoverageEntry, before: CoverageMap, isPast: boolea
 /** One master's copy of the log. Calls must not overlap. */
 export class CoverageLog {
   readonly map = new CoverageMap();
-  readonly #ports: Ports & { readonly onEntry?: OnEntry };
+  readonly #ports: ReadPorts & { readonly onEntry?: OnEntry };
   readonly #epoch: string;
   #isOpen = false;
 
-  constructor(ports: Ports & { readonly onEntry?: OnEntry }, epoch: string) {
+  constructor(ports: ReadPorts & { readonly onEntry?: OnEntry }, epoch: string) {
     this.#ports = ports;
     this.#epoch = epoch;
   }

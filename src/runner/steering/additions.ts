@@ -10,16 +10,13 @@ import { acceptedAdditions } from '../../base/records/legacy/steering.ts';
 import { layout } from '../../base/records/layout.ts';
 import { ADDITION_BYTES_MAX } from '../../base/records/limits.ts';
 import { ADDITION, TRANSACTION, type Addition } from '../../base/records/record-kinds.ts';
-import type { Clock } from '../../base/ports/clock.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import type { Random } from '../../base/ports/random.ts';
-import { damagedRecord, readRecord } from '../../base/async/record-reader.ts';
+import { damagedRecord, readRecord, type ReadPorts } from '../../base/async/record-reader.ts';
 import type { NewItem } from '../ledger/rules/requests.ts';
 import type { AppliedSet, KeptSet } from './rules/kept.ts';
 import { itemRequests, type LogEnd } from './log.ts';
 import { inputOptionsOf, listInJob } from '../ledger/selection/selections.ts';
-
-type Ports = { readonly directory: SharedDirectory; readonly clock: Clock };
 
 const BOUND = { maxBytes: ADDITION_BYTES_MAX };
 
@@ -80,7 +77,11 @@ const fitsLedger = ({ epoch, nonce, items, digest }: Addition): boolean => {
 };
 
 /** Throws E_RECORD. */
-export const readList = async (ports: Ports, epoch: string, digest: string): Promise<AddedList> => {
+export const readList = async (
+  ports: ReadPorts,
+  epoch: string,
+  digest: string,
+): Promise<AddedList> => {
   const path = layout.addition(epoch, digest);
   const record = await readRecord(ports, path, ADDITION, BOUND);
   if (record.digest !== digest || record.epoch !== epoch)
@@ -92,7 +93,7 @@ export const readList = async (ports: Ports, epoch: string, digest: string): Pro
 
 /** The items that a list has with their values. Throws E_RECORD. */
 export const readAddition = async (
-  ports: Ports,
+  ports: ReadPorts,
   epoch: string,
   digest: string,
 ): Promise<NewItem[]> => (await readList(ports, epoch, digest)).items;
@@ -116,7 +117,7 @@ export const belongsTo = async (
 
 /** Yields the lists that belong to a run, of the requests up to the position `until`. */
 export async function* additionsOf(
-  ports: Ports,
+  ports: ReadPorts,
   run: AdditionsRun,
   { end, until }: { readonly end: LogEnd; readonly until: number },
 ): AsyncIterable<AddedList> {

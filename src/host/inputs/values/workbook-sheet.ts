@@ -9,6 +9,7 @@ import {
   type Visitor,
 } from './workbook-archive.ts';
 import { RichText, type CellReader, type StoredCell } from './workbook-cells.ts';
+import { firstNot } from '../../../base/async/binary-search.ts';
 
 /** The limit for all rows together, each up to its last value. */
 const CELLS_MAX = 50_000_000;
@@ -106,15 +107,8 @@ export const hasValue = (archive: Archive, part: string, textOf: CellReader): bo
 };
 
 /** The index of the first row at or below `line`. */
-const indexFrom = (rows: readonly Row[], line: number): number => {
-  let [low, high] = [0, rows.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((rows[middle] as Row).line < line) low = middle + 1;
-    else high = middle;
-  }
-  return low;
-};
+const indexFrom = (rows: readonly Row[], line: number): number =>
+  firstNot(rows.length, (at) => (rows[at] as Row).line < line);
 
 class Grid {
   private readonly byLine = new Map<number, SheetRow>();

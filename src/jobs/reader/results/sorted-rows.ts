@@ -9,6 +9,7 @@ import { numberIn } from '../../../base/records/items/values.ts';
 import { compareNames } from '../../../base/strings/name-order.ts';
 import type { ItemResult } from './item-result.ts';
 import { resultOf } from './rows.ts';
+import { firstNot } from '../../../base/async/binary-search.ts';
 
 export type Status = ItemResult['status'];
 
@@ -127,13 +128,8 @@ export function* mergeRuns(runs: readonly Run[], hasFields = false): Generator<E
   const advance = (rest: ReturnType<typeof entriesOf>): void => {
     const next = rest.next().value;
     if (next === undefined) return;
-    let [low, high] = [0, heads.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (compare(heads[middle]?.next ?? next, next) > 0) low = middle + 1;
-      else high = middle;
-    }
-    heads.splice(low, 0, { next, rest });
+    const index = firstNot(heads.length, (at) => compare(heads[at]?.next ?? next, next) > 0);
+    heads.splice(index, 0, { next, rest });
   };
   for (const run of runs) advance(entriesOf(run, hasFields));
   for (let head = heads.pop(); head !== undefined; head = heads.pop()) {

@@ -8,6 +8,7 @@
  */
 import type { ItemState, Lease } from '../../../base/records/items/item.ts';
 import { numberIn } from '../../../base/records/items/values.ts';
+import { firstNot } from '../../../base/async/binary-search.ts';
 
 export interface Priority {
   readonly rank: number;
@@ -92,17 +93,6 @@ export const sharesOf = (
 };
 
 const BLOCK_ROWS_MAX = 512;
-
-/** The first index below `length` that is not `isBefore`, or `length`. */
-const firstNot = (length: number, isBefore: (index: number) => boolean): number => {
-  let [low, high] = [0, length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (isBefore(middle)) low = middle + 1;
-    else high = middle;
-  }
-  return low;
-};
 
 /** The numbers of a shard's pending rows in start order. A row that arrived later has a higher number. */
 export class PendingQueue {

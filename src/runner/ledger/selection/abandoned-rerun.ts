@@ -12,10 +12,8 @@ import type { ShardState } from '../rules/ledger.ts';
 import { hasRetained } from '../rules/retained.ts';
 import type { JobRevision, RevisionRequest } from '../rules/revisions.ts';
 import { isSelected } from '../rules/selection.ts';
-import type { LedgerPorts } from '../types.ts';
 import { endRevision, openRevision } from './revisions.ts';
-
-type Ports = Pick<LedgerPorts, 'directory' | 'clock'>;
+import type { ReadPorts } from '../../../base/async/record-reader.ts';
 
 interface AbandonedRevision {
   readonly revision: number;
@@ -25,7 +23,7 @@ interface AbandonedRevision {
 
 /** The last revision with `--rerun all`, if another revision has followed before its end. */
 export const abandonedRevision = async (
-  { directory }: Ports,
+  { directory }: ReadPorts,
   epoch: string,
   revisions: readonly RevisionRequest[],
 ): Promise<AbandonedRevision | null> => {
@@ -69,7 +67,7 @@ export const keptResults = (
 };
 
 export const markReported = async (
-  ports: Ports,
+  ports: ReadPorts,
   epoch: string,
   { revision }: AbandonedRevision,
   { count, hasOthers, text }: KeptResults,
@@ -84,7 +82,7 @@ export const markReported = async (
  * results, a plain revision follows instead, so that the rerun counts as abandoned and is not continued.
  */
 export const endRerun = async (
-  ports: Ports,
+  ports: ReadPorts,
   writer: Pick<Revision, 'epoch' | 'incarnation'>,
   { revision, revisions }: JobRevision,
   ledger: Ledger,

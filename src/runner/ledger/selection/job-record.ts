@@ -6,13 +6,12 @@ import { FlockstepError } from '../../../base/errors/errors.ts';
 import type { SharedDirectory } from '../../../base/ports/directory.ts';
 import { openRecord, sealRecord } from '../../../base/records/envelope.ts';
 import { ABOUT_OPTION, type Log } from '../../../base/ports/log.ts';
-import type { Clock } from '../../../base/ports/clock.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { segmentName } from '../../../base/records/segment.ts';
 import { RECORD_BYTES_MAX } from '../../../base/records/limits.ts';
 import { JOB, type Job } from '../../../base/records/record-kinds.ts';
 import { withRetry } from '../../../base/async/retry-policy.ts';
-import { damagedRecord, readRecord } from '../../../base/async/record-reader.ts';
+import { damagedRecord, readRecord, type ReadPorts } from '../../../base/async/record-reader.ts';
 import { capabilityMark } from '../../../base/records/capabilities.ts';
 
 export interface JobOptions {
@@ -50,10 +49,8 @@ export const makeLedger = async (
     await directory.makeDirectory(layout.segment(epoch, shard, segmentName(1, origin)));
 };
 
-export const readJob = (
-  ports: { readonly directory: SharedDirectory; readonly clock: Clock },
-  epoch: string,
-): Promise<Job> => readRecord(ports, layout.job(epoch), JOB);
+export const readJob = (ports: ReadPorts, epoch: string): Promise<Job> =>
+  readRecord(ports, layout.job(epoch), JOB);
 
 /** A job keeps the rule by which it tells items apart, so a later run cannot ask for another. */
 export const warnOfUnusedIdentity = (

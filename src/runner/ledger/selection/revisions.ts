@@ -2,8 +2,6 @@
  * The records of a job's revisions (runner/ledger/rules/revisions.ts). The root master writes them, and every
  * master reads them.
  */
-import type { Clock } from '../../../base/ports/clock.ts';
-import type { SharedDirectory } from '../../../base/ports/directory.ts';
 import { sealRecord } from '../../../base/records/envelope.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { REVISION, type Revision } from '../../../base/records/record-kinds.ts';
@@ -14,15 +12,13 @@ import {
   type RevisionRequest,
 } from '../rules/revisions.ts';
 import { withRetry } from '../../../base/async/retry-policy.ts';
-import { readRecord } from '../../../base/async/record-reader.ts';
+import { readRecord, type ReadPorts } from '../../../base/async/record-reader.ts';
 import { highestNumber } from '../../../base/records/segment.ts';
 import { capabilityMark } from '../../../base/records/capabilities.ts';
 
-type Ports = { readonly directory: SharedDirectory; readonly clock: Clock };
-
 /** The highest revision number, and whether a run with this request continues that revision. */
 const lastRevision = async (
-  ports: Ports,
+  ports: ReadPorts,
   epoch: string,
   request: RevisionRequest,
 ): Promise<{ last: number; isContinued: boolean }> => {
@@ -35,7 +31,11 @@ const lastRevision = async (
   return { last, isContinued: continuesRevision(record, request, names.includes(`${last}.ended`)) };
 };
 
-const readRevisions = async (ports: Ports, epoch: string, last: number): Promise<Revision[]> => {
+const readRevisions = async (
+  ports: ReadPorts,
+  epoch: string,
+  last: number,
+): Promise<Revision[]> => {
   const revisions: Revision[] = [];
   for (let number = 1; number <= last; number++)
     revisions.push(await readRecord(ports, layout.revision(epoch, number), REVISION));
@@ -46,7 +46,7 @@ const readRevisions = async (ports: Ports, epoch: string, last: number): Promise
  * Continues or creates the revision of a run, and returns its number. Only the root master calls this.
  */
 export const openRevision = async (
-  ports: Ports,
+  ports: ReadPorts,
   { epoch, incarnation }: Pick<Revision, 'epoch' | 'incarnation'>,
   request: RevisionRequest,
 ): Promise<number> => {
@@ -68,14 +68,14 @@ export const openRevision = async (
 };
 
 export const readRevision = async (
-  ports: Ports,
+  ports: ReadPorts,
   epoch: string,
   revision: number,
 ): Promise<JobRevision> => jobRevisionOf(await readRevisions(ports, epoch, revision));
 
 /** The revision that `openRevision` would open. Writes nothing. */
 export const previewRevision = async (
-  ports: Ports,
+  ports: ReadPorts,
   epoch: string,
   request: RevisionRequest,
 ): Promise<JobRevision> => {
@@ -88,17 +88,17 @@ export const previewRevision = async (
  * Records that the revision has no open items, so that a later run with the same `--rerun` begins a
  * new revision.
  */
-export const endRevision = (ports: Ports, epoch: string, revision: number): Promise<void> =>
+export const endRevision = (ports: ReadPorts, epoch: string, revision: number): Promise<void> =>
   ports.directory.makeDirectory(layout.revisionEnd(epoch, revision));
 
-const lastNumber = ({ directory }: Ports, epoch: string): number =>
+const lastNumber = ({ directory }: ReadPorts, epoch: string): number =>
   highestNumber(directory.listFresh(layout.revisions(epoch)) ?? [], /^[1-9][0-9]{0,9}\.json$/);
 
-export const readAllRevisions = (ports: Ports, epoch: string): Promise<Revision[]> =>
+export const readAllRevisions = (ports: ReadPorts, epoch: string): Promise<Revision[]> =>
   readRevisions(ports, epoch, lastNumber(ports, epoch));
 
 /** The command of the last revision, as it is shown to people. */
-export const lastCommand = async (ports: Ports, epoch: string): Promise<string> => {
+export const lastCommand = async (ports: ReadPorts, epoch: string): Promise<string> => {
   const last = lastNumber(ports, epoch);
   return last === 0
     ? ''

@@ -2,23 +2,19 @@
  * The numbered create-once records in `sources/`. Each holds the whole catalog, so only the last
  * one is read.
  */
-import type { Clock } from '../../../base/ports/clock.ts';
-import type { SharedDirectory } from '../../../base/ports/directory.ts';
 import type { KnownSources, SourceCatalog } from '../../../base/ports/sources.ts';
 import { sealRecord } from '../../../base/records/envelope.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { SOURCES_BYTES_MAX } from '../../../base/records/limits.ts';
 import { SOURCES, type Sources } from '../../../base/records/record-kinds.ts';
-import { readRecord } from '../../../base/async/record-reader.ts';
+import { readRecord, type ReadPorts } from '../../../base/async/record-reader.ts';
 import { highestNumber } from '../../../base/records/segment.ts';
-
-type Ports = { readonly directory: SharedDirectory; readonly clock: Clock };
 
 const BOUND = { maxBytes: SOURCES_BYTES_MAX };
 
 /** `atLeast` is a number that is known to exist, and that a stale listing may lack. */
 export const readSources = async (
-  ports: Ports,
+  ports: ReadPorts,
   epoch: string,
   atLeast = 0,
 ): Promise<KnownSources & { readonly number: number }> => {
@@ -29,7 +25,7 @@ export const readSources = async (
 };
 
 export const sourceCatalog = (
-  ports: Ports,
+  ports: ReadPorts,
   { epoch, incarnation }: Pick<Sources, 'epoch' | 'incarnation'>,
 ): SourceCatalog => {
   const { directory } = ports;
