@@ -48,6 +48,7 @@ const MECHANISMS: Readonly<Record<string, Entry>> = {
   'a partition': ['fault/partition-mounts', /joins again once it is healed/],
   'a file call that hangs': ['process/frontends/guard', /an event loop that hangs/],
   'a master of another release': ['process/coordinator/another-release', /a master that meets/],
+  'a group without a ledger': ['process/coordinator/without-ledger'],
   'a crash during a call': ['process/coordinator/calls', /killed before its reply/],
 
   // Programs

@@ -76,6 +76,8 @@ export const WAITING: readonly string[] = [
   'process/frontends/submit-steering',
   'released/resumed-jobs',
   'rig/rigs',
+  'process/python/mpi-mpiexec',
+  'process/python/mpi-ending',
   'fault/renewal-files',
   'process/jobs/scenarios-grid-engine',
   'process/host/afl-campaign',
