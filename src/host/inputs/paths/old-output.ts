@@ -88,7 +88,7 @@ const reportOrphanedEdits = async (path: string, clearing: Clearing): Promise<vo
 const returnSaved = (directory: string, clearing: Clearing): Promise<void> =>
   keepReplaced(directory, editsFolderOf(directory, clearing.keyOf), (file, keptAs) =>
     clearing.warn(
-      `${file} has changed since its command began, and the version from before is kept as ${keptAs}`,
+      `${file} has been replaced, and the version from before its command is kept as ${keptAs}`,
     ),
   );
 
@@ -129,7 +129,7 @@ const guardEdits = async (old: OldOutput, action: Action, clearing: Clearing): P
     warn(
       `the directory ${path} (--makes) has changed since this job wrote it; ` +
         (areSaved
-          ? `its edited files are saved in ${folder}, and one that its command replaces becomes NAME.yours`
+          ? `its edited files are saved in ${folder} until its command succeeds, and one that it replaces becomes NAME.yours`
           : 'its command may now overwrite those changes'),
     );
   const settle = async (isLast: boolean): Promise<void> => {
