@@ -181,6 +181,19 @@ class Others(unittest.TestCase):
         gc.collect()
         self.assertEqual(bytes(MPI.memory.fromaddress(address, 8)), bytes(8))
 
+    def test_a_rank_without_shared_memory_may_give_the_unit_0(self):
+        window = MPI.Win.Allocate_shared(16 * rank, 8 * rank, comm=comm)
+        memory, unit = window.Shared_query(1)
+        self.assertEqual((len(memory), unit), (16, 8))
+        window.Free()
+
+    def test_an_empty_view_reads_nothing(self):
+        file, status = MPI.File.Open(comm, __file__), MPI.Status()
+        file.Set_view(0, MPI.BYTE, MPI.BYTE.Create_contiguous(rank).Commit())
+        file.Read_all(bytearray(1), status)
+        file.Close()
+        self.assertEqual(status.count, rank)
+
     def test_features_are_listed_and_loaded_only_on_use(self):
         self.assertIn("communicators", LOADED_AT_START)
         self.assertFalse(LOADED_AT_START & {"cartesian", "info", "layouts", "memory", "persistent"})

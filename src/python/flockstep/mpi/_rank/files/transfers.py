@@ -172,7 +172,9 @@ class Transfers(FileHandle):
 def _place_of(file: OpenFile, buffer: Buffer, locate: _Locate, writes: bool) -> Layout:
     file.check_access(writes)
     position = locate(file, buffer.size)
-    return file.view.place(position, buffer.size) if buffer.size > 0 else Layout()
+    if buffer.size == 0 or (file.view.is_empty and not writes):
+        return Layout()
+    return file.view.place(position, buffer.size)
 
 
 def _completed(size: int) -> Operation:

@@ -30,6 +30,7 @@ class View:
             raise MpiError(ERR_TYPE, "the filetype must consist of whole etypes")
         if self._tile.size > 0 and self._tile.extent <= 0:
             raise MpiError(ERR_TYPE, "the filetype must have a positive extent")
+        self.is_empty = self._tile.size == 0
         self._displacement, self._datarep = displacement, datarep
         self._etype, self._filetype = _copy_of(etype), _copy_of(filetype)
         # Both lists ascend, so a short access finds its blocks in a filetype that has many.
@@ -49,7 +50,7 @@ class View:
 
     def place(self, position: int, size: int) -> Layout:
         """Where in the file `size` bytes from this position lie."""
-        if self._tile.size == 0:
+        if self.is_empty:
             raise MpiError(ERR_TYPE, "the filetype of this rank's view is empty")
         skipped, start = divmod(position, self._tile.size)
         end = start + size
@@ -63,7 +64,7 @@ class View:
     def end_of(self, file_size: int) -> int:
         """The position of the first etype behind the file's last byte."""
         limit = file_size - self._displacement
-        if limit <= 0 or self._tile.size == 0:
+        if limit <= 0 or self.is_empty:
             return 0
         size = size_below(self._tile.repeated(limit // self._tile.extent + 1), limit)
         return size + -size % self.unit

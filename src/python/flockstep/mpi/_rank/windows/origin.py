@@ -81,7 +81,8 @@ class Origin:
         wait_for(replies)
 
     def lock(self, ranks: Iterable[int], is_exclusive: bool) -> None:
-        grants = [self.expect(rank, next(self._tags), "the lock") for rank in ranks]
+        awaited = "another rank to unlock the window"
+        grants = [self.expect(rank, next(self._tags), awaited) for rank in ranks]
         for grant in grants:
             self._send(grant.source, "lock", [is_exclusive], grant.tag)
         if not is_exclusive:

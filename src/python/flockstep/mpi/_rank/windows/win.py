@@ -37,21 +37,23 @@ class Win(Epochs, Transfers, Attributes, Exporter):  # type: ignore[misc]
     def Create(
         cls, memory: object, disp_unit: int = 1, info: object = None, comm: Comm = COMM_SELF
     ) -> Win:
-        view, unit = bytes_of(memory, is_written=True), _checked_unit(disp_unit)
+        view = bytes_of(memory, is_written=True)
+        unit = _checked_unit(disp_unit, len(view))
         return cls._for(Window(private_context(comm), info, WIN_FLAVOR_CREATE, view, unit))
 
     @classmethod
     def Allocate(
         cls, size: int, disp_unit: int = 1, info: object = None, comm: Comm = COMM_SELF
     ) -> Win:
-        view, unit = _allocate(_checked_size(size)), _checked_unit(disp_unit)
+        view, unit = _allocate(_checked_size(size)), _checked_unit(disp_unit, size)
         return cls._for(Window(private_context(comm), info, WIN_FLAVOR_ALLOCATE, view, unit))
 
     @classmethod
     def Allocate_shared(
         cls, size: int, disp_unit: int = 1, info: object = None, comm: Comm = COMM_SELF
     ) -> Win:
-        size, unit, context = _checked_size(size), _checked_unit(disp_unit), private_context(comm)
+        size, unit = _checked_size(size), _checked_unit(disp_unit, size)
+        context = private_context(comm)
         segments = allocate_shared(context, size)
         window = Window(context, info, WIN_FLAVOR_SHARED, segments[context.rank], unit)
         window.segments = segments
@@ -140,8 +142,9 @@ def _checked_size(size: int) -> int:
     return integer_of(size)
 
 
-def _checked_unit(unit: int) -> int:
-    if integer_of(unit) < 1:
+def _checked_unit(unit: int, size: int) -> int:
+    """Programs for Open MPI often give the unit 0 on the ranks that have no memory."""
+    if integer_of(unit) < (1 if size else 0):
         raise MpiError(ERR_DISP, f"disp_unit is at least 1, not {unit}")
     return integer_of(unit)
 
