@@ -1405,7 +1405,7 @@ def exporter_of(name: str, value: object) -> str | None:
     return None
 
 
-def replaces_namesake(value: Any) -> bool:
+def replaces_same_name(value: Any) -> bool:
     """Whether a function of the script has the name of a module's, as after `functools.wraps`."""
     is_of_script = isinstance(value, types.FunctionType) and value.__globals__ is main_variables()
     return is_of_script and module_of(value) not in (None, "__main__")
@@ -1513,7 +1513,7 @@ class Fingerprint:
     def __init__(self, by_code: frozenset[int] = frozenset()) -> None:
         """The definitions with the ids `by_code` enter digests as lambdas do."""
         self._by_code = by_code
-        self._namesakes: frozenset[int] = frozenset()
+        self._duplicate_names: frozenset[int] = frozenset()
         self._accessors: set[int] = set()
         self.definitions: dict[int, Any] = {}
         self.modules: set[str] = set()
@@ -1557,7 +1557,7 @@ class Fingerprint:
                     if isinstance(definition, types.FunctionType):
                         label = f"the function {definition.__qualname__}"
                         self.code_digests[label] = self.of(definition.__code__)
-        self._namesakes = self._find_namesakes(digests)
+        self._duplicate_names = self._find_duplicate_names(digests)
         return combine("version", sorted(set(digests.values())))
 
     def include(self, other: Fingerprint) -> None:
@@ -1566,14 +1566,14 @@ class Fingerprint:
         self.names |= other.names
         self.generators |= other.generators
 
-    def with_namesakes(self, version: bytes, value: object) -> bytes:
+    def with_duplicate_names(self, version: bytes, value: object) -> bytes:
         """Adds the places of same-named functions in `value` to its version. Follows `version`."""
-        if not self._namesakes:
+        if not self._duplicate_names:
             return version
-        exact = Fingerprint(self._namesakes)
+        exact = Fingerprint(self._duplicate_names)
         return combine("version", [version, exact.of(value), exact.version()])
 
-    def _find_namesakes(self, bodies: dict[int, bytes]) -> frozenset[int]:
+    def _find_duplicate_names(self, bodies: dict[int, bytes]) -> frozenset[int]:
         """The ids of the definitions that have the digest of another, but not its body."""
         groups = collections.defaultdict(list)
         for key in bodies:
@@ -1772,7 +1772,7 @@ INDIRECT = frozenset({"getattr", "vars", "globals", "eval", "exec", "__dict__", 
 
 
 class PartFingerprint(Fingerprint):
-    """Digests a module's functions without its globals, which have places of their own."""
+    """Digests a module's functions without its globals, which have paths of their own."""
 
     def __init__(self, value: object) -> None:
         super().__init__()
@@ -1812,7 +1812,7 @@ class PartFingerprint(Fingerprint):
             self.of(value.__wrapped__)
         if not isinstance(value, types.FunctionType):
             return super()._name(value)
-        if replaces_namesake(value):
+        if replaces_same_name(value):
             return "replacement", self._body(value)
         module = value.__globals__.get("__name__")
         if module not in sys.modules or is_copied(module):
@@ -1826,21 +1826,21 @@ class PartFingerprint(Fingerprint):
         return super()._name(value)
 
 
-def is_at_home(place: tuple[Any, ...], value: Any) -> bool:
+def is_at_home(path: tuple[Any, ...], value: Any) -> bool:
     """Whether the value is a function or class where its module's source defines it."""
-    if not isinstance(value, DEFINITIONS) or replaces_namesake(value):
+    if not isinstance(value, DEFINITIONS) or replaces_same_name(value):
         return False
-    return place == (value.__module__, *value.__qualname__.split("."))
+    return path == (value.__module__, *value.__qualname__.split("."))
 
 
-def parts_of(place: tuple[Any, ...], value: Any) -> Mapping[Any, object] | None:
+def parts_of(path: tuple[Any, ...], value: Any) -> Mapping[Any, object] | None:
     """None for a value that is compared and assigned as a whole."""
     kind = type(value)
     if kind is dict:
         is_small = len(value) <= KEYS_MAX and all(type(key) in (str, int) for key in value)
         return dict(value) if is_small else None
     if issubclass(kind, DEFINITIONS):
-        if kind is CachedFunction or kind is enum.EnumMeta or not is_at_home(place, value):
+        if kind is CachedFunction or kind is enum.EnumMeta or not is_at_home(path, value):
             return None
         parts = {
             name: part for name, part in vars(value).items()

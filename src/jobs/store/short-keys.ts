@@ -1,7 +1,7 @@
 /** Sets of digests, of which the first 52 bits count. A million take 8 MB. */
 import { hash } from 'node:crypto';
 import type { Result } from '../../base/records/result.ts';
-import { firstNot } from '../../base/async/binary-search.ts';
+import { firstNot } from '../../base/records/binary-search.ts';
 
 const DIGITS = 13;
 

@@ -129,7 +129,8 @@ const guardEdits = async (old: OldOutput, action: Action, clearing: Clearing): P
     warn(
       `the directory ${path} (--makes) has changed since this job wrote it; ` +
         (areSaved
-          ? `its edited files are saved in ${folder} until its command succeeds, and one that it replaces becomes NAME.yours`
+          ? `its edited files are saved in ${folder} until its command succeeds, ` +
+            'and one that it replaces becomes NAME.yours'
           : 'its command may now overwrite those changes'),
     );
   const settle = async (isLast: boolean): Promise<void> => {

@@ -9,7 +9,7 @@ import {
   type Visitor,
 } from './workbook-archive.ts';
 import { RichText, type CellReader, type StoredCell } from './workbook-cells.ts';
-import { firstNot } from '../../../base/async/binary-search.ts';
+import { firstNot } from '../../../base/records/binary-search.ts';
 
 /** The limit for all rows together, each up to its last value. */
 const CELLS_MAX = 50_000_000;

@@ -9,7 +9,7 @@ import { numberIn } from '../../../base/records/items/values.ts';
 import { compareNames } from '../../../base/strings/name-order.ts';
 import type { ItemResult } from './item-result.ts';
 import { resultOf } from './rows.ts';
-import { firstNot } from '../../../base/async/binary-search.ts';
+import { firstNot } from '../../../base/records/binary-search.ts';
 
 export type Status = ItemResult['status'];
 

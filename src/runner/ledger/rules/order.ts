@@ -8,7 +8,7 @@
  */
 import type { ItemState, Lease } from '../../../base/records/items/item.ts';
 import { numberIn } from '../../../base/records/items/values.ts';
-import { firstNot } from '../../../base/async/binary-search.ts';
+import { firstNot } from '../../../base/records/binary-search.ts';
 
 export interface Priority {
   readonly rank: number;
