@@ -1,7 +1,9 @@
 /** How signals and `sys.exit` end a run of flockstep.mpi. The programs mostly sleep. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
+import { readdirSync } from 'node:fs';
 import { describe, test, type TestContext } from 'node:test';
+import { temporaryDirectory } from '../../support/fs.ts';
 import { PACKAGE_PATH, PYTHON } from '../../support/python.ts';
 import { launch, programNamed } from '../mpi-helpers.ts';
 
@@ -34,15 +36,16 @@ describe('the end of ranks', { concurrency: true, timeout: 240_000 }, () => {
       assert.deepEqual([statuses, stdout], [[status, status], CHECKPOINT], stderr);
     });
 
-  for (const [signal, status] of [
-    ['SIGUSR2', 0],
-    ['SIGTERM', 143],
+  // `timeout` makes a process group of its own.
+  for (const [signal, status, prefix] of [
+    ['SIGUSR2', 0, ''],
+    ['SIGTERM', 143, 'timeout -s KILL 200'],
   ] as const)
     test(`a program under a wrapper handles ${signal}`, async (context) => {
       const { statuses, stdout, stderr } = await wrapped(
         context,
         2,
-        `"$@" checkpoint one ${signal}; true`,
+        `${prefix} "$@" checkpoint one ${signal}; true`,
       );
       assert.deepEqual([statuses, stdout], [[status], CHECKPOINT], stderr);
     });
@@ -67,6 +70,12 @@ describe('the end of ranks', { concurrency: true, timeout: 240_000 }, () => {
       const { statuses, stderr } = await run(context, masters, ranks, 'in_vain', how);
       assert.deepEqual(statuses, Array(masters).fill(3), stderr);
     });
+
+  test('no message stays in the directory after its receiver was killed', async (context) => {
+    const { directory, ended } = launch(context, 2, [ENDINGS, 'loses_receiver']);
+    assert.match((await ended).stderr, /is gone/);
+    assert.doesNotMatch(readdirSync(`${directory}/masters/.flockstep/payloads`).join(), /value/);
+  });
 
   test('a wrapper does not hide that its program was killed', async (context) => {
     const { statuses, stderr } = await wrapped(context, 1, '"$@" killed; true');
@@ -104,4 +113,23 @@ os.waitid(os.P_PID, child, os.WEXITED | os.WNOWAIT)
 print([signals.take_due() for _ in range(3)])
 signals.close()`;
   assert.equal(outputOf(code), '[1, None, 15]\n');
+  const withoutCat = `import os; os.environ["PATH"] = "/dev/null"\n${code}`;
+  assert.equal(outputOf(withoutCat), '[1, None, 15]\n');
+});
+
+test('on a network file system, waiting messages leave no name, and a late error ends the run', (context) => {
+  const code = `import errno, os
+from flockstep.mpi._store import Store
+def fail(_): raise OSError(errno.EDQUOT, "over quota")
+os.dup2(1, 2)
+os.O_TMPFILE = os.O_DIRECTORY
+store = Store(0)
+store._directory = ${JSON.stringify(temporaryDirectory(context))}
+first, second = store.put(b"first"), store.put(b"second")
+print(os.listdir(store._directory), store.take(first), flush=True)
+os.fdatasync = fail
+third = store.put(b"third")
+print(store.take(second), flush=True)
+print(store.take(third))`;
+  assert.match(outputOf(code), /^\[\] b'first'\nb'second'\nflockstep: .* in \/.*: over quota.*\n$/);
 });

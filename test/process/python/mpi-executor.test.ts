@@ -37,6 +37,11 @@ describe('MPIPoolExecutor', { skip: missingCloudpickle, concurrency: 2 }, () => 
     await awaitEnd(context, await outputOf(context, PROGRAM, 'failures'));
   });
 
+  test('reports Ctrl-C once', options, async (context) => {
+    const { statuses, stderr } = await launch(context, 1, [PROGRAM, 'interrupted']).ended;
+    assert.deepEqual([statuses, stderr.match(/stopped by SIGINT/g)?.length], [[130], 1], stderr);
+  });
+
   test('leaves no worker when its process is killed', options, async (context) => {
     await awaitEnd(context, await outputOf(context, PROGRAM, 'killed'));
   });

@@ -80,7 +80,7 @@ blocks = Blocks(6, 3, [1, 4, 6])
 print([blocks.master_of(rank) for rank in range(6)])
 processors._limits_of_job = processors._limits_of_process = list
 sites = [processors.Site(host, list(range(12)), None) for host in "aba"]
-print(*map(tuple, processors.places_of(2, blocks, sites)))`;
+print(*map(tuple, processors.assignments_of(2, blocks, sites)))`;
     assert.deepEqual(await printed(context, 'mpi rules.py', { 'rules.py': program }), [
       '[[6, 2], [3, 1], [1]]',
       '[0, 1, 1, 1, 2, 2]',
@@ -139,6 +139,9 @@ exec(sys.argv[1])`;
     const refusals = [
       ['mpiexec -n 1 sum.py : -n 1 sum.py', 2, /":"/],
       ['mpiexec -host localhost,other.invalid sum.py', 2, /-host with the host other/],
+      ['mpirun -n 2 "$PY" -m flockstep.mpi sum.py', 2, /is flockstep.mpi already/],
+      ['mpi --master 2 sum.py', 2, /did you mean --masters\?/],
+      ['mpiexec -n2 sum.py', 2, /did you mean -n 2\?/],
       ['mpi -n 100000 sum.py', 78, /100000 ranks cannot be started/],
       [`mpi -n ${'9'.repeat(5000)} sum.py`, 2, /-n needs a whole number/],
       ['cc -o solver solver.c && mpiexec -n 2 env ./solver', 2, /linked with a real MPI/],
@@ -151,6 +154,17 @@ exec(sys.argv[1])`;
     assert.equal(stdout, refusals.map(([, status]) => `${status}\n`).join(''), stderr);
     for (const [index, [, , said]] of refusals.entries())
       assert.match(stderr.split('\n')[index] ?? '', said);
+  });
+
+  test('a rank that has loaded the real mpi4py gets a warning', async (context) => {
+    const program = `import mmap, os, time
+mapped = mmap.mmap(os.open("bin/mpi4py/MPI.so", os.O_RDWR), 0)
+for _ in range(600):
+    if not os.path.getsize("said"): time.sleep(0.1)`;
+    const script = `mkdir bin/mpi4py; echo >bin/mpi4py/MPI.so
+      mpi -n 2 sh -c '"$PY" maps.py; true' 2>said; cat said`;
+    const lines = await printed(context, script, { 'maps.py': program });
+    assert.match(lines.join('\n'), /^flockstep: warning: rank 0 .* the real mpi4py.*$/);
   });
 
   test('masters with other arguments refuse each other, in a private directory', async (context) => {

@@ -7,9 +7,11 @@ from __future__ import annotations
 
 import contextlib
 import functools
+import math
 import os
 import struct
 import threading
+from typing import NoReturn
 
 # The exit status of E_NO_SPACE in docs/reference/errors.md.
 STORE_FAILED_STATUS = 75
@@ -25,13 +27,20 @@ class _File:
     def __init__(self, directory: str) -> None:
         """`tempfile` would import modules whose names a program may use, such as `random`."""
         self.records = 0
+        # The end of the data, and how much of it is known to be stored.
+        self._end, self._stored_end = 0, math.inf
         try:
             self.descriptor = os.open(directory, os.O_RDWR | os.O_EXCL | os.O_TMPFILE, 0o600)
         except OSError:
-            # Network file systems lack O_TMPFILE.
+            # Network file systems lack O_TMPFILE, and report a full disk only after the write.
+            self._stored_end = 0
             path = os.path.join(directory, f".flockstep-mpi-{os.urandom(8).hex()}")
             self.descriptor = os.open(path, os.O_RDWR | os.O_EXCL | os.O_CREAT, 0o600)
             os.unlink(path)
+
+    @property
+    def has_unconfirmed_data(self) -> bool:
+        return self._stored_end < self._end
 
     def write(self, offset: int, data: bytes) -> None:
         for part in (_LENGTH.pack(len(data)), data):
@@ -40,8 +49,12 @@ class _File:
                 written = os.pwrite(self.descriptor, rest, offset)
                 rest, offset = rest[written:], offset + written
         self.records += 1
+        self._end = offset
 
     def read(self, offset: int) -> bytes:
+        if offset >= self._stored_end:
+            os.fdatasync(self.descriptor)
+            self._stored_end = self._end
         (length,) = _LENGTH.unpack(os.pread(self.descriptor, _LENGTH.size, offset))
         data = b""
         while len(data) < length:
@@ -81,7 +94,13 @@ class Store:
 
     def get(self, key: int) -> bytes:
         data = self._in_memory.get(key)
-        return self._files[key // _FILE_BYTES].read(key % _FILE_BYTES) if data is None else data
+        if data is not None:
+            return data
+        try:
+            with self._lock:
+                return self._files[key // _FILE_BYTES].read(key % _FILE_BYTES)
+        except OSError as error:
+            self._end_process(error)
 
     def take(self, key: int) -> bytes:
         data = self.get(key)
@@ -100,7 +119,9 @@ class Store:
                 file.records -= 1
                 if file.records == 0:
                     del self._files[key // _FILE_BYTES]
-                    os.close(file.descriptor)
+                    # A late error of a write concerns only data that nobody needs.
+                    with contextlib.suppress(OSError):
+                        os.close(file.descriptor)
 
     @functools.cached_property
     def _directory(self) -> str:
@@ -116,11 +137,24 @@ class Store:
                 self._files[number] = _File(self._directory)
             self._files[number].write(offset, data)
         except OSError as error:
-            self.error = (
-                f"cannot keep waiting messages in {self._directory}: {error.strerror}; "
-                "set TMPDIR to a directory on a disk with room"
-            )
+            # The error may be that of an earlier write, whose data are then lost.
+            if number in self._files and self._files[number].has_unconfirmed_data:
+                self._end_process(error)
+            self.error = self._describe(error)
         return self.error is None
+
+    def _end_process(self, error: OSError) -> NoReturn:
+        """A message is lost, so no thread may deliver a later one."""
+        line = f"flockstep: {os.uname().nodename} {self._describe(error)}\n"
+        with contextlib.suppress(OSError):
+            os.write(2, os.fsencode(line))
+        os._exit(STORE_FAILED_STATUS)
+
+    def _describe(self, error: OSError) -> str:
+        return (
+            f"cannot keep waiting messages in {self._directory}: {error.strerror}; "
+            "set TMPDIR to a directory on a disk with room"
+        )
 
 
 def _is_in_memory(directory: str) -> bool:

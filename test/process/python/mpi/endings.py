@@ -67,8 +67,9 @@ def finishes():
 def in_vain(how):
     if rank == 1:
         sys.exit(3)
-    if rank == 2:
-        time.sleep(3600)
+    while rank == 2:
+        comm.send("progress", 0)
+        time.sleep(0.3)
     if how == "waits":
         comm.barrier()
     while not comm.iprobe(source=1 if how == "polls" else MPI.ANY_SOURCE):
@@ -77,6 +78,21 @@ def in_vain(how):
 
 def killed():
     os.kill(os.getpid(), signal.SIGKILL)
+
+
+def loses_receiver():
+    """The stopped master cannot remove the files of the messages for it."""
+    master = comm.bcast(os.getppid(), root=1)
+    if rank == 0:
+        processes = list(family(master))
+        for pid in processes:
+            os.kill(pid, signal.SIGSTOP)
+        comm.send(bytes(100_000), 1)
+        while not glob.glob("masters/.flockstep/payloads/*.value"):
+            time.sleep(0.05)
+        for pid in reversed(processes):
+            os.kill(pid, signal.SIGKILL)
+    time.sleep(3600)
 
 
 def step(name):

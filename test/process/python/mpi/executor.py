@@ -137,6 +137,11 @@ def failures():
             pool.submit(abs, 1).result()
 
 
+def interrupted():
+    with MPIPoolExecutor(1) as pool:
+        pool.submit(evaluate, f"os.kill({os.getppid()}, signal.SIGINT), time.sleep(300)").result()
+
+
 def killed():
     """The executor belongs to a process outside the rank's group, which no master cleans up."""
     if os.fork() == 0:

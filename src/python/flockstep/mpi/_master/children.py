@@ -12,10 +12,10 @@ from typing import NamedTuple
 from ..._flockstep_error import FlockstepError
 from ..._member.task_limits import with_task_limit
 from .._rank.handover import die_with_master
-from .._rank.variables import Place
+from .._rank.variables import Assignment
 
 # What a rank reads before the first frame.
-PLACE = struct.Struct(f"{len(Place._fields)}I")
+ASSIGNMENT = struct.Struct(f"{len(Assignment._fields)}I")
 WARNING_SIGNALS = (signal.SIGUSR1, signal.SIGUSR2)
 
 # No host has nearly as many processors, so a larger number is a mistake.
@@ -43,10 +43,10 @@ class Child:
         # The exit status, or minus the signal. None while the process runs.
         self.status: int | None = None
 
-    def assign(self, place: Place) -> None:
+    def assign(self, assignment: Assignment) -> None:
         """If the process is dead, the supervisor will find that."""
         with contextlib.suppress(BrokenPipeError):
-            os.write(self.pipes.to_rank, PLACE.pack(*place))
+            os.write(self.pipes.to_rank, ASSIGNMENT.pack(*assignment))
 
     def check(self) -> int | None:
         """The process stays a zombie, so that no other group can get the number of its own."""

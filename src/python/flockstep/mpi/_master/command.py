@@ -25,6 +25,8 @@ def launch_of(options: Options) -> Launch:
     if not words or words[0] in ("-m", "-c"):
         return _of_python_program(options)
     name = words[0]
+    if options.is_mpiexec and words[1:3] == ["-m", "flockstep.mpi"]:
+        raise usage_error("this mpiexec is flockstep.mpi already; omit it, or `-m flockstep.mpi`")
     found = shutil.which(name, path=options.exports.get("PATH"))
     is_here = os.path.exists(os.path.join(name, "__main__.py") if os.path.isdir(name) else name)
     # mpiexec prefers PATH, and Python the current directory.

@@ -27,7 +27,7 @@ class Endpoint:
         # The rank's last notice of a wait, until its next frame or `expire_wait`.
         self.wait: Waiting | None = None
         self.wrapped: Wrapped | None = None
-        self._is_attached = False
+        self.is_attached = False
         self._wait_expires_at = math.inf
 
     @property
@@ -37,7 +37,7 @@ class Endpoint:
     @property
     def is_in_program(self) -> bool:
         """Whether its interpreter still runs, or has ended by a crash or `os._exit`."""
-        return self._is_attached and self.collectives is None
+        return self.is_attached and self.collectives is None
 
     @property
     def has_finalized(self) -> bool:
@@ -55,10 +55,10 @@ class Endpoint:
         return "computing or polling" if self.wait is None else printable(self.wait.text)
 
     def attach(self, pid: int) -> None:
-        if self._is_attached:
+        if self.is_attached:
             self.program += 1
             self.stage, self.awaits_others = 2 * self.program, True
-        self._is_attached, self.collectives = True, None
+        self.is_attached, self.collectives = True, None
         self.wrapped = None if pid == self.child.pid else Wrapped(pid, self.child.pid)
 
     def finalize(self) -> None:
@@ -77,4 +77,9 @@ class Endpoint:
     def warn(self, number: int) -> None:
         """Passes on a signal after which the run goes on."""
         if self.wrapped is None or not self.wrapped.signal_alone(number):
-            self.child.send_signal(number)
+            self.send_signal(number)
+
+    def send_signal(self, number: int) -> None:
+        self.child.send_signal(number)
+        if self.wrapped is not None:
+            self.wrapped.signal_if_outside_group(number)

@@ -44,6 +44,7 @@ class Meeting:
             raise
         self.hosts = [site.host for site in self.sites]
         self._rank = self.master.rank
+        self._members = self.master.members[:blocks.masters]
         # A write may hang, and the master must still end its ranks.
         self._writer = ThreadPoolExecutor(1)
 
@@ -129,6 +130,22 @@ class Meeting:
         self._writer.shutdown()
         if is_good and self.placement.is_temporary:
             self._remove_if_last()
+        elif not is_good:
+            with contextlib.suppress(OSError, ValueError):
+                self._remove_unread_messages()
+
+    def _remove_unread_messages(self) -> None:
+        """A receiver removes the file of a message, unless it was killed."""
+        for rank, member in enumerate(self._members):
+            if rank != self._rank and member in self.master.members:
+                with open(os.path.join(self._coordination, "mpi", f"{rank}.json"), "rb") as file:
+                    # That master still reads, and comes here later.
+                    if not json.load(file)["hasFailed"]:
+                        return
+        for entry in os.scandir(os.path.join(self._coordination, "payloads")):
+            if entry.name.startswith(self._members) and ".value" in entry.name:
+                with contextlib.suppress(FileNotFoundError):
+                    os.remove(entry.path)
 
     def _write(self, text: str) -> None:
         folder = os.path.join(self._coordination, "mpi")

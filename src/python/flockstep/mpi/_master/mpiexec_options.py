@@ -6,7 +6,7 @@ import re
 from collections.abc import Sequence
 
 from .allocation import short_name
-from .options import Options, count_of, usage_error
+from .options import Options, count_of, suggestion_for, usage_error
 
 _USAGE = """\
 usage: mpiexec [OPTION ...] COMMAND [ARG ...]
@@ -21,6 +21,7 @@ Runs an mpi4py program without MPI, on this host or on the nodes of a Slurm job.
   --version            print what this command is
 
 Options for binding, oversubscription and MCA parameters are accepted, and have no effect.
+For several hosts without Slurm, see --masters in `python -m flockstep.mpi --help`.
 """
 _VERSION = "mpiexec (flockstep.mpi), for mpi4py programs of MPI 3.1\n"
 
@@ -60,7 +61,9 @@ def parse_mpiexec(arguments: Sequence[str]) -> Options | str:
         if name in ("V", "version"):
             return _VERSION
         if name not in _VALUE_COUNTS:
-            raise usage_error(f"this mpiexec does not provide {flag}; see mpiexec --help")
+            known = (f"--{each}" for each in _VALUE_COUNTS)
+            hint = suggestion_for(flag, known) or "see mpiexec --help"
+            raise usage_error(f"this mpiexec does not provide {flag}; {hint}")
         if equals:
             words.insert(0, value)
         if name in _SETTINGS and words and "=" in words[0]:

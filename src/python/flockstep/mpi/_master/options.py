@@ -2,7 +2,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 
 from ..._flockstep_error import FlockstepError
@@ -58,6 +58,18 @@ def usage_error(text: str) -> FlockstepError:
     return FlockstepError("E_USAGE", text)
 
 
+def suggestion_for(flag: str, known: Iterable[str]) -> str:
+    """It is empty if no option is similar."""
+    # Only an error needs this module.
+    import difflib
+
+    if joined := re.fullmatch(r"(-np?)(\d+)", flag):
+        return f"did you mean {joined[1]} {joined[2]}?"
+    by_name = {each.lstrip("-"): each for each in known}
+    similar = difflib.get_close_matches(flag.lstrip("-"), list(by_name), 1, 0.8)
+    return f"did you mean {by_name[similar[0]]}?" if similar else ""
+
+
 def count_of(flag: str, value: str) -> int:
     most = _MASTERS_MAX if flag == "--masters" else _RANKS_MAX
     found = re.fullmatch("0*([1-9][0-9]{0,8})", value)
@@ -81,7 +93,9 @@ def parse(arguments: Sequence[str]) -> Options | str:
                 raise usage_error('--env stands alone: eval "$(python -m flockstep.mpi --env)"')
             return shell_lines()
         if flag not in _COUNTS and flag not in _TEXTS:
-            hint = "give the options of Python before -m flockstep.mpi, and see --help for ours"
+            hint = suggestion_for(flag, (*_COUNTS, *_TEXTS, "--env")) or (
+                "give the options of Python before -m flockstep.mpi, and see --help for ours"
+            )
             raise usage_error(f"there is no option {flag}; {hint}")
         if not equals and words:
             value = words.pop(0)

@@ -11,7 +11,7 @@ from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 from .._blocks import Blocks
-from .._rank.variables import PROCESSORS_VARIABLE, Place
+from .._rank.variables import PROCESSORS_VARIABLE, Assignment
 from .allocation import count_in, short_name, slots_by_host, text_or_empty
 
 
@@ -34,8 +34,8 @@ def processors_here() -> int:
     return min([len(os.sched_getaffinity(0)), *_limits_of_job(), *_limits_of_process()])
 
 
-def places_of(master: int, blocks: Blocks, sites: Sequence[Site]) -> list[Place]:
-    """The places of the ranks of this master. `sites` has those of all masters."""
+def assignments_of(master: int, blocks: Blocks, sites: Sequence[Site]) -> list[Assignment]:
+    """The assignments of the ranks of this master. `sites` has those of all masters."""
     own, ranks = sites[master], blocks.ranks_of(master)
     before = on_host = on_processors = in_job = 0
     for other, site in enumerate(sites):
@@ -51,7 +51,7 @@ def places_of(master: int, blocks: Blocks, sites: Sequence[Site]) -> list[Place]
         *(limit // len(ranks) for limit in _limits_of_process()),
     ])
     return [
-        Place(rank, blocks.ranks, local_rank, on_host, max(1, share))
+        Assignment(rank, blocks.ranks, local_rank, on_host, max(1, share))
         for local_rank, rank in enumerate(ranks, before)
     ]
 

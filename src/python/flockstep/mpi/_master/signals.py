@@ -10,6 +10,7 @@ import collections
 import contextlib
 import math
 import subprocess
+import sys
 import time
 
 # A sender that signals every process is taken to do so within this time.
@@ -53,9 +54,11 @@ class PendingSignals:
 
 def _start_sentinel() -> subprocess.Popen[bytes] | None:
     """It ends with its input, and so with the master. Without it, every signal is passed on."""
-    with contextlib.suppress(OSError):
-        return subprocess.Popen(
-            ["cat"], stdin=subprocess.PIPE, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL,
-            start_new_session=True,
-        )
+    # `cat` starts faster, but a container may lack it.
+    for command in (["cat"], [sys.executable, "-I", "-S", "-c", "input()"]):
+        with contextlib.suppress(OSError):
+            return subprocess.Popen(
+                command, stdin=subprocess.PIPE, stdout=subprocess.DEVNULL,
+                stderr=subprocess.DEVNULL, start_new_session=True,
+            )
     return None

@@ -18,7 +18,7 @@ from .meeting import AgentEnded, Meeting
 from .mpiexec_options import parse_mpiexec
 from .options import Options, parse, usage_error
 from .placement import Placement, is_part_of_other_work, placement_of
-from .processors import own_site, places_of, processors_here
+from .processors import own_site, assignments_of, processors_here
 from .slurm_step import needs_step, run_step, take_step
 from .supervisor import STOP_SIGNALS, Supervisor, stopped_by
 
@@ -103,6 +103,7 @@ def _run_master(
             signal.signal(number, _stop)
     try:
         meeting = Meeting(options, placement, blocks) if blocks.masters > 1 else None
+        status = Supervisor(blocks, _assign_ranks(blocks, children, meeting), meeting).run()
     except FlockstepError as error:
         return _refuse(error)
     except AgentEnded as ended:
@@ -114,18 +115,20 @@ def _run_master(
         failure = stopped_by(stopped.args[0])
         print(f"flockstep: {failure.summary}", file=sys.stderr)
         return failure.status
-    if meeting is None:
-        places = places_of(0, blocks, [own_site()])
-    else:
-        places = places_of(meeting.master.rank, blocks, meeting.sites)
-    for surplus in children[len(places):]:
-        surplus.discard()
-    for place, child in zip(places, children):
-        child.assign(place)
-    endpoints = [Endpoint(place.rank, child) for place, child in zip(places, children)]
-    status = Supervisor(blocks, endpoints, meeting).run()
     # Threads of the link still wait for the agent, which has ended.
     os._exit(status)
+
+
+def _assign_ranks(blocks: Blocks, children: list[Child], meeting: Meeting | None) -> list[Endpoint]:
+    if meeting is None:
+        assignments = assignments_of(0, blocks, [own_site()])
+    else:
+        assignments = assignments_of(meeting.master.rank, blocks, meeting.sites)
+    for surplus in children[len(assignments):]:
+        surplus.discard()
+    for assignment, child in zip(assignments, children):
+        child.assign(assignment)
+    return [Endpoint(assignment.rank, child) for assignment, child in zip(assignments, children)]
 
 
 def _stop(number: int, _frame: object) -> None:

@@ -18,12 +18,14 @@ from .._notices import (
     GivesUp, Notice, PeerExited, Proceed, Reached, Report, RoundWanted, Running, Signalled, Stuck,
     notice_in,
 )
+from .._rank.variables import RANK_VARIABLE
 from .._store import STORE_FAILED_STATUS, Store
 from .children import WARNING_SIGNALS
 from .decisions import Decisions
 from .endpoint import Endpoint
 from .link import Link
 from .meeting import Meeting
+from .real_mpi import has_real_mpi4py
 from .router import Router
 from .signals import PendingSignals
 from .waits import activity_lines, printable, ranks_text
@@ -59,12 +61,14 @@ class Supervisor:
         self._own_stage = self._stage_of_all = RUNNING
         self._last_stuck: Stuck | None = None
         self._last_lines: list[str] = []
+        self._exited_peers: list[PeerExited] = []
         self._failure: Failure | None = None
         # How often this master has got TERM and HUP, and the last of each that its ranks have got.
         self._signals_got: collections.Counter[int] = collections.Counter()
         self._signals_passed: dict[int, Signalled] = {}
         self._pending_signals = PendingSignals()
         self._is_decided = False
+        self._looks_for_real_mpi = self._number == 0 and blocks.ranks > 1
         self._kill_at = self._give_up_at = math.inf
 
     def run(self) -> int:
@@ -105,6 +109,7 @@ class Supervisor:
         self._check_children()
         if self._failure is not None:
             return
+        self._warn_of_real_mpi()
         for endpoint in self._endpoints:
             endpoint.expire_wait(self._router.bytes_queued(endpoint))
         activities = self._activities()
@@ -116,6 +121,15 @@ class Supervisor:
         if stuck != self._last_stuck:
             self._last_stuck = stuck
             self._report(stuck or Running())
+
+    def _warn_of_real_mpi(self) -> None:
+        first = self._endpoints[0]
+        if self._looks_for_real_mpi and not first.is_attached and has_real_mpi4py(first.child.pid):
+            self._looks_for_real_mpi = False
+            self._say(
+                f"flockstep: warning: {first.name} has imported the real mpi4py, so each rank is "
+                "a world of its own; its command must keep the beginning of PYTHONPATH"
+            )
 
     def _stuck(self, activities: list[tuple[int, str]]) -> Stuck | None:
         # After TERM or HUP, an exit handler may be writing the checkpoint.
@@ -180,6 +194,8 @@ class Supervisor:
         endpoint.attach(pid)
         if endpoint.program > 0:
             self._router.start(endpoint)
+            for notice in self._exited_peers:
+                self._router.tell(endpoint, notice)
             self._check_stage()
 
     def forward(self, ranks_by_master: dict[int, list[int]], frame: Frame) -> None:
@@ -310,6 +326,7 @@ class Supervisor:
         elif isinstance(decision, Signalled):
             self._pass_on(decision)
         elif isinstance(decision, PeerExited):
+            self._exited_peers.append(decision)
             for endpoint in self._endpoints:
                 self._router.tell(endpoint, decision)
         elif isinstance(decision, AllReached):
@@ -356,12 +373,13 @@ class Supervisor:
         self._router.drain_outputs()
         summary = printable(failure.summary)
         if is_own:
-            self._say(f"{failure.details}flockstep: {summary}")
+            if not _is_told_by_outer_master(failure):
+                self._say(f"{failure.details}flockstep: {summary}")
             if self._meeting is not None:
                 self._meeting.publish([summary, *self._last_lines], has_failed=True)
         elif self._meeting is not None and not self._meeting.placement.is_launched:
-            where = f"; see the master on {self._meeting.hosts[0]}" if failure.details else ""
-            self._say(f"flockstep: {summary}{where}")
+            where = f"; see the master of rank 0 on {self._meeting.hosts[0]}"
+            self._say(f"flockstep: {summary}{where if failure.details else ''}")
 
     def _end_ranks(self, failure: Failure, spared: Endpoint | None) -> None:
         """A rank that has reported its own failure may still close its files."""
@@ -372,15 +390,21 @@ class Supervisor:
             self._link.discard()
         for endpoint in self._endpoints:
             if endpoint is not spared and failure.signal not in self._signals_passed:
-                endpoint.child.send_signal(failure.signal or signal.SIGKILL)
+                endpoint.send_signal(failure.signal or signal.SIGKILL)
 
     def _signal_ranks(self, number: int) -> None:
         for endpoint in self._endpoints:
-            endpoint.child.send_signal(number)
+            endpoint.send_signal(number)
 
     def _say(self, text: str) -> None:
         with contextlib.suppress(OSError):
             self._router.stderr.say(text)
+
+
+def _is_told_by_outer_master(failure: Failure) -> bool:
+    """A run within a rank, such as that of an executor's workers, gets the signals of that rank."""
+    stops = (stopped_by(number).summary for number in STOP_SIGNALS)
+    return RANK_VARIABLE in os.environ and failure.summary in stops
 
 
 def _ended_badly(endpoint: Endpoint, status: int) -> Failure:

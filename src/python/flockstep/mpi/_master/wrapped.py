@@ -26,6 +26,12 @@ class Wrapped(NamedTuple):
                 return True
         return False
 
+    def signal_if_outside_group(self, number: int) -> None:
+        """`timeout` and a shell with job control put the program into another process group."""
+        with contextlib.suppress(OSError):
+            if self.is_alive() and os.getpgid(self.pid) != self.wrapper:
+                os.kill(self.pid, number)
+
 
 def _status(pid: int, field: bytes) -> bytes:
     with open(f"/proc/{pid}/status", "rb") as lines:

@@ -118,6 +118,7 @@ class Engine:
 
     def match(self, receive: Receive, message: Message) -> None:
         receive.match(message)
+        self._waits.end_polls()
         if message.serial != 0:
             self._fetching[MESSAGE_ID.pack(message.origin, message.serial)] = receive
             self.pipe.tell(Fetch(message.origin, message.serial))
@@ -192,6 +193,8 @@ class Engine:
             interrupted = self._waits.begin(thread, operations)
             try:
                 while not is_done():
+                    if self._waits.exited:
+                        self._waits.give_up_if_in_vain(thread)
                     # A signal handler may call MPI while its own thread is the sleeper.
                     if self._sleeper not in (None, thread):
                         self._changed.wait()
@@ -266,6 +269,7 @@ class Engine:
         if receive is None:  # It is for an earlier program.
             return
         receive.add_piece(piece)
+        self._waits.note_data_from(MESSAGE_ID.unpack(message_id)[0])
         if receive.is_done:
             del self._fetching[message_id]
 
@@ -274,11 +278,13 @@ class Engine:
             self.finalization.is_done = True
         elif isinstance(notice, PeerExited):
             self._waits.exited.add(notice.rank)
+            self._waits.end_polls()
 
     def _arrive(self, body: bytes) -> None:
         message = message_in(body)
         if message.program != self.pipe.program:
             return
+        self._waits.note_data_from(message.origin)
         if message.context == _MATCHED:
             self._unmatched.pop(message.token).is_done = True
             return

@@ -19,10 +19,9 @@ def _used_seconds() -> float:
 
 
 class Polls:
-    """A series of polls without success, during which nothing has arrived."""
+    """A series of polls without success, during which the rank has received nothing."""
 
-    def __init__(self, bytes_read: int) -> None:
-        self.bytes_read = bytes_read
+    def __init__(self) -> None:
         # Whether each of them needed a rank that has exited.
         self.are_hopeless = True
         self.last_interval_seconds = 0.0

@@ -10,14 +10,14 @@ from typing import NoReturn
 
 from ..._standard_first import restore_path
 from .._blocks import Blocks
-from .._master.children import PLACE, WARNING_SIGNALS, Pipes
+from .._master.children import ASSIGNMENT, WARNING_SIGNALS, Pipes
 from .._shell import PROVIDED
 from . import failures, handover, streams
 from . import program as programs
 from .joining import join
 from .pipe import Pipe
 from .program import Launch, Program
-from .variables import Place, rank_variables
+from .variables import Assignment, rank_variables
 from .world import world
 
 
@@ -28,20 +28,20 @@ def import_for_forks() -> None:
 
 
 def run_rank(launch: Launch, exports: dict[str, str], blocks: Blocks, pipes: Pipes) -> int:
-    place = _wait_for_place(pipes.to_rank)
+    assignment = _wait_for_assignment(pipes.to_rank)
     for number in WARNING_SIGNALS:
         if signal.getsignal(number) != signal.SIG_IGN:
             signal.signal(number, signal.SIG_DFL)
     os.environ.update(exports)
-    os.environ.update(rank_variables(place, os.environ))
+    os.environ.update(rank_variables(assignment, os.environ))
     # Nothing else makes a Fortran library write its lines before the rank is killed.
     os.environ.setdefault("GFORTRAN_UNBUFFERED_PRECONNECTED", "y")
-    if place.rank != 0:
+    if assignment.rank != 0:
         with open(os.devnull, "rb") as nothing:
             os.dup2(nothing.fileno(), 0)
     streams.reopen()
     handover.offer(pipes.to_rank, pipes.from_rank, pipes.lifeline)
-    world.rank, world.blocks = place.rank, blocks
+    world.rank, world.blocks = assignment.rank, blocks
     world.connect(Pipe(pipes.to_rank, pipes.from_rank))
     if launch.executable is None:
         join()
@@ -53,15 +53,15 @@ def run_rank(launch: Launch, exports: dict[str, str], blocks: Blocks, pipes: Pip
     return _run(launch.program)
 
 
-def _wait_for_place(incoming: int) -> Place:
-    data = os.read(incoming, PLACE.size)
+def _wait_for_assignment(incoming: int) -> Assignment:
+    data = os.read(incoming, ASSIGNMENT.size)
     if not data:
         os._exit(1)
     # The first frame shows that the master supervises. It stays for the process that joins.
     poll = select.poll()
     poll.register(incoming, select.POLLIN)
     poll.poll()
-    return Place(*PLACE.unpack(data))
+    return Assignment(*ASSIGNMENT.unpack(data))
 
 
 def _provide_to_commands() -> None:

@@ -33,7 +33,7 @@ _NUMEXPR_THREADS_MAX = 64
 PROCESSORS_VARIABLE = "FLOCKSTEP_MPI_PROCESSORS"
 
 
-class Place(NamedTuple):
+class Assignment(NamedTuple):
     """The local numbers count the ranks of the host, which may have several masters."""
 
     rank: int
@@ -43,8 +43,11 @@ class Place(NamedTuple):
     processors: int
 
 
-def rank_variables(place: Place, inherited: Mapping[str, str]) -> dict[str, str]:
-    groups = [*_launcher_groups(place, inherited), *_thread_groups(place.processors, inherited)]
+def rank_variables(assignment: Assignment, inherited: Mapping[str, str]) -> dict[str, str]:
+    groups = [
+        *_launcher_groups(assignment, inherited),
+        *_thread_groups(assignment.processors, inherited),
+    ]
     replaced = [
         {name: (value, inherited.get(name)) for name, value in group.items()}
         for group in groups
@@ -52,9 +55,9 @@ def rank_variables(place: Place, inherited: Mapping[str, str]) -> dict[str, str]
     ]
     return {
         **{name: value for group in groups for name, value in group.items() if value is not None},
-        RANK_VARIABLE: str(place.rank),
-        SIZE_VARIABLE: str(place.size),
-        PROCESSORS_VARIABLE: str(place.processors),
+        RANK_VARIABLE: str(assignment.rank),
+        SIZE_VARIABLE: str(assignment.size),
+        PROCESSORS_VARIABLE: str(assignment.processors),
         _REPLACED_VARIABLE: json.dumps(replaced, separators=(",", ":")),
     }
 
@@ -70,13 +73,13 @@ def restore_inherited() -> None:
                     os.environ[name] = former
 
 
-def _launcher_groups(place: Place, inherited: Mapping[str, str]) -> Iterator[_Values]:
+def _launcher_groups(assignment: Assignment, inherited: Mapping[str, str]) -> Iterator[_Values]:
     """One group for each launcher.
 
     A real launcher within the rank may set the same numbers. So a group also holds variables that
     identify a launch, with their inherited values.
     """
-    rank, size, local_rank, local_size, _ = place
+    rank, size, local_rank, local_size, _ = assignment
 
     def if_inherited(*identifying: str, **numbers: int) -> _Values:
         own = {name: str(number) for name, number in numbers.items() if name in inherited}

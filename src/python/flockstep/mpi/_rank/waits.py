@@ -19,7 +19,6 @@ SAMPLE_MS = 1000
 # A thread that was just woken still looks as if it waited, so one sample proves nothing.
 _SAMPLES_IF_CERTAIN = 2
 _SAMPLES_IF_UNCERTAIN = 10
-_SAMPLES_IN_VAIN = IN_VAIN_SECONDS * 1000 // SAMPLE_MS
 # A rank that uses more of a processor between two samples has a thread that computes.
 _IDLE_SECONDS_MAX = 0.02
 _AWAITED_SHOWN = 3
@@ -40,6 +39,8 @@ class Waits:
         # The ranks that have exited with a status other than 0.
         self.exited: set[int] = set()
         self._polls: Polls | None = None
+        # Since when each thread has waited only for such ranks.
+        self._hopeless_since: dict[int, float] = {}
         self._last: Waiting | None = None
         self._samples = 0
         self._used_seconds = 0.0
@@ -56,6 +57,7 @@ class Waits:
             del self._operations[thread]
         else:
             self._operations[thread] = interrupted
+        self._hopeless_since.pop(thread, None)
         self._reset(None)
 
     def sample(self) -> None:
@@ -70,17 +72,32 @@ class Waits:
         if self._samples == needed:
             self._is_reported = True
             self._pipe.tell(notice)
-        if self._samples == _SAMPLES_IN_VAIN:
-            if all(self._is_hopeless(self._operations[each]) for each in self._waiting_threads()):
-                self._pipe.tell(GivesUp())
+
+    def give_up_if_in_vain(self, thread: int) -> None:
+        """Messages that the thread does not wait for may keep arriving, and change nothing."""
+        if not self._is_hopeless(self._operations[thread]):
+            self._hopeless_since.pop(thread, None)
+            return
+        now = time.monotonic()
+        if now - self._hopeless_since.setdefault(thread, now) < IN_VAIN_SECONDS:
+            return
+        if thread == threading.main_thread().ident or (
+            not self._active_threads(sys._current_frames())
+            and self._hopeless_since.keys() >= set(self._waiting_threads())
+        ):
+            self._pipe.tell(GivesUp())
+
+    def note_data_from(self, rank: int) -> None:
+        """What a rank has sent before its exit may take long to arrive."""
+        if rank in self.exited:
+            self._hopeless_since.clear()
+            self.end_polls()
 
     def note_failed_poll(self, operations: Sequence[Operation]) -> None:
         """A rank that polls counts as computing, until another has exited."""
         if not self.exited:
             return
-        if self._polls is None or self._polls.bytes_read != self._pipe.bytes_read:
-            self._polls = Polls(self._pipe.bytes_read)
-        polls = self._polls
+        polls = self._polls = self._polls or Polls()
         if not polls.add(self._is_hopeless(operations)):
             return
         others = self._active_threads(sys._current_frames()) - {threading.get_ident()}
@@ -90,7 +107,7 @@ class Waits:
             self._pipe.tell(GivesUp())
         else:
             valid_seconds = 2 * polls.last_interval_seconds
-            self._pipe.tell(Waiting("polling", False, polls.bytes_read, valid_seconds))
+            self._pipe.tell(Waiting("polling", False, self._pipe.bytes_read, valid_seconds))
 
     def end_polls(self) -> None:
         self._polls = None
