@@ -35,6 +35,10 @@ test('`compareCode: false` keeps the rounds, also after a run that has begun ane
     assert.equal(await rerun(trial, addB, 1), 'b');
     assert.match(trial.notices.join(), /another step function.*round 3.*compareCode: false/);
     assert.equal(await rerun(trial, addB, 4, { compareCode: false }), 'aaab');
+    assert.match(
+      trial.notices.join(),
+      /an earlier step function began \(round 3\).*may have replaced.*was edited/,
+    );
     assert.equal(await rerun(trial, addB, 5), 'aaabb');
     assert.deepEqual(warningsOf(trial), []);
     assert.equal(await rerun(trial, addA, 5), 'aaabb');
@@ -47,6 +51,31 @@ test('`compareCode: false` continues the last computation, and not a longer one 
     await rerun(trial, addB, 1);
     assert.equal(await rerun(trial, addC, 2, { compareCode: false }), 'bc');
     assert.equal(await rerun(trial, addC, 3, { compareCode: false }), 'bcc');
+  }));
+
+test('a run that has overtaken the computation before it goes on, and says so once', () =>
+  withTrial({ masters: 1 }, async (trial) => {
+    await rerun(trial, addA, 1);
+    await rerun(trial, addB, 2);
+    for (const rounds of [2, 3]) {
+      assert.equal(await rerun(trial, addB, rounds, { compareCode: false }), 'b'.repeat(rounds));
+      assert.match(trial.notices.splice(0).join(), /this step .*\(round 2\), and not .* round 1;/);
+    }
+    await rerun(trial, addB, 4, { compareCode: false });
+    assert.deepEqual(trial.notices, ['the computation goes on from the stored state of round 3']);
+  }));
+
+test('another first state is named by its fields', () =>
+  withTrial({ masters: 1 }, async ({ cluster, notices }) => {
+    for (const first of [
+      { n: 0, a: 0, b: 0 },
+      { n: 0, a: 1, c: 0 },
+    ]) {
+      for (const member of cluster.members) member.kill();
+      const member = await cluster.add();
+      await member.iterate<{ n: number }>(first, () => ({ n: 1 }), { until: ({ n }) => n > 0 });
+    }
+    assert.match(notices.join(), /\(`a` differs, `c` is new, `b` is gone\).*round 1.*former first/);
   }));
 
 test('other arguments and an edited main file give one warning, until a state is stored with them', () =>
@@ -75,12 +104,32 @@ test('running members with other arguments compute together, with a warning', ()
     );
   }));
 
+test('a member that joins clients of 0.2.0 is refused, and they go on', () =>
+  withTrial({ masters: 1 }, async ({ cluster }) => {
+    const older = cluster.members[0] ?? assert.fail();
+    const send = older['group'].iterate.bind(older['group']);
+    older['group'].iterate = (report) =>
+      send(report.program ? { program: report.program } : report);
+    let isOver = false;
+    const options = { until: () => isOver };
+    const running = older.iterate('', addA, options);
+    const newer = await cluster.add();
+    const joining = newer.iterate('', addA, { until: () => assert.fail('it has taken part') });
+    await assert.rejects(joining, { code: 'E_IN_USE', message: /newer release/ });
+    isOver = true;
+    assert.match(await running, /^a+$/);
+  }));
+
 test('used values are stored without secrets, and one beyond the limit still counts', () => {
   const said: string[] = [];
   const many = Array.from({ length: 900 }, (_, at) => ({ name: `v${at}`, digest: '0' }));
-  const secret = { name: '`API_KEY`', digest: '0', text: 'hunter2' };
+  const secrets = [
+    { name: '`API_KEY`', digest: '0', text: 'hunter2' },
+    { name: '`DB_PASS`', digest: '0', text: 'hunter2' },
+    { name: '`hub`', digest: '0', text: 'hf_hunter2Qx81LmZp04Ty' },
+  ];
   const checkOf = (digest: string) =>
-    new UsedValueCheck(undefined, [secret, ...many, { name: 'last', digest }], (text) =>
+    new UsedValueCheck(undefined, [...secrets, ...many, { name: 'last', digest }], (text) =>
       said.push(text),
     );
   const { values } = checkOf('1');

@@ -13,6 +13,7 @@ FlockstepError with a code of docs/reference/errors.md.
 from __future__ import annotations
 
 import array
+import ast
 import atexit
 import base64
 import builtins
@@ -33,6 +34,7 @@ import inspect
 import io
 import itertools
 import json
+import linecache
 import logging
 import math
 import numbers
@@ -1219,7 +1221,7 @@ class Message(_MessageFields):
     sender = ""
 
 
-class Place(NamedTuple):
+class Membership(NamedTuple):
     rank: int
     size: int
     view: int
@@ -1277,7 +1279,7 @@ class Messages:
 class Communicator(Messages):
     """Sends and receives with the ranks of one moment, which stay when members leave or join."""
 
-    def __init__(self, transfer: Transfer, place: Place, recovery: int) -> None:
+    def __init__(self, transfer: Transfer, place: Membership, recovery: int) -> None:
         super().__init__(transfer, place.view, recovery)
         self.rank, self.size, self.members = place.rank, place.size, place.members
 
@@ -1932,6 +1934,147 @@ class PortableFingerprint(PartFingerprint):
         return copyreg.dispatch_table
 
 
+# --- Compiles a function without its printing and logging, to show what its result can depend on.
+
+_STREAM = r"(sys\.)?std(out|err)"
+_PRINTS = re.compile(
+    rf"print|(pprint\.)?pprint|({_STREAM}|tqdm)\.(write|flush)"
+    r"|([\w.]*[._])?(?i:log|logger|logging)\.(debug|info|warning|error|critical|log)"
+)
+# Any other call may change the state, even among the arguments of `print`.
+_HAS_NO_EFFECT = re.compile(
+    r"abs|divmod|float|format|int|len|max|min|repr|round|str|.*['\"]\.format|.*\.total_seconds"
+    r"|((date)?time\.)*(time|monotonic|perf_counter|process_time|now|timedelta|strftime|gmtime)"
+)
+_FORMULAS = (
+    ast.Attribute, ast.BinOp, ast.Compare, ast.Constant, ast.FormattedValue, ast.JoinedStr,
+    ast.List, ast.Name, ast.Slice, ast.Subscript, ast.Tuple, ast.UnaryOp,
+)
+
+
+def _effects_within(node: ast.AST) -> list[ast.expr]:
+    return [effect for child in ast.iter_child_nodes(node) for effect in _effects_of(child)]
+
+
+def _effects_of(node: ast.AST) -> list[ast.expr]:
+    """The parts of an expression that matter even if nothing reads its value."""
+    if not isinstance(node, ast.expr) or isinstance(node, _FORMULAS):
+        return _effects_within(node)
+    if isinstance(node, ast.Call) and _HAS_NO_EFFECT.fullmatch(ast.unparse(node.func)):
+        return _effects_within(node)
+    if isinstance(node, (ast.BoolOp, ast.IfExp)) and not _effects_within(node):
+        return []
+    return [node]
+
+
+def _is_printing(node: ast.expr) -> bool:
+    """What is printed to a file may be the input of a program that the step runs."""
+    if not isinstance(node, ast.Call) or not _PRINTS.fullmatch(ast.unparse(node.func)):
+        return False
+    files = [each.value for each in node.keywords if each.arg in ("file", "stream", None)]
+    return all(re.fullmatch(_STREAM, ast.unparse(file)) for file in files)
+
+
+def _variables_read(function: ast.AST) -> set[str]:
+    names = set()
+    for node in ast.walk(function):
+        if isinstance(node, ast.Name) and isinstance(node.ctx, ast.Load):
+            names.add(node.id)
+        elif isinstance(node, ast.AugAssign) and isinstance(node.target, ast.Name):
+            names.add(node.target.id)
+        elif isinstance(node, (ast.Global, ast.Nonlocal)):
+            names.update(node.names)
+    return names
+
+
+def _statement_of(effects: list[ast.expr]) -> ast.stmt:
+    return ast.Expr(ast.Tuple(effects, ast.Load())) if effects else ast.Pass()
+
+
+class _PrintingRemover(ast.NodeTransformer):
+    def __init__(self) -> None:
+        # The variables of the current function that only removed code has read.
+        self._unread: set[str] = set()
+
+    def visit_FunctionDef(self, node: ast.FunctionDef) -> ast.AST:
+        read = _variables_read(node)
+        remover = _PrintingRemover()
+        while True:
+            unread = read - _variables_read(remover.generic_visit(node))
+            if unread == remover._unread or read & {"locals", "vars", "eval", "exec"}:
+                return node
+            remover._unread = unread
+
+    def visit_ClassDef(self, node: ast.ClassDef) -> ast.AST:
+        return _PrintingRemover().generic_visit(node)
+
+    def visit_Expr(self, node: ast.Expr) -> ast.AST:
+        return _statement_of(_effects_within(node.value)) if _is_printing(node.value) else node
+
+    def visit_Assign(self, node: ast.Assign) -> ast.AST:
+        if all(isinstance(each, ast.Name) and each.id in self._unread for each in node.targets):
+            return _statement_of(_effects_of(node.value))
+        return node
+
+    def visit_If(self, node: ast.If) -> ast.AST:
+        self.generic_visit(node)
+        is_empty = all(isinstance(each, ast.Pass) for each in node.body + node.orelse)
+        return _statement_of(_effects_of(node.test)) if is_empty else node
+
+
+def _resolve_getattr(tree: ast.AST) -> ast.AST:
+    """A mention of `getattr` makes all attributes count, but one with a constant name reads one."""
+    for node in ast.walk(tree):
+        if isinstance(node, ast.Call) and getattr(node.func, "id", None) == "getattr":
+            if len(node.args) > 1 and isinstance(node.args[1], ast.Constant):
+                node.func = ast.Name("hasattr", ast.Load())
+    return tree
+
+
+def _nested_codes(code: types.CodeType) -> Iterator[types.CodeType]:
+    for constant in code.co_consts:
+        if isinstance(constant, types.CodeType):
+            yield constant
+            yield from _nested_codes(constant)
+
+
+@functools.lru_cache(maxsize=64)
+def _compile_both(source: str) -> list[types.CodeType]:
+    """The module with and without its printing. Empty if the source is not valid."""
+    try:
+        with warnings.catch_warnings():
+            warnings.simplefilter("ignore")
+            tree = _resolve_getattr(ast.parse(source))
+            pruned = ast.fix_missing_locations(_PrintingRemover().visit(tree))
+            return [compile(each, "", "exec", dont_inherit=True) for each in (source, pruned)]
+    except (SyntaxError, ValueError, RecursionError):
+        return []
+
+
+def _loaded_names(code: types.CodeType) -> set[str]:
+    return {name for name, _ in loads_in(code)}
+
+
+def without_printing(code: types.CodeType) -> types.CodeType:
+    """Returns the code itself if its source is missing, or no longer has the same names."""
+    found = [
+        each
+        for module in _compile_both("".join(linecache.getlines(code.co_filename)))
+        for each in _nested_codes(module)
+        if (each.co_name, each.co_firstlineno) == (code.co_name, code.co_firstlineno)
+    ]
+    if len(found) != 2 or code.co_name == "<lambda>":
+        return code
+    whole, pruned = found
+    is_current = (mentioned_in(whole), whole.co_freevars) == (mentioned_in(code), code.co_freevars)
+    return pruned if is_current else code
+
+
+def only_printed(code: types.CodeType) -> set[str]:
+    """The names that the code reads for nothing but its printing."""
+    return _loaded_names(code) - _loaded_names(without_printing(code))
+
+
 # --- Lists the values and functions that a step of `iterate` uses, each under its name in the code.
 
 _READS_ALL_ATTRIBUTES = INDIRECT | {"asdict", "astuple", "_asdict"}
@@ -2060,11 +2203,14 @@ class StepValues:
             code = getattr(step.func, "__code__", None)
             skipped = int(isinstance(step.func, types.MethodType))
             names = code.co_varnames[skipped:code.co_argcount] if code else ()
-            for index, value in enumerate(step.args):
-                name = names[index] if index < len(names) else f"step.args[{index}]"
-                self._add(name, name, value)
-            for name, value in step.keywords.items():
-                self._add(name, name, value)
+            bound = {
+                names[index] if index < len(names) else f"step.args[{index}]": value
+                for index, value in enumerate(step.args)
+            }
+            printed = only_printed(code) if code else set()
+            for name, value in {**bound, **step.keywords}.items():
+                if name not in printed:
+                    self._add(name, name, value)
             step = step.func
         if not isinstance(step, types.FunctionType):
             self._add("self", "self", getattr(step, "__self__", step))
@@ -2089,7 +2235,7 @@ class StepValues:
                 # The methods that Python adds to a dataclass mention all its fields.
                 code = getattr(getattr(part, "__wrapped__", part), "__code__", part.__code__)
                 is_generated = is_dataclass and name[:2] == "__" and code.co_filename == "<string>"
-            if not is_generated:
+            if not is_generated and name not in INCIDENTAL:
                 parts[name] = part
         self._owners.append(_Owner(kind.__name__, None, kind, parts))
 
@@ -2098,10 +2244,11 @@ class StepValues:
         if function not in self._step_functions:
             name = function.__qualname__.rpartition("<locals>.")[2]
             self._record(f"the function `{name}`", code)
-        self._mentioned |= mentioned_in(code) | set(code.co_freevars)
-        for name, key in loads_in(code):
+        computing = without_printing(code)
+        self._mentioned |= mentioned_in(computing) | set(computing.co_freevars)
+        for name, key in loads_in(computing):
             self._keys[name].add(key)
-        variables, imports = names_in(code)
+        variables, imports = names_in(computing)
         used = {name: scope[name] for name in variables if name in scope and name[:2] != "__"}
         used.update(zip(code.co_freevars, map(contents_of, function.__closure__ or ())))
         parameters = code.co_varnames[:code.co_argcount]
@@ -2111,7 +2258,7 @@ class StepValues:
             module = absolute(imported, scope.get("__package__")).rpartition(".")[0]
             if module in sys.modules and is_own_module(module):
                 used.setdefault(module, sys.modules[module])
-        for name in sorted(used):
+        for name in sorted(used.keys() - only_printed(code)):
             self._add(name, name, used[name])
 
     def _add_process_values(self) -> None:
@@ -2258,6 +2405,8 @@ _LITERALS = int, float, complex, str, bytes, slice
 # The limits of a request.
 _NAME_CHARACTERS_MAX = 128
 _USED_VALUES_MAX = 1024
+_FIRST_PARTS_MAX = 64
+_PART_NAME = re.compile(r"[ -~]{1,56}")
 
 _CodeFields = Callable[[types.CodeType], object]
 
@@ -2282,7 +2431,26 @@ def describe_program(first: object, step: object, version: object) -> Json:
         },
         "legacy": {"first": legacy_first, "step": _digest_of_code(functions, _legacy_fields)},
         "used": _used_fields(StepValues(step, functions, definitions).values),
+        **_describe_first(first, definitions),
     }
+
+
+def _describe_first(first: Any, definitions: list[Any]) -> Json:
+    """Lets the agent name the fields and classes in which two first states differ."""
+    fields = first if isinstance(first, dict) else getattr(first, "__dict__", {})
+    listing = "_fields" if isinstance(first, tuple) else "__dataclass_fields__"
+    if names := getattr(type(first), listing, ()):
+        fields = {name: getattr(first, name, None) for name in names}
+    classes = [each for each in definitions if isinstance(each, type)]
+    if len(fields) + len(classes) > _FIRST_PARTS_MAX:
+        return {}
+    parts = {f"the class `{each.__module__}.{each.__qualname__}`": None for each in classes}
+    parts.update({f"`{key}`": value for key, value in fields.items() if isinstance(key, str)})
+    described = [
+        {"name": name, "digest": _digest([PortableFingerprint(value).digest or b""])[:16]}
+        for name, value in parts.items() if _PART_NAME.fullmatch(name)
+    ]
+    return {"firstParts": described}
 
 
 def _used_fields(values: dict[str, UsedValue]) -> list[Json]:
@@ -2386,7 +2554,7 @@ class Iterations:
     def __init__(self, lines: Lines, transfer: Transfer, collectives: Collectives) -> None:
         self._lines, self._transfer, self._collectives = lines, transfer, collectives
         # The members of the round whose step is running.
-        self.round: Place | None = None
+        self.round: Membership | None = None
         self._notices = Notices()
 
     def run(
@@ -2455,7 +2623,7 @@ class Iterations:
         """Returns the report, and the packed state if this client is to hold it."""
         rank, members = instruction["rank"], tuple(instruction["members"])
         self._collectives.note_recovery(instruction["recovery"])
-        self.round = Place(rank, len(members), instruction["view"], members)
+        self.round = Membership(rank, len(members), instruction["view"], members)
         try:
             following = step(rank, len(members))
         finally:
@@ -2634,7 +2802,7 @@ class Master(Messages):
         self.error: Json | None = None
         self.failed_renewal: Json | None = None
         # The reader replaces it whole, so an operation gets a rank and the view that it belongs to.
-        self._place = Place(0, 1, 0, ())
+        self._membership = Membership(0, 1, 0, ())
         # The views in which the program has last read `rank`, and `size` or `members`.
         self._view_of_rank = self._view_of_members = 0
         self._claims_end: FlockstepError | None = None
@@ -2663,13 +2831,13 @@ class Master(Messages):
     @property
     def rank(self) -> int:
         """This member's position. It shifts when a member of a lower rank is gone."""
-        place = self._place
+        place = self._membership
         self._view_of_rank = place.view
         return place.rank
 
     @rank.setter
     def rank(self, rank: int) -> None:
-        self._place = self._place._replace(rank=rank)
+        self._membership = self._membership._replace(rank=rank)
 
     @property
     def size(self) -> int:
@@ -2678,7 +2846,7 @@ class Master(Messages):
 
     @size.setter
     def size(self, size: int) -> None:
-        self._place = self._place._replace(size=size)
+        self._membership = self._membership._replace(size=size)
 
     @property
     def members(self) -> tuple[str, ...]:
@@ -2687,7 +2855,7 @@ class Master(Messages):
 
     @members.setter
     def members(self, members: tuple[str, ...]) -> None:
-        self._place = self._place._replace(members=members)
+        self._membership = self._membership._replace(members=members)
 
     def __enter__(self: _Self) -> _Self:
         return self
@@ -2752,14 +2920,14 @@ class Master(Messages):
         fields = self._transfer.fields("arguments", arguments)
         answer = self._transfer.ask(deadline, type="call", peer=peer, procedure=procedure, **fields)
         result = self._transfer.value(answer, "result")
-        told = {key: value for key, value in answer.items() if key not in ("packed", "receipt")}
-        return {**told, "result": result}
+        outcome = {key: value for key, value in answer.items() if key not in ("packed", "receipt")}
+        return {**outcome, "result": result}
 
     def exchange(
         self, payload: Any = None, deadline: float | None = None, kind: str = "exchange"
     ) -> list[Any]:
         """Gives every member the payloads of all members, by rank."""
-        return self._round(kind, self._place, None, deadline, payload)
+        return self._round(kind, self._membership, None, deadline, payload)
 
     def barrier(self, deadline: float | None = None, kind: str = "barrier") -> list[Any]:
         """Returns when all members have called it."""
@@ -2767,7 +2935,7 @@ class Master(Messages):
 
     def broadcast(self, value: Any, root: int = 0, deadline: float | None = None) -> Any:
         """Gives every member the value of the member `root`."""
-        place = self._place
+        place = self._membership
         is_root = place.rank == root
         payloads = self._round("broadcast", place, root, deadline, value if is_root else None)
         # The root gets a copy too, so that the members stay alike if they change what they get.
@@ -2775,7 +2943,7 @@ class Master(Messages):
 
     def gather(self, value: _T, root: int = 0, deadline: float | None = None) -> list[_T] | None:
         """Gives the member `root` the values of all members, by rank, and the others None."""
-        place = self._place
+        place = self._membership
         values = self._round("gather", place, root, deadline, value)
         return values if place.rank == root else None
 
@@ -2783,7 +2951,7 @@ class Master(Messages):
         self, values: Sequence[_T] | None, root: int = 0, deadline: float | None = None
     ) -> _T:
         """Gives each member one of the values of the member `root`, by rank."""
-        place = self._place
+        place = self._membership
 
         def contribute() -> Json:
             if place.rank != root:
@@ -2801,7 +2969,7 @@ class Master(Messages):
         self, value: _T, reducer: Callable[[_T, _T], _T], deadline: float | None = None
     ) -> _T:
         """Gives every member the values of all members, reduced in the order of their ranks."""
-        view = self._seen_view(self._place)
+        view = self._seen_view(self._membership)
         result: _T = self._collectives.allreduce(value, reducer, view, deadline)
         return result
 
@@ -2835,17 +3003,17 @@ class Master(Messages):
         place = self._iterations.round or self._read_members()
         return Communicator(self._transfer, place, self._collectives.recovery)
 
-    def _read_members(self) -> Place:
-        place = self._place
+    def _read_members(self) -> Membership:
+        place = self._membership
         self._view_of_members = place.view
         return place
 
-    def _seen_view(self, place: Place) -> int:
+    def _seen_view(self, place: Membership) -> int:
         """A rank stays the same when members join, so reading it again shows nothing new."""
         return self._view_of_members or self._view_of_rank or place.view
 
     def _round(
-        self, kind: str, place: Place, root: int | None, deadline: float | None, value: object
+        self, kind: str, place: Membership, root: int | None, deadline: float | None, value: object
     ) -> list[Any]:
         contribute = functools.partial(self._transfer.fields, "payload", value)
         return self._collectives.run(kind, self._seen_view(place), root, deadline, contribute)
@@ -2882,7 +3050,9 @@ class Master(Messages):
         kind = message["type"]
         if kind in ("joined", "view"):
             members = tuple(message["members"])
-            self._place = Place(message["rank"], message["size"], message["view"], members)
+            self._membership = Membership(
+                message["rank"], message["size"], message["view"], members
+            )
             self.view, self.id = message["view"], members[message["rank"]]
         elif kind == "stopping" and message.get("endsClaims"):
             self._claims_end = FlockstepError("E_INTERRUPTED", message["why"])

@@ -103,6 +103,21 @@ const errorOf = ({ rank, host, error }: InstructionOf<'throw'>, cause: unknown):
   return Object.assign(made, { rank, host });
 };
 
+/** The limits of a request. */
+const FIRST_PARTS_MAX = 64;
+const FIELD_NAME = /^[ -~]{0,54}$/;
+
+const describeFirst = (first: unknown): Pick<Report, 'firstParts'> => {
+  if (typeof first !== 'object' || first?.constructor !== Object) return {};
+  const fields = Object.entries(first).filter(([key]) => FIELD_NAME.test(key));
+  if (fields.length > FIRST_PARTS_MAX) return {};
+  const firstParts = fields.map(([key, value]) => ({
+    name: `\`${key}\``,
+    digest: digestOf(pack(value)).slice(0, 16),
+  }));
+  return { firstParts };
+};
+
 const reportOf = async (state: Outgoing): Promise<Report> => {
   const { json, packed } = await state();
   return { payload: json, ...(packed && { packed }) } as Report;
@@ -161,6 +176,7 @@ export class IterationClient {
       program,
       compareCode,
       used: main === undefined ? [] : describeMainProgram(main, sourceOf(step)),
+      ...describeFirst(unpack(first)),
       canHold: true,
       storeIntervalMs: Math.ceil(storeIntervalMs),
     };

@@ -1,7 +1,10 @@
 """Calls log with the levels and formats of their script."""
+import logging
+import pickle
 import subprocess
 import unittest
 
+from flockstep._inference.logging_objects import ScriptFilter
 from flockstep._runtime_command import find_command
 from support import lines, python, write
 
@@ -99,3 +102,10 @@ class LogLines(unittest.TestCase):
     def test_filters_formatters_and_captured_warnings_reach_the_worker(self) -> None:
         self.assertIn("the workers omit the lines", python(FILTERED, TZ="JST-9").stderr)
         self.assertEqual(logged("job", "work(2)"), ["+0000 WORD ***", "CAREFUL"])
+
+    def test_filters_of_one_class_count_once_only_if_they_are_equal(self) -> None:
+        owner = logging.Filterer()
+        owner.addFilter(logging.Filter("a"))
+        for name, is_skipped in ("a", True), ("b", False):
+            copied = ScriptFilter(owner, ("Filter", pickle.dumps(logging.Filter(name))))
+            self.assertEqual(copied.filter(logging.makeLogRecord({"name": "c"})), is_skipped)

@@ -4,6 +4,7 @@ import collections
 import dataclasses
 import enum
 import io
+import linecache
 import pickle
 import random
 import re
@@ -107,6 +108,7 @@ PRELUDE = """
 import argparse, collections, dataclasses, functools, logging, os, sys, threading, types
 first = version = 0
 """
+A = "a = <1|2>\n"
 CLASS = "@dataclasses.dataclass\nclass C:\n rate: int = 0\n rank: int = 0\n"
 METHODS = CLASS + " def f(self): return <1|2>\n def plot(self): return <1|2>\n"
 
@@ -126,10 +128,10 @@ PROGRAMS = {
     "a = argparse.Namespace(rate=<1|2>, rank=<1|2>)\ndef step(): return a.rate": ["`a.rate`"],
     "a = argparse.Namespace(rate=<1|2>)\ndef step(): print(vars(a))": ["`a.rate`"],
     "c = dict(a=<1|2>, b=<1|2>, d=0)\ndef step(): return c['a'], c.get('d')": ["`c['a']`"],
-    "c = dict(a=1, b=<1|2>)\ndef step(): print(c['a'], **c)": ["`c['b']`"],
+    "c = dict(a=1, b=<1|2>)\ndef step(): dict(c['a'], **c)": ["`c['b']`"],
     "c = dict(a=dict(b=1, d=<1|2>))\ndef step(): return c['a']['b']": [],
     "c = dict(<|a=1>)\ndef step(): return c.get('a')": ["the set of keys of `c`"],
-    "c = dict(a=threading.Lock(), b=<1|2>)\nc['c'] = c\ndef step(): print(c)": ["`c['b']`"],
+    "c = dict(a=threading.Lock(), b=<1|2>)\nc['c'] = c\ndef step(): return c": ["`c['b']`"],
     CLASS + "c = C(<1|2>, <1|2>)\ndef step(): return c.rate": ["`c.rate`"],
     CLASS + " def f(self): return self.rate\nstep = C(<1|2>, <1|2>).f": ["`self.rate`"],
     CLASS + " def __call__(self): return self.rate\nstep = C(<1|2>, <1|2>)": ["`self.rate`"],
@@ -137,24 +139,43 @@ PROGRAMS = {
     "m = sys.modules['m'] = types.ModuleType('m')\nm.__file__ = 'm.py'\nm.a = m.b = <1|2>\n"
     "def step(): return m.a": ["`m.a`"],
     "os.environ['RATE'] = '<1|2>'\ndef step(): os.getenv('RATE')": ["`$RATE`"],
-    "log, out = logging.getLogger('<a|b>'), sys.<stdout|stderr>\ndef step(): log.info(out)": [],
+    "log, out = logging.getLogger('<a|b>'), sys.<stdout|stderr>\ndef step(): return log, out": [],
     CLASS + "first, step = C(<1|2>), print": ["first"],
     "first, step = <{0, 8}|{8, 0}>, print": [],
     "first, step = <dict|collections.Counter>(), print": ["first"],
     "version, step = argparse.Namespace(a=<1|2>), print": ["version"],
     "def version(): return <1|2>\nstep = print": ["version"],
+    A + "def step(): print(f'{round(time.time() - a)}', file=sys.stderr)": [],
+    A + "def step(s):\n b = time.time() - a\n c = b / 60\n if s % a == 0: log.info('%d', c)": [],
+    A + "def f(b):\n def step(): print(b)\n return step\nstep = f(a)": [],
+    A + "def f(b, c):\n print(b)\n return c\nstep = functools.partial(f, a, c=a)": ["`c`"],
+    CLASS + "c = C(<1|2>, <1|2>)\ndef step():\n print(c.rank)\n return c.rate": ["`c.rate`"],
+    CLASS + "c = C(<1|2>, <1|2>)\ndef step(): return getattr(c, 'rate', 0)": ["`c.rate`"],
+    A + "def step(s): print(s.train(a))": ["`a`"],
+    A + "def step(s): print(a and s.train())": ["`a`"],
+    A + "def step(s): print(a, file=s)": ["`a`"],
+    A + "def step(s):\n b = s.train(a)\n print(b)": ["`a`"],
+    A + "def step(s):\n b = s[a]\n b += 1\n print(b)": ["`a`"],
+    A + "def step(s):\n global b\n b = a\n print(b)": ["`a`"],
+    A + "def step(s):\n if a: print(s)\n else: return s": ["`a`"],
 }
 
 
 def digests_of(program):
     main = types.ModuleType("__main__")
     with unittest.mock.patch.dict(sys.modules, __main__=main):
-        exec(PRELUDE + program, vars(main))
+        linecache.cache["<test>"] = 0, None, [PRELUDE, program], "<test>"
+        exec(compile(PRELUDE + program, "<test>", "exec"), vars(main))
         fields = describe_program(main.first, main.step, main.version)
     return {**fields["program"], **{each["name"]: each["digest"] for each in fields["used"]}}
 
 
 class Programs(unittest.TestCase):
+    def test_the_classes_and_fields_of_the_first_state_are_described(self):
+        one, other = (describe_program(Point(0, y), print, 0)["firstParts"] for y in (1, 2))
+        same = [part["name"] for part in one if part in other]
+        self.assertEqual(same, ["the class `states.Point`", "`x`"])
+
     def test_exactly_what_the_step_uses_is_compared(self):
         for text, expected in PROGRAMS.items():
             with self.subTest(text):

@@ -33,13 +33,14 @@ import {
   type Program,
   type State,
 } from './records.ts';
+import { finishedNotice, noticesOfOthers } from './notices.ts';
 import { fileOf } from './state-store.ts';
 import { RECOVER, type Collectives } from '../collectives.ts';
 import type { GroupContext } from '../context.ts';
 import { nameIn, type Roster } from '../rosters.ts';
 import type { AgentMessageOf, AgentRequestOf } from '../../wire/messages.ts';
 import { groupFailure, type Wait } from '../../wire/wait.ts';
-import { finishedNotice, Leader, type Begun } from './leader.ts';
+import { Leader, type Begun } from './leader.ts';
 import { verdictOf, type Failure, type MemberStatus, type MeetingVerdict } from './meeting.ts';
 
 export type Instruction = AgentMessageOf<'iterated'>['instruction'];
@@ -190,6 +191,7 @@ export class Computation {
       if (record === null) return false;
       if ((yield* this.offer(record.state)).isLast !== true) return false;
       notify(finishedNotice(record.state.round));
+      for (const line of noticesOfOthers(this.begun, this.program, this.records())) notify(line);
       this.begun.used.compareWithStored(record);
       return true;
     }
@@ -200,11 +202,22 @@ export class Computation {
     return isAfterLast && this.finishedRecord()?.state.round === this.state.round;
   }
 
-  private finishedRecord(): Iteration | null {
+  /** Rank 0 reads the records again after the meeting, and reports what is wrong with them. */
+  private records(): Iteration[] {
     const { directory, epoch } = this.context.link;
-    // Rank 0 reads the records again after the meeting, and reports what is wrong with them.
-    const [newest] =
-      unlessFailing(() => newestRecords(directory, epoch, this.program.position)) ?? [];
+    return unlessFailing(() => newestRecords(directory, epoch, this.program.position)) ?? [];
+  }
+
+  /** Members of 0.2.0 would fail on this member's description, and cannot read its pickled states. */
+  private refuseIfOthersAreOlder({ ids }: Roster): void {
+    if (this.context.isFounder || this.begun.caller === undefined || this.state.round > 0) return;
+    const [newest] = this.records();
+    if (newest !== undefined && newest.caller === undefined && ids.includes(newest.incarnation))
+      this.refuse('a newer release of flockstep');
+  }
+
+  private finishedRecord(): Iteration | null {
+    const [newest] = this.records();
     const isOwn = newest !== undefined && keyOf(newest.program) === keyOf(this.program);
     return isOwn && newest.isLast ? newest : null;
   }
@@ -225,6 +238,7 @@ export class Computation {
         throw error;
       }
       const roster = collectives.former;
+      this.refuseIfOthersAreOlder(roster);
       const own: MemberStatus = {
         type: 'standing',
         program: this.program,

@@ -27,7 +27,7 @@ const hasSame = (part: Part, { program, caller }: Identity, other: Identity): bo
     : caller[part] === other.caller[part];
 };
 
-const differingParts = (own: Identity, other: Identity): Part[] =>
+export const differingParts = (own: Identity, other: Identity): Part[] =>
   (Object.keys(PART_NAMES) as Part[]).filter((part) => !hasSame(part, own, other));
 
 /** For example "another first state and another version". Empty if `own` may continue `other`. */
@@ -48,20 +48,4 @@ export const continuedRecord = (
   // A user learns of the option from a run that has begun anew, and then wants the rounds before it.
   const hasBegunAnew = last.caller?.compareCode === true && last.program.step === own.caller.step;
   return hasBegunAnew && before.state.round > last.state.round ? before : last;
-};
-
-/** The line for a computation that continues none of `records`. Null if there is nothing to say. */
-export const beginsAnewNotice = (own: Identity, records: readonly Iteration[]): string | null => {
-  const edited = records.find(
-    (record) => record.state.round > 0 && differingParts(own, record).join() === 'step',
-  );
-  const closest = edited ?? records[0];
-  const difference = closest === undefined ? '' : differenceOf(own, closest);
-  if (difference === '') return null;
-  const notice = `the computation begins anew, because it has ${difference} than the stored one`;
-  if (edited === undefined || own.caller === undefined) return notice;
-  return (
-    `${notice}; to go on from the state of round ${edited.state.round} instead, ` +
-    'give compareCode: false (in Python, compare_code=False)'
-  );
 };

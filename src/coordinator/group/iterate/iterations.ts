@@ -96,7 +96,7 @@ export class Iterations {
 
   private begin(
     given: NonNullable<Report['program']>,
-    { storeIntervalMs = 0, canHold = false, compareCode, legacy, used }: Report,
+    { storeIntervalMs = 0, canHold = false, compareCode, legacy, used, firstParts }: Report,
     wait: Wait,
   ): Running {
     if (this.running !== null) refuseUsage('iterate: this member is in another call of iterate');
@@ -109,7 +109,13 @@ export class Iterations {
     const caller =
       (compareCode ?? legacy ?? used) === undefined
         ? undefined
-        : { first, step, compareCode: compareCode ?? true, ...(legacy && { legacy }) };
+        : {
+            first,
+            step,
+            compareCode: compareCode ?? true,
+            ...(legacy && { legacy }),
+            ...(firstParts && { firstParts }),
+          };
     const begun = {
       program,
       ...(caller && { caller }),

@@ -1,5 +1,6 @@
 /** What rank 0 does for a computation: it chooses the state to go on from, and stores the new ones. */
-import { beginsAnewNotice, type Identity } from './identity.ts';
+import type { Identity } from './identity.ts';
+import { beginsAnewNotice, finishedNotice, noticesOfOthers, resumedNotice } from './notices.ts';
 import type { UsedValueCheck } from './used-values.ts';
 import { newestRecords, type Program, type State } from './records.ts';
 import { fileOf, StateStore, type Stored } from './state-store.ts';
@@ -16,13 +17,6 @@ export interface Begun extends Identity {
   /** Counts this member's calls of `iterate`. */
   readonly call: number;
 }
-
-export const finishedNotice = (round: number): string =>
-  `the state of round ${round} is stored and is the last, so no round runs; ` +
-  'after a change of other code or data, give another version';
-
-const resumedNotice = (round: number): string =>
-  `the computation goes on from the stored state of round ${round}`;
 
 type LeaderContext = GroupContext & { readonly notify: (text: string) => void };
 
@@ -144,6 +138,7 @@ export class Leader {
     if (held.round > 0 && !this.isNoticeDue) return;
     const notice = round > 0 ? resumedNotice(round) : beginsAnewNotice(this.begun, records);
     if (notice !== null && !this.isNoticeDue) notify(notice);
+    for (const line of noticesOfOthers(this.begun, program, records)) notify(line);
     if (this.newest !== undefined) used.compareWithStored(this.newest);
   }
 }

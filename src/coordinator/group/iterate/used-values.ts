@@ -12,10 +12,13 @@ const LIST_BYTES_MAX = 16 * 1024;
 const CLAUSES_CHARACTERS_MAX = 380;
 const STEP = 'the step function';
 /** Names and texts that suggest a credential. The `@` stands for a URL with a password. */
-const SECRET = /secret|passw|pwd|credential|auth|(key|token)(?![a-z])|@/i;
+const SECRET =
+  /secret|pass(w|phrase)|pwd|credential|auth|bearer|cookie|(keys?|token|pass|pw)(?![a-z])|@/i;
+/** A generated key has a longer run of letters and digits than a word or a file name. */
+const GENERATED_KEY = /[a-z][a-z0-9]{15}/i;
 
 const withoutSecret = (value: UsedValue): UsedValue =>
-  SECRET.test(`${value.name} ${value.text ?? ''}`)
+  SECRET.test(`${value.name} ${value.text ?? ''}`) || GENERATED_KEY.test(value.text ?? '')
     ? { name: value.name, digest: value.digest }
     : value;
 
@@ -42,12 +45,15 @@ interface Wording {
   readonly withTexts: (other: string) => string;
   readonly withoutTexts: string;
   readonly purpose: string;
+  /** The line for a step function that may differ, which is no warning. */
+  readonly ofOtherStep: string;
 }
 
 export class UsedValueCheck {
   /** What this member stores, and tells the others. */
   readonly values: UsedValues;
   private readonly notify: (text: string) => void;
+  private readonly mayStepDiffer: boolean;
   /** The names of which no further warning is given. */
   private readonly settled = new Set<string>();
 
@@ -56,7 +62,7 @@ export class UsedValueCheck {
     const step = caller === undefined ? [] : [{ name: STEP, digest: caller.step }];
     this.values = bounded([...step, ...values.map(withoutSecret)]);
     this.notify = notify;
-    if (caller?.compareCode === false) this.settled.add(STEP);
+    this.mayStepDiffer = caller?.compareCode === false;
   }
 
   compareWithStored({ state, used = [] }: Pick<Iteration, 'state' | 'used'>): void {
@@ -65,6 +71,7 @@ export class UsedValueCheck {
       withTexts: (other) => `was ${other} when this state was stored`,
       withoutTexts: 'has changed since this state was stored',
       purpose: 'to begin anew',
+      ofOtherStep: 'the step function was edited, and the rounds before the edit are kept',
     });
   }
 
@@ -73,6 +80,7 @@ export class UsedValueCheck {
       withTexts: (other) => `${other} on ${member}`,
       withoutTexts: `differs on ${member}`,
       purpose: 'if these members must not compute together',
+      ofOtherStep: `${member} takes part with other code in its step function`,
     });
   }
 
@@ -84,6 +92,10 @@ export class UsedValueCheck {
       const other = byName.get(name);
       if (other === undefined || other.digest === digest || this.settled.has(name)) continue;
       this.settled.add(name);
+      if (name === STEP && this.mayStepDiffer) {
+        this.notify(wording.ofOtherStep);
+        continue;
+      }
       clauses.push(
         text === undefined || other.text === undefined || text === other.text
           ? `${name} ${wording.withoutTexts}`

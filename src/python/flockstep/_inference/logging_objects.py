@@ -13,6 +13,7 @@ import cloudpickle  # type: ignore[import]
 
 from .._user_code import file_of, is_library
 from .notices import Notices, print_notice
+from .value_parts import PartFingerprint
 
 # The name of an object, and its pickle if it has one.
 Copy = tuple[str, "bytes | None"]
@@ -68,9 +69,20 @@ class ScriptFilter(logging.Filter):
         super().__init__(copy[0])
         self._owner = owner
         self._filter = load_copy(copy)
+        self._digest = PartFingerprint(self._filter).digest
+        # By the id of another filter of the owner.
+        self._is_equal: dict[int, bool] = {}
+
+    def _duplicates(self, other: object) -> bool:
+        """Two filters of one class may hide different secrets, so the name is not enough."""
+        if self.name == "<lambda>" or self.name != name_of_object(other):
+            return False
+        if id(other) not in self._is_equal:
+            self._is_equal[id(other)] = PartFingerprint(other).digest == self._digest
+        return self._filter is None or self._is_equal[id(other)]
 
     def filter(self, record: logging.LogRecord) -> Any:
         # A module that the worker imports may add the filter here as it did in the script.
-        if self.name != "<lambda>" and self.name in map(name_of_object, self._owner.filters):
+        if any(map(self._duplicates, self._owner.filters)):
             return True
         return self._filter is not None and getattr(self._filter, "filter", self._filter)(record)

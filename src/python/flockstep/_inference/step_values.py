@@ -17,9 +17,10 @@ from typing import Any, Mapping, NamedTuple
 
 from .._user_code import absolute, is_own_module, variables_of
 from .byte_code import loads_in
-from .fingerprint import ENVIRONMENT_NAMES, mentioned_in, names_in
+from .fingerprint import ENVIRONMENT_NAMES, INCIDENTAL, mentioned_in, names_in
 from .portable_fingerprint import PortableFingerprint, contents_of, is_users
 from .value_parts import INDIRECT, PARTS_MAX, parts_of
+from .without_printing import only_printed, without_printing
 
 _READS_ALL_ATTRIBUTES = INDIRECT | {"asdict", "astuple", "_asdict"}
 _SHOWN_CHARACTERS_MAX = 40
@@ -147,11 +148,14 @@ class StepValues:
             code = getattr(step.func, "__code__", None)
             skipped = int(isinstance(step.func, types.MethodType))
             names = code.co_varnames[skipped:code.co_argcount] if code else ()
-            for index, value in enumerate(step.args):
-                name = names[index] if index < len(names) else f"step.args[{index}]"
-                self._add(name, name, value)
-            for name, value in step.keywords.items():
-                self._add(name, name, value)
+            bound = {
+                names[index] if index < len(names) else f"step.args[{index}]": value
+                for index, value in enumerate(step.args)
+            }
+            printed = only_printed(code) if code else set()
+            for name, value in {**bound, **step.keywords}.items():
+                if name not in printed:
+                    self._add(name, name, value)
             step = step.func
         if not isinstance(step, types.FunctionType):
             self._add("self", "self", getattr(step, "__self__", step))
@@ -176,7 +180,7 @@ class StepValues:
                 # The methods that Python adds to a dataclass mention all its fields.
                 code = getattr(getattr(part, "__wrapped__", part), "__code__", part.__code__)
                 is_generated = is_dataclass and name[:2] == "__" and code.co_filename == "<string>"
-            if not is_generated:
+            if not is_generated and name not in INCIDENTAL:
                 parts[name] = part
         self._owners.append(_Owner(kind.__name__, None, kind, parts))
 
@@ -185,10 +189,11 @@ class StepValues:
         if function not in self._step_functions:
             name = function.__qualname__.rpartition("<locals>.")[2]
             self._record(f"the function `{name}`", code)
-        self._mentioned |= mentioned_in(code) | set(code.co_freevars)
-        for name, key in loads_in(code):
+        computing = without_printing(code)
+        self._mentioned |= mentioned_in(computing) | set(computing.co_freevars)
+        for name, key in loads_in(computing):
             self._keys[name].add(key)
-        variables, imports = names_in(code)
+        variables, imports = names_in(computing)
         used = {name: scope[name] for name in variables if name in scope and name[:2] != "__"}
         used.update(zip(code.co_freevars, map(contents_of, function.__closure__ or ())))
         parameters = code.co_varnames[:code.co_argcount]
@@ -198,7 +203,7 @@ class StepValues:
             module = absolute(imported, scope.get("__package__")).rpartition(".")[0]
             if module in sys.modules and is_own_module(module):
                 used.setdefault(module, sys.modules[module])
-        for name in sorted(used):
+        for name in sorted(used.keys() - only_printed(code)):
             self._add(name, name, used[name])
 
     def _add_process_values(self) -> None:

@@ -9,7 +9,7 @@ from .._flockstep_error import REASON_CHARACTERS_MAX, FlockstepError, without_mi
 from .._inference.notices import Notices
 from .collectives import Collectives
 from .lines import Lines
-from .messages import Place
+from .messages import Membership
 from .pack import Json, Parts
 from .program import describe_program
 from .states import decode_state, encode_state
@@ -35,7 +35,7 @@ class Iterations:
     def __init__(self, lines: Lines, transfer: Transfer, collectives: Collectives) -> None:
         self._lines, self._transfer, self._collectives = lines, transfer, collectives
         # The members of the round whose step is running.
-        self.round: Place | None = None
+        self.round: Membership | None = None
         self._notices = Notices()
 
     def run(
@@ -104,7 +104,7 @@ class Iterations:
         """Returns the report, and the packed state if this client is to hold it."""
         rank, members = instruction["rank"], tuple(instruction["members"])
         self._collectives.note_recovery(instruction["recovery"])
-        self.round = Place(rank, len(members), instruction["view"], members)
+        self.round = Membership(rank, len(members), instruction["view"], members)
         try:
             following = step(rank, len(members))
         finally:

@@ -29,7 +29,7 @@ from .collectives import Collectives, Group
 from .items import Item, Items, base64_of, failure_of
 from .iteration import IterationError, Iterations
 from .lines import Lines, in_background
-from .messages import Communicator, Message, Messages, Place
+from .messages import Communicator, Membership, Message, Messages
 from .pack import Json
 from .procedures import Journal, Marked, Procedure, effect_class_of, response_to
 from .transfer import Transfer
@@ -101,7 +101,7 @@ class Master(Messages):
         self.error: Json | None = None
         self.failed_renewal: Json | None = None
         # The reader replaces it whole, so an operation gets a rank and the view that it belongs to.
-        self._place = Place(0, 1, 0, ())
+        self._membership = Membership(0, 1, 0, ())
         # The views in which the program has last read `rank`, and `size` or `members`.
         self._view_of_rank = self._view_of_members = 0
         self._claims_end: FlockstepError | None = None
@@ -130,13 +130,13 @@ class Master(Messages):
     @property
     def rank(self) -> int:
         """This member's position. It shifts when a member of a lower rank is gone."""
-        place = self._place
+        place = self._membership
         self._view_of_rank = place.view
         return place.rank
 
     @rank.setter
     def rank(self, rank: int) -> None:
-        self._place = self._place._replace(rank=rank)
+        self._membership = self._membership._replace(rank=rank)
 
     @property
     def size(self) -> int:
@@ -145,7 +145,7 @@ class Master(Messages):
 
     @size.setter
     def size(self, size: int) -> None:
-        self._place = self._place._replace(size=size)
+        self._membership = self._membership._replace(size=size)
 
     @property
     def members(self) -> tuple[str, ...]:
@@ -154,7 +154,7 @@ class Master(Messages):
 
     @members.setter
     def members(self, members: tuple[str, ...]) -> None:
-        self._place = self._place._replace(members=members)
+        self._membership = self._membership._replace(members=members)
 
     def __enter__(self: _Self) -> _Self:
         return self
@@ -219,14 +219,14 @@ class Master(Messages):
         fields = self._transfer.fields("arguments", arguments)
         answer = self._transfer.ask(deadline, type="call", peer=peer, procedure=procedure, **fields)
         result = self._transfer.value(answer, "result")
-        told = {key: value for key, value in answer.items() if key not in ("packed", "receipt")}
-        return {**told, "result": result}
+        outcome = {key: value for key, value in answer.items() if key not in ("packed", "receipt")}
+        return {**outcome, "result": result}
 
     def exchange(
         self, payload: Any = None, deadline: float | None = None, kind: str = "exchange"
     ) -> list[Any]:
         """Gives every member the payloads of all members, by rank."""
-        return self._round(kind, self._place, None, deadline, payload)
+        return self._round(kind, self._membership, None, deadline, payload)
 
     def barrier(self, deadline: float | None = None, kind: str = "barrier") -> list[Any]:
         """Returns when all members have called it."""
@@ -234,7 +234,7 @@ class Master(Messages):
 
     def broadcast(self, value: Any, root: int = 0, deadline: float | None = None) -> Any:
         """Gives every member the value of the member `root`."""
-        place = self._place
+        place = self._membership
         is_root = place.rank == root
         payloads = self._round("broadcast", place, root, deadline, value if is_root else None)
         # The root gets a copy too, so that the members stay alike if they change what they get.
@@ -242,7 +242,7 @@ class Master(Messages):
 
     def gather(self, value: _T, root: int = 0, deadline: float | None = None) -> list[_T] | None:
         """Gives the member `root` the values of all members, by rank, and the others None."""
-        place = self._place
+        place = self._membership
         values = self._round("gather", place, root, deadline, value)
         return values if place.rank == root else None
 
@@ -250,7 +250,7 @@ class Master(Messages):
         self, values: Sequence[_T] | None, root: int = 0, deadline: float | None = None
     ) -> _T:
         """Gives each member one of the values of the member `root`, by rank."""
-        place = self._place
+        place = self._membership
 
         def contribute() -> Json:
             if place.rank != root:
@@ -268,7 +268,7 @@ class Master(Messages):
         self, value: _T, reducer: Callable[[_T, _T], _T], deadline: float | None = None
     ) -> _T:
         """Gives every member the values of all members, reduced in the order of their ranks."""
-        view = self._seen_view(self._place)
+        view = self._seen_view(self._membership)
         result: _T = self._collectives.allreduce(value, reducer, view, deadline)
         return result
 
@@ -302,17 +302,17 @@ class Master(Messages):
         place = self._iterations.round or self._read_members()
         return Communicator(self._transfer, place, self._collectives.recovery)
 
-    def _read_members(self) -> Place:
-        place = self._place
+    def _read_members(self) -> Membership:
+        place = self._membership
         self._view_of_members = place.view
         return place
 
-    def _seen_view(self, place: Place) -> int:
+    def _seen_view(self, place: Membership) -> int:
         """A rank stays the same when members join, so reading it again shows nothing new."""
         return self._view_of_members or self._view_of_rank or place.view
 
     def _round(
-        self, kind: str, place: Place, root: int | None, deadline: float | None, value: object
+        self, kind: str, place: Membership, root: int | None, deadline: float | None, value: object
     ) -> list[Any]:
         contribute = functools.partial(self._transfer.fields, "payload", value)
         return self._collectives.run(kind, self._seen_view(place), root, deadline, contribute)
@@ -349,7 +349,9 @@ class Master(Messages):
         kind = message["type"]
         if kind in ("joined", "view"):
             members = tuple(message["members"])
-            self._place = Place(message["rank"], message["size"], message["view"], members)
+            self._membership = Membership(
+                message["rank"], message["size"], message["view"], members
+            )
             self.view, self.id = message["view"], members[message["rank"]]
         elif kind == "stopping" and message.get("endsClaims"):
             self._claims_end = FlockstepError("E_INTERRUPTED", message["why"])

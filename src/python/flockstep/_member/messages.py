@@ -23,7 +23,7 @@ class Message(_MessageFields):
     sender = ""
 
 
-class Place(NamedTuple):
+class Membership(NamedTuple):
     rank: int
     size: int
     view: int
@@ -81,6 +81,6 @@ class Messages:
 class Communicator(Messages):
     """Sends and receives with the ranks of one moment, which stay when members leave or join."""
 
-    def __init__(self, transfer: Transfer, place: Place, recovery: int) -> None:
+    def __init__(self, transfer: Transfer, place: Membership, recovery: int) -> None:
         super().__init__(transfer, place.view, recovery)
         self.rank, self.size, self.members = place.rank, place.size, place.members

@@ -3,6 +3,7 @@ from __future__ import annotations
 
 import functools
 import hashlib
+import re
 import types
 from typing import Any, Callable, Iterable
 
@@ -17,6 +18,8 @@ _LITERALS = int, float, complex, str, bytes, slice
 # The limits of a request.
 _NAME_CHARACTERS_MAX = 128
 _USED_VALUES_MAX = 1024
+_FIRST_PARTS_MAX = 64
+_PART_NAME = re.compile(r"[ -~]{1,56}")
 
 _CodeFields = Callable[[types.CodeType], object]
 
@@ -41,7 +44,26 @@ def describe_program(first: object, step: object, version: object) -> Json:
         },
         "legacy": {"first": legacy_first, "step": _digest_of_code(functions, _legacy_fields)},
         "used": _used_fields(StepValues(step, functions, definitions).values),
+        **_describe_first(first, definitions),
     }
+
+
+def _describe_first(first: Any, definitions: list[Any]) -> Json:
+    """Lets the agent name the fields and classes in which two first states differ."""
+    fields = first if isinstance(first, dict) else getattr(first, "__dict__", {})
+    listing = "_fields" if isinstance(first, tuple) else "__dataclass_fields__"
+    if names := getattr(type(first), listing, ()):
+        fields = {name: getattr(first, name, None) for name in names}
+    classes = [each for each in definitions if isinstance(each, type)]
+    if len(fields) + len(classes) > _FIRST_PARTS_MAX:
+        return {}
+    parts = {f"the class `{each.__module__}.{each.__qualname__}`": None for each in classes}
+    parts.update({f"`{key}`": value for key, value in fields.items() if isinstance(key, str)})
+    described = [
+        {"name": name, "digest": _digest([PortableFingerprint(value).digest or b""])[:16]}
+        for name, value in parts.items() if _PART_NAME.fullmatch(name)
+    ]
+    return {"firstParts": described}
 
 
 def _used_fields(values: dict[str, UsedValue]) -> list[Json]:

@@ -1,0 +1,77 @@
+/** The lines that tell a user which stored computation goes on, or why none does. */
+import { printable } from '../../../base/strings/words.ts';
+import { differenceOf, differingParts, type Identity } from './identity.ts';
+import { keyOf, type Iteration, type Program } from './records.ts';
+
+const OPTION = 'compareCode: false (in Python, compare_code=False)';
+const CHANGES_SHOWN_MAX = 3;
+
+export const finishedNotice = (round: number): string =>
+  `the state of round ${round} is stored and is the last, so no round runs; ` +
+  'after a change of other code or data, give another version';
+
+export const resumedNotice = (round: number): string =>
+  `the computation goes on from the stored state of round ${round}`;
+
+/** For example " (`best` is new)". Empty unless both programs have described their first state. */
+const changesOfFirst = (own: Identity, stored: Identity): string => {
+  const [now, before] = [own, stored].map(({ caller }) => caller?.firstParts);
+  if (now === undefined || before === undefined) return '';
+  const changes = [...new Set([...now, ...before].map(({ name }) => name))].flatMap((name) => {
+    const [here, there] = [now, before].map((parts) => parts.find((part) => part.name === name));
+    if (here === undefined) return `${name} is gone`;
+    if (there === undefined) return `${name} is new`;
+    return here.digest === there.digest ? [] : `${name} differs`;
+  });
+  const more = changes.splice(CHANGES_SHOWN_MAX).length;
+  if (more > 0) changes.push(`and ${more} more`);
+  return changes.length === 0 ? '' : ` (${printable(changes.join(', '))})`;
+};
+
+/** The line for a computation that continues none of `records`. Null if there is nothing to say. */
+export const beginsAnewNotice = (own: Identity, records: readonly Iteration[]): string | null => {
+  const withRounds = records.filter(({ state }) => state.round > 0);
+  const edited = withRounds.find((record) => differingParts(own, record).join() === 'step');
+  const closest = edited ?? withRounds[0] ?? records[0];
+  const parts = closest === undefined ? [] : differingParts(own, closest);
+  if (closest === undefined || parts.length === 0) return null;
+  const notice =
+    `the computation begins anew, because it has ${differenceOf(own, closest)} than the stored one` +
+    (parts.includes('first') ? changesOfFirst(own, closest) : '');
+  const { round } = closest.state;
+  const isEdit = parts.every((part) => part === 'first' || part === 'step');
+  if (!isEdit || round === 0 || own.caller === undefined) return notice;
+  const advice = parts.includes('first')
+    ? `give the former first state, and let the step make the change, with ${OPTION}`
+    : `stop this run before that round, and run the same step with ${OPTION}`;
+  return `${notice}; to go on from the state of round ${round} instead, ${advice}`;
+};
+
+/** The lines about the other computations in `records`, for a program that continues `program`. */
+export const noticesOfOthers = (
+  own: Identity,
+  program: Program,
+  records: readonly Iteration[],
+): string[] => {
+  const chosen = records.find((record) => keyOf(record.program) === keyOf(program));
+  if (chosen === undefined || chosen.state.round === 0) return [];
+  const notices: string[] = [];
+  const rounds = records
+    .filter((record) => record !== chosen && differenceOf(own, record) === '')
+    .map(({ state }) => state.round);
+  const longest = Math.max(0, ...rounds);
+  const isOptionNew = own.caller?.compareCode === false && chosen.caller?.compareCode !== false;
+  if (isOptionNew && longest > 0) {
+    const step = chosen.program.step === own.program.step ? 'this' : 'an earlier';
+    notices.push(
+      `this run takes the computation that ${step} step function began (round ${chosen.state.round}), ` +
+        `and not the one at round ${longest}; to take that one, run its step function without ${OPTION}`,
+    );
+  }
+  if (chosen !== records[0])
+    notices.push(
+      'another computation has run here since this state was stored; ' +
+        'if the step writes files, that run may have replaced them',
+    );
+  return notices;
+};
