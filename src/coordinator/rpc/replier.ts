@@ -34,7 +34,6 @@ import {
   type ReplierPoint,
   type ReplierSettings,
 } from './replier-options.ts';
-import { statisticsOf, type ReplierStatistics } from './replier-statistics.ts';
 import { doublingPauses, within } from '../../base/async/waiting.ts';
 
 const REOPEN_MS_MIN = 100;
@@ -47,6 +46,19 @@ const PAUSED_MS = 50;
 /** File errors that may clear up, by themselves or when space is freed. */
 const isTransient = (error: unknown): boolean =>
   isFlockstepError(error) && (error.code === 'E_STORE' || error.code === 'E_NO_SPACE');
+
+/** A replier's counters and sizes, for diagnostics and for tests of its limits. */
+export interface ReplierStatistics {
+  readonly clients: number;
+  readonly sessions: number;
+  /** Total size of the reply cache. */
+  readonly cachedBytes: number;
+  readonly replies: number;
+  readonly refusals: number;
+  /** How many times an answer's name was already taken by other content. */
+  readonly conflicts: number;
+  readonly setAside: number;
+}
 
 export class Replier {
   private readonly context: ReplierContext;
@@ -180,7 +192,16 @@ export class Replier {
   }
 
   statistics(): ReplierStatistics {
-    return statisticsOf(this.life, this.publisher, this.inbox);
+    const table = this.life?.state.table;
+    return {
+      clients: table?.clients.size ?? 0,
+      sessions: table?.sessions.size ?? 0,
+      cachedBytes: table?.cachedBytes ?? 0,
+      replies: this.publisher.count('reply'),
+      refusals: this.publisher.count('refusal'),
+      conflicts: this.publisher.conflicts,
+      setAside: this.inbox.noise,
+    };
   }
 
   /**

@@ -63,7 +63,7 @@ const dependencyPorts = (
   const port = { ...found, besideScripts: async () => besideScripts(await findPrograms(), named) };
   return {
     versions: setup === undefined ? port : { ...port, setUp },
-    // The setup may end before or after the round is recorded, so only attempts record its programs.
+    // The setup may end before or after the revision is recorded, so only attempts record its programs.
     programs: async () => (await presentPrograms(port)).filter((each) => !isFromSetup(each)),
     onSetUp: (environment) => {
       changed = environment;
