@@ -207,3 +207,16 @@ test(
     assert.deepEqual(identities(lines), identities(stored['3.11']));
   },
 );
+
+test(
+  'stored pickles find their modules before the executor is loaded',
+  { skip: missingCloudpickle },
+  () => {
+    for (const name of ['_job\\nJob', '_outcome\\nparse']) {
+      const code = `import pickle; print(pickle.loads(b"cflockstep.${name}\\n.").__module__)`;
+      const env = { ...process.env, PYTHONPATH: PACKAGE_PATH };
+      const said = execFileSync(PYTHON, ['-B', '-c', code], { env, encoding: 'utf8' });
+      assert.equal(said, `flockstep.${name.split('\\')[0]}\n`);
+    }
+  },
+);

@@ -8,24 +8,37 @@
 a program take the items of a job itself.
 """
 from . import _standard_first, _stored_names  # noqa: F401
+
+from importlib.util import find_spec
+from typing import TYPE_CHECKING
+
 from ._errors import BrokenExecutor, CallFailed, ResumeWarning
 from ._flockstep_error import FlockstepError
 from ._inference.reads import reads
 from ._member.iteration import IterationError
 from ._member.master import Communicator, Group, Item, Journal, Marked, Master, Message
 
-try:
+if TYPE_CHECKING:
     from ._executor import Executor
     from ._executor.job import Job, open
-except ModuleNotFoundError as error:
-    # Only these need cloudpickle, so `flockstep.mpi` runs with the standard library alone.
-    if error.name != "cloudpickle":
-        raise
+else:
 
     def __getattr__(name: str) -> object:
-        if name in __all__:
-            raise ModuleNotFoundError(f"flockstep.{name} needs cloudpickle", name="cloudpickle")
-        raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+        """Loads the executor at its first use, because only it needs cloudpickle."""
+        if name not in __all__:
+            raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+        try:
+            from ._executor import Executor, job
+        except ModuleNotFoundError as error:
+            if error.name == "cloudpickle":
+                text = f"flockstep.{name} needs cloudpickle"
+                raise ModuleNotFoundError(text, name="cloudpickle") from None
+            raise
+        globals().update(Executor=Executor, Job=job.Job, open=job.open)
+        return globals()[name]
+
+    def __dir__() -> list[str]:
+        return sorted({*globals(), *(__all__ if find_spec("cloudpickle") else ())})
 
 
 __all__ = [

@@ -1,5 +1,4 @@
 """Keeps the released module names, which stored pickles and the fingerprints of calls hold."""
-import importlib.util
 import sys
 import types
 
@@ -15,17 +14,14 @@ def rename_definitions(scope: object, present: str, stored: str) -> None:
             rename_definitions(value, present, stored)
 
 
-modules = [collectives, items, master, messages, procedures, reads]
-if importlib.util.find_spec("cloudpickle") is not None:
-    from ._executor import job, outcome
+def keep_stored_names(*modules: types.ModuleType) -> None:
+    for module in modules:
+        stored_name = "flockstep._" + module.__name__.rpartition(".")[2]
+        sys.modules[stored_name] = module
+        rename_definitions(module, module.__name__, stored_name)
 
-    modules += [job, outcome]
 
-for module in modules:
-    stored_name = "flockstep._" + module.__name__.rpartition(".")[2]
-    sys.modules[stored_name] = module
-    rename_definitions(module, module.__name__, stored_name)
-
+keep_stored_names(collectives, items, master, messages, procedures, reads)
 rename_definitions(_errors, _errors.__name__, "flockstep")
 vars(_runtime_command)["Master"] = master.Master
 master.Master.__module__ = _runtime_command.__name__

@@ -23,12 +23,16 @@ from .._flockstep_error import FlockstepError
 from .._inference.directories import ENTRIES_MAX
 from .._inference.notices import Notices
 from .._store import REMEDY, Store
+from .._stored_names import keep_stored_names
+from . import job, outcome
 from .calls import Calls
 from .connection import Connection
 from .functions import Functions
 from .job import job_path
 from .outcome import error_in, parse, result_in
 from .starts import Starts
+
+keep_stored_names(job, outcome)
 
 T = TypeVar("T")
 

@@ -1,0 +1,2 @@
+"""The name of `_executor.job` in stored pickles. The import puts that module in this place."""
+from . import _executor  # noqa: F401
