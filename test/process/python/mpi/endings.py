@@ -81,16 +81,14 @@ def killed():
 
 
 def loses_receiver():
-    """The stopped master cannot remove the files of the messages for it."""
+    """A second file shows that the stopped master's agent has accepted the first."""
     master = comm.bcast(os.getppid(), root=1)
     if rank == 0:
-        processes = list(family(master))
-        for pid in processes:
-            os.kill(pid, signal.SIGSTOP)
-        comm.send(bytes(100_000), 1)
-        while not glob.glob("masters/.flockstep/payloads/*.value"):
-            time.sleep(0.05)
-        for pid in reversed(processes):
+        os.kill(master, signal.SIGSTOP)
+        while len(glob.glob("masters/.flockstep/payloads/*.value")) < 2:
+            comm.send(bytes(100_000), 1)
+            time.sleep(0.2)
+        for pid in reversed(list(family(master))):
             os.kill(pid, signal.SIGKILL)
     time.sleep(3600)
 
