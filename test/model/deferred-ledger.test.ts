@@ -8,7 +8,7 @@ import { deferred } from '../../src/base/async/queues.ts';
 import { layout } from '../../src/base/records/layout.ts';
 import { auditDirectory } from '../../src/jobs/reader/audit.ts';
 import { createShards, lacksLedger } from '../../src/runner/ledger/deferred.ts';
-import { ensureJobRecord } from '../../src/runner/ledger/selection/job-record.ts';
+import { ensureJobRecord, readJob } from '../../src/runner/ledger/selection/job-record.ts';
 import {
   startCluster,
   type ClusterOptions,
@@ -102,9 +102,8 @@ test('P-321: one item makes all owners fence their shards', () =>
 
 test('P-320: a stale listing brings back no retired segment, and a lost shard is not empty', () =>
   simulate({ seed: 1 }, async (world) => {
-    const { directory, incarnation, random } = world.createMaster({ client: 0 }).ports;
+    const { directory, clock, incarnation, random } = world.createMaster({ client: 0 }).ports;
     const epoch = 'e'.repeat(64);
-    await directory.makeDirectory(layout.ledger(epoch));
     const { job } = await ensureJobRecord(directory, {
       epoch,
       incarnation,
@@ -113,7 +112,7 @@ test('P-320: a stale listing brings back no retired segment, and a lost shard is
       shardsOfNew: 2,
       defersLedger: true,
     });
-    assert.equal(await lacksLedger(directory, job), true);
+    assert.equal(await lacksLedger({ directory, clock }, job), true);
     await createShards({ directory, random }, job);
     await directory.retire(
       layout.segment(epoch, 0, `1-${incarnation}`),
@@ -125,7 +124,19 @@ test('P-320: a stale listing brings back no retired segment, and a lost shard is
     assert.deepEqual(directory.listFresh(layout.shard(epoch, 0)), ['retired']);
     assert.deepEqual(directory.listFresh(layout.state(epoch)), ['job.json', 'ledger']);
     world.files.removeNow(`shared/${layout.shard(epoch, 1)}`);
-    assert.equal(await lacksLedger(directory, job), false);
+    assert.equal(await lacksLedger({ directory, clock }, job), false);
+  }));
+
+test('P-320: a ledger that has lost all its shards is not empty', () =>
+  withGroup({}, async (cluster, world) => {
+    await withRank(cluster, 0).publish({ content: 'a' });
+    await cluster.sleep(1_000);
+    for (const member of cluster.members) member.kill();
+    const { ports } = world.createMaster({ client: 2 });
+    const [epoch = ''] = ports.directory.listFresh(layout.epochs) ?? [];
+    world.files.removeNow(`shared/${layout.ledger(epoch)}`);
+    await cluster.sleep(1_000);
+    assert.equal(await lacksLedger(ports, await readJob(ports, epoch)), false);
   }));
 
 test('P-321: a ledger that a later view has opened stays closed for an earlier one', () =>

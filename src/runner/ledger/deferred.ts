@@ -4,6 +4,7 @@ import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { layout } from '../../base/records/layout.ts';
 import { segmentName } from '../../base/records/segment.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
+import { readLogEnd, type LogPorts } from '../steering/log.ts';
 import type { LedgerPorts } from './types.ts';
 
 export const isLedgerDeferred = (job: Job): boolean =>
@@ -13,18 +14,20 @@ export const listShards = (directory: SharedDirectory, { epoch, shards }: Job): 
   (directory.listFresh(layout.ledger(epoch)) ?? []).map(Number).filter((shard) => shard < shards);
 
 /**
- * True if the shards are not all there yet. They precede the first transaction, so a shard that is
- * missing beside a written one is late or lost, and a reader must not take it for empty.
+ * True if the shards are not all there yet. They precede the entry that opens the ledger and the first
+ * transaction. After either, a missing shard is late or lost, and a reader must not take it for empty.
  */
-export const lacksLedger = async (directory: SharedDirectory, job: Job): Promise<boolean> => {
+export const lacksLedger = async (ports: LogPorts, job: Job): Promise<boolean> => {
+  const { directory } = ports;
   if (!isLedgerDeferred(job)) return false;
   const segment = segmentName(1, job.incarnation);
   const isEmpty = (shard: number): boolean =>
     directory.listFresh(layout.segment(job.epoch, shard, segment))?.length === 0;
-  return withRetry(directory, () => {
-    const shards = listShards(directory, job);
-    return shards.length < job.shards && shards.every(isEmpty);
-  });
+  const shards = await withRetry(directory, () => listShards(directory, job));
+  if (shards.length === job.shards) return false;
+  const { state } = await readLogEnd(ports, job.epoch);
+  if (state.creator === job.incarnation && state.ledgerSince !== undefined) return false;
+  return withRetry(directory, () => shards.every(isEmpty));
 };
 
 /**
@@ -35,17 +38,21 @@ export const createShards = async (
   { directory, random }: Pick<LedgerPorts, 'directory' | 'random'>,
   job: Job,
 ): Promise<void> => {
+  // A purge or a copy may have dropped the empty directory.
+  await directory.makeDirectory(layout.ledger(job.epoch));
   // Members that get here together begin at different shards, and so share the work.
   const first = Number.parseInt(random.hex(1), 16) % job.shards;
   for (let count = 0; count < job.shards; count++) {
     const shard = (first + count) % job.shards;
     if ((await withRetry(directory, () => listShards(directory, job))).includes(shard)) continue;
     const draft = `${layout.state(job.epoch)}/shard-${random.hex(16)}`;
-    const segment = `${draft}/${segmentName(1, job.incarnation)}`;
-    await directory.makeDirectory(segment);
+    const segment = segmentName(1, job.incarnation);
+    await directory.makeDirectory(`${draft}/${segment}`);
     if ((await directory.retire(draft, layout.shard(job.epoch, shard))) !== 'taken') continue;
-    await directory.removeDirectory(segment);
-    await directory.removeDirectory(draft);
+    // After a lost reply, the draft's cached name may lead to the shard. The server resolves a rename.
+    await directory.move(draft, `${draft}-unused`);
+    await directory.removeDirectory(`${draft}-unused/${segment}`);
+    await directory.removeDirectory(`${draft}-unused`);
   }
   // This syncs the names of all shards, also those of a master that died just after its rename.
   await directory.makeDirectory(layout.shard(job.epoch, first));

@@ -5,6 +5,7 @@
  * Every state that it returns is one that the log went through. It may not be the latest, because a
  * listing can be stale.
  */
+import { listEvenIfNew } from '../../base/async/record-reader.ts';
 import { layout } from '../../base/records/layout.ts';
 import type { ItemState } from '../../base/records/items/item.ts';
 import { shardOf, type ShardState } from './rules/ledger.ts';
@@ -40,7 +41,7 @@ export const readerContext = (options: LedgerReaderOptions, ports: LedgerPorts):
 
 /** False if the job ended before it created its ledger. A job that has begun to work must have one. */
 export const hasShards = ({ directory }: LedgerPorts, epoch: string): boolean => {
-  if (directory.listFresh(layout.shard(epoch, 0)) !== null) return true;
+  if (listEvenIfNew(directory, layout.shard(epoch, 0)) !== null) return true;
   const names = directory.listFresh(layout.state(epoch)) ?? [];
   return names.includes('job.json') && (names.includes('selections') || names.includes('logs'));
 };
@@ -53,7 +54,7 @@ export const recoverShards = async (
 ): Promise<void> => {
   if (!hasShards(ports, epoch)) return;
   const job = origin === undefined ? await readJob(ports, epoch) : null;
-  const isAbsent = job !== null && (await lacksLedger(ports.directory, job));
+  const isAbsent = job !== null && (await lacksLedger(ports, job));
   for (const shard of shards) await shard.recover(origin ?? job?.incarnation ?? '', isAbsent);
 };
 

@@ -181,12 +181,12 @@ class Confirmer {
 
   /** Null if a run has begun meanwhile. Without a ledger to write to, the next run applies it. */
   private async applyStored(view: View): Promise<Partial<Confirmation> | null> {
-    const { ports, record } = this;
+    const { ports, record, options } = this;
     if (ports.directory.listFresh(layout.state(view.epoch))?.includes('job.json') !== true)
       return ON_STORED;
-    const target = await storedTarget(ports, view, this.options.results ?? {}, this.options.stored);
-    if (target === null) return ON_STORED;
     try {
+      const target = await storedTarget(ports, view, options.results ?? {}, options.stored);
+      if (target === null) return ON_STORED;
       const effect = (await applyRequests(target, record)).get(record.position);
       if (effect !== undefined) return { ...effect, ...ON_STORED };
       return await this.readEffect(

@@ -3,6 +3,7 @@ import { invariant } from '../../base/errors/assert.ts';
 import { identityRuleOf } from '../../base/records/legacy/identity-rule.ts';
 import type { Job, View } from '../../base/records/record-kinds.ts';
 import type { ResultPort } from '../../base/ports/results.ts';
+import { isLedgerDeferred } from '../ledger/deferred.ts';
 import { outsideLogs } from '../ledger/leases.ts';
 import { recoverShards } from '../ledger/reader.ts';
 import { shardOf } from '../ledger/rules/ledger.ts';
@@ -12,6 +13,8 @@ import { Selector } from '../ledger/selection/selector.ts';
 import type { ShardLog } from '../ledger/shard/shard.ts';
 import type { LedgerPorts } from '../ledger/types.ts';
 import type { AdditionsRun } from './additions.ts';
+import { RequestFollower } from './follower.ts';
+import { ledgerOpener } from './ledger-opener.ts';
 import type { LogPorts } from './log.ts';
 
 export interface SteeredLedger {
@@ -96,13 +99,33 @@ export const storedSelector = async (
   return selector;
 };
 
+/** Opens a deferred ledger in the job's last view, and enters that view in the unwritten shards [P-321]. */
+const openDeferred = async (ports: LedgerPorts, last: View, stored: StoredLogs): Promise<void> => {
+  const { epoch, view } = last;
+  const job = await readJob(ports, epoch);
+  if (!isLedgerDeferred(job)) return;
+  const requests = new RequestFollower();
+  const opener = ledgerOpener(ports, requests);
+  await opener.open(job, view);
+  const { state } = requests.end;
+  if (state.view !== view || !opener.isOpenIn(view)) return;
+  const members = last.members.map(({ incarnation }) => incarnation);
+  const writer = { incarnation: ports.random.hex(16), view, members, selection: state.selection };
+  for (const log of await stored.read(ports, job, view)) {
+    if (log.state.view > 0) continue;
+    log.enterView({ ...writer, outside: true });
+    await log.submit({ kind: 'fence' });
+  }
+};
+
 /** Null if the last run ended before it had opened every shard: a transaction needs a view. */
 export const storedTarget = async (
   ports: LedgerPorts,
-  view: Pick<View, 'epoch' | 'view'>,
+  view: View,
   results: SteeredLedger['results'],
-  stored?: StoredLogs,
+  stored = new StoredLogs(),
 ): Promise<SteeredLedger | null> => {
+  await openDeferred(ports, view, stored);
   const selector = await storedSelector(ports, view, { stored });
   if (selector.states.some((state) => state.view === 0)) return null;
   return {

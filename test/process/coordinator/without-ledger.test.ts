@@ -47,9 +47,11 @@ test('P-320: a group of one leaves at most 40 entries, and a member with inputs 
   await run('verify');
 });
 
-test('P-320: the next run of a group without a ledger runs what `add` has stored', async (context) => {
+test('P-320: `add` opens the ledger of a stopped group, whose next run runs the item', async (context) => {
   const { paths, input, run, doneCount } = await afterOneAllreduce(context);
-  await run('add', '--input', input);
+  const added = async (): Promise<unknown> =>
+    (JSON.parse(await run('add', '--input', input, '--json')) as { added: number }).added;
+  assert.deepEqual([await added(), await added()], [1, 0]);
   await completeAll(await join(paths));
   assert.equal(await doneCount(), 1);
   await run('verify');

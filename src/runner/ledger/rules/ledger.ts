@@ -335,12 +335,11 @@ const OUTSIDE_OPERATIONS: ReadonlySet<string> = new Set([
 ]);
 
 /** Whether the transaction only revokes leases [P-59], or only steers a stored job [P-247]. */
-export const needsNoMember = ({
-  operations,
-  outside,
-}: Pick<Transaction, 'operations' | 'outside'>): boolean =>
+export const needsNoMember = ({ number, operations, outside }: Transaction): boolean =>
   operations.every(({ kind }) =>
-    outside === true ? OUTSIDE_OPERATIONS.has(kind) : kind === 'revoke',
+    outside === true
+      ? OUTSIDE_OPERATIONS.has(kind) || (kind === 'view' && number === 1)
+      : kind === 'revoke',
   );
 
 /**

@@ -147,7 +147,8 @@ export interface Writer {
   readonly selection?: number;
   /**
    * The writer belongs to no view, and writes in the shard's current view. With `view` 0 it can only
-   * revoke leases. Otherwise it can add and cancel items, until the shard enters a later view.
+   * revoke leases. Otherwise it can add and cancel items, until the shard enters a later view. In an
+   * unwritten shard of a deferred ledger, it first enters `view` for its `members` [P-321].
    */
   readonly outside?: true;
   /** The holders of leases that the view drops, and that had been asked to stop. */
@@ -156,7 +157,7 @@ export interface Writer {
 
 /** The view of this writer's next transaction. */
 export const viewOf = (state: Pick<ShardState, 'view'>, writer: Writer): number =>
-  writer.outside === true ? state.view : writer.view;
+  writer.outside === true && state.view > 0 ? state.view : writer.view;
 
 export type Prepared =
   /**
@@ -261,7 +262,7 @@ export const prepare = (
   if ((!isOutside || writer.view > 0) && state.view > writer.view)
     return { ok: false, view: state.view, evicted };
   const draft = new Draft(state, writer.incarnation);
-  const entering = !isOutside && state.view < writer.view;
+  const entering = state.view < viewOf(state, writer);
   const { selection = 0, stopped = [] } = writer;
   const entry: OperationOf<'view'> = {
     kind: 'view',
