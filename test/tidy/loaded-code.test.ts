@@ -37,11 +37,12 @@ const BATCH_SYSTEMS =
 /** A master reads its own results, to find those that are lost. */
 const READERS = /^(jobs\/reader\/(open|locate|logs|exploration)|library\/api\/(status|job)\/)/;
 const COMMANDS = /^host\/(workers\/(pool|host-process)|inputs\/paths\/dependencies)\.ts/;
+const CHANGES = /^runner\/changes\/(judgement|declared-owners)\.ts/;
 const MASTER = /^coordinator\/(lifecycle\/main-loop|rpc\/service|proof\/prover)\.ts/;
 
 test('an agent loads neither exploration, nor batch systems, nor readers', () => {
   const steps = /^jobs\/pipelines\/step/;
-  const unwanted = [EXPLORATION, BATCH_SYSTEMS, READERS, COMMANDS, steps];
+  const unwanted = [EXPLORATION, BATCH_SYSTEMS, READERS, COMMANDS, CHANGES, steps];
   assertLacks('src/commands/agent.js', 'library/agent/agent.ts', unwanted);
 });
 
@@ -64,7 +65,7 @@ test('a command that reads a job, the lock process and the worker host load no m
 
 test('the patterns name modules that exist', () => {
   const modules = modulesOf('src/commands/all.js');
-  for (const pattern of [EXPLORATION, BATCH_SYSTEMS, READERS, COMMANDS, MASTER])
+  for (const pattern of [EXPLORATION, BATCH_SYSTEMS, READERS, COMMANDS, CHANGES, MASTER])
     assert.ok(
       modules.some((path) => pattern.test(path)),
       String(pattern),

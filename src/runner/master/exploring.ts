@@ -1,8 +1,53 @@
-/** The code that a master needs to explore. It is handed to the master, so that an agent does not load it. */
-import { Explorer } from '../explore/explorer.ts';
+/** Connects a master to the exploration of its job, and to the AFL++ side of a hybrid one. */
+import { refuseUsage } from '../../base/errors/errors.ts';
+import { handledElsewhere } from '../../base/errors/expected-failures.ts';
+import { Explorer, type ExplorerContext } from '../explore/explorer.ts';
 import { entriesOf } from '../explore/log.ts';
 import { Exploration } from '../scheduler/exploration.ts';
+import { mayTakeWork, mayWrite } from '../scheduler/rules/gate.ts';
+import { measuringMsOf } from './deadline.ts';
+import type { JobWork, OpenWorkload } from './job-work.ts';
+import type { Membership } from './membership.ts';
+import { newBugEvents } from './new-bugs.ts';
 
-export const EXPLORING = { Explorer, Exploration, entriesOf };
-
-export type Exploring = typeof EXPLORING;
+export const openExploration = (
+  membership: Membership,
+  job: JobWork,
+  parts: Pick<ExplorerContext, 'explore' | 'ledger' | 'corpus' | 'isListed'>,
+): OpenWorkload => {
+  const { options, ports, incarnation, view, own } = membership;
+  if (ports.children === undefined) refuseUsage('these ports cannot explore: they lack `children`');
+  const warn = (text: string): void => ports.log.warn({}, text);
+  const common = { ...job.hooks, epoch: view.epoch, incarnation, clock: ports.clock, warn };
+  const explorer = new Explorer({
+    ...common,
+    ...parts,
+    workers: options.workers,
+    directory: ports.directory,
+    children: ports.children(),
+    onEntry: newBugEvents(membership),
+    onAdopted: (count) => {
+      job.parts.work.counters.adopted += count;
+    },
+  });
+  const hybrid =
+    ports.hybrid?.({
+      ...common,
+      isSilent: () => own.isSilent,
+      isPaused: () => job.opened?.work.isHeldBy('user') === true,
+      entries: (first) => entriesOf(ports, view.epoch, { first, last: explorer.position }),
+      pathOf: async ({ content: id, name }) => {
+        const opened = await parts.corpus.open({ id, name, adopted: true });
+        return 'path' in opened ? opened.path : null;
+      },
+      offer: async (files, isLast) => {
+        const mayOffer = isLast ? mayWrite : mayTakeWork;
+        const offered = job.opened?.work.runIf(mayOffer, () => explorer.offer(files));
+        // The work loop reports the failure.
+        return (await offered?.catch(handledElsewhere)) ?? false;
+      },
+    }) ?? null;
+  const measuringMs = () => measuringMsOf(membership);
+  const workload = new Exploration({ ...common, ...parts, options, explorer, hybrid, measuringMs });
+  return { workload, explorer, hybrid };
+};

@@ -6,10 +6,10 @@
  * Running commands continue, and their results wait [P-174].
  */
 import { invariant } from '../../base/errors/assert.ts';
-import { FlockstepError, isProgrammingError, refuseUsage } from '../../base/errors/errors.ts';
+import { FlockstepError, isProgrammingError } from '../../base/errors/errors.ts';
 import { deferred } from '../../base/async/queues.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
-import type { Explorer, ExplorerContext } from '../explore/explorer.ts';
+import type { Explorer } from '../explore/explorer.ts';
 import type { CorpusPort } from '../../base/ports/corpus.ts';
 import type { HybridPort } from '../../base/ports/hybrid.ts';
 import type { WorkerEvents, WorkerPool } from '../../base/ports/workers.ts';
@@ -18,13 +18,11 @@ import type { JobRevision } from '../ledger/rules/revisions.ts';
 import { LatestFailures } from './latest-failures.ts';
 import { Ledger } from '../ledger/ledger.ts';
 import { warnOfAppeared } from '../changes/appeared-inputs.ts';
-import { Changes } from './changes.ts';
+import type { Changes } from './changes.ts';
 import { StartNotices } from './start-notices.ts';
-import { isTimeUp, measuringMsOf } from './deadline.ts';
+import { isTimeUp } from './deadline.ts';
 import { isAskedToStop } from '../../coordinator/lifecycle/enter.ts';
-import { hybridOf } from './hybrid.ts';
 import type { Membership } from './membership.ts';
-import { newBugEvents } from './new-bugs.ts';
 import { NO_SCANS, stepScans, type Scans } from './rules/scans.ts';
 import type { SelectorOptions } from '../ledger/selection/selector.ts';
 import { selectKept } from '../steering/add.ts';
@@ -51,7 +49,7 @@ type Bring = NonNullable<WorkerEvents['bring']>;
 type Run = JobRevision & { readonly selection: number };
 
 /** What a master has once the job is open. */
-interface OpenJob extends Explorers {
+interface OpenJob extends OpenWorkload {
   readonly ledger: Ledger;
   readonly work: Work;
   /** A later view may replace the run. */
@@ -60,7 +58,8 @@ interface OpenJob extends Explorers {
   readonly mapCalls: MapCalls | null;
 }
 
-interface Explorers {
+export interface OpenWorkload {
+  readonly workload: Workload;
   /** Null unless the job explores. */
   readonly explorer: Explorer | null;
   /** Null unless the job explores together with AFL++. */
@@ -76,7 +75,7 @@ export class JobWork {
   private readonly firstMembership: Membership;
   private readonly lifecycle: MasterLifecycle;
   /** The parts of the job reach the master through these. See `WorkContext`. */
-  private readonly hooks = {
+  readonly hooks = {
     awaitValidProof: (): Promise<void> => this.lifecycle.awaitValidProof(),
     hasValidProof: (): boolean => this.lifecycle.hasValidProof,
     awaitMayStart: (): Promise<void> => this.lifecycle.awaitMayStart(),
@@ -101,13 +100,15 @@ export class JobWork {
   /** True once this master, as root, knows that all inputs are listed [P-163]. */
   private isListed = false;
   private hasSelectedAdditions = false;
-  private readonly changes: Changes;
+  private readonly changes: Changes | undefined;
   private readonly notices: StartNotices;
 
   constructor(firstMembership: Membership, lifecycle: MasterLifecycle) {
     this.firstMembership = firstMembership;
     this.lifecycle = lifecycle;
-    this.changes = new Changes(firstMembership, this.hooks.fatal, () => this.parts.run);
+    const { commands } = firstMembership.control;
+    this.changes =
+      commands && new commands.Changes(firstMembership, this.hooks.fatal, () => this.parts.run);
     this.notices = new StartNotices(firstMembership);
   }
 
@@ -199,7 +200,7 @@ export class JobWork {
         host: membership.observation.identity?.host ?? '',
         revision,
         outdated,
-        ...this.changes.rerunRule(run),
+        ...this.changes?.rerunRule(run),
         selection,
         retriesFailed: options.retryFailed === true,
         ...(options.feedback ? { filesOf: (...result) => corpus.resultFiles(...result) } : {}),
@@ -216,7 +217,7 @@ export class JobWork {
       { directory, locks, clock, random, log },
     );
     invariant(this.pool !== null, 'the workers are started before the job is opened');
-    const { workload, ...explorers } = this.openWorkload(ledger, corpus);
+    const { workload, explorer, hybrid } = this.openWorkload(ledger, corpus);
     const work = new Work({
       options,
       workload,
@@ -231,7 +232,7 @@ export class JobWork {
       emit: control.onEvent,
       markRefused: (text) => markRefused(directory, view.epoch, this.parts.run.selection, text),
       attempts: control.attempts,
-      dependencies: this.changes.recording,
+      dependencies: this.changes?.recording,
       ...this.hooks,
       isSilent: () => this.firstMembership.own.isSilent,
       isTimeUp: () => isTimeUp(control),
@@ -239,7 +240,7 @@ export class JobWork {
       nudge: () => ports.wakeup.nudge(),
     });
     const mapCalls = this.mapCallsOf(work, ledger, corpus);
-    this.opened = { ledger, work, run, mapCalls, ...explorers };
+    this.opened = { ledger, work, run, mapCalls, workload, explorer, hybrid };
     this.bring.resolve(inputBringer(work, { corpus, ledger, clock, directory, epoch: view.epoch }));
     for (const worker of this.readyEarly.splice(0)) work.workerReady(worker);
   }
@@ -264,58 +265,16 @@ export class JobWork {
     };
   }
 
-  private openWorkload(ledger: Ledger, corpus: CorpusPort): Explorers & { workload: Workload } {
-    const { firstMembership, hooks } = this;
-    const { options } = firstMembership;
+  private openWorkload(ledger: Ledger, corpus: CorpusPort): OpenWorkload {
+    const { options, control } = this.firstMembership;
     const hasStages = usesOut(options) || corpus.isStep?.() === true;
     if (options.explore === undefined) {
       const workload = options.feedback ? feedbackWorkload(corpus) : plainWorkload(hasStages);
       return { workload, explorer: null, hybrid: null };
     }
-    const { exploring } = firstMembership.control;
-    invariant(exploring !== undefined, 'a master that explores has the code for it');
-    const explorer = new exploring.Explorer(this.explorerContext(options.explore, ledger, corpus));
-    const work = (): Work | null => this.opened?.work ?? null;
-    const hybrid = hybridOf({ ...hooks, firstMembership, exploring, explorer, corpus, work });
-    const workload = new exploring.Exploration({
-      options,
-      ledger,
-      hasValidProof: hooks.hasValidProof,
-      explorer,
-      hybrid,
-      measuringMs: () => measuringMsOf(firstMembership),
-    });
-    return { workload, explorer, hybrid };
-  }
-
-  private explorerContext(
-    explore: ExplorerContext['explore'],
-    ledger: Ledger,
-    corpus: CorpusPort,
-  ): ExplorerContext {
-    const { firstMembership } = this;
-    const { options, ports, incarnation, view } = firstMembership;
-    const { workers } = options;
-    if (ports.children === undefined)
-      refuseUsage('these ports cannot explore: they lack `children`');
-    return {
-      explore,
-      epoch: view.epoch,
-      incarnation,
-      workers,
-      directory: ports.directory,
-      clock: ports.clock,
-      corpus,
-      ledger,
-      children: ports.children(),
-      ...this.hooks,
-      onEntry: newBugEvents(firstMembership),
-      isListed: () => this.isListed,
-      onAdopted: (count) => {
-        this.parts.work.counters.adopted += count;
-      },
-      warn: (text) => ports.log.warn({}, text),
-    };
+    invariant(control.commands !== undefined, 'a master that explores has the code for it');
+    const parts = { explore: options.explore, ledger, corpus, isListed: () => this.isListed };
+    return control.commands.openExploration(this.firstMembership, this, parts);
   }
 
   /** Reads the ledger, once per process, and waits for `poolReady`. */
@@ -323,7 +282,7 @@ export class JobWork {
     this.load ??= (async () => {
       const { ledger, work } = this.parts;
       await this.recover(ledger);
-      if (this.firstMembership.ports.versions !== undefined) await this.changes.load(ledger);
+      if (this.firstMembership.ports.versions !== undefined) await this.changes?.load(ledger);
       this.notices.load(ledger, this.parts.run);
       work.imports.enterJob();
       await this.poolReady;
@@ -470,7 +429,7 @@ export class JobWork {
     const { ledger, work, run } = this.parts;
     if (this.namesInputs) await markListed(ports.directory, view.epoch, run.selection);
     const { pending, leased } = ledger.counts();
-    await this.changes.report(ledger, {
+    await this.changes?.report(ledger, {
       first: work.imports.firstValues(),
       hasNothingToDo: pending + leased === 0 && work.counters.attempts === 0,
     });
@@ -486,7 +445,7 @@ export class JobWork {
     if (!this.isListed) await this.endListing();
     this.isListed = true;
     const { ledger, run, work } = this.parts;
-    await this.changes.reportDoubts(ledger);
+    await this.changes?.reportDoubts(ledger);
     // Root does not know how many commands the other masters have run.
     if (view.members.length > 1 || work.counters.attempts > 0)
       await warnOfAppeared(work.imports, options, ports.log);

@@ -1,4 +1,4 @@
-/** Runs a master without the code of an exploration, unless `control` brings it. See master.ts. */
+/** Runs a master without the code for jobs with commands, unless `control` brings it. See master.ts. */
 import { keyFingerprint } from '../../coordinator/rpc/index.ts';
 import { configurationDigest } from './configuration.ts';
 import { RequestFollower } from '../steering/follower.ts';
