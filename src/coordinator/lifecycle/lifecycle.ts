@@ -172,8 +172,8 @@ export class MasterLifecycle {
   }
 
   /** Resolves when a result may be published. Rejects if this master has failed. */
-  awaitValidProof(): Promise<void> {
-    return this.waitUntil(() => {
+  awaitValidProof(beforeCheck: () => void): Promise<void> {
+    return this.waitUntil(beforeCheck, () => {
       // Checked first, so that a proof which expires meanwhile leads to a suspension and its wake-up.
       if (this.hasValidProof) return true;
       if (this.current.stage === 'working' && this.provedView?.isProofValid !== true)
@@ -182,14 +182,14 @@ export class MasterLifecycle {
     });
   }
 
-  awaitMayStart(): Promise<void> {
-    return this.waitUntil(() => this.current.mayStart);
+  awaitMayStart(beforeCheck: () => void): Promise<void> {
+    return this.waitUntil(beforeCheck, () => this.current.mayStart);
   }
 
-  private async waitUntil(isAllowed: () => boolean): Promise<void> {
+  private async waitUntil(beforeCheck: () => void, isAllowed: () => boolean): Promise<void> {
     for (;;) {
       this.firstMembership.own.checkSilence();
-      this.work.checkStall?.();
+      beforeCheck();
       this.checkStopRequest();
       const isOver = isAllowed();
       if (this.failure.error !== null) throw this.failure.error;

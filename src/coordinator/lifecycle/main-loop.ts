@@ -158,7 +158,7 @@ export class MainLoop {
       change?.expectsNews === true ||
       membership.control.calls !== undefined ||
       hasCalls() ||
-      this.work.isWaiting === true ||
+      this.work.polling?.isWaiting === true ||
       this.work.ballot.idle()
     );
   }
@@ -183,7 +183,7 @@ export class MainLoop {
       isAwaited && !isRootSilent ? WAITING_POLL_MS : BUSY_POLL_MS,
     );
     // News of the first items passes through root, their owner and root again, so backoff adds up.
-    const awaitsItems = isLargeView && this.work.awaitsItems === true;
+    const awaitsItems = isLargeView && this.work.polling?.awaitsItems === true;
     const mostMs = Math.min(
       membership.rank === 0 ? beatMs : pollMs,
       awaitsItems ? Math.max(leastMs, IMPORT_POLL_MS) : Infinity,
@@ -221,19 +221,19 @@ export class MainLoop {
     await prefetchRegisters(ports, peers.due(now, silentMs));
     peers.poll(now, { silentMs, all });
     this.work.onRegistersRead?.();
-    for (const each of this.work.all?.calling ?? [])
+    for (const each of this.work.polling?.all?.calling ?? [])
       if (each !== 0 && peers.ranks.includes(each)) peers.get(each).poll();
   }
 
   private get hasIdleWorkers(): boolean {
-    return (this.work.all?.hungry ?? 0) > 0;
+    return (this.work.polling?.all?.hungry ?? 0) > 0;
   }
 
   private updateBackoff(now: number): void {
     const { lifecycle, membership, change } = this.context;
     const root = membership.peers.root?.frame ?? null;
     const news = JSON.stringify([
-      this.work.pollKey,
+      this.work.polling?.key(),
       lifecycle.state.stage,
       lifecycle.state.stopRequest,
       this.quiescence.prepared,

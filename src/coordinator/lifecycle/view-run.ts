@@ -341,14 +341,14 @@ export class ViewRun implements ProvedView {
     // A caller creates a wake-up file. While the job stops, root lists its mail instead.
     const mayBeCalled =
       this.change?.expectsNews === true ||
-      work.expectsCall === true ||
+      work.polling?.expectsCall === true ||
       stopOf(lifecycle.state) !== null;
     const isQuick = membership.rank === 0 && mayBeCalled;
     const listingMs = Math.min(
       membership.options.memberTtlMs / 2,
       isQuick ? CALLER_LISTING_MS : Infinity,
     );
-    const { calling = [], mailed = false } = work.all ?? {};
+    const { calling = [], mailed = false } = work.polling?.all ?? {};
     const isAsked = membership.rank === 0 || mailed;
     return {
       pollMs,
@@ -361,11 +361,12 @@ export class ViewRun implements ProvedView {
     const { membership, prover, lifecycle } = this;
     const { view, rank, incarnation, observation, own, peers, ports, control, options } =
       membership;
+    const { activeItems, procedures = [], ...hooks } = work.controls;
     const controls = controlProcedures({
       rank,
       view: view.view,
-      ...work.controls,
-      vote: () => ({ ...loop.vote(), active: work.active, stopping: stopOf(lifecycle.state) }),
+      ...hooks,
+      vote: () => ({ ...loop.vote(), active: activeItems(), stopping: stopOf(lifecycle.state) }),
       stopping: () => stopOf(lifecycle.state),
       stop: (kind) => lifecycle.dispatch({ kind: 'stop-requested', stopRequest: kind }),
       nextRenewal: () => prover.renewal?.next() ?? { refusal: 'nothing is renewed in this view' },
@@ -384,7 +385,7 @@ export class ViewRun implements ProvedView {
       mayAct: () => this.isCurrent && lifecycle.mayAct,
       tally: lifecycle.callTally,
       partners: lifecycle.partners,
-      procedures: [...controls, ...(work.procedures ?? []), ...(calls.procedures ?? [])],
+      procedures: [...controls, ...procedures, ...(calls.procedures ?? [])],
       persistent: (calls.persistent ?? false) || calls.outbox !== undefined,
       outbox: calls.outbox ?? null,
       drainMs: options.shutdownGraceMs,

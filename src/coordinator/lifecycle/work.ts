@@ -21,8 +21,6 @@ export interface MemberWork {
   readonly isSettled: boolean;
   /** Starts, pauses or stops the work when the master's state has changed. */
   apply(effect: MasterEffect): void;
-  /** Called before each check whether the work may start or publish something. */
-  checkStall?(): void;
   /** The items whose leases were granted to another master. Any of them fails a renewal [P-93]. */
   lostLeases?(): string[];
 
@@ -48,8 +46,10 @@ export interface MemberWork {
   abandon?(error: FlockstepError): void;
   /** Resolves when each result in progress is visible or never will be. */
   stopped?(): Promise<void>;
+  /** After a failure: resolves when the worker processes have ended. */
   stopWorkers?(): Promise<unknown>;
   summary(): WorkSummary;
+  /** Called last, however the master ends. */
   close?(): Promise<void>;
 }
 
@@ -68,29 +68,33 @@ export interface ViewParts {
   readonly hasMailboxes: () => boolean;
 }
 
+/** These decide how often a master polls its peers and its mail. */
+export interface PollHints {
+  /** Root's report on all members. */
+  readonly all: NonNullable<Frame['work']>['all'] | null;
+  /** True while the work waits for the peers. */
+  readonly isWaiting: boolean;
+  /** True while a free worker waits for the peers to add their inputs. */
+  readonly awaitsItems: boolean;
+  /** True if a user's command is likely to call soon. */
+  readonly expectsCall: boolean;
+  /** A change of this value restarts the backoff. */
+  readonly key: () => unknown;
+}
+
 /** The work as the main loop of one view sees it. */
 export interface ViewWork {
   readonly ballot: BallotWork;
-  /** What the built-in procedures report and do. */
-  readonly controls: Pick<ControlHooks, 'statistics' | 'unstartedLeases' | 'releaseLeases'>;
-  readonly procedures?: readonly Procedure[];
-  /** The number of items that this master holds. */
-  readonly active: number;
+  /** What the built-in procedures report and do, and the work's own procedures. */
+  readonly controls: Pick<ControlHooks, 'statistics' | 'unstartedLeases' | 'releaseLeases'> & {
+    readonly activeItems: () => number;
+    readonly procedures?: readonly Procedure[];
+  };
   /** True if a stopping master need not wait for its work. */
   readonly isDrained: boolean;
   /** True if a job that the time limit stops may still end as finished [P-179]. */
   readonly mayEndInStop?: boolean;
-
-  /** Root's report on all members, as far as it affects polling. */
-  readonly all?: NonNullable<Frame['work']>['all'] | null;
-  /** True while the work waits for the peers, so that they are polled more often. */
-  readonly isWaiting?: boolean;
-  /** True while a free worker waits for the peers to add their inputs. */
-  readonly awaitsItems?: boolean;
-  /** True if a user's command is likely to call soon. */
-  readonly expectsCall?: boolean;
-  /** A change of this value restarts the backoff of polling. */
-  readonly pollKey?: unknown;
+  readonly polling?: PollHints;
 
   onRegistersRead?(): void;
   /** Each iteration calls this before it applies the stop requests. */

@@ -65,7 +65,7 @@ export interface RenewalContext {
   readonly changed: () => void;
 }
 
-const lost = (text: string): FlockstepError => new FlockstepError('E_CONTROL', text);
+const controlError = (text: string): FlockstepError => new FlockstepError('E_CONTROL', text);
 
 export class Renewal {
   private readonly context: RenewalContext;
@@ -231,7 +231,7 @@ export class Renewal {
     const text = `proving the lock again failed (renewal ${generation}): ${refusal}`;
     const error = isFullDisk(refusal)
       ? new FlockstepError('E_NO_SPACE', boundedText(text))
-      : lost(text);
+      : controlError(text);
     const fault = isSilent || isTimeoutText(refusal) ? await this.faultBehind(error) : error;
     // Report the failure before storing it, so that an operation refused meanwhile does not become
     // the first cause.
@@ -256,7 +256,9 @@ export class Renewal {
 
   private async expire(): Promise<void> {
     const next = this.state.generation + 1n;
-    const error = lost(`the lock's proof has run out: renewal ${next} did not begin in time`);
+    const error = controlError(
+      `the lock's proof has run out: renewal ${next} did not begin in time`,
+    );
     const fault = await this.faultBehind(error);
     if (fault !== null) this.countAsFailed(next, fault.message);
     this.end(error, fault);
@@ -271,7 +273,7 @@ export class Renewal {
     if (onTimeout === null) return failure;
     const change = await rootChange(membership, proved);
     if (!isObservedChange(change)) return null;
-    return lost(boundedText(`${change} (${failure.message})`));
+    return controlError(boundedText(`${change} (${failure.message})`));
   }
 
   private end(failure: FlockstepError, fault: FlockstepError | null): void {

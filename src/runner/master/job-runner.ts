@@ -44,7 +44,7 @@ export class JobRunner implements MemberWork {
   constructor(membership: Membership, lifecycle: MasterLifecycle) {
     this.membership = membership;
     this.lifecycle = lifecycle;
-    this.job = new JobWork(membership, lifecycle);
+    this.job = new JobWork(membership, lifecycle, () => this.steering.checkStall());
     this.steering = new Steering(membership, lifecycle, this.job);
   }
 
@@ -61,10 +61,6 @@ export class JobRunner implements MemberWork {
     if (kind === 'kill') job.opened?.work.stopNow();
     // The ledger is now frozen, so a caller that waits for it to be read would wait forever.
     if (kind === 'fail' && !job.isReady && error !== null) job.opened?.ledger.abandon(error);
-  }
-
-  checkStall(): void {
-    this.steering.checkStall();
   }
 
   lostLeases(): string[] {

@@ -74,11 +74,12 @@ export class JobWork {
   readonly failures = new LatestFailures();
   private readonly firstMembership: Membership;
   private readonly lifecycle: MasterLifecycle;
+  private readonly checkStall: () => void;
   /** The parts of the job reach the master through these. See `WorkContext`. */
   readonly hooks = {
-    awaitValidProof: (): Promise<void> => this.lifecycle.awaitValidProof(),
+    awaitValidProof: (): Promise<void> => this.lifecycle.awaitValidProof(this.checkStall),
     hasValidProof: (): boolean => this.lifecycle.hasValidProof,
-    awaitMayStart: (): Promise<void> => this.lifecycle.awaitMayStart(),
+    awaitMayStart: (): Promise<void> => this.lifecycle.awaitMayStart(this.checkStall),
     fatal: (error: unknown): void => this.lifecycle.fatal(error),
     stop: (): void => this.lifecycle.dispatch({ kind: 'stop-requested', stopRequest: 'drain' }),
   };
@@ -103,9 +104,10 @@ export class JobWork {
   private readonly changes: Changes | undefined;
   private readonly notices: StartNotices;
 
-  constructor(firstMembership: Membership, lifecycle: MasterLifecycle) {
+  constructor(firstMembership: Membership, lifecycle: MasterLifecycle, checkStall: () => void) {
     this.firstMembership = firstMembership;
     this.lifecycle = lifecycle;
+    this.checkStall = checkStall;
     const { commands } = firstMembership.control;
     this.changes =
       commands && new commands.Changes(firstMembership, this.hooks.fatal, () => this.parts.run);

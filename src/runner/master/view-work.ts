@@ -13,9 +13,8 @@ import { busyOfAll } from '../scheduler/work-status.ts';
 import type { Work } from '../scheduler/work.ts';
 import { WorkPublisher, type WorkPublisherContext } from './work-publisher.ts';
 import type { Steering } from './steering.ts';
-import type { Procedure } from '../../coordinator/rpc/index.ts';
 import { reportedCounts } from '../../coordinator/lifecycle/outcome.ts';
-import type { ViewWork } from '../../coordinator/lifecycle/work.ts';
+import type { PollHints, ViewWork } from '../../coordinator/lifecycle/work.ts';
 
 /** Interval between progress events. */
 const PROGRESS_MS = 500;
@@ -36,12 +35,7 @@ export class JobInView implements ViewWork {
     idle: () => this.hasNoWork,
     setFrozen: (frozen) => this.work.setFrozen(frozen),
   };
-  readonly controls: ViewWork['controls'] = {
-    statistics: () => statisticsOf(this.context.membership, this.work.counters, true),
-    unstartedLeases: () => this.work.queuedCount,
-    releaseLeases: (count) => this.work.releaseQueued(count),
-  };
-  readonly procedures: readonly Procedure[];
+  readonly controls: ViewWork['controls'];
   private readonly context: Context;
   private readonly ledger: Ledger;
   private readonly work: Work;
@@ -69,11 +63,13 @@ export class JobInView implements ViewWork {
     });
     this.overview = rank === 0 ? new OverviewWriter(membership, this.ledger, job) : null;
     this.publisher = new WorkPublisher(context);
-    this.procedures = steeringProcedures(membership, job, steering);
-  }
-
-  get active(): number {
-    return this.work.active;
+    this.controls = {
+      statistics: () => statisticsOf(membership, this.work.counters, true),
+      unstartedLeases: () => this.work.queuedCount,
+      releaseLeases: (count) => this.work.releaseQueued(count),
+      activeItems: () => this.work.active,
+      procedures: steeringProcedures(membership, job, steering),
+    };
   }
 
   get isDrained(): boolean {
@@ -91,25 +87,16 @@ export class JobInView implements ViewWork {
     return pending + leased + committing === 0;
   }
 
-  get all(): ViewWork['all'] {
-    return this.ledger.owners.all;
-  }
-
-  get isWaiting(): boolean {
+  get polling(): PollHints {
     const { imports, hasFreeWorker, failures } = this.work;
-    return imports.awaitsOthers || imports.needsNames || hasFreeWorker || failures.isNear;
-  }
-
-  get awaitsItems(): boolean {
-    return this.work.imports.awaitsOthers && this.work.hasFreeWorker;
-  }
-
-  get expectsCall(): boolean {
-    return this.context.steering.hasNews;
-  }
-
-  get pollKey(): unknown {
-    return [this.ballot.positions(), this.all?.hungry, this.active, this.work.hasFreeWorker];
+    const { all } = this.ledger.owners;
+    return {
+      all,
+      isWaiting: imports.awaitsOthers || imports.needsNames || hasFreeWorker || failures.isNear,
+      awaitsItems: imports.awaitsOthers && hasFreeWorker,
+      expectsCall: this.context.steering.hasNews,
+      key: () => [this.ballot.positions(), all?.hungry, this.work.active, hasFreeWorker],
+    };
   }
 
   readRequests(): void {
