@@ -102,7 +102,7 @@ test('P-321: one item makes all owners fence their shards', () =>
 
 test('P-320: a stale listing brings back no retired segment, and a lost shard is not empty', () =>
   simulate({ seed: 1 }, async (world) => {
-    const { directory, clock, incarnation, random } = world.createMaster({ client: 0 }).ports;
+    const { directory, incarnation, random } = world.createMaster({ client: 0 }).ports;
     const epoch = 'e'.repeat(64);
     const { job } = await ensureJobRecord(directory, {
       epoch,
@@ -112,7 +112,7 @@ test('P-320: a stale listing brings back no retired segment, and a lost shard is
       shardsOfNew: 2,
       defersLedger: true,
     });
-    assert.equal(await lacksLedger({ directory, clock }, job), true);
+    assert.equal(await lacksLedger(directory, job), true);
     await createShards({ directory, random }, job);
     await directory.retire(
       layout.segment(epoch, 0, `1-${incarnation}`),
@@ -124,7 +124,7 @@ test('P-320: a stale listing brings back no retired segment, and a lost shard is
     assert.deepEqual(directory.listFresh(layout.shard(epoch, 0)), ['retired']);
     assert.deepEqual(directory.listFresh(layout.state(epoch)), ['job.json', 'ledger']);
     world.files.removeNow(`shared/${layout.shard(epoch, 1)}`);
-    assert.equal(await lacksLedger({ directory, clock }, job), false);
+    assert.equal(await lacksLedger(directory, job), false);
   }));
 
 test('P-320: a ledger that has lost all its shards is not empty', () =>
@@ -136,7 +136,7 @@ test('P-320: a ledger that has lost all its shards is not empty', () =>
     const [epoch = ''] = ports.directory.listFresh(layout.epochs) ?? [];
     world.files.removeNow(`shared/${layout.ledger(epoch)}`);
     await cluster.sleep(1_000);
-    assert.equal(await lacksLedger(ports, await readJob(ports, epoch)), false);
+    assert.equal(await lacksLedger(ports.directory, await readJob(ports, epoch)), false);
   }));
 
 test('P-321: a ledger that a later view has opened stays closed for an earlier one', () =>

@@ -1,10 +1,11 @@
 /** The shards of a job that began without items, and so without a ledger [P-320]. */
-import type { Job } from '../../base/records/record-kinds.ts';
+import { STORED_REQUEST, type Job } from '../../base/records/record-kinds.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { layout } from '../../base/records/layout.ts';
-import { segmentName } from '../../base/records/segment.ts';
+import { highestNumber, segmentName } from '../../base/records/segment.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
-import { readLogEnd, type LogPorts } from '../steering/log.ts';
+import { readRecordOnce } from '../../base/async/record-reader.ts';
+import { REQUEST_RECORD_BYTES_MAX } from '../../base/records/limits.ts';
 import type { LedgerPorts } from './types.ts';
 
 export const isLedgerDeferred = (job: Job): boolean =>
@@ -13,21 +14,27 @@ export const isLedgerDeferred = (job: Job): boolean =>
 export const listShards = (directory: SharedDirectory, { epoch, shards }: Job): number[] =>
   (directory.listFresh(layout.ledger(epoch)) ?? []).map(Number).filter((shard) => shard < shards);
 
+const wasOpened = (directory: SharedDirectory, { incarnation }: Job): boolean => {
+  const last = highestNumber(directory.listFresh(layout.requests) ?? [], /^\d+\.json$/);
+  if (last === 0) return false;
+  const path = layout.request(last);
+  const read = readRecordOnce(directory, path, STORED_REQUEST, REQUEST_RECORD_BYTES_MAX);
+  return read.ok && read.value.state.creator === incarnation && 'ledgerSince' in read.value.state;
+};
+
 /**
  * True if the shards are not all there yet. They precede the entry that opens the ledger and the first
  * transaction. After either, a missing shard is late or lost, and a reader must not take it for empty.
  */
-export const lacksLedger = async (ports: LogPorts, job: Job): Promise<boolean> => {
-  const { directory } = ports;
+export const lacksLedger = async (directory: SharedDirectory, job: Job): Promise<boolean> => {
   if (!isLedgerDeferred(job)) return false;
   const segment = segmentName(1, job.incarnation);
   const isEmpty = (shard: number): boolean =>
     directory.listFresh(layout.segment(job.epoch, shard, segment))?.length === 0;
-  const shards = await withRetry(directory, () => listShards(directory, job));
-  if (shards.length === job.shards) return false;
-  const { state } = await readLogEnd(ports, job.epoch);
-  if (state.creator === job.incarnation && state.ledgerSince !== undefined) return false;
-  return withRetry(directory, () => shards.every(isEmpty));
+  return withRetry(directory, () => {
+    const shards = listShards(directory, job);
+    return shards.length < job.shards && shards.every(isEmpty) && !wasOpened(directory, job);
+  });
 };
 
 /**

@@ -120,7 +120,7 @@ export class LedgerFollower {
       yield* this.#report();
       const { selection, isIncomplete } = await lastSelection(this.#ports.directory, job.epoch);
       const hasRead = this.#shards.some(({ position }) => position.number > 0);
-      const isAbsent = !hasRead && (await lacksLedger(this.#ports, job));
+      const isAbsent = !hasRead && (await lacksLedger(this.#ports.directory, job));
       for (const shard of isAbsent ? [] : this.#shards) {
         await shard.read(job.incarnation);
         this.#isListing ||= isIncomplete || shard.state.selection > selection;

@@ -286,7 +286,7 @@ export class Ledger {
    */
   async refresh(): Promise<void> {
     this.#checkAlive();
-    if (this.#unopened && (await lacksLedger(this.#ports, this.#unopened))) return;
+    if (this.#unopened && (await lacksLedger(this.#ports.directory, this.#unopened))) return;
     for (const log of this.#logs) await log.refresh();
   }
 

@@ -54,7 +54,7 @@ export const recoverShards = async (
 ): Promise<void> => {
   if (!hasShards(ports, epoch)) return;
   const job = origin === undefined ? await readJob(ports, epoch) : null;
-  const isAbsent = job !== null && (await lacksLedger(ports, job));
+  const isAbsent = job !== null && (await lacksLedger(ports.directory, job));
   for (const shard of shards) await shard.recover(origin ?? job?.incarnation ?? '', isAbsent);
 };
 

@@ -1,20 +1,15 @@
 /** Connects a master to the exploration of its job, and to the AFL++ side of a hybrid one. */
 import { refuseUsage } from '../../base/errors/errors.ts';
 import { handledElsewhere } from '../../base/errors/expected-failures.ts';
-import { Explorer, type ExplorerContext } from '../explore/explorer.ts';
+import { Explorer } from '../explore/explorer.ts';
 import { entriesOf } from '../explore/log.ts';
 import { Exploration } from '../scheduler/exploration.ts';
 import { mayTakeWork, mayWrite } from '../scheduler/rules/gate.ts';
 import { measuringMsOf } from './deadline.ts';
-import type { JobWork, OpenWorkload } from './job-work.ts';
-import type { Membership } from './membership.ts';
+import type { CommandCode } from './job-work.ts';
 import { newBugEvents } from './new-bugs.ts';
 
-export const openExploration = (
-  membership: Membership,
-  job: JobWork,
-  parts: Pick<ExplorerContext, 'explore' | 'ledger' | 'corpus' | 'isListed'>,
-): OpenWorkload => {
+export const openExploration: CommandCode['openExploration'] = (membership, job, parts) => {
   const { options, ports, incarnation, view, own } = membership;
   if (ports.children === undefined) refuseUsage('these ports cannot explore: they lack `children`');
   const warn = (text: string): void => ports.log.warn({}, text);

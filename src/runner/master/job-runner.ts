@@ -21,7 +21,7 @@ import { statisticsOf, withRefusedInputs } from './final-report.ts';
 import { openAsRoot } from './job-opening.ts';
 import { readRevision } from '../ledger/selection/revisions.ts';
 import type { MasterEffect } from '../../coordinator/lifecycle/rules/lifecycle.ts';
-import { JobWork } from './job-work.ts';
+import { JobWork, type CommandCode } from './job-work.ts';
 import { Steering } from './steering.ts';
 import type { MemberWork, Ending, ViewWork, ViewParts } from '../../coordinator/lifecycle/work.ts';
 import type { RootValues } from '../../coordinator/members/agreement.ts';
@@ -41,10 +41,10 @@ export class JobRunner implements MemberWork {
   /** See `countsIfOver`. */
   private finalCounts: LedgerCounts | null = null;
 
-  constructor(membership: Membership, lifecycle: MasterLifecycle) {
+  constructor(membership: Membership, lifecycle: MasterLifecycle, commands?: CommandCode) {
     this.membership = membership;
     this.lifecycle = lifecycle;
-    this.job = new JobWork(membership, lifecycle, () => this.steering.checkStall());
+    this.job = new JobWork(membership, lifecycle, () => this.steering.checkStall(), commands);
     this.steering = new Steering(membership, lifecycle, this.job);
   }
 

@@ -9,7 +9,7 @@ import { invariant } from '../../base/errors/assert.ts';
 import { FlockstepError, isProgrammingError } from '../../base/errors/errors.ts';
 import { deferred } from '../../base/async/queues.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
-import type { Explorer } from '../explore/explorer.ts';
+import type { Explorer, ExplorerContext } from '../explore/explorer.ts';
 import type { CorpusPort } from '../../base/ports/corpus.ts';
 import type { HybridPort } from '../../base/ports/hybrid.ts';
 import type { WorkerEvents, WorkerPool } from '../../base/ports/workers.ts';
@@ -58,12 +58,20 @@ interface OpenJob extends OpenWorkload {
   readonly mapCalls: MapCalls | null;
 }
 
-export interface OpenWorkload {
+interface OpenWorkload {
   readonly workload: Workload;
   /** Null unless the job explores. */
   readonly explorer: Explorer | null;
   /** Null unless the job explores together with AFL++. */
   readonly hybrid: HybridPort | null;
+}
+
+type ExplorationParts = Pick<ExplorerContext, 'explore' | 'ledger' | 'corpus' | 'isListed'>;
+
+/** The code that only a job with commands needs, and that an agent does not load. */
+export interface CommandCode {
+  readonly Changes: typeof Changes;
+  openExploration(membership: Membership, job: JobWork, parts: ExplorationParts): OpenWorkload;
 }
 
 export class JobWork {
@@ -101,14 +109,20 @@ export class JobWork {
   /** True once this master, as root, knows that all inputs are listed [P-163]. */
   private isListed = false;
   private hasSelectedAdditions = false;
+  private readonly commands: CommandCode | undefined;
   private readonly changes: Changes | undefined;
   private readonly notices: StartNotices;
 
-  constructor(firstMembership: Membership, lifecycle: MasterLifecycle, checkStall: () => void) {
+  constructor(
+    firstMembership: Membership,
+    lifecycle: MasterLifecycle,
+    checkStall: () => void,
+    commands?: CommandCode,
+  ) {
     this.firstMembership = firstMembership;
     this.lifecycle = lifecycle;
     this.checkStall = checkStall;
-    const { commands } = firstMembership.control;
+    this.commands = commands;
     this.changes =
       commands && new commands.Changes(firstMembership, this.hooks.fatal, () => this.parts.run);
     this.notices = new StartNotices(firstMembership);
@@ -268,15 +282,15 @@ export class JobWork {
   }
 
   private openWorkload(ledger: Ledger, corpus: CorpusPort): OpenWorkload {
-    const { options, control } = this.firstMembership;
+    const { options } = this.firstMembership;
     const hasStages = usesOut(options) || corpus.isStep?.() === true;
     if (options.explore === undefined) {
       const workload = options.feedback ? feedbackWorkload(corpus) : plainWorkload(hasStages);
       return { workload, explorer: null, hybrid: null };
     }
-    invariant(control.commands !== undefined, 'a master that explores has the code for it');
+    invariant(this.commands !== undefined, 'a master that explores has the code for it');
     const parts = { explore: options.explore, ledger, corpus, isListed: () => this.isListed };
-    return control.commands.openExploration(this.firstMembership, this, parts);
+    return this.commands.openExploration(this.firstMembership, this, parts);
   }
 
   /** Reads the ledger, once per process, and waits for `poolReady`. */

@@ -6,10 +6,13 @@
  * its workers first and publishes nothing after a failure [P-83]. A master killed by SIGKILL has no
  * outcome; its peers see its register stop advancing [P-84].
  */
+import type { MasterPorts } from '../../base/ports/master.ts';
+import type { MasterControl } from './membership.ts';
+import type { MasterOptions } from './options.ts';
 import { Changes } from './changes.ts';
 import { openExploration } from './exploring.ts';
 import { runPlainMaster } from './plain-master.ts';
 
 /** Runs a master from start to end. Never rejects. */
-export const runMaster: typeof runPlainMaster = (options, ports, control) =>
-  runPlainMaster(options, ports, { ...control, commands: { Changes, openExploration } });
+export const runMaster = (options: MasterOptions, ports: MasterPorts, control: MasterControl) =>
+  runPlainMaster(options, ports, control, { Changes, openExploration });

@@ -2,8 +2,6 @@
 import type { MasterOptions } from './options.ts';
 import type { ShardState } from '../ledger/rules/ledger.ts';
 import type { MasterPorts } from '../../base/ports/master.ts';
-import type { Changes } from './changes.ts';
-import type { openExploration } from './exploring.ts';
 import type { RequestFollower } from '../steering/follower.ts';
 import type { MemberContext, LifecycleControl } from '../../coordinator/lifecycle/context.ts';
 
@@ -15,8 +13,6 @@ export interface Membership extends MemberContext {
 }
 
 export interface MasterControl extends LifecycleControl {
-  /** @internal The code that only a job with commands needs, and that an agent does not load. */
-  readonly commands?: { Changes: typeof Changes; openExploration: typeof openExploration };
   /**
    * For a program in this process that stores the job's items as requests. It gets the function that
    * applies them without a call to root. Its new job has the shards of a single master.

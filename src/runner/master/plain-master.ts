@@ -1,4 +1,4 @@
-/** Runs a master without the code for jobs with commands, unless `control` brings it. See master.ts. */
+/** Runs a master without the code for jobs with commands, unless `commands` brings it. See master.ts. */
 import { keyFingerprint } from '../../coordinator/rpc/index.ts';
 import { configurationDigest } from './configuration.ts';
 import { RequestFollower } from '../steering/follower.ts';
@@ -9,6 +9,7 @@ import type { MasterOutcome } from '../../coordinator/members/events.ts';
 import type { MasterPorts } from '../../base/ports/master.ts';
 import { runIncarnations } from '../../coordinator/lifecycle/rejoin.ts';
 import { lastSelection } from '../ledger/selection/selections.ts';
+import type { CommandCode } from './job-work.ts';
 import { JobRunner } from './job-runner.ts';
 
 const withStops = (
@@ -26,6 +27,7 @@ export const runPlainMaster = (
   options: MasterOptions,
   ports: MasterPorts,
   control: MasterControl,
+  commands?: CommandCode,
 ): Promise<MasterOutcome> => {
   const bound = withTimeLimit(options, ports.clock, control);
   const requests = new RequestFollower(options.submission);
@@ -40,7 +42,7 @@ export const runPlainMaster = (
         options: { ...options, ...member.options },
         ports: { ...ports, ...member.ports },
       };
-      return new JobRunner({ ...member, ...own, requests }, lifecycle);
+      return new JobRunner({ ...member, ...own, requests }, lifecycle, commands);
     },
     lacksInputs: async (epoch) => (await lastSelection(ports.directory, epoch)).isIncomplete,
     configuration: configurationDigest(options),

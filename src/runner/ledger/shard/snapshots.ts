@@ -54,7 +54,12 @@ export class Snapshots {
   async list(): Promise<string[] | null> {
     const { ports, epoch } = this.#context;
     const path = layout.shard(epoch, this.#shard);
-    return withRetry(ports.directory, () => listEvenIfNew(ports.directory, path));
+    return withRetry(ports.directory, () => {
+      const names = listEvenIfNew(ports.directory, path);
+      // On some clients only a listing of the parent clears the cached absence of a new shard.
+      if (names === null) ports.directory.listFresh(layout.ledger(epoch));
+      return names;
+    });
   }
 
   /** The state in the newest valid snapshot beyond `number`; null if there is none. */
