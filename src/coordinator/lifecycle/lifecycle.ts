@@ -20,17 +20,13 @@ import {
 } from './rules/lifecycle.ts';
 import { isAskedToStop } from './enter.ts';
 import { noFiles, type ProvedFiles } from '../proof/descriptors.ts';
+import type { Prover } from '../proof/prover.ts';
 import type { FirstError } from '../members/membership.ts';
 import { CallTally, Partners, type MemberCallService } from '../rpc/index.ts';
 import { linkMember } from '../group/member-link.ts';
 import { PastMembers } from '../members/past-members.ts';
 import type { MemberContext } from './context.ts';
 import type { MemberWork } from './work.ts';
-
-/** The view under whose proof the master currently works. */
-export interface ProvedView {
-  readonly isProofValid: boolean;
-}
 
 export type WorkFactory = (lifecycle: MasterLifecycle) => MemberWork;
 
@@ -57,7 +53,8 @@ export class MasterLifecycle {
   readonly proved: ProvedFiles = noFiles();
   private readonly firstMembership: MemberContext;
   private current: MasterState;
-  private provedView: ProvedView | null = null;
+  /** That of the view under whose proof the master currently works. */
+  private prover: Prover | null = null;
   private readonly waiting = new Set<() => void>();
 
   constructor(firstMembership: MemberContext, failure: FirstError, workOf: WorkFactory) {
@@ -107,7 +104,8 @@ export class MasterLifecycle {
       this.work.apply(effect);
     }
     this.publishState();
-    this.wakeAll();
+    for (const wake of this.waiting) wake();
+    this.waiting.clear();
     this.firstMembership.ports.wakeup.nudge();
   }
 
@@ -127,8 +125,8 @@ export class MasterLifecycle {
   }
 
   /** Called when the lock is proved and the job is open in a view. */
-  onProved(provedView: ProvedView): void {
-    this.provedView = provedView;
+  onProved(prover: Prover): void {
+    this.prover = prover;
     this.dispatch({ kind: 'proved' });
     if (!this.hasBegun) this.work.begin?.();
     this.hasBegun = true;
@@ -168,7 +166,7 @@ export class MasterLifecycle {
   get hasValidProof(): boolean {
     if (this.firstMembership.own.isSilent) return false;
     if (isFaultInjected('publish-without-proof')) return this.current.mayStart;
-    return this.current.mayPublish && this.provedView?.isProofValid === true;
+    return this.current.mayPublish && this.prover?.isProofValid === true;
   }
 
   /** Resolves when a result may be published. Rejects if this master has failed. */
@@ -176,7 +174,7 @@ export class MasterLifecycle {
     return this.waitUntil(beforeCheck, () => {
       // Checked first, so that a proof which expires meanwhile leads to a suspension and its wake-up.
       if (this.hasValidProof) return true;
-      if (this.current.stage === 'working' && this.provedView?.isProofValid !== true)
+      if (this.current.stage === 'working' && this.prover?.isProofValid !== true)
         this.suspend(new FlockstepError('E_CONTROL', "the lock's proof has run out"));
       return false;
     });
@@ -203,13 +201,7 @@ export class MasterLifecycle {
     return (
       this.current.stage === 'working' &&
       !this.firstMembership.own.isSilent &&
-      this.provedView?.isProofValid === true
+      this.prover?.isProofValid === true
     );
-  }
-
-  /** Makes all pending `waitUntil` calls check the state again. */
-  private wakeAll(): void {
-    for (const wake of this.waiting) wake();
-    this.waiting.clear();
   }
 }

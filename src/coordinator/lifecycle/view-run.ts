@@ -28,7 +28,7 @@ import { controlProcedures, type MailPace, CallService } from '../rpc/index.ts';
 import { RootWakeup } from '../members/wakeup-file.ts';
 import { Examiner } from '../proof/examiner.ts';
 import { failedProof } from '../proof/failed-proof.ts';
-import type { MasterLifecycle, ProvedView } from './lifecycle.ts';
+import type { MasterLifecycle } from './lifecycle.ts';
 import { MainLoop, type LoopEnd } from './main-loop.ts';
 import { shutdownStep } from '../members/membership.ts';
 import { paceOf } from '../members/pace.ts';
@@ -51,7 +51,7 @@ const POLL_MS = 100;
 /** Interval between root's listings of the mailboxes while a user may be calling. */
 const CALLER_LISTING_MS = 1_200;
 
-export class ViewRun implements ProvedView {
+export class ViewRun {
   readonly membership: MemberContext;
   readonly prover: Prover;
   readonly monitor: ViewMonitor;
@@ -246,11 +246,7 @@ export class ViewRun implements ProvedView {
     else await Promise.race([work.ready?.(), this.interruption.promise]);
     const why = this.interruptReason();
     if (why !== '') throw new FlockstepError('E_CONTROL', why);
-    lifecycle.onProved(this);
-  }
-
-  get isProofValid(): boolean {
-    return this.prover.isProofValid;
+    lifecycle.onProved(prover);
   }
 
   private async prove(): Promise<void> {
