@@ -62,7 +62,10 @@ const MECHANISMS: Readonly<Record<string, Entry>> = {
     /tasks of a launcher/,
   ],
   'the start of a rank': ['process/python/mpi-start'],
-  'the end of a run of ranks': ['process/python/mpi-ending', /to all|wrapper|in vain/],
+  'the end of a run of ranks': [
+    'process/python/mpi-ending',
+    /to all|wrapper|in vain|no message stays/,
+  ],
   'ranks beside those of Open MPI': ['process/python/mpi-mpiexec'],
   'mpiexec under Slurm': ['process/host/mpi-commands', /mpiexec of --env/],
   "an executor's own workers": ['process/python/mpi-executor', /starts its own/],

@@ -1533,6 +1533,20 @@ export const MUTANTS: readonly Mutant[] = [
     pattern: /in 1 masters/,
   },
   {
+    name: 'step-uses-what-it-prints',
+    file: 'python/flockstep/_inference/without_printing.py',
+    text: 'pruned if is_current',
+    replacement: 'code if is_current',
+    tests: ['unit/python/python-states'],
+  },
+  {
+    name: 'print-hides-calls',
+    file: 'python/flockstep/_inference/without_printing.py',
+    text: 'return [node]',
+    replacement: 'return []',
+    tests: ['unit/python/python-states'],
+  },
+  {
     name: 'state-loses-shared-objects',
     file: 'python/flockstep/_member/states.py',
     text: 'kind is not tuple and id(value) in seen',
