@@ -2923,7 +2923,7 @@ export const MUTANTS: readonly Mutant[] = [
     name: 'edited-program-of-a-quick-setup-is-missed',
     reverts: '42b817a4',
     file: 'runner/changes/verdicts.ts',
-    text: '!isRebuilt &&\n    isCovered &&',
+    text: '!isRebuilt && isCovered &&',
     replacement: '!isRebuilt &&',
     tests: ['process/runner/changed-files'],
     pattern: /an edited program of the setup/,

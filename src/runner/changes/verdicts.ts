@@ -204,13 +204,8 @@ export const readVerdicts = async (
   const isRebuilt = editedPrograms(last.programs, programs).length > 0;
   // A revision that was stored after a quick `--setup` lists the setup's programs, and its attempts do not.
   const isCovered = programs.every(({ name }) => last.programs.some((each) => each.name === name));
-  if (
-    !isRebuilt &&
-    isCovered &&
-    !dropsDeclaration(revisions) &&
-    !(await isMarked(ports, first.epoch))
-  )
-    return compared;
+  const isLineUnchanged = !isRebuilt && isCovered && !dropsDeclaration(revisions);
+  if (isLineUnchanged && !(await isMarked(ports, first.epoch))) return compared;
   if (now.programs === undefined) programs = await withLastSetup(programs, ports, states, until);
   const open = new Map<string, ComparedAttempt>();
   const revisionOf = ({ state }: FoundEnding): typeof last | null => {
