@@ -11,7 +11,7 @@ import type { MasterEvent } from '../../coordinator/members/events.ts';
 import { campaignBrief, newBugsText } from './campaign.ts';
 import { withinSelection } from './selection-text.ts';
 import { paint } from './format.ts';
-import { duration, plural, printable } from '../../base/strings/words.ts';
+import { duration, fewNames, plural, printable } from '../../base/strings/words.ts';
 import { withKind } from '../../base/records/lock-kinds.ts';
 
 export type ProgressMode = 'live' | 'lines' | 'none';
@@ -92,8 +92,6 @@ export const counterLine = (
   return `${bar(ended, items)} ${ended}/${items} items${failures}${pace}, ${duration(elapsedMs / 1000)}`;
 };
 
-const EDITED_SHOWN = 3;
-
 export const changeText = ({
   finished,
   before,
@@ -105,12 +103,10 @@ export const changeText = ({
   if (misfits !== undefined)
     return `a limit or --accept-exit has changed (${misfits.join('; ')}): ${keep}`;
   const several = commands > 1 ? `${commands} commands, the latest ` : '';
-  const more = edited.length > EDITED_SHOWN ? ` and ${edited.length - EDITED_SHOWN} more` : '';
-  const names = edited.slice(0, EDITED_SHOWN).map((name) => name.slice(-COMMAND_SHOWN));
+  const names = fewNames(edited.map((name) => name.slice(-COMMAND_SHOWN)));
   return edited.length === 0
     ? `the command has changed: ${keep} of ${several}${JSON.stringify(printable(before.slice(0, COMMAND_SHOWN)))}`
-    : `${printable(names.join(', '))}${more} ${edited.length === 1 ? 'has' : 'have'} changed: ` +
-        `${keep} from before the change`;
+    : `${names} ${edited.length === 1 ? 'has' : 'have'} changed: ${keep} from before the change`;
 };
 
 const renewalCounts = ({

@@ -109,6 +109,10 @@ export const dryRun = async (settings: Settings, host: HostOptions): Promise<num
   const expand = commandExpander(master, namesFile);
   const commands: DryRun['commands'] = [];
   const refused: DryRun['refused'] = [];
+  const refuse = (name: string, text: string, prefix = ''): Promise<void> => {
+    refused.push({ name, text });
+    return say(`${prefix}${name}: ${text}`);
+  };
   for (const values of found.first) {
     const name = values.name ?? values.path;
     const { refusal } = values;
@@ -117,19 +121,10 @@ export const dryRun = async (settings: Settings, host: HostOptions): Promise<num
       commands.push({ name, ...expansion, reason: values.reason ?? NEVER_RUN });
       const directory = expansion.directory && below(process.cwd(), expansion.directory);
       if (!json) await printData(`${lineIn(directory, shellLine(expansion.argv))}\n`);
-    } else {
-      refused.push({ name, text: expansion.refusal });
-      await say(`${name}: ${expansion.refusal}`);
-    }
+    } else await refuse(name, expansion.refusal);
   }
-  for (const { name, refusal } of found.planned.refused) {
-    refused.push({ name, text: NOT_RUN + refusal });
-    await say(`${name}: ${NOT_RUN}${refusal}`);
-  }
-  for (const { name, text } of found.refused) {
-    refused.push({ name, text });
-    await say(`input refused: ${name}: ${text}`);
-  }
+  for (const { name, refusal } of found.planned.refused) await refuse(name, NOT_RUN + refusal);
+  for (const { name, text } of found.refused) await refuse(name, text, 'input refused: ');
   const paths = await classifiedPathsIn(found, settings);
   const hasSetup = host.equipment?.setup !== undefined;
   for (const line of quiet ? [] : pathLines(paths, found, shown, hasSetup)) await say(line);

@@ -197,10 +197,8 @@ export class ClientPool implements WorkerPool {
    * Revokes all items. The client cannot be killed, so its later completions are refused instead.
    */
   killAll(): void {
-    for (const [worker, { assignment }] of this.held) {
-      this.revoke(assignment, 'the job is being stopped');
-      this.end(worker, { exitStatus: null, released: true });
-    }
+    for (const [worker, held] of this.held)
+      this.revoke(worker, held, 'the job is being stopped', { released: true });
   }
 
   expectsInputs(): boolean {
@@ -302,12 +300,12 @@ export class ClientPool implements WorkerPool {
     const held = this.held.get(worker);
     invariant(held !== undefined, `worker ${worker} holds an item`);
     await this.options.clock.sleep(delayMs, held.timer.signal);
-    if (this.held.get(worker) !== held) return;
-    this.revoke(held.assignment, reason);
-    this.end(worker, { exitStatus: null, ...how });
+    if (this.held.get(worker) === held) this.revoke(worker, held, reason, how);
   }
 
-  private revoke({ item, token }: Assignment, reason: string): void {
+  private revoke(worker: number, held: Held, reason: string, how: Partial<CommandResult>): void {
+    const { item, token } = held.assignment;
     this.options.send({ type: 'revoked', item, token, reason });
+    this.end(worker, { exitStatus: null, ...how });
   }
 }

@@ -356,12 +356,8 @@ export class CommitPath {
       const isTakenOver = !decision.ok && decision.refusal === 'stale';
       if (hasStage && !isTakenOver) staged.push(lease);
     }
-    await this.#discardAll(staged);
-  }
-
-  #discardAll(leases: readonly LeaseName[]): Promise<void> {
-    return forEachConcurrently(leases.values(), DISCARDS_AT_ONCE, ({ item, token }) =>
-      this.#context.corpus.discard(item, token),
+    await forEachConcurrently(staged.values(), DISCARDS_AT_ONCE, ({ item, token }) =>
+      corpus.discard(item, token),
     );
   }
 

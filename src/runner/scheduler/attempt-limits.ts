@@ -57,21 +57,13 @@ export const enforcesMemory = ({
 
 /** Null if the job has its own rules for the ends of its commands. */
 export const lineLimitsOf = (options: TaskOptions): LineLimits | null => {
-  const {
-    acceptExit,
-    feedback,
-    command,
-    needs,
-    timeoutMs,
-    laterTimeoutsMs = [],
-    memoryPerItemBytes = [],
-  } = options;
+  const { acceptExit, feedback, command, needs, timeoutMs, laterTimeoutsMs } = options;
   if (feedback || isResident(command)) return null;
-  const memory = enforcesMemory(options) ? memoryPerItemBytes.at(-1) : 0;
+  const memory = enforcesMemory(options) ? options.memoryPerItemBytes?.at(-1) : 0;
   return {
     acceptExit,
     timeout:
-      needs?.timeoutColumn === undefined ? Math.ceil(laterTimeoutsMs.at(-1) ?? timeoutMs) : null,
+      needs?.timeoutColumn === undefined ? Math.ceil(laterTimeoutsMs?.at(-1) ?? timeoutMs) : null,
     memory: memory === undefined ? null : Math.ceil(memory),
   };
 };

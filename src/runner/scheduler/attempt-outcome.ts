@@ -8,7 +8,6 @@ import { FlockstepError, NO_SPACE_ERRNOS, boundedText } from '../../base/errors/
 import type { FailureCause, Interruption } from '../../base/records/items/item.ts';
 import { isMapCall } from '../../base/records/items/map-call.ts';
 import { REPLACED } from '../ledger/rules/lease.ts';
-import type { NewItem } from '../ledger/rules/requests.ts';
 import { isFaultInjected } from '../../base/errors/fault-points.ts';
 import { STAGE_DIRECTORY } from '../../base/records/output-layout.ts';
 import type { FoundInput, MissingContent } from '../../base/ports/inputs.ts';
@@ -76,10 +75,6 @@ export class AttemptOutcome {
     this.parts = parts;
   }
 
-  private async add(items: readonly NewItem[]): Promise<number> {
-    return items.length === 0 ? 0 : (await this.context.ledger.add(items)).added;
-  }
-
   /** Records that this host does not see the input, so that another host can try. */
   async miss(lease: Lease, { missing: reason, isOfOthers }: MissingContent): Promise<void> {
     const moved = await this.context.ledger.miss(lease, reason, isOfOthers);
@@ -99,7 +94,7 @@ export class AttemptOutcome {
       ...(parameters && { parameters }),
       ...(position !== undefined && { position }),
     };
-    const added = await this.add([newItemOf({ ...place, ...changed })]);
+    const { added } = await ledger.add([newItemOf({ ...place, ...changed })]);
     this.parts.counters.imported += added;
     const moved = await ledger.miss(lease, REPLACED);
     if (!moved.ok) this.parts.counters.staleRefused += 1;
@@ -305,7 +300,7 @@ export class AttemptOutcome {
   async adopt(parent: string, files: readonly OutputFile[]): Promise<void> {
     const items = this.context.workload.itemsOf(parent, files);
     if (items.length === 0 || isMapCall(parent)) return;
-    const added = await this.add(items);
+    const { added } = await this.context.ledger.add(items);
     this.parts.counters.adopted += added;
   }
 
@@ -363,7 +358,7 @@ export class AttemptOutcome {
     this.context.ledger.claims.recordFailure(lease.name ?? lease.item, counted, result?.isOfHost);
     const moved = await this.parts.commit.failure(attempt, reason, about, files);
     if ('lost' in moved) return this.releaseAttempt(lease, result);
-    if (moved.ok && moved.phase === 'failed') return this.reportFailed(lease, reason, result);
+    if (moved.ok && moved.phase === 'failed') return this.reportFailed(lease, reason, details.said);
     if (moved.ok) this.context.emit({ kind: 'attempt-failed', ...lease, reason, final: false });
     else this.parts.counters.staleRefused += 1;
     await this.reportSettlement(lease, moved.ok ? 'retried' : 'stale');
@@ -385,13 +380,9 @@ export class AttemptOutcome {
     await this.reportFailed(lease, reason);
   }
 
-  private async reportFailed(lease: Lease, reason: string, result?: CommandResult): Promise<void> {
+  private async reportFailed(lease: Lease, reason: string, said = ''): Promise<void> {
     this.parts.counters.failed += 1;
-    this.parts.status.noteFailure(
-      lease,
-      reason,
-      result === undefined ? '' : failureMessageOf(result),
-    );
+    this.parts.status.noteFailure(lease, reason, said);
     this.context.emit({ kind: 'attempt-failed', ...lease, reason, final: true });
     await this.reportSettlement(lease, 'failed');
   }

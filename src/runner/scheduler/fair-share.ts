@@ -28,15 +28,11 @@ export class FairShare {
   private readonly context: FairShareContext;
   /** Since when this master has left items to the others, and its largest share since then. */
   private wait: { readonly sinceMs: number; readonly share: number } | null = null;
-  private isLimiting = false;
+  /** True while a worker is idle because the items are left to other masters. */
+  isWaiting = false;
 
   constructor(context: FairShareContext) {
     this.context = context;
-  }
-
-  /** True while a worker is idle because the items are left to other masters. */
-  get isWaiting(): boolean {
-    return this.isLimiting;
   }
 
   /** How many of the `wanted` leases a master that holds `held` may claim now. */
@@ -45,7 +41,7 @@ export class FairShare {
     const waitMs = Math.min(WAIT_MS_MAX, (commandMs() ?? Infinity) * WAIT_SHARE);
     const applies = masters() > 1 && waitMs >= WAIT_MS_MIN;
     const share = applies ? Math.max(1, Math.ceil(open() / masters())) : Infinity;
-    this.isLimiting = false;
+    this.isWaiting = false;
     if (share >= workers) {
       this.wait = null;
       return wanted;
@@ -55,13 +51,13 @@ export class FairShare {
     if (held < share) return Math.min(wanted, share - held);
     // A share grows while the masters are still reporting their items.
     if (this.wait === null || share > this.wait.share) this.wait = { sinceMs: now, share };
-    this.isLimiting = true;
+    this.isWaiting = true;
     return 0;
   }
 
   /** Call this when no item can be claimed, so that later items are shared again. */
   reset(): void {
     this.wait = null;
-    this.isLimiting = false;
+    this.isWaiting = false;
   }
 }

@@ -63,7 +63,7 @@ export class MapCalls {
   }
 
   async follow(calls: readonly MapCall[]): Promise<FollowedMap> {
-    const { corpus, ledger, clock, timeoutMs, isResumed } = this.context;
+    const { corpus, ledger, isResumed } = this.context;
     const stored = corpus.stored?.() ?? null;
     if (stored === null) refuseUsage('a map needs a file for each result, not --results table');
     await ledger.recoverDeferred();
@@ -79,11 +79,8 @@ export class MapCalls {
       await Promise.all([ledger.add(others), ledger.selector.kept.write()]);
     });
     const follower = new MapFollower(items, {
-      ledger,
-      clock,
-      corpus,
+      ...this.context,
       stored,
-      timeoutMs,
       isEarlierFailure: (state) => this.isEarlierFailure(state),
       add: (absent) => this.write(() => this.addAgain(absent)),
       repeat: (item) => this.write(() => ledger.selector.repeat(item)),

@@ -63,23 +63,14 @@ export const doubtsIn = (
   states: readonly ShardState[],
   ...all: readonly RerunVerdicts[]
 ): Doubts => {
-  const found = {
-    doubted: new Set<string>(),
-    unlisted: new Set<string>(),
-    gone: new Set<string>(),
-  };
-  for (const [item, verdict] of all.flatMap((verdicts) => [...verdicts])) {
-    const { items, selection = 0 } = states[shardOf(item, states.length)] ?? {};
-    const state = items?.get(item);
-    if (state?.grants !== verdict.token || !hasResult(state) || !isSelected(state, selection))
-      continue;
-    for (const kind of ['doubted', 'unlisted', 'gone'] as const)
-      for (const name of verdict[kind] ?? []) found[kind].add(name);
-  }
-  const { doubted, unlisted, gone } = found;
-  return {
-    doubted: [...doubted].toSorted(compareNames),
-    unlisted: [...unlisted].toSorted(compareNames),
-    gone: [...gone].toSorted(compareNames),
-  };
+  const current = all
+    .flatMap((verdicts) => [...verdicts])
+    .filter(([item, { token }]) => {
+      const { items, selection = 0 } = states[shardOf(item, states.length)] ?? {};
+      const state = items?.get(item);
+      return state?.grants === token && hasResult(state) && isSelected(state, selection);
+    });
+  const namesOf = (kind: keyof Doubts): string[] =>
+    [...new Set(current.flatMap(([, verdict]) => verdict[kind] ?? []))].toSorted(compareNames);
+  return { doubted: namesOf('doubted'), unlisted: namesOf('unlisted'), gone: namesOf('gone') };
 };
