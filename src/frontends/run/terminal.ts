@@ -62,7 +62,7 @@ export const hasColour = (): boolean => wantsColour(process.env, streams.stderr.
 
 type ProgressFlags = Pick<Settings, 'progress' | 'quiet' | 'isVerbose' | 'isEmbedded'>;
 
-export const modeOf = ({ progress, quiet }: ProgressFlags): ProgressMode =>
+export const modeOf = ({ progress, quiet }: Pick<Settings, 'progress' | 'quiet'>): ProgressMode =>
   progressMode(progress, { isTTY: streams.stderr.isTTY, term: process.env['TERM'], quiet });
 
 export const progressOn = (

@@ -15,7 +15,6 @@
  */
 import { Socket } from 'node:net';
 import { hostname } from 'node:os';
-import { performance } from 'node:perf_hooks';
 import { boundedText, messageOf } from '../../base/errors/errors.ts';
 import { assertNever } from '../../base/errors/assert.ts';
 import { shortened } from '../../base/strings/error-text.ts';

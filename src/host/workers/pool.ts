@@ -13,7 +13,6 @@
  * - The pool dies if the host has not ended its commands KILL_ANSWER_MS_MAX after the kill grace.
  */
 import { randomBytes } from 'node:crypto';
-import { performance } from 'node:perf_hooks';
 import type { Socket } from 'node:net';
 import { FlockstepError, isFlockstepError, messageOf } from '../../base/errors/errors.ts';
 import { assertNever, invariant } from '../../base/errors/assert.ts';
@@ -296,25 +295,18 @@ export class HostedWorkerPool implements WorkerPool {
     return this.shutdownResult;
   }
 
-  private async runShutdown({
-    seed,
-    graceMs,
-  }: {
-    seed: string;
-    graceMs: number;
-  }): Promise<ShutdownOutcome> {
+  private async runShutdown(options: { seed: string; graceMs: number }): Promise<ShutdownOutcome> {
     this.resources?.cancel();
     if (this.onSetupResult !== null) this.killAll();
     const startedAt = performance.now();
     // Until a worker has been ready, none has a command, and none needs to be stopped.
     const workers = this.startsOnDemand && this.unstarted.size === this.size ? 0 : this.size;
-    const options = { seed, graceMs, workers, ready: new Set(this.idle) };
-    this.perform(beginShutdown(options, startedAt));
+    this.perform(beginShutdown({ ...options, workers, ready: new Set(this.idle) }, startedAt));
     if (this.dead || this.host === null) this.feed({ kind: 'gone' });
     this.outbox?.flush();
     // Reads the messages that have already arrived. With a grace of 0 this is the only poll.
     await new Promise((resolve) => setImmediate(resolve));
-    const timer = this.pollFrom(startedAt + graceMs);
+    const timer = this.pollFrom(startedAt + options.graceMs);
     await this.shutdownEnded.promise;
     clearInterval(timer);
     const outcome = shutdownOutcome(this.shutdownState as ShutdownState, performance.now());

@@ -242,25 +242,20 @@ function* withLeftovers(
   { logs, directory }: Pick<Job, 'logs' | 'directory'>,
 ): Iterable<Entry> {
   const endings = new Map<string, Ending | undefined>();
-  let isKilled = false;
-  let cause: string | undefined;
+  let known: Pick<End, 'leftoversKilled' | 'cause'> = {};
   for (const entry of entries) {
     if (entry.kind === 'execution') {
       if (ledger !== null && !endings.has(entry.item))
         endings.set(entry.item, lastEndingOf(directory, ledger.states, entry.item));
       const latest = endings.get(entry.item);
-      isKilled =
-        logs.hadLeftovers(entry) ||
-        (latest?.token === entry.token && latest.result.leftoversKilled === true);
-      cause = latest?.token === entry.token ? latest.result.cause : undefined;
-    }
-    if (entry.kind !== 'end') yield entry;
-    else
-      yield {
-        ...entry,
+      const result = latest?.token === entry.token ? latest.result : undefined;
+      const isKilled = logs.hadLeftovers(entry) || result?.leftoversKilled === true;
+      known = {
         ...(isKilled && { leftoversKilled: true }),
-        ...(cause === 'memory' && { cause }),
+        ...(result?.cause === 'memory' && { cause: result.cause }),
       };
+    }
+    yield entry.kind === 'end' ? { ...entry, ...known } : entry;
   }
 }
 

@@ -2,10 +2,11 @@
 import type { Status } from '../../../base/records/generated/status.ts';
 import { allocationsText, refusalWarnings, stuckText } from '../../../display/text/allocations.ts';
 import { campaignBrief, newBugsText } from '../../../display/text/campaign.ts';
-import { bar, progressMode, type ProgressMode } from '../../../display/text/progress.ts';
+import { bar, CLEAR_LINE, type ProgressMode } from '../../../display/text/progress.ts';
 import { withinSelection } from '../../../display/text/selection-text.ts';
 import { rateText } from '../../../display/text/status-text.ts';
 import { openText } from '../../../base/strings/words.ts';
+import { modeOf } from '../../run/terminal.ts';
 import { endReadingLine } from '../../terminal/reading-line.ts';
 import { terminalColumns } from '../../terminal/output.ts';
 import { awaitedText } from '../../../display/text/steps.ts';
@@ -15,7 +16,6 @@ import { excludeHostAdviceOf } from '../../../jobs/batch/systems/known.ts';
 const LINES_INTERVAL_MS = 10_000;
 const LISTING = 'the job is listing its inputs';
 const COLUMNS_UNKNOWN = 80;
-const CLEAR_LINE = '\r\u001b[K';
 
 export const countsText = (status: Status): string => {
   const { done, committing, failed, pending, leased } = withinSelection(status.items);
@@ -50,11 +50,7 @@ export class WaitProgress {
   private shownAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(wanted: 'auto' | ProgressMode, quiet: boolean) {
-    this.mode = progressMode(wanted, {
-      isTTY: streams.stderr.isTTY,
-      term: process.env['TERM'],
-      quiet,
-    });
+    this.mode = modeOf({ progress: wanted, quiet });
   }
 
   /** The log of a batch job is the only other place where a refusal appears by itself. */

@@ -173,7 +173,6 @@ export class PythonStarter implements Starter {
     const lost = [...this.commands.values()];
     this.commands.clear();
     for (const { pid, events, request } of lost) {
-      const end = (): void => events.ended(null, 'SIGKILL', false);
       if (pid !== null) {
         signalGroup(pid, 'SIGKILL');
         killMarked(this.mark, request.environment);
@@ -183,7 +182,7 @@ export class PythonStarter implements Starter {
       killMarked(this.mark, request.environment);
       setTimeout(() => {
         killMarked(this.mark, request.environment);
-        end();
+        events.ended(null, 'SIGKILL', false);
       }, EXEC_MS_MAX);
     }
   }

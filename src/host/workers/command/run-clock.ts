@@ -1,5 +1,4 @@
 /** The time and the timers of one command. Both stand still while the command is suspended. */
-import { performance } from 'node:perf_hooks';
 
 export interface RunTimer {
   readonly dueMs: number;

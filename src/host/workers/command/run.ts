@@ -9,7 +9,6 @@
  * running, whatever its exit status. A process that has left the group (setsid) of a command that
  * ends by itself lives until the worker host ends.
  */
-import { performance } from 'node:perf_hooks';
 import { boundedText, messageOf } from '../../../base/errors/errors.ts';
 import type { Usage } from '../../../base/records/items/item.ts';
 import {
