@@ -34,6 +34,7 @@ import {
   type ReplierPoint,
   type ReplierSettings,
 } from './replier-options.ts';
+import { statisticsOf, type ReplierStatistics } from './replier-statistics.ts';
 import { doublingPauses, within } from '../../base/async/waiting.ts';
 
 const REOPEN_MS_MIN = 100;
@@ -46,19 +47,6 @@ const PAUSED_MS = 50;
 /** File errors that may clear up, by themselves or when space is freed. */
 const isTransient = (error: unknown): boolean =>
   isFlockstepError(error) && (error.code === 'E_STORE' || error.code === 'E_NO_SPACE');
-
-/** A replier's counters and sizes, for diagnostics and for tests of its limits. */
-export interface ReplierStatistics {
-  readonly clients: number;
-  readonly sessions: number;
-  /** Total size of the reply cache. */
-  readonly cachedBytes: number;
-  readonly replies: number;
-  readonly refusals: number;
-  /** How many times an answer's name was already taken by other content. */
-  readonly conflicts: number;
-  readonly setAside: number;
-}
 
 export class Replier {
   private readonly context: ReplierContext;
@@ -74,6 +62,7 @@ export class Replier {
   private expiryAtMs = 0;
   private isDelaying = false;
   private wake: (() => void) | null = null;
+  private reopened = 0;
 
   constructor(context: ReplierContext) {
     this.context = context;
@@ -192,16 +181,7 @@ export class Replier {
   }
 
   statistics(): ReplierStatistics {
-    const table = this.life?.state.table;
-    return {
-      clients: table?.clients.size ?? 0,
-      sessions: table?.sessions.size ?? 0,
-      cachedBytes: table?.cachedBytes ?? 0,
-      replies: this.publisher.count('reply'),
-      refusals: this.publisher.count('refusal'),
-      conflicts: this.publisher.conflicts,
-      setAside: this.inbox.noise,
-    };
+    return statisticsOf(this.life, this.publisher, this.inbox, this.reopened);
   }
 
   /**
@@ -263,6 +243,7 @@ export class Replier {
       if (signal.aborted) return;
       try {
         await this.begin();
+        this.reopened += 1;
         this.wake?.();
         return;
       } catch (error) {

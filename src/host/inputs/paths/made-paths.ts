@@ -128,7 +128,7 @@ const leftoverIn = async (
   // `--clean` would take a hand-written input away from the command.
   const advice = isForeign
     ? 'if that is your own, declare only the files that the command writes; ' +
- 'if you have edited it while the command ran, also give --rerun all once'
+      'if you have edited it while the command ran, also give --rerun all once'
     : `if that is old output, ${CLEAN_ADVICE}`;
   if (first !== undefined)
     return `still has ${plural(kept.length, 'file')} from before its command, such as ${first}; ${advice}`;

@@ -82,6 +82,7 @@ const refuse = (state: ReplierState, mailName: MailName, answer: Answer): Admiss
     }
     strayRefusals.set(answer.to, names.add(answer.name));
   }
+  counters.refused += 1;
   return { kind: 'answer', answer };
 };
 
@@ -134,6 +135,7 @@ const garbage = (
   addressee: Addressee,
   mayGrow: boolean,
 ): Admission => {
+  state.counters.garbage += 1;
   const answer = acceptedWith(state, addressee, ACCEPT.GARBAGE_ARGS);
   return refuse(state, mailName, { ...answer, mayGrow });
 };
@@ -198,6 +200,7 @@ const decisionOf = (
           workDigest: run.workDigest,
           body: '',
         };
+  if (header.highest < header.slot) state.counters.oddHighest += 1;
   let replyBytesMin = 0;
   for (const step of call.steps) {
     const shape = state.rules.shape(step.step);
@@ -238,6 +241,7 @@ const replay = (
   decision: Extract<SlotDecision, { kind: 'replay' | 'uncached' }>,
 ): Admission => {
   if (isApplying(state, address)) return { kind: 'silent', reason: 'its effect is being applied' };
+  state.counters.replayed += 1;
   const steps = admitted.call.steps.slice(1);
   const body =
     decision.kind === 'replay'
@@ -312,6 +316,7 @@ const admitCall = (
   if (wrong !== null) return refuse(state, mailName, wrong);
   const authentication = state.rules.authenticate(call, from);
   if (!authentication.ok) {
+    state.counters.denied += 1;
     return refuse(state, mailName, denied(state, addressee, authentication.status));
   }
   const { principal } = authentication;

@@ -69,11 +69,12 @@ const newClient = (
   replaced: readonly ClientRecord[],
   nowMs: number,
 ): Decided => {
-  const { table } = state;
+  const { table, counters } = state;
   const leaving = [...replaced];
   if (table.clients.size - leaving.length >= state.rules.clientsMax) {
     const evicted = leastRecentlyUsed(state, nowMs);
     if (evicted === null) return statusOnly(step, STATUS.NOSPC, 'as many clients as there may be');
+    counters.evictedClients += 1;
     leaving.push(evicted);
   }
   const ended = leaving.map((client) => endClient(state, client));

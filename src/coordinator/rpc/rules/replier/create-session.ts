@@ -97,6 +97,7 @@ const create = (
   if (own.length >= state.rules.sessionsPerClientMax) {
     const evicted = evictable(state, own);
     if (evicted === null) return null;
+    state.counters.evictedSessions += 1;
     ending.push(evicted);
     const ended = endSession(state, evicted);
     changes.push(ended.change);

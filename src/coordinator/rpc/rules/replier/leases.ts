@@ -28,6 +28,7 @@ export const expire = (
     ({ clientId }) => idleMs(state, clientId, nowMs) > boundMs && !isBusy(state, clientId),
   );
   if (overdue.length === 0) return { changes: [], gone: [] };
+  state.counters.expiredClients += overdue.length;
   const ended = overdue.map((client) => endClient(state, client));
   return {
     changes: applyAndCollect(

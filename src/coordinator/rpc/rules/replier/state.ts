@@ -66,8 +66,18 @@ export interface ReplierRules extends ReplierLimits {
 
 export interface ReplierCounters {
   noise: number;
+  garbage: number;
+  denied: number;
+  refused: number;
   /** Refusals that were suppressed because their sender had too many. */
   unanswered: number;
+  replayed: number;
+  executed: number;
+  /** Requests whose highest slot is below their own slot. */
+  oddHighest: number;
+  evictedClients: number;
+  evictedSessions: number;
+  expiredClients: number;
 }
 
 /** The part of a session's state that is kept only in memory. */
@@ -188,7 +198,16 @@ export const newReplierState = (table: CallTable, rules: ReplierRules): ReplierS
   strayRefusals: new Map(),
   counters: {
     noise: 0,
+    garbage: 0,
+    denied: 0,
+    refused: 0,
     unanswered: 0,
+    replayed: 0,
+    executed: 0,
+    oddHighest: 0,
+    evictedClients: 0,
+    evictedSessions: 0,
+    expiredClients: 0,
   },
   isDelaying: false,
 });

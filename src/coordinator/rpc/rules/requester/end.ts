@@ -41,6 +41,7 @@ const dropSession = (work: Transition, session: Session, text: string): void => 
 export const loseSession = (work: Transition, status: number | null, text: string): void => {
   const { session } = work.state;
   if (session === null) return;
+  work.count('sessionsLost');
   dropSession(work, session, `the session is lost: ${text}`);
   noteAttempt(work, status === null ? 'PROG_UNAVAIL' : statusName(status), text);
 };

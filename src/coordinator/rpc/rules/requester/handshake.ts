@@ -158,6 +158,7 @@ const startSession = (work: Transition, result: ResultCreateSession): void => {
     drainUntil: Infinity,
   };
   work.set({ session });
+  work.count('sessionsMade');
   work.record(() => sessionLine(work.config, work.state, false));
 };
 

@@ -169,6 +169,8 @@ export interface RequesterCounters {
   readonly ignored: number;
   readonly flagged: number;
   readonly repeats: number;
+  readonly sessionsMade: number;
+  readonly sessionsLost: number;
 }
 
 export interface RequesterState {
@@ -239,6 +241,6 @@ export const initialRequester = (random: RequesterDraw): RequesterState => ({
   queue: [],
   queueDeadlineAt: Infinity,
   delayed: [],
-  counters: { ignored: 0, flagged: 0, repeats: 0 },
+  counters: { ignored: 0, flagged: 0, repeats: 0, sessionsMade: 0, sessionsLost: 0 },
   closed: false,
 });
