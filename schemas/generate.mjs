@@ -60,7 +60,7 @@ function assertClosed(node, path) {
   for (const [key, child] of Object.entries(node)) assertClosed(child, `${path}/${key}`);
 }
 
-/** The RecordKind of a sealed record, which is written in the version that `$id` names. */
+/** The RecordKind of a record or message, which is written in the version that `$id` names. */
 function kindOf(name, { $id }) {
   const typeName = pascal(name);
   const constant = name.toUpperCase().replaceAll('-', '_');
@@ -96,7 +96,6 @@ async function moduleOf(name, schema) {
     format: false,
     ignoreMinAndMaxItems: true,
   });
-  const isSealed = schema.properties?.schema && schema.properties.digest;
   return `// @ts-nocheck
 /* eslint-disable */
 import { lazyValidator } from '../lazy-validator.ts';
@@ -114,7 +113,7 @@ export const why${typeName} = (): string => {
   const first = validator().errors?.[0];
   return first ? \`\${first.instancePath || '/'} \${first.message ?? ''}\` : '';
 };
-${isSealed ? kindOf(name, schema) : ''}`;
+${kindOf(name, schema)}`;
 }
 
 /** The header holds a digest of all that the output depends on, so that a build skips unchanged files. */

@@ -34,6 +34,16 @@ export const unlessFailing = <T>(call: () => T): T | null => {
   }
 };
 
+/** Like `unlessFailing`, but throws every error that `isExpectedFailure` does not accept. */
+export const unlessExpectedFailure = <T>(call: () => T): T | null => {
+  try {
+    return call();
+  } catch (error) {
+    if (isExpectedFailure(error)) return null;
+    throw error;
+  }
+};
+
 /** The rejection handler for a promise whose error, of any kind, other code awaits and reports. */
 export const handledElsewhere = (): void => undefined;
 

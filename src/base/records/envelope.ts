@@ -13,6 +13,7 @@
  * lacks. A record that does not fit its schema for that reason is refused like an unknown version.
  */
 import { createHash, hash } from 'node:crypto';
+import { invariant } from '../errors/assert.ts';
 import { readableVersions } from './legacy/versions.ts';
 import { parseJson, jsonTextOf } from '../strings/json.ts';
 
@@ -68,6 +69,11 @@ export interface RecordKind<T> {
   readonly schema: string;
   readonly is: (value: unknown) => value is T;
   readonly why: () => string;
+}
+
+/** For a record that this process has built, so that a mismatch is a programming error. */
+export function assertValid<T>(record: unknown, kind: RecordKind<T>): asserts record is T {
+  invariant(kind.is(record), `the record fits its schema (${kind.why()})`);
 }
 
 /** The start of the reason given for a record of an unknown version. */

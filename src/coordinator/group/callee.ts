@@ -6,11 +6,7 @@
 import { setMaxListeners } from 'node:events';
 import { OWN_PREFIX, type CallContext, type CallResult, type Procedure } from '../rpc/index.ts';
 import { boundedText, messageOf } from '../../base/errors/errors.ts';
-import {
-  isMemberCall,
-  whyMemberCall,
-  type MemberCall,
-} from '../../base/records/generated/member-call.ts';
+import { MEMBER_CALL, type MemberCall } from '../../base/records/generated/member-call.ts';
 import type { MemberReply } from '../../base/records/generated/member-reply.ts';
 import { procedureOf, type GroupContext } from './context.ts';
 import { KeptProcedures } from './stateful-procedures.ts';
@@ -43,7 +39,7 @@ export class Callee {
     this.kept = new KeptProcedures(context, served);
     this.callBuiltIn = callBuiltIn;
     // A throw would make the replier run the call again.
-    this.procedure = procedureOf(CALL, [isMemberCall, whyMemberCall], (call, callContext) =>
+    this.procedure = procedureOf(CALL, MEMBER_CALL, (call, callContext) =>
       this.answer(call, callContext).catch((error: unknown) =>
         failure('replied', 'SERVERFAULT', messageOf(error)),
       ),

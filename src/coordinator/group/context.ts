@@ -1,4 +1,5 @@
 /** What the collectives, messages and calls of one agent share. */
+import type { RecordKind } from '../../base/records/envelope.ts';
 import type { CallContext, ReadingProcedure } from '../rpc/index.ts';
 import type { MemberLink } from './member-link.ts';
 import type { Clock } from '../../base/ports/clock.ts';
@@ -15,13 +16,10 @@ export interface GroupContext {
   readonly store: ValueStore;
 }
 
-/** The validator of a schema, with the function that explains its last refusal. */
-export type Check<T> = readonly [is: (value: unknown) => value is T, why: () => string];
-
 /** Defines a procedure that may run more than once for one call, so its callers must tolerate repeats. */
 export const procedureOf = <Arguments>(
   name: string,
-  [is, why]: Check<Arguments>,
+  { is, why }: Pick<RecordKind<Arguments>, 'is' | 'why'>,
   run: (args: Arguments, context: CallContext) => Promise<object>,
 ): ReadingProcedure => ({
   name,

@@ -3,7 +3,7 @@ import type { Procedure } from '../rpc/index.ts';
 import type { MemberLink } from './member-link.ts';
 import type { Clock } from '../../base/ports/clock.ts';
 import { assertNever } from '../../base/errors/assert.ts';
-import { isGroupRequest, whyGroupRequest } from '../../base/records/generated/group-request.ts';
+import { GROUP_REQUEST } from '../../base/records/generated/group-request.ts';
 import type { View } from '../../base/records/record-kinds.ts';
 import { Iterations } from './iterate/iterations.ts';
 import type { AgentMessage } from '../wire/messages.ts';
@@ -78,7 +78,7 @@ export class Group implements GroupContext {
     this.caller = new Caller(this);
     this.callee = new Callee(this, served, callBuiltIn);
     this.procedures = [
-      procedureOf(GROUP, [isGroupRequest, whyGroupRequest], (request, { from, signal }) =>
+      procedureOf(GROUP, GROUP_REQUEST, (request, { from, signal }) =>
         this.keeper.answer(request, from, signal),
       ),
       reductions.procedure,

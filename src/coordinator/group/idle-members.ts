@@ -15,6 +15,7 @@ export const IDLE_CHECK_MS = 1_000;
 
 const isEmpty = (value: unknown): value is object =>
   typeof value === 'object' && value !== null && Object.keys(value).length === 0;
+const NO_ARGUMENTS = { is: isEmpty, why: () => 'it has no arguments' };
 
 export class IdleMembers {
   readonly procedure: Procedure;
@@ -26,7 +27,7 @@ export class IdleMembers {
   constructor(context: GroupContext, activity: Activity) {
     this.context = context;
     this.activity = activity;
-    this.procedure = procedureOf(IDLE, [isEmpty, () => 'it has no arguments'], async () => ({
+    this.procedure = procedureOf(IDLE, NO_ARGUMENTS, async () => ({
       idleMs: Math.floor(activity.idleMs),
       pollingMs: Math.floor(activity.pollingMs),
     }));

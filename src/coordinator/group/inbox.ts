@@ -12,12 +12,8 @@
 import type { Procedure } from '../rpc/index.ts';
 import { deferred, type Deferred } from '../../base/async/queues.ts';
 import { FlockstepError } from '../../base/errors/errors.ts';
-import {
-  isGroupMessage,
-  whyGroupMessage,
-  type GroupMessage,
-} from '../../base/records/generated/group-message.ts';
-import { isGroupMessages, whyGroupMessages } from '../../base/records/generated/group-messages.ts';
+import { GROUP_MESSAGE, type GroupMessage } from '../../base/records/generated/group-message.ts';
+import { GROUP_MESSAGES } from '../../base/records/generated/group-messages.ts';
 import type { MemberState } from '../../base/records/generated/member-state.ts';
 import type { AgentMessageOf, AgentRequestOf } from '../wire/messages.ts';
 import { type Wait } from '../wire/wait.ts';
@@ -90,10 +86,10 @@ export class Inbox {
     this.idle = idle;
     context.recoveries.onChange = () => this.onRecovery();
     this.procedures = [
-      procedureOf(MESSAGE, [isGroupMessage, whyGroupMessage], async (message, { from }) => ({
+      procedureOf(MESSAGE, GROUP_MESSAGE, async (message, { from }) => ({
         isAccepted: await this.accept(message, this.originOf(from)),
       })),
-      procedureOf(MESSAGES, [isGroupMessages, whyGroupMessages], async ({ messages }, { from }) => {
+      procedureOf(MESSAGES, GROUP_MESSAGES, async ({ messages }, { from }) => {
         const origin = this.originOf(from);
         const refused = messages.findIndex((message) => !this.tryAccept(message, origin));
         return { accepted: refused < 0 ? messages.length : refused };

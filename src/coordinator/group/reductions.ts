@@ -6,8 +6,7 @@
  */
 import type { Procedure } from '../rpc/index.ts';
 import {
-  isGroupReduction,
-  whyGroupReduction,
+  GROUP_REDUCTION,
   type GroupReduction,
 } from '../../base/records/generated/group-reduction.ts';
 import { Condition } from '../../base/async/waiting.ts';
@@ -51,14 +50,10 @@ export class Reductions {
 
   constructor(context: GroupContext) {
     this.context = context;
-    this.procedure = procedureOf(
-      REDUCTION,
-      [isGroupReduction, whyGroupReduction],
-      async ({ round }, { signal }) => {
-        while (this.last.round < round && !signal.aborted) await this.published.wait(signal);
-        return this.last.round === round ? this.last : { round };
-      },
-    );
+    this.procedure = procedureOf(REDUCTION, GROUP_REDUCTION, async ({ round }, { signal }) => {
+      while (this.last.round < round && !signal.aborted) await this.published.wait(signal);
+      return this.last.round === round ? this.last : { round };
+    });
   }
 
   /** On rank 0. Null tells the others to reduce the values themselves. */
@@ -79,7 +74,7 @@ export class Reductions {
     const deadlineMs = TIMEOUT.leastMs + bytes / TIMEOUT.bytesPerMs;
     const options = { guarded: true, signal, deadlineMs };
     const answer = await this.context.link.calls.call(id, REDUCTION, { round }, options);
-    if (answer.kind !== 'replied' || !answer.ok || !isGroupReduction(answer.result)) return null;
+    if (answer.kind !== 'replied' || !answer.ok || !GROUP_REDUCTION.is(answer.result)) return null;
     return answer.result.value ?? null;
   }
 }

@@ -7,29 +7,16 @@
  * which it was requested, so it cannot stop or renew a later run that resumes the job. All three
  * may be applied twice: a stop never becomes milder, and a requested generation begins only once.
  */
+import type { RecordKind } from '../../base/records/envelope.ts';
+import { CONTROL_NOTHING } from '../../base/records/generated/control-nothing.ts';
+import { CONTROL_RENEWAL } from '../../base/records/generated/control-renewal.ts';
+import { CONTROL_STEAL } from '../../base/records/generated/control-steal.ts';
+import { CONTROL_STOLEN } from '../../base/records/generated/control-stolen.ts';
+import { CONTROL_STOP } from '../../base/records/generated/control-stop.ts';
+import { CONTROL_STOPPING } from '../../base/records/generated/control-stopping.ts';
+import { CONTROL_VOTE, type ControlVote } from '../../base/records/generated/control-vote.ts';
 import {
-  isControlNothing,
-  whyControlNothing,
-} from '../../base/records/generated/control-nothing.ts';
-import {
-  isControlRenewal,
-  whyControlRenewal,
-} from '../../base/records/generated/control-renewal.ts';
-import { isControlSteal, whyControlSteal } from '../../base/records/generated/control-steal.ts';
-import { isControlStolen, whyControlStolen } from '../../base/records/generated/control-stolen.ts';
-import { isControlStop, whyControlStop } from '../../base/records/generated/control-stop.ts';
-import {
-  isControlStopping,
-  whyControlStopping,
-} from '../../base/records/generated/control-stopping.ts';
-import {
-  isControlVote,
-  whyControlVote,
-  type ControlVote,
-} from '../../base/records/generated/control-vote.ts';
-import {
-  isPayloadStatistics,
-  whyPayloadStatistics,
+  PAYLOAD_STATISTICS,
   type PayloadStatistics,
 } from '../../base/records/generated/payload-statistics.ts';
 import type { MarkedProcedure, Procedure, ReadingProcedure } from './rules/procedure.ts';
@@ -56,17 +43,17 @@ export interface ControlHooks {
 }
 
 export const checker =
-  (is: (value: unknown) => boolean, why: () => string) =>
+  ({ is, why }: RecordKind<unknown>) =>
   (value: unknown): string =>
     is(value) ? '' : why();
 
-const nothing = checker(isControlNothing, whyControlNothing);
+const nothing = checker(CONTROL_NOTHING);
 
 const statistics = (hooks: ControlHooks): ReadingProcedure => ({
   name: 'flockstep.statistics',
   effect: 'none',
   checkArguments: nothing,
-  checkResult: checker(isPayloadStatistics, whyPayloadStatistics),
+  checkResult: checker(PAYLOAD_STATISTICS),
   run: async () => ({ ok: true, result: hooks.statistics() }),
 });
 
@@ -74,7 +61,7 @@ const vote = (hooks: ControlHooks): ReadingProcedure => ({
   name: 'flockstep.vote',
   effect: 'none',
   checkArguments: nothing,
-  checkResult: checker(isControlVote, whyControlVote),
+  checkResult: checker(CONTROL_VOTE),
   run: async () => ({
     ok: true,
     result: { rank: hooks.rank, view: hooks.view, ...hooks.vote() },
@@ -93,8 +80,8 @@ const stricter = (asked: StopKind, current: StopKind | null): StopKind =>
 const stop = (hooks: ControlHooks): MarkedProcedure => ({
   name: 'flockstep.stop',
   effect: 'marked',
-  checkArguments: checker(isControlStop, whyControlStop),
-  checkResult: checker(isControlStopping, whyControlStopping),
+  checkArguments: checker(CONTROL_STOP),
+  checkResult: checker(CONTROL_STOPPING),
   prepare: async (args) => {
     const { rank, view } = hooks;
     const kind = stricter((args as { kind: StopKind }).kind, hooks.stopping());
@@ -120,7 +107,7 @@ const renew = (hooks: ControlHooks): MarkedProcedure => ({
   name: 'flockstep.renew',
   effect: 'marked',
   checkArguments: nothing,
-  checkResult: checker(isControlRenewal, whyControlRenewal),
+  checkResult: checker(CONTROL_RENEWAL),
   prepare: async () => {
     const next = hooks.nextRenewal();
     if ('refusal' in next) return { outcome: { ok: false, text: next.refusal }, effect: null };
@@ -149,8 +136,8 @@ interface Steal {
 const steal = (hooks: ControlHooks): MarkedProcedure => ({
   name: 'flockstep.steal',
   effect: 'marked',
-  checkArguments: checker(isControlSteal, whyControlSteal),
-  checkResult: checker(isControlStolen, whyControlStolen),
+  checkArguments: checker(CONTROL_STEAL),
+  checkResult: checker(CONTROL_STOLEN),
   prepare: async (args) => {
     const { rank, view } = hooks;
     const count = Math.min((args as { count: number }).count, hooks.unstartedLeases());

@@ -7,11 +7,7 @@
  */
 import { boundedText } from '../../base/errors/errors.ts';
 import { repeatedKey, whyUnparsable } from '../../base/strings/wire-text.ts';
-import {
-  isAgentRequest,
-  whyAgentRequest,
-  type AgentRequest,
-} from '../../base/records/generated/agent-request.ts';
+import { AGENT_REQUEST, type AgentRequest } from '../../base/records/generated/agent-request.ts';
 import type { AgentMessage } from '../../base/records/generated/agent-message.ts';
 import { parseJson } from '../../base/strings/json.ts';
 import { withJoinedSurrogates } from './exact-json.ts';
@@ -110,6 +106,6 @@ export const parseRequest = (line: string | null): ParsedRequest => {
     return refused(`version ${JSON.stringify(v) ?? 'none'}; this agent speaks ${AGENT_VERSION}`);
   const tooLong = whyTooLong(value);
   if (tooLong !== '') return refused(`${type}: ${tooLong}`);
-  if (!isAgentRequest(value)) return refused(`${type}: ${whyAgentRequest()}`);
+  if (!AGENT_REQUEST.is(value)) return refused(`${type}: ${AGENT_REQUEST.why()}`);
   return { ok: true, request: value };
 };

@@ -9,7 +9,7 @@ import { randomBytes } from 'node:crypto';
 import { constants, copyFileSync, existsSync, linkSync, mkdirSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { dirname, join } from 'node:path';
-import { storeError } from '../../base/errors/errors.ts';
+import { withStoreError } from '../../base/errors/errors.ts';
 import { handledElsewhere, ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { shellWords } from '../../base/strings/words.ts';
 import type {
@@ -50,12 +50,10 @@ type Stream = EndedCommand['stdout'];
  */
 export const keepForPrinting = (output: string, write: (path: string) => void): string => {
   const path = join(output, PRINT_DIRECTORY, `${randomBytes(32).toString('hex')}-0`);
-  try {
+  withStoreError('keep output for --print in', dirname(path), () => {
     mkdirSync(dirname(path), { recursive: true });
     write(path);
-  } catch (error) {
-    throw storeError('keep output for --print in', dirname(path), error);
-  }
+  });
   return path;
 };
 

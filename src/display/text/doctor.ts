@@ -4,7 +4,6 @@
  *
  * Guarantee: the record fits its schema. The worst diagnosis alone decides verdict and exit status.
  */
-import { invariant } from '../../base/errors/assert.ts';
 import { serverOf } from '../../coordinator/proof/rules/evidence.ts';
 import { type HostFacts, optionsThatMatter, versionOf } from '../../base/mounts/mount-diagnoses.ts';
 import {
@@ -15,7 +14,8 @@ import {
   type Diagnosis,
   type Severity,
 } from '../../base/mounts/diagnoses.ts';
-import { isDoctor, whyDoctor, type Doctor } from '../../base/records/generated/doctor.ts';
+import { assertValid } from '../../base/records/envelope.ts';
+import { DOCTOR, type Doctor } from '../../base/records/generated/doctor.ts';
 import { bounded } from '../../base/strings/error-text.ts';
 import { paint } from './format.ts';
 import { duration, printable } from '../../base/strings/words.ts';
@@ -111,7 +111,7 @@ export const doctorOf = (sources: DoctorSources): Doctor => {
     findings: distinct(diagnoses, lock),
     elapsedMs: sources.elapsedMs,
   };
-  invariant(isDoctor(record), `the record fits its schema (${whyDoctor()})`);
+  assertValid(record, DOCTOR);
   return record;
 };
 

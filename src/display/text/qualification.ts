@@ -4,14 +4,10 @@
  * Guarantee: the record fits its schema, and its verdict on the lock agrees with the exit code. The
  * measured visibility delays are informational and do not affect the verdict.
  */
-import { invariant } from '../../base/errors/assert.ts';
 import { ERRORS, remedyOf, type ErrorCode } from '../../base/errors/errors.ts';
 import { serverOf } from '../../coordinator/proof/rules/evidence.ts';
-import {
-  isQualification,
-  whyQualification,
-  type Qualification,
-} from '../../base/records/generated/qualification.ts';
+import { assertValid } from '../../base/records/envelope.ts';
+import { QUALIFICATION, type Qualification } from '../../base/records/generated/qualification.ts';
 import { NO_COUNTS } from '../../coordinator/proof/rules/phases.ts';
 import type { QualificationOutcome } from '../../coordinator/lifecycle/qualification.ts';
 import { paint } from './format.ts';
@@ -76,7 +72,7 @@ export const qualificationOf = (
     visibility: summary?.visibility ?? null,
     elapsedMs: summary?.elapsedMs ?? context.elapsedMs,
   };
-  invariant(isQualification(record), `the record fits its schema (${whyQualification()})`);
+  assertValid(record, QUALIFICATION);
   return record;
 };
 

@@ -9,8 +9,8 @@ import { previewHost, type Names, type RunPreview } from '../../library/api/prev
 import { commandExpander, lineIn, shellLine } from '../../base/template/expansion.ts';
 import { below } from '../../base/template/working-directory.ts';
 import { namesFile } from '../../host/inputs/named-files.ts';
-import { invariant } from '../../base/errors/assert.ts';
-import { isDryRun, whyDryRun, type DryRun } from '../../base/records/generated/dry-run.ts';
+import { assertValid } from '../../base/records/envelope.ts';
+import { DRY_RUN, type DryRun } from '../../base/records/generated/dry-run.ts';
 import { problemOf } from '../../host/fs/open.ts';
 import { printData, printJson, printMessage, printWarning } from '../terminal/output.ts';
 import type { Settings } from '../../library/options/settings.ts';
@@ -89,7 +89,7 @@ const recordOf = (
       reason: reasonText(reason),
     })),
   };
-  invariant(isDryRun(record), `the record fits its schema (${whyDryRun()})`);
+  assertValid(record, DRY_RUN);
   return record;
 };
 

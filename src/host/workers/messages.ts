@@ -7,32 +7,23 @@
 import type { Writable } from 'node:stream';
 import { boundedText } from '../../base/errors/errors.ts';
 import { EMPTY_SHA256 } from './command/output.ts';
-import { isWorkerAssign, whyWorkerAssign } from '../../base/records/generated/worker-assign.ts';
-import type { WorkerAssign } from '../../base/records/generated/worker-assign.ts';
+import type { RecordKind } from '../../base/records/envelope.ts';
+import { WORKER_ASSIGN, type WorkerAssign } from '../../base/records/generated/worker-assign.ts';
 import {
-  isWorkerEnvironment,
-  whyWorkerEnvironment,
+  WORKER_ENVIRONMENT,
   type WorkerEnvironment,
 } from '../../base/records/generated/worker-environment.ts';
-import { isWorkerKill, whyWorkerKill } from '../../base/records/generated/worker-kill.ts';
-import type { WorkerKill } from '../../base/records/generated/worker-kill.ts';
-import { isWorkerNotice, whyWorkerNotice } from '../../base/records/generated/worker-notice.ts';
-import type { WorkerNotice } from '../../base/records/generated/worker-notice.ts';
-import { isWorkerReady, whyWorkerReady } from '../../base/records/generated/worker-ready.ts';
-import type { WorkerReady } from '../../base/records/generated/worker-ready.ts';
+import { WORKER_KILL, type WorkerKill } from '../../base/records/generated/worker-kill.ts';
+import { WORKER_NOTICE, type WorkerNotice } from '../../base/records/generated/worker-notice.ts';
+import { WORKER_READY, type WorkerReady } from '../../base/records/generated/worker-ready.ts';
+import { WORKER_RELEASE, type WorkerRelease } from '../../base/records/generated/worker-release.ts';
+import { WORKER_RESULT, type WorkerResult } from '../../base/records/generated/worker-result.ts';
+import { WORKER_STARTED, type WorkerStarted } from '../../base/records/generated/worker-started.ts';
+import { WORKER_STOP, type WorkerStop } from '../../base/records/generated/worker-stop.ts';
 import {
-  isWorkerRelease,
-  whyWorkerRelease,
-  type WorkerRelease,
-} from '../../base/records/generated/worker-release.ts';
-import { isWorkerResult, whyWorkerResult } from '../../base/records/generated/worker-result.ts';
-import type { WorkerResult } from '../../base/records/generated/worker-result.ts';
-import { isWorkerStarted, whyWorkerStarted } from '../../base/records/generated/worker-started.ts';
-import type { WorkerStarted } from '../../base/records/generated/worker-started.ts';
-import { isWorkerStop, whyWorkerStop } from '../../base/records/generated/worker-stop.ts';
-import type { WorkerStop } from '../../base/records/generated/worker-stop.ts';
-import { isWorkerStopAck, whyWorkerStopAck } from '../../base/records/generated/worker-stop-ack.ts';
-import type { WorkerStopAck } from '../../base/records/generated/worker-stop-ack.ts';
+  WORKER_STOP_ACK,
+  type WorkerStopAck,
+} from '../../base/records/generated/worker-stop-ack.ts';
 import { parseJson } from '../../base/strings/json.ts';
 
 export type ToHost = WorkerAssign | WorkerStop | WorkerRelease | WorkerKill | WorkerEnvironment;
@@ -49,28 +40,10 @@ export type Parsed<T> =
       readonly worker: number | null;
     };
 
-interface Kind {
-  readonly is: (value: unknown) => boolean;
-  readonly why: () => string;
-}
+const TO_HOST = [WORKER_ASSIGN, WORKER_STOP, WORKER_RELEASE, WORKER_KILL, WORKER_ENVIRONMENT];
+const FROM_HOST = [WORKER_READY, WORKER_STARTED, WORKER_RESULT, WORKER_STOP_ACK, WORKER_NOTICE];
 
-const TO_HOST: Readonly<Record<string, Kind>> = {
-  'flockstep-worker-assign-v1': { is: isWorkerAssign, why: whyWorkerAssign },
-  'flockstep-worker-stop-v1': { is: isWorkerStop, why: whyWorkerStop },
-  'flockstep-worker-release-v1': { is: isWorkerRelease, why: whyWorkerRelease },
-  'flockstep-worker-kill-v1': { is: isWorkerKill, why: whyWorkerKill },
-  'flockstep-worker-environment-v1': { is: isWorkerEnvironment, why: whyWorkerEnvironment },
-};
-
-const FROM_HOST: Readonly<Record<string, Kind>> = {
-  'flockstep-worker-ready-v1': { is: isWorkerReady, why: whyWorkerReady },
-  'flockstep-worker-started-v1': { is: isWorkerStarted, why: whyWorkerStarted },
-  'flockstep-worker-result-v1': { is: isWorkerResult, why: whyWorkerResult },
-  'flockstep-worker-stop-ack-v1': { is: isWorkerStopAck, why: whyWorkerStopAck },
-  'flockstep-worker-notice-v1': { is: isWorkerNotice, why: whyWorkerNotice },
-};
-
-const parse = <T>(line: string, kinds: Readonly<Record<string, Kind>>): Parsed<T> => {
+const parse = <T>(line: string, kinds: readonly RecordKind<T>[]): Parsed<T> => {
   const value = parseJson(line);
   if (value === undefined) return { ok: false, reason: 'not JSON', schema: null, worker: null };
   const fields = (typeof value === 'object' && value !== null ? value : {}) as {
@@ -79,11 +52,11 @@ const parse = <T>(line: string, kinds: Readonly<Record<string, Kind>>): Parsed<T
   };
   const schema = typeof fields.schema === 'string' ? fields.schema : null;
   const worker = Number.isSafeInteger(fields.worker) ? (fields.worker as number) : null;
-  const kind = schema !== null && Object.hasOwn(kinds, schema) ? kinds[schema] : undefined;
+  const kind = kinds.find((each) => each.schema === schema);
   if (kind === undefined) return { ok: false, reason: 'unknown schema', schema, worker };
   if (!kind.is(value)) return { ok: false, reason: kind.why(), schema, worker };
   if (JSON.stringify(value) !== line) return { ok: false, reason: 'not canonical', schema, worker };
-  return { ok: true, message: value as T };
+  return { ok: true, message: value };
 };
 
 export const parseToHost = (line: string): Parsed<ToHost> => parse<ToHost>(line, TO_HOST);
@@ -118,7 +91,7 @@ export const answerToRefused = (line: string, reason: string): WorkerResult | nu
   if (schema !== 'flockstep-worker-assign-v1') return null;
   const lease = { worker, item, token } as { worker: number; item: string; token: number };
   const answer = refusedResult(lease, `refused by the worker host: ${reason}`);
-  return isWorkerResult(answer) ? answer : null;
+  return WORKER_RESULT.is(answer) ? answer : null;
 };
 
 /** Sends the messages of one event-loop turn in one write. */

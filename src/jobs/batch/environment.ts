@@ -6,7 +6,7 @@
 import { randomBytes } from 'node:crypto';
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { exactEnvironment } from '../../host/process/raw-bytes.ts';
-import { errnoOf, storeError } from '../../base/errors/errors.ts';
+import { errnoOf, storeError, withStoreError } from '../../base/errors/errors.ts';
 import { bytesOfText, textOfBytes } from '../../base/strings/bytes.ts';
 import { SYSTEMS } from './systems/known.ts';
 
@@ -24,12 +24,10 @@ export const storeEnvironment = (path: string, environment: NodeJS.ProcessEnv): 
     .map(([name, value]) => `${name}=${value}\0`)
     .join('');
   const temporary = `${path}.${randomBytes(8).toString('hex')}`;
-  try {
+  withStoreError('write', path, () => {
     writeFileSync(temporary, bytesOfText(text), { mode: 0o600, flag: 'wx', flush: true });
     renameSync(temporary, path);
-  } catch (error) {
-    throw storeError('write', path, error);
-  }
+  });
 };
 
 /** Undefined if the user has removed the file. */

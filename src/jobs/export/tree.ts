@@ -270,13 +270,11 @@ export class ExportTree {
     const target = this.hostPath(path);
     const found = this.statusOf(path);
     if (found?.isDirectory() !== true) {
-      try {
+      withStoreError('make', String(target), () => {
         // An earlier export may have left a file or link where the directory belongs.
         if (found !== undefined) unlinkSync(target);
         mkdirSync(target);
-      } catch (error) {
-        throw storeError('make', String(target), error);
-      }
+      });
     }
     this.made.add(path);
   }

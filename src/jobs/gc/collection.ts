@@ -1,11 +1,7 @@
 /** One collection: the survey, the plan and, unless it is a dry run, the removals. */
 import { CollectionBudget } from '../../host/fs/collect.ts';
-import { invariant } from '../../base/errors/assert.ts';
-import {
-  isCollection,
-  whyCollection,
-  type Collection,
-} from '../../base/records/generated/collection.ts';
+import { assertValid } from '../../base/records/envelope.ts';
+import { COLLECTION, type Collection } from '../../base/records/generated/collection.ts';
 import { printable } from '../../base/strings/words.ts';
 import { planReplacedIterations } from './iterations.ts';
 import { planLeftovers } from './leftovers.ts';
@@ -79,6 +75,6 @@ export const collectGarbage = async (
     })),
     ...options.store?.figures(),
   };
-  invariant(isCollection(record), `the record fits its schema (${whyCollection()})`);
+  assertValid(record, COLLECTION);
   return record;
 };

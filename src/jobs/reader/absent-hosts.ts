@@ -5,7 +5,7 @@
  * File times order these events, which is good enough for display. Not guaranteed: that the list is
  * complete. Only the latest views are read, and `gc` removes what a refused master has left.
  */
-import { isExpectedFailure } from '../../base/errors/expected-failures.ts';
+import { unlessExpectedFailure } from '../../base/errors/expected-failures.ts';
 import { openRecord } from '../../base/records/envelope.ts';
 import { isIncarnation } from '../../base/records/ids.ts';
 import { layout } from '../../base/records/layout.ts';
@@ -111,11 +111,5 @@ const find = (directory: SharedDirectory, latest: View): AbsentHost[] => {
 };
 
 /** Newest first. Unreadable files yield none, because the state of the job does not rest on them. */
-export const absentHosts = (directory: SharedDirectory, latest: View): AbsentHost[] => {
-  try {
-    return find(directory, latest);
-  } catch (error) {
-    if (isExpectedFailure(error)) return [];
-    throw error;
-  }
-};
+export const absentHosts = (directory: SharedDirectory, latest: View): AbsentHost[] =>
+  unlessExpectedFailure(() => find(directory, latest)) ?? [];

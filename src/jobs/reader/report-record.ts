@@ -8,7 +8,7 @@
 import { invariant } from '../../base/errors/assert.ts';
 import { REFUSED_INPUTS_LISTED } from '../../base/records/limits.ts';
 import type { MasterOutcome, RunSummary } from '../../coordinator/members/events.ts';
-import { isReport, whyReport, type Report } from '../../base/records/generated/report.ts';
+import { REPORT, type Report } from '../../base/records/generated/report.ts';
 import type { PayloadStatistics } from '../../base/records/generated/payload-statistics.ts';
 
 export type { Report };
@@ -97,6 +97,6 @@ export const reportOf = (outcome: MasterOutcome, context: ReportContext): Report
     renewals: summary.renewals,
     elapsedSeconds: Math.round(summary.elapsedMs) / 1000,
   };
-  invariant(isReport(report), `the report fits its schema (${whyReport()})`);
+  invariant(REPORT.is(report), `the report fits its schema (${REPORT.why()})`);
   return report;
 };

@@ -10,7 +10,7 @@
  */
 import { campaignOf, type Campaign } from '../../base/records/exploration/entry.ts';
 import { boundedText } from '../../base/errors/errors.ts';
-import { isExpectedFailure } from '../../base/errors/expected-failures.ts';
+import { unlessExpectedFailure } from '../../base/errors/expected-failures.ts';
 import type { LedgerCounts } from '../../base/records/items/item.ts';
 import type { Abort, Evidence, Frame, Overview, View } from '../../base/records/record-kinds.ts';
 import { diedWhileListing } from '../../runner/ledger/rules/shard-owners.ts';
@@ -127,15 +127,6 @@ const finalTotals = (root: Frame | null): LedgerCounts | null => {
 const isUnfinishedExploration = (job: JobReader, root: Frame | null): boolean =>
   root !== null && (root.lifecycle !== 'left' || root.stop !== null) && job.explores();
 
-const proofIfReadable = (job: JobReader): Evidence | null => {
-  try {
-    return job.proof();
-  } catch (error) {
-    if (isExpectedFailure(error)) return null;
-    throw error;
-  }
-};
-
 /**
  * Reads the members before the ledger: if none is alive, the counts are then final.
  *
@@ -195,7 +186,7 @@ const readProgress = async (job: JobReader, isDiagnosis: boolean): Promise<JobSt
   const { view } = job;
   const liveness = await job.members();
   const { members, overview, root, watchedMs } = liveness;
-  const proof = isDiagnosis ? proofIfReadable(job) : job.proof();
+  const proof = isDiagnosis ? unlessExpectedFailure(() => job.proof()) : job.proof();
   const abort = job.abort();
   const absent = (): AbsentHost[] => absentHosts(job.directory, view);
   if (overview !== null && !isDiagnosis)

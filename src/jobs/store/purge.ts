@@ -7,7 +7,7 @@ import { RealDirectory } from '../../host/fs/directory.ts';
 import { latestViewNumber } from '../../coordinator/members/rules/view.ts';
 import { PURGE_REMEDY, readRecordOnce } from '../../base/async/record-reader.ts';
 import { FlockstepError } from '../../base/errors/errors.ts';
-import { isExpectedFailure } from '../../base/errors/expected-failures.ts';
+import { unlessExpectedFailure } from '../../base/errors/expected-failures.ts';
 import { isToken } from '../../base/records/ids.ts';
 import { layout } from '../../base/records/layout.ts';
 import { VISIBILITY_TIMEOUT_MS } from '../../base/records/limits.ts';
@@ -41,14 +41,9 @@ const missingIn = (directory: RealDirectory): string | null => {
 
 /** Says what the coordination directory has lost, or returns null. Its listings may be stale. */
 export const purgeSeenIn = (dir: string): string | null => {
-  try {
-    const missing = missingIn(new RealDirectory(dir));
-    return missing && `the job in ${dir} has lost its ${missing}, as after a purge of old files`;
-  } catch (error) {
-    // Whoever opens the directory reports why it cannot be read.
-    if (isExpectedFailure(error)) return null;
-    throw error;
-  }
+  // Whoever opens the directory reports why it cannot be read.
+  const missing = unlessExpectedFailure(() => missingIn(new RealDirectory(dir)));
+  return missing && `the job in ${dir} has lost its ${missing}, as after a purge of old files`;
 };
 
 /** Like `purgeSeenIn`, but waits until the files of a job that has just begun must be visible. */

@@ -10,10 +10,10 @@ import {
   knownCode,
   refuseUsage,
 } from '../../base/errors/errors.ts';
-import { isAgentMessage, whyAgentMessage } from '../../base/records/generated/agent-message.ts';
+import { AGENT_MESSAGE } from '../../base/records/generated/agent-message.ts';
 import { CallSite } from './call-site.ts';
 import type { AgentChannel } from '../../coordinator/wire/channel.ts';
-import { isAgentRequest, whyAgentRequest } from '../../base/records/generated/agent-request.ts';
+import { AGENT_REQUEST } from '../../base/records/generated/agent-request.ts';
 import { whyUnparsable } from '../../base/strings/wire-text.ts';
 import {
   AGENT_LINE_BYTES_MAX,
@@ -237,13 +237,13 @@ const whyNotRequest = (text: string): string => {
   if (Buffer.byteLength(text) > AGENT_LINE_BYTES_MAX)
     return `longer than ${AGENT_LINE_BYTES_MAX} bytes: give a path instead`;
   const parsed: unknown = JSON.parse(text);
-  return isAgentRequest(parsed) ? whyUnparsable(text) : whyAgentRequest();
+  return AGENT_REQUEST.is(parsed) ? whyUnparsable(text) : AGENT_REQUEST.why();
 };
 
 const parseMessage = (line: string): AgentMessage => {
   const value: unknown = JSON.parse(line);
-  if (isAgentMessage(value)) return value;
-  throw new FlockstepError('E_CONTROL', `invalid message from the agent: ${whyAgentMessage()}`);
+  if (AGENT_MESSAGE.is(value)) return value;
+  throw new FlockstepError('E_CONTROL', `invalid message from the agent: ${AGENT_MESSAGE.why()}`);
 };
 
 const errorOf = ({ code, text, reason }: AgentMessageOf<'refused'>): FlockstepError =>

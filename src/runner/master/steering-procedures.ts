@@ -6,35 +6,18 @@
  * between that and the reply's commit, the caller learns that the outcome is unknown.
  */
 import { boundedText, isFlockstepError, messageOf } from '../../base/errors/errors.ts';
+import { CONTROL_ADD, type ControlAdd } from '../../base/records/generated/control-add.ts';
+import { CONTROL_ADDED } from '../../base/records/generated/control-added.ts';
 import {
-  isControlAdd,
-  whyControlAdd,
-  type ControlAdd,
-} from '../../base/records/generated/control-add.ts';
-import { isControlAdded, whyControlAdded } from '../../base/records/generated/control-added.ts';
-import {
-  isControlApplied,
-  whyControlApplied,
+  CONTROL_APPLIED,
   type ControlApplied,
 } from '../../base/records/generated/control-applied.ts';
+import { CONTROL_CANCEL, type ControlCancel } from '../../base/records/generated/control-cancel.ts';
+import { CONTROL_CANCELLED } from '../../base/records/generated/control-cancelled.ts';
+import { CONTROL_PAUSE, type ControlPause } from '../../base/records/generated/control-pause.ts';
+import { CONTROL_PAUSED } from '../../base/records/generated/control-paused.ts';
 import {
-  isControlCancel,
-  whyControlCancel,
-  type ControlCancel,
-} from '../../base/records/generated/control-cancel.ts';
-import {
-  isControlCancelled,
-  whyControlCancelled,
-} from '../../base/records/generated/control-cancelled.ts';
-import {
-  isControlPause,
-  whyControlPause,
-  type ControlPause,
-} from '../../base/records/generated/control-pause.ts';
-import { isControlPaused, whyControlPaused } from '../../base/records/generated/control-paused.ts';
-import {
-  isControlRequest,
-  whyControlRequest,
+  CONTROL_REQUEST,
   type ControlRequest,
 } from '../../base/records/generated/control-request.ts';
 import { whyUnreadable } from '../../base/records/items/needs.ts';
@@ -157,29 +140,29 @@ export const steeringProcedures = (
       name: REQUEST_PROCEDURE,
       // The call only hastens what root would do anyway, so it may be executed again.
       effect: 'none',
-      checkArguments: checker(isControlRequest, whyControlRequest),
-      checkResult: checker(isControlApplied, whyControlApplied),
+      checkArguments: checker(CONTROL_REQUEST),
+      checkResult: checker(CONTROL_APPLIED),
       run: (args) => root.request(args as ControlRequest),
     },
     {
       name: 'flockstep.pause',
       effect: 'outside',
-      checkArguments: checker(isControlPause, whyControlPause),
-      checkResult: checker(isControlPaused, whyControlPaused),
+      checkArguments: checker(CONTROL_PAUSE),
+      checkResult: checker(CONTROL_PAUSED),
       run: (args, { signal }) => root.pause(args as ControlPause, signal),
     },
     {
       name: 'flockstep.cancel',
       effect: 'outside',
-      checkArguments: checker(isControlCancel, whyControlCancel),
-      checkResult: checker(isControlCancelled, whyControlCancelled),
+      checkArguments: checker(CONTROL_CANCEL),
+      checkResult: checker(CONTROL_CANCELLED),
       run: (args) => root.cancel(args as ControlCancel),
     },
     {
       name: 'flockstep.add',
       effect: 'outside',
-      checkArguments: checker(isControlAdd, whyControlAdd),
-      checkResult: checker(isControlAdded, whyControlAdded),
+      checkArguments: checker(CONTROL_ADD),
+      checkResult: checker(CONTROL_ADDED),
       run: (args) => root.add(args as ControlAdd),
     },
   ];

@@ -4,11 +4,7 @@
  * cannot. A value that would arrive as another is refused.
  */
 import { FlockstepError, messageOf, refuseUsage } from '../../../base/errors/errors.ts';
-import {
-  isPackedHeader,
-  whyPackedHeader,
-  type PackedHeader,
-} from '../../../base/records/generated/packed-header.ts';
+import { PACKED_HEADER, type PackedHeader } from '../../../base/records/generated/packed-header.ts';
 import { arrayOver, elementTypeOf, NdArray } from './nd-array.ts';
 
 /** Limit on the packed size of one value. */
@@ -191,7 +187,7 @@ export const parseHeader = (line: Uint8Array): PackedHeader => {
   } catch (error) {
     throw damagedValue(messageOf(error));
   }
-  if (!isPackedHeader(header)) throw damagedValue(whyPackedHeader());
+  if (!PACKED_HEADER.is(header)) throw damagedValue(PACKED_HEADER.why());
   return header;
 };
 

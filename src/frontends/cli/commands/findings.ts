@@ -8,7 +8,7 @@ import { buildBeside, missingPathsOf } from '../../../jobs/reader/exploration/mo
 import { errnoOf, refuseUsage } from '../../../base/errors/errors.ts';
 import {
   ignoreFailure,
-  isExpectedFailure,
+  unlessExpectedFailure,
   unlessFailing,
 } from '../../../base/errors/expected-failures.ts';
 import { splitType } from '../../../base/records/exploration/bugs.ts';
@@ -40,15 +40,8 @@ const STATES: readonly ListedBug['state'][] = ['open', 'hang', 'unreproduced', '
 const MINIMIZE_MS_DEFAULT = 60_000;
 const IDS_NAMED = 5;
 
-const holdsJob = (path: string): boolean => {
-  try {
-    locateResults(path, {});
-    return true;
-  } catch (error) {
-    if (!isExpectedFailure(error)) throw error;
-    return false;
-  }
-};
+const holdsJob = (path: string): boolean =>
+  unlessExpectedFailure(() => locateResults(path, {})) !== null;
 
 /** A single operand is an id if it looks like one, unless it is the directory of a job. */
 const splitOperands = ({ operands }: Parsed): { directory?: string; id?: string } => {

@@ -8,7 +8,6 @@
  */
 import { readSync, realpathSync, statSync, type Stats } from 'node:fs';
 import { basename, resolve } from 'node:path';
-import { invariant } from '../../../base/errors/assert.ts';
 import { errnoOf, isFlockstepError, refuseUsage, storeError } from '../../../base/errors/errors.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import { readClusterKey } from '../../../host/fs/cluster-key.ts';
@@ -21,9 +20,9 @@ import {
   type Inspection,
 } from '../../../display/text/inspect/inspect.ts';
 import { printable } from '../../../base/strings/words.ts';
+import { assertValid } from '../../../base/records/envelope.ts';
 import {
-  isInspection,
-  whyInspection,
+  INSPECTION,
   type Inspection as InspectionRecord,
 } from '../../../base/records/generated/inspection.ts';
 import { printData, printJson, printMessage } from '../../terminal/output.ts';
@@ -148,7 +147,7 @@ export const inspectFiles = async ({ operands, values }: Parsed): Promise<number
     exitCode,
     files: files as InspectionRecord['files'],
   };
-  invariant(isInspection(record), `the record fits its schema (${whyInspection()})`);
+  assertValid(record, INSPECTION);
   if (values.json === true) await printJson(record);
   return exitCode;
 };

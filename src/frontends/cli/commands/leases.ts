@@ -8,11 +8,11 @@
  * Not guaranteed: that the list is still current when it is printed, because the job may be
  * running.
  */
-import { invariant } from '../../../base/errors/assert.ts';
 import { FlockstepError, refuseUsage } from '../../../base/errors/errors.ts';
 import { openCoordinationDirectory, openCoordinationForReading } from '../../../host/fs/open.ts';
 import { plural, printable } from '../../../base/strings/words.ts';
-import { isLeases, whyLeases, type Leases } from '../../../base/records/generated/leases.ts';
+import { assertValid } from '../../../base/records/envelope.ts';
+import { LEASES, type Leases } from '../../../base/records/generated/leases.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { revokeLeases, type HeldLease, type Released } from '../../../runner/ledger/leases.ts';
 import { PeerRegister, pollQuietly } from '../../../coordinator/members/peers.ts';
@@ -229,6 +229,6 @@ export const leases = async (parsed: Parsed): Promise<number> => {
     leasesCount: held.length,
     leases: await leasesOf(job, held.slice(0, LEASES_MAX), outcomes),
   };
-  invariant(isLeases(record), `the record fits its schema (${whyLeases()})`);
+  assertValid(record, LEASES);
   return printRecord(record, parsed.values, textOf);
 };

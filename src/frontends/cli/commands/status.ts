@@ -1,8 +1,8 @@
 /** `status`: what a job is doing now, once. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { invariant } from '../../../base/errors/assert.ts';
 import { statusText } from '../../../display/text/status-text.ts';
-import { isStatus, whyStatus, type Status } from '../../../base/records/generated/status.ts';
+import { assertValid } from '../../../base/records/envelope.ts';
+import { STATUS, type Status } from '../../../base/records/generated/status.ts';
 import { openCoordinationForReading } from '../../../host/fs/open.ts';
 import { openUnlessQueued, readStatus } from '../../../library/api/status/status.ts';
 import { StatusFollower } from '../../../library/api/status/follower.ts';
@@ -18,7 +18,7 @@ const FOLLOW_INTERVAL_MS = 1_000;
 
 /** Resolves to the exit status. */
 const print = (record: Status, json: boolean): Promise<number> => {
-  invariant(isStatus(record), `the record fits its schema (${whyStatus()})`);
+  assertValid(record, STATUS);
   const columns = terminalColumns('stdout') ?? COLUMNS_DEFAULT;
   return printRecord(record, { json }, () => statusText(record, columns));
 };

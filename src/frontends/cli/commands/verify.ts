@@ -1,13 +1,9 @@
 /** `verify DIR`: runs the offline audit of jobs/reader/audit.ts and prints its findings. */
 import { statSync } from 'node:fs';
-import { invariant } from '../../../base/errors/assert.ts';
 import { openCoordinationForReading, openForReading } from '../../../host/fs/open.ts';
 import { plural, printable } from '../../../base/strings/words.ts';
-import {
-  isVerification,
-  whyVerification,
-  type Verification,
-} from '../../../base/records/generated/verification.ts';
+import { assertValid } from '../../../base/records/envelope.ts';
+import { VERIFICATION, type Verification } from '../../../base/records/generated/verification.ts';
 import { auditDirectory, type Audit } from '../../../jobs/reader/audit.ts';
 import {
   auditKeptFiles,
@@ -42,7 +38,7 @@ const recordOf = (audit: Audit & Pick<Verification, 'contents'>): Verification =
       .slice(0, FINDINGS_MAX)
       .map(({ root, path, text }) => ({ root, path: printable(path), text: printable(text) })),
   };
-  invariant(isVerification(record), `the record fits its schema (${whyVerification()})`);
+  assertValid(record, VERIFICATION);
   return record;
 };
 

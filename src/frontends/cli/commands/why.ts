@@ -10,7 +10,6 @@ import {
   whyWithEarlyEnd,
   type Allocations,
 } from '../../../display/text/allocations.ts';
-import { invariant } from '../../../base/errors/assert.ts';
 import {
   FlockstepError,
   isFlockstepError,
@@ -19,7 +18,8 @@ import {
 } from '../../../base/errors/errors.ts';
 import { printable } from '../../../base/strings/words.ts';
 import { hangingRecord, whyRecord, whyText } from '../../../display/text/why-record.ts';
-import { isWhy, whyWhy, type Why } from '../../../base/records/generated/why.ts';
+import { assertValid } from '../../../base/records/envelope.ts';
+import { WHY, type Why } from '../../../base/records/generated/why.ts';
 import { processState } from '../../../host/process/process-table.ts';
 import { spawnSelf } from '../../../host/process/spawn-self.ts';
 import {
@@ -159,6 +159,6 @@ export const why = async (parsed: Parsed): Promise<number> => {
   if (answer.kind === 'error') throw new FlockstepError(knownCode(answer.code), answer.message);
   const record =
     answer.kind === 'hangs' ? hangingRecord(answer.what, SILENCE_MS) : recordOf(answer, parsed);
-  invariant(isWhy(record), `the record fits its schema (${whyWhy()})`);
+  assertValid(record, WHY);
   return printRecord(record, parsed.values, whyText);
 };

@@ -10,13 +10,9 @@
 import { closeSync, constants, openSync, readSync, statSync } from 'node:fs';
 import { withStoreError } from '../../../base/errors/errors.ts';
 import { parseJson } from '../../../base/strings/json.ts';
-import { isExpectedFailure } from '../../../base/errors/expected-failures.ts';
+import { unlessExpectedFailure } from '../../../base/errors/expected-failures.ts';
 import { layout } from '../../../base/records/layout.ts';
-import {
-  isLogRecord,
-  whyLogRecord,
-  type LogRecord,
-} from '../../../base/records/generated/log-record.ts';
+import { LOG_RECORD, type LogRecord } from '../../../base/records/generated/log-record.ts';
 import { LineSplitter } from '../../../base/strings/lines.ts';
 import {
   indexPathOf,
@@ -152,14 +148,7 @@ export const readIndex = (
   logPath: string,
   query: IndexQuery,
   lines = readLines(indexPathOf(logPath), WHOLE),
-): ParsedIndex => {
-  try {
-    return parseIndex(lines, query);
-  } catch (error) {
-    if (!isExpectedFailure(error)) throw error;
-    return parseIndex([], query);
-  }
-};
+): ParsedIndex => unlessExpectedFailure(() => parseIndex(lines, query)) ?? parseIndex([], query);
 
 const sizeOf = (path: string): number => withStoreError('read', path, () => statSync(path).size);
 
@@ -313,7 +302,7 @@ export const parseRecord = (text: string | null): LogRecord | string => {
   if (text === null) return 'longer than any record';
   const value = parseJson(text);
   if (value === undefined) return text === '' ? 'empty' : 'not whole JSON';
-  return isLogRecord(value) ? value : `malformed: ${whyLogRecord()}`;
+  return LOG_RECORD.is(value) ? value : `malformed: ${LOG_RECORD.why()}`;
 };
 
 export const listLogs = (path: string): string[] =>

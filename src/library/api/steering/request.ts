@@ -1,13 +1,9 @@
 /** What the requests that steer a job share: opening it, waiting for the effect, and the answer. */
 import { closedSubmissions, lastSubmissionNumber } from '../../../jobs/batch/submission.ts';
-import { invariant } from '../../../base/errors/assert.ts';
 import type { ClusterKey } from '../../../base/records/cluster-key.ts';
 import { FlockstepError } from '../../../base/errors/errors.ts';
-import {
-  isSteering,
-  whySteering,
-  type Steering,
-} from '../../../base/records/generated/steering.ts';
+import { assertValid } from '../../../base/records/envelope.ts';
+import { STEERING, type Steering } from '../../../base/records/generated/steering.ts';
 import type { StoredRequest } from '../../../base/records/record-kinds.ts';
 import { printable } from '../../../base/strings/words.ts';
 import type { RealDirectory } from '../../../host/fs/directory.ts';
@@ -122,7 +118,7 @@ export const answerOf = (
     confirmed,
     ...fields,
   };
-  invariant(isSteering(record), `the record fits its schema (${whySteering()})`);
+  assertValid(record, STEERING);
   const waits = `${UNCONFIRMED}: ${printable(trouble)}`;
   return { record, lines: confirmed ? lines : [waits, ...lines] };
 };

@@ -14,7 +14,7 @@
 import { basename } from 'node:path';
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
 import { FlockstepError, messageOf } from '../../../base/errors/errors.ts';
-import { isSnapshotItem, whySnapshotItem } from '../../../base/records/generated/snapshot-item.ts';
+import { SNAPSHOT_ITEM } from '../../../base/records/generated/snapshot-item.ts';
 import { identityOf } from '../../../base/records/items/item-input.ts';
 import { nameDigest } from '../../../base/records/items/item-key.ts';
 import type { ItemState } from '../../../base/records/items/item.ts';
@@ -264,7 +264,7 @@ export class Pack {
   private parse(item: string, line: number): ItemState {
     this.lines ??= this.inflated().toString().split('\n');
     const state = parseJson(this.lines[line] ?? '') as ItemState | undefined;
-    if (!isSnapshotItem({ item, ...state })) throw malformed(whySnapshotItem());
+    if (!SNAPSHOT_ITEM.is({ item, ...state })) throw malformed(SNAPSHOT_ITEM.why());
     return state as ItemState;
   }
 

@@ -10,7 +10,7 @@
  * unless the item is also in an item line or a pack. base/records/legacy/snapshot-rows.ts upgrades the
  * done lines of older versions.
  */
-import { isSnapshotItem, whySnapshotItem } from '../../../base/records/generated/snapshot-item.ts';
+import { SNAPSHOT_ITEM } from '../../../base/records/generated/snapshot-item.ts';
 import type { ItemState } from '../../../base/records/items/item.ts';
 import { upgradeDoneRows, type DoneRows } from '../../../base/records/legacy/snapshot-rows.ts';
 import { UNTAGGED, type Line } from '../../../base/records/items/snapshot-forms.ts';
@@ -64,7 +64,7 @@ export function* encodeLines(captured: CapturedLines): Generator<Line> {
 const parseItem = ({ items }: ParsedLines, text: string): string => {
   const line = parseJson(text);
   if (line === undefined) return 'a line is not whole JSON';
-  if (!isSnapshotItem(line)) return `a line is malformed: ${whySnapshotItem()}`;
+  if (!SNAPSHOT_ITEM.is(line)) return `a line is malformed: ${SNAPSHOT_ITEM.why()}`;
   const { item, ...state } = line;
   if (items.has(item)) return `it names ${item} twice`;
   items.set(item, state);

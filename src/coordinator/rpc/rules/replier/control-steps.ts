@@ -16,17 +16,10 @@ import {
   withoutChanges,
   type Decided,
 } from './clients.ts';
+import { STEP_DESTROY_CLIENT } from '../../../../base/records/generated/step-destroy-client.ts';
+import { STEP_DESTROY_SESSION } from '../../../../base/records/generated/step-destroy-session.ts';
 import {
-  isStepDestroyClient,
-  whyStepDestroyClient,
-} from '../../../../base/records/generated/step-destroy-client.ts';
-import {
-  isStepDestroySession,
-  whyStepDestroySession,
-} from '../../../../base/records/generated/step-destroy-session.ts';
-import {
-  isStepExchangeId,
-  whyStepExchangeId,
+  STEP_EXCHANGE_ID,
   type StepExchangeId,
 } from '../../../../base/records/generated/step-exchange-id.ts';
 import { FREE_SLOT } from './judge.ts';
@@ -104,7 +97,7 @@ const holdsState = (state: ReplierState, client: ClientRecord, nowMs: number): b
 /** Implements the nine cases of RFC 8881, section 18.35.4. */
 const exchangeId = (state: ReplierState, run: Run, step: CallStep, nowMs: number): Decided => {
   const args: unknown = step.arguments;
-  if (!isStepExchangeId(args)) return statusOnly(step, STATUS.BADXDR, whyStepExchangeId());
+  if (!STEP_EXCHANGE_ID.is(args)) return statusOnly(step, STATUS.BADXDR, STEP_EXCHANGE_ID.why());
   if ((args.flags & ~UPDATE_CONFIRMED) !== 0)
     return statusOnly(step, STATUS.INVAL, 'undefined flag');
   const ofOwner = [...state.table.clients.values()].filter(({ owner }) => owner === args.owner);
@@ -135,7 +128,8 @@ const destroySession = (
   isLast: boolean,
 ): Decided => {
   const args: unknown = step.arguments;
-  if (!isStepDestroySession(args)) return statusOnly(step, STATUS.BADXDR, whyStepDestroySession());
+  if (!STEP_DESTROY_SESSION.is(args))
+    return statusOnly(step, STATUS.BADXDR, STEP_DESTROY_SESSION.why());
   const { session, force } = args;
   const isOwn = run.address?.session === session;
   if (isOwn && !isLast)
@@ -156,7 +150,8 @@ const destroySession = (
 
 const destroyClient = (state: ReplierState, run: Run, step: CallStep): Decided => {
   const args: unknown = step.arguments;
-  if (!isStepDestroyClient(args)) return statusOnly(step, STATUS.BADXDR, whyStepDestroyClient());
+  if (!STEP_DESTROY_CLIENT.is(args))
+    return statusOnly(step, STATUS.BADXDR, STEP_DESTROY_CLIENT.why());
   const client = state.table.clients.get(args.clientId);
   if (client === undefined || !samePrincipal(client.principal, run.principal))
     return statusOnly(step, STATUS.STALE_CLIENTID);

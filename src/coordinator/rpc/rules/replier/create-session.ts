@@ -18,8 +18,7 @@ import {
 import { bodyText, openBody, sortedText, type CallStep, type StepResult } from '../envelope.ts';
 import { check } from '../../../../base/errors/assert.ts';
 import {
-  isStepCreateSession,
-  whyStepCreateSession,
+  STEP_CREATE_SESSION,
   type StepCreateSession,
 } from '../../../../base/records/generated/step-create-session.ts';
 import { judge } from './judge.ts';
@@ -186,7 +185,8 @@ export const createSession = (
   nowMs: number,
 ): Decided => {
   const args: unknown = step.arguments;
-  if (!isStepCreateSession(args)) return statusOnly(step, STATUS.BADXDR, whyStepCreateSession());
+  if (!STEP_CREATE_SESSION.is(args))
+    return statusOnly(step, STATUS.BADXDR, STEP_CREATE_SESSION.why());
   const client = state.table.clients.get(args.clientId);
   if (client === undefined) return statusOnly(step, STATUS.STALE_CLIENTID);
   const fault = argumentFault(args);
