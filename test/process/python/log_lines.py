@@ -76,6 +76,21 @@ FILTERED = """
         pool.submit(work, 2).result()
 """
 
+SILENCED = """
+    import logging, flockstep
+    def work(n):
+        logging.getLogger("quiet.part").critical("quiet")
+        logging.getLogger("other").warning("other")
+
+    with flockstep.Executor("job", 1) as pool:
+        logging.getLogger("quiet").addHandler(logging.NullHandler())
+        pool.submit(work, 1).result()
+        logging.root.addHandler(logging.NullHandler())
+        pool.submit(work, 2).result()
+        logging.root.addHandler(logging.StreamHandler())
+        pool.submit(work, 3).result()
+"""
+
 
 def logged(job: str, call: str) -> list[str]:
     words = [find_command(), "logs", job, call]
@@ -102,6 +117,12 @@ class LogLines(unittest.TestCase):
     def test_filters_formatters_and_captured_warnings_reach_the_worker(self) -> None:
         self.assertIn("the workers omit the lines", python(FILTERED, TZ="JST-9").stderr)
         self.assertEqual(logged("job", "work(2)"), ["+0000 WORD ***", "CAREFUL"])
+
+    def test_a_null_handler_silences_a_logger_that_reaches_no_other_handler(self) -> None:
+        python(SILENCED)
+        self.assertEqual(logged("job", "work(1)"), ["other"])
+        self.assertNotIn("other", logged("job", "work(2)"))
+        self.assertEqual(logged("job", "work(3)"), ["quiet", "other"])
 
     def test_filters_of_one_class_count_once_only_if_they_are_equal(self) -> None:
         owner = logging.Filterer()

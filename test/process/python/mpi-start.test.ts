@@ -88,6 +88,23 @@ print(*map(tuple, processors.assignments_of(2, blocks, sites)))`;
     ]);
   });
 
+  test('the step asks for the GPUs of its nodes, and keeps variables of the job for the ranks', async (context) => {
+    const srun = `#!/bin/sh
+      for word; do case $word in --gpus*) printf '%s ' "$word";; esac; done
+      echo "$SLURM_GPUS$SLURM_GPU_BIND$SLURM_GPUS_ON_NODE $FLOCKSTEP_MPI_STEP"`;
+    const script = `export SLURM_JOB_ID=7 SLURM_TASKS_PER_NODE=1,1 SLURM_GPUS_ON_NODE=4
+      for each in GPUS=8 GPUS=a100:0 GPUS_PER_TASK=1 GPU_BIND=closest JOB_NAME=mine; do
+        env SLURM_$each mpiexec -n 1 true
+      done`;
+    assert.deepEqual(await printed(context, script, { 'bin/srun': srun }), [
+      '--gpus-per-socket=1 4 [[1], {"SLURM_GPUS": "8"}]',
+      '4 [[1], {"SLURM_GPUS": "a100:0"}]',
+      '--gpus-per-socket=1 4 [[1], {"SLURM_GPUS_PER_TASK": "1"}]',
+      '4 [[1], {"SLURM_GPU_BIND": "closest"}]',
+      '4 [[1], {"SLURM_JOB_NAME": "mine"}]',
+    ]);
+  });
+
   test('any command that runs Python is a rank, and plain Python is a world of one', async (context) => {
     const script = `"$PY" sum.py
       mpirun --oversubscribe --bind-to none -np 3 "$PY" sum.py

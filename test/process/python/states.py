@@ -90,6 +90,17 @@ class WithNumpy(unittest.TestCase):
             self.assertEqual(traits(loaded(stored(Box(value))).content), expected)
         self.assertIs(*loaded(stored([grid, grid])))
 
+    def test_transposed_axes_have_the_layout_that_pickle_gives(self):
+        import numpy as np
+
+        cube = np.arange(600.0).reshape(4, 10, 15)
+        for value in cube.transpose(1, 0, 2), cube[:, ::2]:
+            self.assertNotEqual(stored(value), b"".join(Parts(value).packed()))
+            copy = loaded(stored(value))
+            self.assertEqual(copy.strides, pickle.loads(pickle.dumps(value, 5)).strides)
+            self.assertEqual(copy.tolist(), value.tolist())
+            self.assertTrue(copy.flags.writeable)
+
     def test_a_large_array_in_a_pickled_state_is_not_copied(self):
         import numpy as np
 

@@ -51,9 +51,19 @@ def may_rewrite(handler: logging.Handler) -> bool:
     return bool(handler.filters) or type(handler.formatter) not in (logging.Formatter, type(None))
 
 
+def reaches_only_null_handlers(logger: logging.Logger) -> bool:
+    if not all(isinstance(each, logging.NullHandler) for each in logger.handlers):
+        return False
+    parent = logger.parent if logger.propagate else None
+    return parent is None or reaches_only_null_handlers(parent)
+
+
 def describe_logger(logger: logging.Logger, notices: Notices) -> Description | None:
     """None if the logger is like a new one."""
     handlers = [each for each in logger.handlers if not isinstance(each, logging.NullHandler)]
+    if logger.handlers and reaches_only_null_handlers(logger):
+        # A handler that takes no line keeps `logging.lastResort` from printing in the worker.
+        handlers = [logging.NullHandler(sys.maxsize)]
     first_level = logging.WARNING if logger is logging.root else logging.NOTSET
     filters = copy_filters(logger, logger, notices)
     is_unchanged = logger.level == first_level and logger.propagate and not logger.disabled

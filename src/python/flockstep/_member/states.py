@@ -30,8 +30,8 @@ def _is_plain_array(value: Any) -> bool:
         return kind is bytearray
     dtype = value.dtype
     is_plain = dtype.name in ELEMENTS and dtype.isnative and not (dtype.names or dtype.metadata)
-    # pickle keeps Fortran order, and gives C order to every other array.
-    return bool(is_plain and not value.flags.fnc)
+    # pickle keeps Fortran order, and that of NumPy 2.4 keeps any order of three or more axes.
+    return bool(is_plain and (value.flags.c_contiguous or value.ndim < 3 and not value.flags.fnc))
 
 
 def _is_plain_numpy_scalar(value: Any) -> bool:

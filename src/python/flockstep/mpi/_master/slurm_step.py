@@ -11,6 +11,7 @@ import heapq
 import itertools
 import json
 import os
+import re
 import shutil
 import signal
 import subprocess
@@ -33,7 +34,10 @@ _STEP_VARIABLE = "FLOCKSTEP_MPI_STEP"
 _OF_RANKS = (
     "SLURM_CPUS_PER_TASK", "SRUN_CPUS_PER_TASK", "SLURM_TRES_PER_TASK", "SLURM_GPUS_PER_TASK",
     "SLURM_NTASKS_PER_", "SLURM_DISTRIBUTION", "SLURM_CPU_BIND", "SLURM_EXACT", "SLURM_EXCLUSIVE",
+    "SLURM_GPU_BIND", "SLURM_TRES_BIND", "SLURM_MEM_BIND",
 )
+# The step has its own values of these. They are whole names, unlike the prefixes above.
+_OF_JOB = ("SLURM_GPUS", "SLURM_JOB_NAME")
 
 
 def take_step(options: Options) -> None:
@@ -71,19 +75,35 @@ def shares_of(options: Options, slots: Sequence[int]) -> list[int]:
     return shares
 
 
+def _gpu_options() -> list[str]:
+    """Gives each master all GPUs that the job has on its node.
+
+    A step without a request inherits the job's, which fits only if it counts GPUs per node. Slurm
+    does not limit a step by a count per socket, so that request also fits unequal nodes.
+    With --overlap, Slurm 22.05 answers --gpus=TOTAL with a single GPU on the first node.
+    """
+    names = ("SLURM_GPUS", "SLURM_GPUS_PER_TASK", "SLURM_NTASKS_PER_GPU")
+    requests = [os.environ.get(name, "") for name in names]
+    requests += re.findall(r"gres[/:]gpu[:=][^,]+", os.environ.get("SLURM_TRES_PER_TASK", ""))
+    has_gpus = any(re.search(r"[1-9]\d*$", request) for request in requests)
+    return ["--gpus-per-socket=1"] if has_gpus else []
+
+
 def run_step(options: Options, arguments: Sequence[str]) -> int:
     """Returns the exit status of srun, which is that of the masters."""
     if shutil.which("srun") is None:
         hint = "give -host localhost to use only this node"
         raise FlockstepError("E_COMMAND", f"this is a job of Slurm, but PATH has no srun; {hint}")
     shares = shares_of(options, slurm_slots())
-    withheld = {name: os.environ.pop(name) for name in [*os.environ] if name.startswith(_OF_RANKS)}
+    gpu_options = _gpu_options()
+    names = [name for name in os.environ if name.startswith(_OF_RANKS) or name in _OF_JOB]
+    withheld = {name: os.environ.pop(name) for name in names}
     os.environ[_STEP_VARIABLE] = json.dumps([list(itertools.accumulate(shares)), withheld])
     name = f"mpiexec-{uuid.uuid4().hex[:8]}"
     return _Step(name).run([
         "srun", f"--job-name={name}", f"--nodes={len(shares)}", f"--ntasks={len(shares)}",
         "--ntasks-per-node=1", "--overlap", "--whole", "--cpu-bind=none", "--mpi=none",
-        "--export=ALL", "--input=0", "--kill-on-bad-exit=0", "--wait=0",
+        "--export=ALL", "--input=0", "--kill-on-bad-exit=0", "--wait=0", *gpu_options,
         sys.executable, MPIEXEC, *arguments,
     ])
 
