@@ -82,11 +82,8 @@ export class Departures {
 
   private async read(): Promise<void> {
     const { directory } = this;
-    try {
-      this.note(await withRetry(directory, () => directory.listFresh(layout.payloads)));
-    } catch (error) {
-      ignoreFailure(error);
-    }
+    const listing = withRetry(directory, () => directory.listFresh(layout.payloads));
+    await listing.then((names) => this.note(names)).catch(ignoreFailure);
   }
 
   private note(names: readonly string[] | null): void {
