@@ -280,7 +280,7 @@ test('a job ends only when the voucher of each shard has read what anybody wrote
   assert.ok(search.ended > 10);
 });
 
-for (const rule of ['unread', 'untold', 'unfenced', 'anyView'] as const)
+for (const rule of ['unread', 'unreported', 'unfenced', 'anyView'] as const)
   test(`without a rule the search finds a job that ends too early: ${rule}`, () => {
     const search = new Search({ [rule]: true });
     try {
