@@ -82,8 +82,11 @@ export class Departures {
 
   private async read(): Promise<void> {
     const { directory } = this;
-    const listing = withRetry(directory, () => directory.listFresh(layout.payloads));
-    await listing.then((names) => this.note(names)).catch(ignoreFailure);
+    try {
+      this.note(await withRetry(directory, () => directory.listFresh(layout.payloads)));
+    } catch (error) {
+      ignoreFailure(error);
+    }
   }
 
   private note(names: readonly string[] | null): void {
