@@ -25,9 +25,7 @@ const RUN_MS_MAX = 600_000;
 
 const SHORT = { runs: 1, rounds: 10, messages: 10, broadcasts: 1, bytes: 1e6, arrayBytes: 1e6 };
 const FULL = { runs: 3, rounds: 50, messages: 500, broadcasts: 2, bytes: 32e6, arrayBytes: 8e6 };
-const SIZES = [2, 8, 16, 32];
-/** In a build whose members all read each other, a group of 32 needs many minutes and gigabytes. */
-const SIZES_BESIDE = [2, 8, 16];
+const SIZES = [2, 8, 16];
 
 export interface GroupPart extends Workload {
   readonly runs: number;
@@ -148,13 +146,12 @@ export const benchGroup = (
 ): Promise<GroupPart> =>
   inScratch(async (cwd) => {
     const plan = short ? SHORT : FULL;
-    const sizes = build === THIS_BUILD ? SIZES : SIZES_BESIDE;
     const program = join(cwd, 'group-mpi');
     const hasMpi =
       spawnSync('mpicc', ['-O2', '-o', program, MPI_SOURCE]).status === 0 &&
       spawnSync('unshare', [...MPIRUN, '--version']).status === 0;
     const rows: GroupPart['rows'][number][] = [];
-    for (const members of short ? [2] : sizes)
+    for (const members of short ? [2] : SIZES)
       rows.push(await measure(members, plan, libraryOf(build), hasMpi ? program : null));
     const skipped = hasMpi ? [] : ['Open MPI, which needs mpicc, mpirun and a network namespace'];
     return { ...plan, rows, skipped };

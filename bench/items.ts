@@ -61,7 +61,7 @@ interface Contestant {
 
 const listOf = (input: string): string => `${input}.list`;
 
-export const xargs = (processes: number): Contestant => ({
+const xargs = (processes: number): Contestant => ({
   name: `\`xargs -P${processes}\``,
   words: (input, _, command) => [
     ...['xargs', '-0', '-a', listOf(input), '-n1', `-P${processes}`],
@@ -69,7 +69,7 @@ export const xargs = (processes: number): Contestant => ({
   ],
 });
 
-export const parallel = (jobs: number): Contestant => ({
+const parallel = (jobs: number): Contestant => ({
   name: `\`parallel -j${jobs}\``,
   words: (input, _, command) => [
     ...['parallel', '--will-cite', '-0', '-q', '-a', listOf(input), `-j${jobs}`],
@@ -103,10 +103,10 @@ const pythonPeer = (tool: string, module: string): Contestant => ({
   usesSockets: true,
 });
 
-export const flockstep = (masters: number, workers: number, build = THIS_BUILD): Contestant => ({
+const flockstep = (masters: number, workers: number): Contestant => ({
   name: `flockstep, ${masters} × ${workers}`,
   words: (input, output, command) => [
-    ...[...build.command, 'run', '--quiet', '--input', input, '--output', output],
+    ...[...THIS_BUILD.command, 'run', '--quiet', '--input', input, '--output', output],
     ...['--masters', String(masters), '--workers', String(workers), '--', ...command],
   ],
 });
@@ -117,7 +117,7 @@ const PEERS = [
   pythonPeer('Dask', 'distributed'),
   pythonPeer('Parsl', 'parsl'),
 ];
-const ALL = [...SHORT, flockstep(2, 1), ...PEERS, xargs(4), parallel(4), flockstep(4, 1)];
+const ALL = [...SHORT, flockstep(2, 1), ...PEERS];
 
 const median = (values: readonly number[]): number =>
   values.toSorted((a, b) => a - b)[values.length >> 1] ?? Number.NaN;
@@ -162,7 +162,7 @@ const take = ({ seen, scratch }: Fixture, words: readonly string[]): Taken => {
 const inputOf = (items: number): string => `in-${items}`;
 
 /** Files, and a list of them for those that take one. */
-export const makeInput = ({ files }: Fixture, items: number): void => {
+const makeInput = ({ files }: Fixture, items: number): void => {
   const input = inputOf(items);
   mkdirSync(join(files, input));
   const paths = Array.from({ length: items }, (_, index) => join(input, `${index}.txt`));
@@ -178,7 +178,7 @@ interface Run extends Taken {
   readonly left: number;
 }
 
-export const run = (
+const run = (
   fixture: Fixture,
   contestant: Contestant,
   items: number,

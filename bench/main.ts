@@ -37,7 +37,6 @@ import {
   renewalText,
   serverText,
   unchangedText,
-  warmText,
   type BenchRecord,
 } from './page.ts';
 import { benchPipeline } from './pipeline.ts';
@@ -48,11 +47,9 @@ import { benchResume } from './resume.ts';
 import { benchServer } from './server.ts';
 import { benchSpace } from './space.ts';
 import { benchUnchanged } from './unchanged.ts';
-import { benchWarm } from './warm.ts';
 
 const NAMES = [
   'items',
-  'warm',
   'files',
   'server',
   'space',
@@ -162,11 +159,6 @@ const options = { short: values.short, job: values.job };
 if (isWanted('items')) {
   const items = { ...where, ...(await benchItems(options)) };
   await tell({ schema: SCHEMA, items }, itemsText(items));
-}
-if (isWanted('warm')) {
-  const warm = { ...where, ...(await benchWarm(options)) };
-  await tell({ schema: SCHEMA, warm }, warmText(warm));
-  await tellOfOther(async (build) => warmText({ ...where, ...(await benchWarm(options, build)) }));
 }
 if (isWanted('files')) {
   const files = { ...where, ...(await benchFiles(options)) };

@@ -1,4 +1,4 @@
-/** Renders docs/benchmarks.json: the tables of docs/performance.md and the figures in the README. */
+/** Renders docs/benchmarks.json: the tables of performance.md, benchmarks.md and the README. */
 import { COMMANDS, FEW, type ItemsPart } from './items.ts';
 import type { BusyPart } from './busy.ts';
 import type { GroupPart } from './group.ts';
@@ -12,7 +12,6 @@ import type { PythonPart } from './python.ts';
 import type { RenewalPart } from './renewal.ts';
 import type { ServerCost, ServerPart } from './server.ts';
 import type { UnchangedPart } from './unchanged.ts';
-import type { WarmPart } from './warm.ts';
 
 interface Where {
   readonly measuredOn: string;
@@ -26,7 +25,6 @@ interface Where {
 export interface BenchRecord {
   readonly schema: 'flockstep-bench-v2';
   readonly items?: ItemsPart & Where;
-  readonly warm?: WarmPart & Where;
   readonly files?: IdlePart & Where;
   readonly server?: ServerPart & Where;
   readonly unchanged?: UnchangedPart & Where;
@@ -65,26 +63,6 @@ const whereText = (where: Where): string =>
 const skippedText = ({ skipped }: { readonly skipped: readonly string[] }): string[] =>
   skipped.map((text) => `Skipped: ${text}.`);
 
-export const warmText = (part: WarmPart & Where): string => {
-  const [few, usual, many] = part.sizes;
-  return [
-    whereText(part),
-    table(
-      [
-        'CPU ms',
-        `a run of ${few} items`,
-        `each item up to ${usual}`,
-        `each further one up to ${many}`,
-      ],
-      part.rows.map(({ runBy, startMs, earlyMs, warmMs }) => [
-        runBy,
-        ...[startMs, earlyMs, warmMs].map(figure),
-      ]),
-    ),
-    ...skippedText(part),
-  ].join('\n\n');
-};
-
 export const itemsText = (part: ItemsPart & Where): string =>
   [
     `${whereText(part)} Each time is ${part.rounds === 1 ? 'from one run' : `the median of ${part.rounds} runs`}.`,
@@ -95,15 +73,14 @@ export const itemsText = (part: ItemsPart & Where): string =>
         'syncs',
         'files',
         'requests',
+        `a whole run of ${FEW} items: s`,
       ],
       part.rows.map((row) => [
         row.runBy,
         ...row.costs.flatMap((cost) => [figure(cost.perSecond), figure(cost.processorMs)]),
-        ...[row.syncs, row.files, row.requests].map(figure),
+        ...[row.syncs, row.files, row.requests, row.fewSeconds].map(figure),
       ]),
     ),
-    `A short run of ${FEW} items, including start and end, takes: ` +
-      `${part.rows.map((row) => `${row.runBy} ${figure(row.fewSeconds)} s`).join('; ')}.`,
     ...skippedText(part),
   ].join('\n\n');
 
@@ -183,9 +160,9 @@ export const iterateText = (part: IteratePart & Where): string => {
   const rows = part.rows.map(({ bytes, members, storedMs, unstoredMs, barrierMs, writeMs }) => [
     bytes < 1e6 ? `${bytes / 1e3} kB` : `${bytes / 1e6} MB`,
     `${members}`,
-    ...[storedMs, unstoredMs, barrierMs, writeMs, storedMs / (barrierMs + writeMs)].map(figure),
+    ...[storedMs, unstoredMs, writeMs, storedMs / (barrierMs + writeMs)].map(figure),
   ]);
-  const head = ['state', 'members', 'round: ms', 'not stored: ms', 'barrier: ms', 'write: ms'];
+  const head = ['state', 'members', 'round: ms', 'not stored: ms', 'write: ms'];
   return [whereText(part), table([...head, 'round ÷ (barrier + write)'], rows)].join('\n\n');
 };
 
@@ -362,7 +339,6 @@ export const renewalText = (part: RenewalPart & Where): string =>
 export const performanceBlocks = ({
   items,
   files,
-  warm,
   server,
   unchanged,
   space,
@@ -381,7 +357,6 @@ export const performanceBlocks = ({
 }: BenchRecord): Record<string, string> => ({
   items: items === undefined ? 'Not measured.' : itemsText(items),
   files: files === undefined ? 'Not measured.' : idleText(files),
-  warm: warm === undefined ? 'Not measured.' : warmText(warm),
   server: server === undefined ? 'Not measured.' : serverText(server),
   unchanged: unchanged === undefined ? 'Not measured.' : unchangedText(unchanged),
   space: space === undefined ? 'Not measured.' : idleText(space),
@@ -415,19 +390,19 @@ const IN_README = [
   ['`xargs -P2`', '`xargs`'],
 ] as const;
 
-const localTable = (items: ItemsPart | undefined, warm: WarmPart | undefined): string[] => {
+const localTable = (items: ItemsPart | undefined): string[] => {
   const found = IN_README.flatMap(([runBy, name]) =>
     (items?.rows ?? []).filter((row) => row.runBy === runBy).map((row) => ({ ...row, name })),
   );
-  const rows = found.map(({ name, runBy, costs: [, short], fewSeconds }) => {
-    const { earlyMs = null, warmMs = null } = warm?.rows.find((row) => row.runBy === runBy) ?? {};
-    const times = [earlyMs, warmMs].map((ms) => `${figure(ms)} ms`);
-    return [name, ...times, figure(short?.perSecond ?? null), `${figure(fewSeconds)} s`];
-  });
+  const rows = found.map(({ name, costs: [quickest, short], fewSeconds }) => [
+    name,
+    `${figure(quickest?.processorMs ?? null)} ms`,
+    figure(short?.perSecond ?? null),
+    `${figure(fewSeconds)} s`,
+  ]);
   const headings = [
     'two commands at once, run by',
     `processor time for one ${COMMANDS[0].name}`,
-    `the same after ${COMMANDS[0].items} items`,
     `commands of ${COMMANDS[1].name} per second`,
     `a whole run of ${FEW} items`,
   ];
@@ -449,6 +424,6 @@ const serverTable = (server: ServerPart | undefined): string[] => {
   return [table(headings, rows)];
 };
 
-export const readmeBlocks = ({ items, warm, server }: BenchRecord): Record<string, string> => ({
-  cost: [...localTable(items, warm), ...serverTable(server)].join('\n\n') || 'Not measured.',
+export const readmeBlocks = ({ items, server }: BenchRecord): Record<string, string> => ({
+  cost: [...localTable(items), ...serverTable(server)].join('\n\n') || 'Not measured.',
 });

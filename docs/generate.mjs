@@ -20,6 +20,7 @@ await markdown('reference/errors.md', errorsMarkdown());
 await fill('reference/filesystems.md', fileSystemBlocks(path('evidence')));
 const measured = JSON.parse(readFileSync(path('benchmarks.json'), 'utf8'));
 await fill('performance.md', performanceBlocks(measured));
+await fill('internals/benchmarks.md', performanceBlocks(measured));
 await fill('../README.md', readmeBlocks(measured));
 writeFileSync(path('flockstep.1'), manPage());
 writeFileSync(

@@ -42,6 +42,7 @@ test('docs/reference/filesystems.md agrees with docs/evidence (npm run generate:
 test('docs/performance.md and the README have the figures of docs/benchmarks.json (npm run generate:docs)', async () => {
   const record = JSON.parse(read('docs/benchmarks.json')) as BenchRecord;
   await assertBlocks('docs/performance.md', performanceBlocks(record));
+  await assertBlocks('docs/internals/benchmarks.md', performanceBlocks(record));
   await assertBlocks('README.md', readmeBlocks(record));
   assert.match(read('README.md'), /^\| flockstep +\| +[0-9.]+ ms \|/m);
 });

@@ -56,16 +56,6 @@ test(
   },
 );
 
-test('the shortest benchmark of warm items has the start apart from the items', async (t) => {
-  const json = join(temporaryDirectory(t), 'result.json');
-  await run(process.execPath, [main, '--short', '--only', 'warm', '--json', json]);
-
-  const { warm } = JSON.parse(readFileSync(json, 'utf8')) as BenchRecord;
-  const { runBy, startMs, earlyMs, warmMs } = warm?.rows.at(-1) ?? assert.fail('it has no row');
-  assert.equal(runBy, 'flockstep, 1 × 2');
-  assert.ok(startMs > 0 && Number.isFinite(earlyMs + warmMs));
-});
-
 test('the shortest benchmark of a slow server counts the waits of each tool, or names what is skipped', async (t) => {
   const json = join(temporaryDirectory(t), 'result.json');
   await run(process.execPath, [main, '--short', '--only', 'server', '--json', json]);
@@ -187,7 +177,7 @@ test('a part that is not there is refused in one line that names those that are'
     assert.equal(code, 2);
     assert.equal(
       stderr,
-      'bench: there is no part control; there are items, warm, files, server, space, idle, busy, python, resume, pipeline, open, done, unchanged, group, iterate, mpi, operations, renewal\n',
+      'bench: there is no part control; there are items, files, server, space, idle, busy, python, resume, pipeline, open, done, unchanged, group, iterate, mpi, operations, renewal\n',
     );
     return true;
   });
