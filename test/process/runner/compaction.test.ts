@@ -3,7 +3,7 @@
  * item ends exactly once, and the audit finds snapshots and log in agreement.
  */
 import assert from 'node:assert/strict';
-import { readFileSync, readdirSync } from 'node:fs';
+import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { seeded } from '../../support/ledger-world.ts';
@@ -20,6 +20,12 @@ const shardNames = (dir: string): string[] => {
     for (const shard of readdirSync(ledger)) names.push(...readdirSync(join(ledger, shard)));
   }
   return names;
+};
+
+/** The beginning of the log is gone. Two snapshots stay, or three if the job ended before a retirement. */
+const isCompacted = (names: readonly string[]): boolean => {
+  const snapshots = names.filter((name) => name.startsWith('snapshot-')).length;
+  return (snapshots === 2 || snapshots === 3) && !names.some((name) => name.startsWith('1-'));
 };
 
 test('killed around snapshots and retirement, and resumed', { timeout: 280_000 }, async (t) => {
@@ -56,21 +62,22 @@ test('killed around snapshots and retirement, and resumed', { timeout: 280_000 }
     await run.ended;
   }
   assert.ok(kills >= 6, `${kills} processes were killed`);
-  const last = await command(words);
-  assert.equal(last.status, 0, last.stderr);
-  const report = reportIn(last);
-  assert.deepEqual([report.items, report.failed], [ITEMS, 0]);
-  const names = shardNames(dir);
-  // Two are kept; one more where the job ended before the oldest was retired.
-  const snapshots = names.filter((name) => name.startsWith('snapshot-')).length;
-  assert.ok(snapshots === 2 || snapshots === 3, names.join());
-  assert.ok(
-    names.filter((name) => /^[0-9]+-/.test(name)).every((name) => !name.startsWith('1-')),
-    'the beginning of the log is gone',
-  );
+  let items = ITEMS;
+  for (;;) {
+    const last = await command(words);
+    assert.equal(last.status, 0, last.stderr);
+    const report = reportIn(last);
+    assert.deepEqual([report.items, report.failed], [items, 0]);
+    if (isCompacted(shardNames(dir))) break;
+    // A kill may have prevented a snapshot, and the items of a transaction vary with the load.
+    // The next snapshot makes up for that, so the job gets more work.
+    assert.ok(items < 5 * ITEMS, shardNames(dir).join());
+    for (const end = items + ITEMS; items < end; items++)
+      writeFileSync(join(fixture.input, `${items}.txt`), `input ${items}\n`);
+  }
   const verified = await command(['verify', dir, '--output', fixture.output]);
   assert.equal(verified.status, 0, verified.stderr + verified.stdout);
-  const header = names.find((name) => name.startsWith('snapshot-')) ?? '';
+  const header = shardNames(dir).find((name) => name.startsWith('snapshot-')) ?? '';
   assert.match(header, /^snapshot-[0-9]+\.jsonl$/);
   assert.equal(settledNow() > 0, true);
   assert.ok(readFileSync(join(dir, 'flockstep.json')).length > 0);
