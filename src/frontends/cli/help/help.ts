@@ -200,8 +200,8 @@ export const overview = (width = COLUMNS): string => {
   const daily = DAILY.flatMap((name) => COMMANDS.filter((command) => command.name === name));
   const others = COMMANDS.filter(({ name }) => !DAILY.includes(name)).map(({ name }) => name);
   return [
-    'flockstep runs a command on every input, on one host or on many that share a',
-    'directory. An interrupted job resumes where it stopped.',
+    'flockstep coordinates programs on hosts that share only a directory, and runs a',
+    'command on every input. An interrupted job resumes where it stopped.',
     '',
     'Usage: flockstep COMMAND [options]',
     '       flockstep run --input DIR -- CMD {}',

@@ -202,7 +202,7 @@ export const manPage = (): string =>
   [
     '.TH FLOCKSTEP 1',
     '.SH NAME',
-    'flockstep \\- run a command on every input, on many hosts that share only a directory',
+    'flockstep \\- coordinates programs on hosts that share only a directory, and runs a command on every input',
     '.SH SYNOPSIS',
     '.B flockstep run',
     roff('--input DIR [options] -- CMD {}'),
