@@ -4,20 +4,21 @@ import { test } from 'node:test';
 import * as fc from 'fast-check';
 import {
   ANNOUNCEMENTS_MAX,
+  announcementsText,
   chooseAnnouncements,
-  envelopeText,
   readAnnouncements,
-  inlineEnvelope,
+  readEnvelope,
+  isCanonicalObject,
   type WaitingMail,
 } from '../../src/coordinator/rpc/rules/announcements.ts';
-import { sealText } from '../../src/base/records/envelope.ts';
+import { FRAME } from '../../src/base/records/record-kinds.ts';
+import { openText, sealText } from '../../src/base/records/envelope.ts';
 import {
   newFrameState,
   decodeLine,
   encodeLine,
   encodeText,
   frameText,
-  withCallsText,
   type FrameBody,
 } from '../../src/coordinator/members/rules/register.ts';
 
@@ -29,8 +30,9 @@ const mail = (
   index: number,
   { kind = 'call', bytes = 0, hasFile = false }: Partial<WaitingMail> = {},
 ): WaitingMail => {
-  const envelope = bytes === 0 ? null : { x: 'y'.repeat(Math.max(0, bytes - '{"x":""}'.length)) };
-  const size = envelope === null ? 5_000 : envelopeText(envelope).length;
+  const envelope =
+    bytes === 0 ? null : `{"x":"${'y'.repeat(Math.max(0, bytes - '{"x":""}'.length))}"}`;
+  const size = envelope === null ? 5_000 : envelope.length;
   return { peer: 'rank-1', kind, name: nameOf(index), envelope, bytes: size, hasFile };
 };
 
@@ -52,7 +54,7 @@ test('what is announced fits the room, and each piece of mail is in exactly one 
       const entries = choice.announced.map(({ entry }) => entry);
       if (entries.length > 0)
         assert.ok(
-          Buffer.byteLength(JSON.stringify(entries)) <= room,
+          Buffer.byteLength(announcementsText(entries)) <= room,
           `${entries.length} in ${room}`,
         );
       const all = [
@@ -148,13 +150,14 @@ test('the text of an envelope survives its way through a frame byte for byte, or
   fc.assert(
     fc.property(fc.dictionary(fc.string(), fc.jsonValue({ maxDepth: 4 })), (body) => {
       const text = sealText(body);
-      const envelope = inlineEnvelope(text);
-      if (envelope === null) return;
+      if (!isCanonicalObject(text)) return;
       inside += 1;
-      const entry = { peer: 'rank-1', kind: 'call', name: nameOf(0), envelope };
-      const heard = readAnnouncements(through([entry]), 'rank-1');
+      const entry = { peer: 'rank-1', kind: 'call', name: nameOf(0), envelope: text } as const;
+      const list = announcementsText([entry, { ...entry, peer: 'rank-2', envelope: null }]);
+      assert.equal(JSON.stringify(JSON.parse(list)), list);
+      const heard = readAnnouncements(through(JSON.parse(list)), 'rank-1');
       assert.deepEqual(
-        heard.entries.map((each) => envelopeText(each.envelope ?? {})),
+        heard.entries.map((each) => readEnvelope(each.envelope ?? {}).text),
         [text],
       );
     }),
@@ -166,7 +169,7 @@ test('sealed text always comes out as it went in: it may travel inside', () => {
   fc.assert(
     fc.property(fc.dictionary(fc.string(), fc.jsonValue({ maxDepth: 4 })), (body) => {
       if (Object.hasOwn(body, 'digest')) return;
-      assert.notEqual(inlineEnvelope(sealText(body)), null);
+      assert.ok(isCanonicalObject(sealText(body)));
     }),
   );
 });
@@ -184,8 +187,7 @@ test('a frame with the text of its announcements is the frame with the announcem
           name: nameOf(index),
           envelope: index % 3 === 2 ? null : (JSON.parse(sealText(body)) as object),
         }));
-        const text = frameText({ ...frame(null), sequence });
-        const spliced = withCallsText(text, sequence, JSON.stringify(entries));
+        const spliced = frameText(frame(null), sequence, JSON.stringify(entries));
         const whole = { ...frame(entries), sequence };
         assert.equal(spliced, JSON.stringify(whole));
         const line = encodeText(spliced, 65_536, Buffer.alloc(65_536));
@@ -193,7 +195,6 @@ test('a frame with the text of its announcements is the frame with the announcem
       },
     ),
   );
-  assert.throws(() => withCallsText('{"calls":null,"b":1,"sequence":1}', 1, '[]'), /before/);
 });
 
 test('text that would come out otherwise does not travel inside', () => {
@@ -211,8 +212,8 @@ test('text that would come out otherwise does not travel inside', () => {
     '{"a":"\\u0061"}',
     `{"a":${'['.repeat(60_000)}${']'.repeat(60_000)}}`,
   ])
-    assert.equal(inlineEnvelope(text), null, text.slice(0, 40));
-  assert.notEqual(inlineEnvelope('{"__proto__":{"a":1},"b":"\\ud800"}'), null);
+    assert.equal(isCanonicalObject(text), false, text.slice(0, 40));
+  assert.ok(isCanonicalObject('{"__proto__":{"a":1},"b":"\\ud800"}'));
 });
 
 test('wrong announcements are ignored, are counted, and leave their frame and its other announcements whole', () => {
@@ -245,4 +246,23 @@ test('only announcements for the endpoint are heard, each once', () => {
   const entry = { peer: 'rank-1', kind: 'reply', name: nameOf(1), envelope: null };
   const heard = readAnnouncements([entry, entry, { ...entry, peer: 'rank-2' }], 'rank-1');
   assert.deepEqual(heard, { entries: [entry], malformed: 0 });
+});
+
+test('an envelope is read again as it was sent, whatever its first reader has done to it', () => {
+  const envelope = { values: [1] };
+  assert.equal(readEnvelope(envelope).source, envelope);
+  envelope.values.push(2);
+  assert.deepEqual(readEnvelope(envelope), { text: '{"values":[1]}' });
+});
+
+test('a record that was parsed with its frame is checked against its schema and its digest', () => {
+  const reasonFor = (record: object): string => {
+    const { text, source } = readEnvelope(through(record) as object);
+    const opened = openText(text, FRAME, source);
+    return opened.ok ? '' : opened.reason;
+  };
+  const sealed = (view: number): object => JSON.parse(sealText({ ...frame(null), view })) as object;
+  assert.equal(reasonFor(sealed(1)), '');
+  assert.match(reasonFor(sealed(-1)), /malformed/);
+  assert.match(reasonFor({ ...sealed(1), view: 2 }), /digest does not fit/);
 });

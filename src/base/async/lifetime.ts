@@ -41,7 +41,8 @@ export class Lifetime {
       idle: (untilMs, calmMs) => (this.#hasEnded ? untilAborted() : wakeup.idle(untilMs, calmMs)),
       follow: (incarnations, options) => wakeup.follow?.(incarnations, options),
       notifications: (incarnation) => wakeup.notifications?.(incarnation) ?? 0,
-      nudge: () => wakeup.nudge(),
+      nudge: (cause) => wakeup.nudge(cause),
+      ...(wakeup.otherWakeups && { otherWakeups: wakeup.otherWakeups.bind(wakeup) }),
       close: () => wakeup.close(),
     };
   }

@@ -17,8 +17,14 @@ export interface Announcement {
   readonly name: string;
 }
 
+export interface EnvelopeText {
+  readonly text: string;
+  /** The parsed value of which `text` is the canonical form, if known. It is not validated yet. */
+  readonly source?: object | undefined;
+}
+
 export type MailReading =
-  | { readonly kind: 'text'; readonly text: string; readonly bytes: number }
+  | ({ readonly kind: 'text'; readonly bytes: number } & EnvelopeText)
   /** Not visible yet, or already removed. */
   | { readonly kind: 'absent' }
   /** Decided by the file's size, without reading it. */

@@ -23,6 +23,8 @@ export interface Wakeup {
   /** How many writes of a followed register were notified. It stays 0 for a writer on another host. */
   notifications?(incarnation: string): number;
   /** Ends the current `wait` or `idle`, or the next one if there is none. */
-  nudge(): void;
+  nudge(cause?: 'mail'): void;
+  /** Counts the nudges that were not for mail, and the notifications about files that are not followed. */
+  otherWakeups?(): number;
   close(): void;
 }

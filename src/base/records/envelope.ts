@@ -106,20 +106,22 @@ const requiredBy = (parsed: { requires?: unknown; digest?: unknown }, text: stri
 
 /**
  * Opens sealed text after checking its syntax, version, canonical form, schema and digest. Never
- * throws.
+ * throws. A caller that has made `text` with JSON.stringify from a parsed value passes that value as
+ * `source`, which saves parsing and serializing it again.
  */
 export const openText = <T extends { digest: string }>(
   text: string,
   kind: RecordKind<T>,
+  source?: object,
 ): Opened<T> => {
-  const parsed = parseJson(text);
+  const parsed = source ?? parseJson(text);
   if (parsed === undefined)
     return { ok: false, reason: text.length === 0 ? EMPTY : 'not whole JSON' };
   if (typeof parsed !== 'object' || parsed === null) return { ok: false, reason: 'not an object' };
   const schema = (parsed as { schema?: unknown }).schema;
   if (schema !== kind.schema && !readableVersions(kind).includes(schema as string))
     return { ok: false, reason: unknownVersion(schema, kind) };
-  const again = jsonTextOf(parsed);
+  const again = source === undefined ? jsonTextOf(parsed) : text;
   if (again === null) return { ok: false, reason: 'nested too deep' };
   if (again !== text)
     return { ok: false, reason: 'not canonical (duplicate key, white space or odd number)' };

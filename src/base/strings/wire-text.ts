@@ -64,7 +64,8 @@ export const repeatedKey = (text: string): string | null => {
       SPACES.lastIndex = end + 1;
       SPACES.test(text);
       if (text.charCodeAt(SPACES.lastIndex) === COLON) {
-        const key = JSON.parse(text.slice(index, end + 1)) as string;
+        const written = text.slice(index + 1, end);
+        const key = written.includes('\\') ? (JSON.parse(`"${written}"`) as string) : written;
         const keys = objects.at(-1);
         if (keys?.has(key) === true) return key;
         keys?.add(key);

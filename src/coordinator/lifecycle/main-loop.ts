@@ -14,6 +14,7 @@ import { PollBackoff } from '../members/poll-backoff.ts';
 import type { RootWakeup } from '../members/wakeup-file.ts';
 import { largeViewPollMsOf, paceOf } from '../members/pace.ts';
 import { ROOT_SILENT_MS } from '../rpc/index.ts';
+import { NewsCheck } from './news-check.ts';
 import { Quiescence } from './quiescence.ts';
 import { prefetchRegisters } from '../members/parallel-reads.ts';
 import type { ViewMonitor } from '../members/view-monitor.ts';
@@ -28,11 +29,10 @@ const IMPORT_POLL_MS = 500;
 const EARLY_MS = 10;
 /** Root's longest sleep, which bounds how long candidates and wake-up files go unnoticed. */
 const LISTING_MS = 1_500;
-/**
- * Minimum time between iterations during calls, each of which rewrites a register and wakes the
- * loop.
- */
+/** Minimum time between wake-ups during calls, each of which rewrites a register. */
 const CALL_TURN_MS_MIN = 5;
+/** For this long after an iteration, a wake-up that brings only mail does not start the next. */
+const MAIL_ONLY_MS = 100;
 /**
  * How long root waits for the votes of the last ballot. Masters of release eefef21 and earlier never
  * vote in a stop.
@@ -68,6 +68,8 @@ export class MainLoop {
   private readonly backoff = new PollBackoff();
   /** True if a wake-up, not the timer, started this iteration. */
   private isWoken = true;
+  /** What this iteration has seen. Null for a master without calls. */
+  private news: NewsCheck | null = null;
 
   constructor(context: LoopContext) {
     const { membership, work } = context;
@@ -135,7 +137,13 @@ export class MainLoop {
       now + Math.min(this.pollIntervalMs(now), mostMs),
       ...expectedMs.filter((atMs) => atMs > now),
     );
-    await wakeup.idle(untilMs, hasCalls() ? CALL_TURN_MS_MIN : 0);
+    const mailOnlyUntilMs = Math.min(untilMs, now + MAIL_ONLY_MS);
+    for (;;) {
+      await wakeup.idle(untilMs, hasCalls() ? CALL_TURN_MS_MIN : 0);
+      const isDue = clock.now() >= mailOnlyUntilMs || lifecycle.failure.error !== null;
+      if (isDue || !hasCalls() || this.news?.findsOnlyMail() !== true) break;
+      this.context.pollCalls();
+    }
     this.isWoken = clock.now() < untilMs;
   }
 
@@ -210,6 +218,7 @@ export class MainLoop {
       // The mail polls the same registers, and its frames serve this loop too.
       const sinceMs = isEarlyPoll ? now : now - HEARTBEAT_MS;
       await partners.readDue(sinceMs, (register) => register.poll());
+      this.news = new NewsCheck(partners, ports.wakeup);
       partners.beatIfDue();
       const rootSilentMs = Math.min(silentMs, ROOT_SILENT_MS);
       peers.pollWithoutRoot(now, { silentMs, all, rootSilentMs });

@@ -193,7 +193,7 @@ export class PeerRegister {
       const bytes = this.directory.readFresh(path, FRAME_BYTES_MAX);
       // The file was removed or is half written. The next poll finds it whole, or a newer one.
       if (bytes === null) continue;
-      const line = decodeLine(bytes);
+      const line = decodeLine(bytes, this.latest);
       if (line.kind !== 'frame' || line.frame.sequence !== sequence) continue;
       if (this.accept('fresh-name', line.frame)) return;
     }
@@ -247,7 +247,7 @@ export class PeerRegister {
       const line = bytes.subarray(slot * capacity, (slot + 1) * capacity);
       const before = this.bytes?.subarray(slot * capacity, (slot + 1) * capacity);
       if (sameShape && before !== undefined && Buffer.compare(line, before) === 0) continue;
-      this.lines[slot] = this.directory.decodeLine?.(line) ?? decodeLine(line);
+      this.lines[slot] = this.directory.decodeLine?.(line) ?? decodeLine(line, this.latest);
     }
     const reading =
       capacity === 0 && bytes.length > 0

@@ -23,7 +23,6 @@ import {
   encodeText,
   frameBytesOf,
   frameText,
-  withCallsText,
   type FrameState,
 } from './rules/register.ts';
 import { lastsTooLong } from '../../base/errors/file-failure.ts';
@@ -115,9 +114,7 @@ export class OwnRegister {
     this.capacity = options.capacity;
     this.callRoomBytes = options.callRoomBytes ?? 0;
     this.line = Buffer.alloc(options.capacity);
-    const { calls, ...rest } = options.initial;
-    // `calls` must be the last key, because its text is spliced in by position.
-    this.state = { ...rest, calls };
+    this.state = options.initial;
     this.onError = options.onError;
     this.clock = options.clock;
     this.memberTtlMs = options.memberTtlMs;
@@ -168,7 +165,8 @@ export class OwnRegister {
 
   /** Changes the state; it is written at the end of this turn of the event loop. */
   update(patch: Partial<FrameState>): void {
-    this.state = { ...this.state, ...patch };
+    // A state that keeps its identity is not encoded again.
+    if (Object.keys(patch).length > 0) this.note(patch);
     if (this.flushScheduled || this.closed) return;
     this.flushScheduled = true;
     queueMicrotask(() => {
@@ -337,12 +335,12 @@ export class OwnRegister {
    * in.
    */
   private encodeWithCalls(state: FrameState, sequence: number): Uint8Array | null {
-    const text = frameText({ schema: FRAME_VERSION, ...state, sequence });
+    const text = frameText(state, sequence, JSON.stringify(state.calls));
     const shown = state.work?.shown;
     const shownBytes = shown === undefined ? 0 : Buffer.byteLength(JSON.stringify(shown));
     const takenBytes = Buffer.byteLength(text) - shownBytes;
     const calls = this.announceCalls(this.capacity - takenBytes - SEAL_BYTES_MAX);
-    const withCalls = calls === '' ? text : withCallsText(text, sequence, calls);
+    const withCalls = calls === '' ? text : frameText(state, sequence, calls);
     return encodeText(withCalls, this.capacity, this.line);
   }
 

@@ -96,7 +96,7 @@ export class MailWait {
     // A stream of writes must not put the poll off for ever.
     if (!this.last.isWrite)
       this.last = { endedAtMs: clock.now(), tookMs: clock.now() - beganMs, isWrite: true };
-    if (this.shared !== null && this.dueMs < this.wakeAtMs) wakeup.nudge();
+    if (this.shared !== null && this.dueMs < this.wakeAtMs) wakeup.nudge('mail');
   }
 
   miss(): void {

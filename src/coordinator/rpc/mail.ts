@@ -13,10 +13,11 @@
  */
 import { FlockstepError, messageOf } from '../../base/errors/errors.ts';
 import {
+  announcementsText,
   chooseAnnouncements,
-  envelopeText,
   readAnnouncements,
-  inlineEnvelope,
+  readEnvelope,
+  isCanonicalObject,
   isCrowded,
   type MailAnnouncement,
   type WaitingMail,
@@ -28,6 +29,7 @@ import type { Clock } from '../../base/ports/clock.ts';
 import type { Log } from '../../base/ports/log.ts';
 import type {
   Announcement,
+  EnvelopeText,
   MailKind,
   MailReading,
   PostedAnswer,
@@ -251,7 +253,9 @@ export class RegisterMail implements ReplierMail {
     // A member that has left reads no more mail.
     if (this.isOfMember && !isOwn && !this.senders.has(to)) return 'posted';
     const fits = this.senders.has(to) && bytes <= this.context.own.capacity / 2;
-    const envelope = fits ? inlineEnvelope(text) : null;
+    // A member sends values that its agent has parsed. A rank sends a program's own objects, and the text
+    // of a proxy or of JSON.rawJSON need not be canonical.
+    const envelope = fits && (this.isOfMember || isCanonicalObject(text)) ? text : null;
     const postedAtMs = this.context.clock.now();
     const mail = {
       peer: to,
@@ -278,7 +282,7 @@ export class RegisterMail implements ReplierMail {
     if (!isOwn) this.announce();
     else {
       this.waiting.note();
-      this.context.wakeup.nudge();
+      this.context.wakeup.nudge('mail');
     }
     return 'posted';
   }
@@ -317,14 +321,14 @@ export class RegisterMail implements ReplierMail {
   }
 
   read(announcement: Announcement, maxBytes: number): MailReading {
-    const text = this.inlineText(announcement);
-    if (text === null) {
+    const inline = this.inlineText(announcement);
+    if (inline === null) {
       const reading = this.folders.read(announcement, maxBytes);
       if (reading.kind === 'absent') this.waiting.miss();
       return reading;
     }
-    const bytes = Buffer.byteLength(text);
-    return bytes > maxBytes ? { kind: 'too-large', bytes } : { kind: 'text', text, bytes };
+    const bytes = Buffer.byteLength(inline.text);
+    return bytes > maxBytes ? { kind: 'too-large', bytes } : { kind: 'text', bytes, ...inline };
   }
 
   answers(): readonly PostedAnswer[] {
@@ -382,14 +386,14 @@ export class RegisterMail implements ReplierMail {
    * The text of mail that came inside a frame or from this endpoint itself. Null if it is in a
    * file.
    */
-  private inlineText(announcement: Announcement): string | null {
+  private inlineText(announcement: Announcement): EnvelopeText | null {
     const { from, kind, name } = announcement;
     if (from === this.endpoint) {
       const mail = this.posted.to(from, kind, name);
-      return mail?.name === name ? mail.text : null;
+      return mail?.name === name ? { text: mail.text } : null;
     }
     const envelope = this.incoming.get(from)?.entries.get(entryKey(announcement))?.envelope ?? null;
-    return envelope === null ? null : envelopeText(envelope);
+    return envelope === null ? null : readEnvelope(envelope);
   }
 
   /**
@@ -409,7 +413,7 @@ export class RegisterMail implements ReplierMail {
     this.lastAnnounced = new Set(announced.map(({ mail }) => mail));
     for (const { mail, entry } of announced) if (entry.envelope !== null) mail.staysInline = true;
     for (const mail of needsFile) this.spill(mail);
-    return announced.length === 0 ? '' : JSON.stringify(announced.map(({ entry }) => entry));
+    return announced.length === 0 ? '' : announcementsText(announced.map(({ entry }) => entry));
   }
 
   /**

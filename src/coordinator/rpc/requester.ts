@@ -384,10 +384,10 @@ export class Requester {
       return;
     }
     const key = `${kind} ${name}`;
-    const { text } = reading;
+    const { text, source } = reading;
     if (this.ignoredAnswers.get(key) === text) return;
     const { ignored } = this.state.counters;
-    this.dispatch({ kind: 'mail', name, text });
+    this.dispatch({ kind: 'mail', name, text, source });
     if (this.state.counters.ignored > ignored) this.ignoredAnswers.set(key, text);
   }
 

@@ -31,6 +31,7 @@ export class SimulatedWakeup implements Wakeup {
   /** The notifications so far, by the path of each followed register. */
   private counts = new Map<string, number>();
   private followsOthers = true;
+  private others = 0;
 
   constructor(context: ProcessContext, clock: SimulatedClock) {
     this.context = context;
@@ -62,8 +63,13 @@ export class SimulatedWakeup implements Wakeup {
     return this.counts.get(layout.register(incarnation)) ?? 0;
   }
 
+  otherWakeups(): number {
+    return this.others;
+  }
+
   /** Wakes this process. A nudge is never lost, because it stays within the process. */
-  nudge(): void {
+  nudge(cause?: 'mail'): void {
+    if (cause !== 'mail') this.others += 1;
     if (this.waiting.size === 0) this.nudged = true;
     for (const wake of this.waiting) wake();
   }
@@ -83,7 +89,7 @@ export class SimulatedWakeup implements Wakeup {
     scheduler.schedule(owner, random.between(delayMs), 'notified', () => {
       const count = this.counts.get(path);
       if (count !== undefined) this.counts.set(path, count + 1);
-      this.nudge();
+      this.nudge(count === undefined ? undefined : 'mail');
     });
   }
 

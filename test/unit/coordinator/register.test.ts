@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { sealText } from '../../../src/base/records/envelope.ts';
+import { sealCanonical, sealText } from '../../../src/base/records/envelope.ts';
 import {
   newFrameState,
   capacityOf,
@@ -96,4 +96,32 @@ test('capacity follows from the size, whatever the tail, and an oversized frame 
     ),
     null,
   );
+});
+
+test('P-4: knowing the previous frame saves decoding its state, and changes no verdict', () => {
+  const sealed = (extra: object): string =>
+    sealText({ ...body(1, { calls: [2] }), sequence: 2, ...extra });
+  const first = decodeLine(Buffer.from(sealText(body(1, { calls: [1] }))));
+  assert.ok(first.kind === 'frame');
+  const good = sealed({});
+  const next = decodeLine(Buffer.from(good), first.frame);
+  assert.ok(next.kind === 'frame' && next.frame.carrier === first.frame.carrier);
+
+  const unsealed = JSON.stringify(body(1, { calls: [2] }));
+  const oddCalls = [
+    '[ 2]',
+    '[-0]',
+    '[2],"view":7',
+    '[2],"calls":[3]',
+    '['.repeat(60_000) + ']'.repeat(60_000),
+  ];
+  const texts = [
+    good,
+    ...[0, -1, 1.5, '2', null, undefined, 2 ** 53].map((sequence) => sealed({ sequence })),
+    ...[{ calls: null }, { calls: undefined }, { view: 7 }, { view: -1 }, { more: 1 }].map(sealed),
+    ...oddCalls.map((calls) => sealCanonical(unsealed.replace('[2]', calls))),
+    ...Array.from(good, (_, at) => `${good.slice(0, at)}3${good.slice(at + 1)}`),
+  ];
+  for (const bytes of texts.map((text) => Buffer.from(text)))
+    assert.deepEqual(decodeLine(bytes, first.frame), decodeLine(bytes));
 });

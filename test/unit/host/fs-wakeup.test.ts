@@ -47,6 +47,10 @@ it('P-306: the writes of followed registers are counted, and only they end a wai
   while (wakeup.notifications('b') === 0)
     assert.ok(await ends(wakeup.idle(clock.now() + FOREVER_MS)));
   assert.ok(wakeup.notifications('a') > 0, 'a count outlasts the change of watches');
+
+  assert.equal(wakeup.otherWakeups(), 0);
+  write('c');
+  while (wakeup.otherWakeups() === 0) assert.ok(await ends(wakeup.idle(clock.now() + FOREVER_MS)));
 });
 
 describe('napping', () => {

@@ -14,6 +14,7 @@ import {
   type Opened,
   type RecordKind,
 } from '../../../base/records/envelope.ts';
+import { jsonTextOf, parseJson } from '../../../base/strings/json.ts';
 import { check } from '../../../base/errors/assert.ts';
 import { REGISTER_PAGE_BYTES } from '../../../base/records/limits.ts';
 import { FRAME, type Frame } from '../../../base/records/record-kinds.ts';
@@ -52,18 +53,25 @@ const SPACE = 0x20;
 const NEWLINE = 0x0a;
 const BRACE = 0x7d;
 
-/** Canonical text of a frame without call announcements and without its digest. */
-export const frameText = (body: FrameBody): string => JSON.stringify(body);
+/** The canonical text of each frame and state up to its `calls`, which most frames of calls repeat. */
+const heads = new WeakMap<FrameState, string>();
 
-/**
- * Splices the canonical text of a list into a frame's text as `calls`, which must be the last key
- * but one.
- */
-export const withCallsText = (text: string, sequence: number, calls: string): string => {
-  const before = text.length - `null,"sequence":${sequence}}`.length;
-  check(text.endsWith('"calls":null', before + 4), 'calls is the last key before the sequence');
-  return `${text.slice(0, before)}${calls}${text.slice(before + 4)}`;
+const headOf = (frame: FrameState & Partial<Frame>): string => {
+  const known = heads.get(frame);
+  if (known !== undefined) return known;
+  const { calls: _calls, sequence: _sequence, digest: _digest, ...state } = frame;
+  const head = `${JSON.stringify({ schema: FRAME.schema, ...state }).slice(0, -1)},`;
+  heads.set(frame, head);
+  return head;
 };
+
+/** The canonical text of a frame without its digest. `calls` is canonical text too. */
+export const frameText = (state: FrameState, sequence: number, calls: string): string =>
+  `${headOf(state)}"calls":${calls},"sequence":${sequence}}`;
+
+/** Whether two frames of a master say the same, apart from their announcements. */
+export const differOnlyInCalls = (a: Frame | null, b: Frame | null): boolean =>
+  a === b || (a !== null && b !== null && headOf(a) === headOf(b));
 
 /**
  * Encodes a line of `capacity` bytes, or returns null if the frame does not fit. Callers may pass
@@ -73,7 +81,7 @@ export const encodeLine = (
   body: FrameBody,
   capacity: number,
   line: Buffer = Buffer.allocUnsafe(capacity),
-): Uint8Array | null => encodeText(frameText(body), capacity, line);
+): Uint8Array | null => encodeText(JSON.stringify(body), capacity, line);
 
 /** Like `encodeLine`, for the canonical text of a frame without its digest. */
 export const encodeText = (
@@ -119,17 +127,20 @@ const isPadded = (rest: Buffer): boolean => {
 
 const isPadding = (byte: number): boolean => byte === SPACE || byte === NEWLINE || byte === 0;
 
-/** Decodes and validates the record in a line. Returns null if the line is blank. */
-export const openLine = <T extends { digest: string }>(
-  line: Uint8Array,
-  kind: RecordKind<T>,
-): Opened<T> | null => {
+/** Checks the padding of a line, and passes its text to `open`. Returns null if the line is blank. */
+const openPadded = <T>(line: Uint8Array, open: (text: string) => Opened<T>): Opened<T> | null => {
   const bytes = Buffer.from(line.buffer, line.byteOffset, line.byteLength);
   const end = bytes.lastIndexOf(BRACE) + 1;
   if (end === 0 && bytes.every(isPadding)) return null;
   if (!isPadded(bytes.subarray(end))) return { ok: false, reason: 'its padding is damaged' };
-  return openText(bytes.toString('utf8', 0, end), kind);
+  return open(bytes.toString('utf8', 0, end));
 };
+
+/** Decodes and validates the record in a line. Returns null if the line is blank. */
+export const openLine = <T extends { digest: string }>(
+  line: Uint8Array,
+  kind: RecordKind<T>,
+): Opened<T> | null => openPadded(line, (text) => openText(text, kind));
 
 /** The newest record in the two lines, or null if none was written yet. */
 export const latestIn = <T extends { digest: string; sequence: number }>(
@@ -144,8 +155,31 @@ export const latestIn = <T extends { digest: string; sequence: number }>(
   return first.value.sequence >= second.value.sequence ? first : second;
 };
 
-export const decodeLine = (line: Uint8Array): LineReading => {
-  const opened = openLine(line, FRAME);
+/**
+ * Opens a frame that repeats the state of the valid frame `previous`, and parses only what follows that
+ * state. The digest is checked over the whole text. Returns null for any other text.
+ */
+const openSuccessor = (text: string, previous: Frame): Opened<Frame> | null => {
+  const head = headOf(previous);
+  if (text.slice(0, head.length) !== head) return null;
+  const rest = parseJson(`{${text.slice(head.length)}`) as Partial<Frame> | undefined;
+  const { calls = null, sequence = 0, digest = '' } = rest ?? {};
+  if (!Number.isSafeInteger(sequence) || sequence < 1) return null;
+  const tail = jsonTextOf({ calls, sequence });
+  if (tail === null || sealCanonical(head + tail.slice(1)) !== text) return null;
+  const frame = { ...previous, calls, sequence, digest };
+  heads.set(frame, head);
+  return { ok: true, value: frame, digest };
+};
+
+/** An earlier frame of the same master, `previous`, saves work and never changes the result. */
+export const decodeLine = (line: Uint8Array, previous: Frame | null = null): LineReading => {
+  // A master without calls writes only when its state has changed.
+  const mayRepeat = previous !== null && previous.calls !== null;
+  const opened = openPadded(
+    line,
+    (text) => (mayRepeat ? openSuccessor(text, previous) : null) ?? openText(text, FRAME),
+  );
   if (opened === null) return { kind: 'blank' };
   return opened.ok
     ? { kind: 'frame', frame: opened.value }

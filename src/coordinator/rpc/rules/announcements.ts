@@ -10,6 +10,7 @@ import {
   isMailAnnouncement,
   type MailAnnouncement,
 } from '../../../base/records/generated/mail-announcement.ts';
+import type { EnvelopeText } from '../../../base/ports/mail.ts';
 import { parseJson, jsonTextOf } from '../../../base/strings/json.ts';
 
 export type { MailAnnouncement };
@@ -19,8 +20,8 @@ export interface WaitingMail {
   readonly peer: string;
   readonly kind: MailAnnouncement['kind'];
   readonly name: string;
-  /** The envelope as an object if it may travel inside a frame, or null if it needs a file. */
-  readonly envelope: object | null;
+  /** The sealed text if it may travel inside a frame, or null if it needs a file. */
+  readonly envelope: string | null;
   /** The size of the sealed text. */
   readonly bytes: number;
   readonly hasFile: boolean;
@@ -45,21 +46,42 @@ const LIST_BYTES = 2;
 const entryBytes = (mail: WaitingMail, envelopeBytes: number): number =>
   KEYS_BYTES + mail.peer.length + mail.kind.length + mail.name.length + envelopeBytes;
 
-/**
- * Parses an envelope so that a frame can carry it. Returns null unless the text is an object that
- * serializes back to the same bytes.
- */
-export const inlineEnvelope = (text: string): object | null => {
+/** Whether the text is an object in canonical form. Any other text would invalidate its frame. */
+export const isCanonicalObject = (text: string): boolean => {
   const value = parseJson(text);
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) return null;
-  return jsonTextOf(value) === text ? value : null;
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) return false;
+  return jsonTextOf(value) === text;
 };
 
-/** The inverse of `inlineEnvelope`. */
+/** The sealed text of an envelope that was parsed as part of a frame. */
 export const envelopeText = (envelope: object): string => JSON.stringify(envelope);
 
+const readEnvelopes = new WeakMap<object, string>();
+
+/**
+ * Reads an envelope that was parsed as part of a frame. Only the first reader gets the parsed value,
+ * because a procedure may modify its arguments and then be tried again.
+ */
+export const readEnvelope = (envelope: object): EnvelopeText => {
+  const known = readEnvelopes.get(envelope);
+  if (known !== undefined) return { text: known };
+  const text = envelopeText(envelope);
+  readEnvelopes.set(envelope, text);
+  return { text, source: envelope };
+};
+
+/** An announcement whose envelope is already encoded. */
+type OutgoingEntry = Pick<WaitingMail, 'peer' | 'kind' | 'name' | 'envelope'>;
+
+const entryText = ({ peer, kind, name, envelope }: OutgoingEntry): string =>
+  `${JSON.stringify({ peer, kind, name }).slice(0, -1)},"envelope":${envelope ?? 'null'}}`;
+
+/** The canonical text of a list of announcements. */
+export const announcementsText = (entries: readonly OutgoingEntry[]): string =>
+  `[${entries.map(entryText).join(',')}]`;
+
 export interface AnnouncementChoice<M extends WaitingMail> {
-  readonly announced: readonly { readonly mail: M; readonly entry: MailAnnouncement }[];
+  readonly announced: readonly { readonly mail: M; readonly entry: OutgoingEntry }[];
   /** Mail that is announced once it has a file. Space for its announcement is reserved. */
   readonly needsFile: readonly M[];
   /** Mail whose announcement does not fit. */
@@ -85,7 +107,7 @@ export const chooseAnnouncements = <M extends WaitingMail>(
   mail: readonly M[],
   roomBytes: number,
 ): AnnouncementChoice<M> => {
-  const announced: { mail: M; entry: MailAnnouncement }[] = [];
+  const announced: { mail: M; entry: OutgoingEntry }[] = [];
   const needsFile: M[] = [];
   const waiting: M[] = [];
   let leftBytes = roomBytes - LIST_BYTES;

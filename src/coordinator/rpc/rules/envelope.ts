@@ -34,12 +34,17 @@ export interface Principal {
   readonly groups: readonly string[];
 }
 
+const isPrimitive = (value: unknown): boolean => typeof value !== 'object' || value === null;
+
 /**
  * Serializes a JSON value with sorted keys. It recurses, so the caller must have limited the depth.
  */
 export const sortedText = (value: unknown): string => {
-  if (typeof value !== 'object' || value === null) return JSON.stringify(value) ?? 'null';
-  if (Array.isArray(value)) return `[${value.map(sortedText).join(',')}]`;
+  if (isPrimitive(value)) return JSON.stringify(value) ?? 'null';
+  if (Array.isArray(value))
+    return value.every(isPrimitive)
+      ? JSON.stringify(value)
+      : `[${value.map(sortedText).join(',')}]`;
   const fields = value as Readonly<Record<string, unknown>>;
   // The default order is by UTF-16 code units, independent of the locale.
   const texts = Object.keys(fields)
@@ -65,8 +70,10 @@ export const workDigestOf = (
 export const sealCall = (body: Omit<Call, 'digest'>): string => sealText(body);
 export const sealReply = (body: Omit<Reply, 'digest'>): string => sealText(body);
 
-export const openCall = (text: string): Opened<Call> => openText(text, CALL);
-export const openReply = (text: string): Opened<Reply> => openText(text, REPLY);
+export const openCall = (text: string, source?: object): Opened<Call> =>
+  openText(text, CALL, source);
+export const openReply = (text: string, source?: object): Opened<Reply> =>
+  openText(text, REPLY, source);
 
 /** Serializes a reply's body for the reply cache. */
 export const bodyText = (body: ReplyBody): string => JSON.stringify(body);

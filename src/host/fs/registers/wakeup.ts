@@ -54,13 +54,16 @@ export class DirectoryWakeup implements Wakeup {
    * at once.
    */
   #hasChanged = false;
+  #otherWakeups = 0;
   #closed = false;
 
   constructor(options: DirectoryWakeupOptions) {
     this.#clock = options.clock;
     this.#pace = options.pace ?? (() => ({ watcherSeesAll: true, pollMinMs: 0 }));
     const { watched, ignore = () => false } = options;
-    this.#watcher = new RegisterWatcher(watched, ignore, () => this.#onChange());
+    this.#watcher = new RegisterWatcher(watched, ignore, (isFollowed) =>
+      this.#onChange(isFollowed),
+    );
   }
 
   /** False when there is no watcher, or it failed (inotify limit, directory gone). */
@@ -88,7 +91,12 @@ export class DirectoryWakeup implements Wakeup {
     return this.#watcher.notifications(incarnation);
   }
 
-  nudge(): void {
+  otherWakeups(): number {
+    return this.#otherWakeups;
+  }
+
+  nudge(cause?: 'mail'): void {
+    if (cause !== 'mail') this.#otherWakeups += 1;
     this.#isNudged = this.#waiters.size === 0;
     for (const { wake } of this.#waiters) wake('nudged');
   }
@@ -99,7 +107,8 @@ export class DirectoryWakeup implements Wakeup {
     this.nudge();
   }
 
-  #onChange(): void {
+  #onChange(isFollowed: boolean): void {
+    if (!isFollowed) this.#otherWakeups += 1;
     const listening = [...this.#waiters].filter(({ ignoresWatcher }) => !ignoresWatcher);
     this.#hasChanged ||= listening.length === 0;
     for (const { wake } of listening) wake('changed');

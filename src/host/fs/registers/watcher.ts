@@ -17,12 +17,16 @@ const nameOf = (incarnation: string): string => basename(layout.register(incarna
 export class RegisterWatcher {
   readonly #directory: string | null;
   readonly #ignore: (name: string) => boolean;
-  readonly #onChange: () => void;
+  readonly #onChange: (isFollowed: boolean) => void;
   readonly #watches = new Map<string, FSWatcher>();
   /** By the name of each followed register. */
   #counts = new Map<string, number>();
 
-  constructor(directory: string | null, ignore: (name: string) => boolean, onChange: () => void) {
+  constructor(
+    directory: string | null,
+    ignore: (name: string) => boolean,
+    onChange: (isFollowed: boolean) => void,
+  ) {
     this.#directory = directory;
     this.#ignore = ignore;
     this.#onChange = onChange;
@@ -75,10 +79,10 @@ export class RegisterWatcher {
   }
 
   #note(name: string | null): void {
-    if (name === null) return this.#onChange();
+    if (name === null) return this.#onChange(false);
     if (this.#ignore(name)) return;
     const count = this.#counts.get(name);
     if (count !== undefined) this.#counts.set(name, count + 1);
-    this.#onChange();
+    this.#onChange(count !== undefined);
   }
 }

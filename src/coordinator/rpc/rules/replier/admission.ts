@@ -6,6 +6,7 @@
  * A refused call renews no lease, and changes its session only in the case of [P-205]. Mail that is
  * not a call to this replier in this job is never answered.
  */
+import type { EnvelopeText } from '../../../../base/ports/mail.ts';
 import {
   openBody,
   openCall,
@@ -338,8 +339,8 @@ const admitCall = (
 };
 
 /** Parses a call, or returns null if the text is not one. */
-const callOf = (text: string): Call | null => {
-  const read = whyUnparsable(text) === '' ? openCall(text) : null;
+const callOf = ({ text, source }: EnvelopeText): Call | null => {
+  const read = whyUnparsable(text) === '' ? openCall(text, source) : null;
   return read?.ok === true ? read.value : null;
 };
 
@@ -349,7 +350,7 @@ export const admit = (state: ReplierState, arrival: Arrival, nowMs: number): Adm
   if (mailName === null) return noise(state, 'not a name of mail');
   if (arrival.mail.kind === 'too-large' || arrival.mail.bytes > state.rules.requestBytesMax)
     return admitUnread(state, arrival, mailName);
-  const call = callOf(arrival.mail.text);
+  const call = callOf(arrival.mail);
   if (call === null) {
     const saved = salvage(arrival.mail.text);
     if (saved === null) return noise(state, 'a record of another kind');

@@ -62,7 +62,6 @@ export const beginRun = (
   header: StepSequence | null,
 ): Run => {
   const run: Run = {
-    ...addressee,
     principal,
     address:
       header === null
@@ -81,6 +80,8 @@ export const beginRun = (
     isDeciding: false,
     isOutside: false,
     before: null,
+    // V8 builds a large literal much more slowly if it begins with a spread.
+    ...addressee,
   };
   if (run.address !== null) liveSession(state, run.address.session).runs.set(run.address.slot, run);
   return run;

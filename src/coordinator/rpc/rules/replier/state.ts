@@ -12,6 +12,7 @@
  *   from the journal.
  * - Apply `marked` effects (`table.pending`) after their commit and before their answer.
  */
+import type { EnvelopeText } from '../../../../base/ports/mail.ts';
 import type {
   CallStep,
   OpenedCall,
@@ -178,7 +179,7 @@ export interface Arrival {
   readonly from: string;
   readonly name: string;
   readonly mail:
-    | { readonly kind: 'text'; readonly text: string; readonly bytes: number }
+    | ({ readonly kind: 'text'; readonly bytes: number } & EnvelopeText)
     | { readonly kind: 'too-large'; readonly bytes: number };
 }
 

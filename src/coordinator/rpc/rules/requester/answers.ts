@@ -10,6 +10,7 @@
  * bounded time. BADSESSION gives `unknown`, because the work may have been executed before the
  * table was lost.
  */
+import type { EnvelopeText } from '../../../../base/ports/mail.ts';
 import { bodyFor, matchAnswer, openAnswer, type Match } from './match.ts';
 import {
   probeSequence,
@@ -233,12 +234,12 @@ const takeSlot = (work: Transition, index: number, out: Outstanding, reply: Open
  * Handles a reply or refusal with the name of one of this requester's calls. It is ignored unless
  * it matches.
  */
-export const takeMail = (work: Transition, name: string, text: string): void => {
+export const takeMail = (work: Transition, name: string, envelope: EnvelopeText): void => {
   const { opening, session } = work.state;
   const index = session?.slots.findIndex(({ out }) => out?.name === name) ?? -1;
   const out = session?.slots[index]?.out ?? null;
   if (out === null && opening?.name !== name) return work.count('ignored');
-  const reply = openAnswer(work.config, text);
+  const reply = openAnswer(work.config, envelope);
   if (reply === null) return work.count('ignored');
   if (out !== null) return takeSlot(work, index, out, reply);
   if (opening === null) return;

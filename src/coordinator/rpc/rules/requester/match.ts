@@ -3,6 +3,7 @@
  * epoch must all match, and so must the verifier if a key is used. The 32-bit xid alone, or the
  * slot and sequence id alone, could deliver one call's answer to another.
  */
+import type { EnvelopeText } from '../../../../base/ports/mail.ts';
 import { ACCEPT, STATUS } from '../status.ts';
 import {
   openReply,
@@ -18,8 +19,11 @@ import type { RequesterConfig, Sent } from './state.ts';
 export type Match = 'fits' | 'other-call' | 'ignored';
 
 /** Opens an answer. Returns null unless its epoch, endpoints and verifier are the expected ones. */
-export const openAnswer = (config: RequesterConfig, text: string): OpenedReply | null => {
-  const opened = openReply(text);
+export const openAnswer = (
+  config: RequesterConfig,
+  { text, source }: EnvelopeText,
+): OpenedReply | null => {
+  const opened = openReply(text, source);
   if (!opened.ok) return null;
   const { epoch, from, to } = opened.value;
   const isOurs = epoch === config.epoch && from === config.peer && to === config.endpoint;

@@ -193,7 +193,7 @@ const take = (work: Transition, event: RequesterEvent): void => {
     case 'cancel':
       return giveUp(work, event.id, 'CANCELLED', event.text);
     case 'mail':
-      return takeMail(work, event.name, event.text);
+      return takeMail(work, event.name, event);
     case 'conflict':
       return takeConflict(work, event.name);
     case 'timer':

@@ -4,6 +4,7 @@
  * The state is immutable. requester.ts applies events to it, using slots.ts, handshake.ts and
  * answers.ts. The driver is coordinator/rpc/requester.ts.
  */
+import type { EnvelopeText } from '../../../../base/ports/mail.ts';
 import type {
   Call,
   CallStep,
@@ -210,7 +211,7 @@ export type RequesterEvent =
       readonly deadlineAt: number;
     }
   | { readonly kind: 'cancel'; readonly id: number; readonly text: string }
-  | { readonly kind: 'mail'; readonly name: string; readonly text: string }
+  | ({ readonly kind: 'mail'; readonly name: string } & EnvelopeText)
   /** A post found other content under the call's name. */
   | { readonly kind: 'conflict'; readonly name: string }
   | { readonly kind: 'timer' }

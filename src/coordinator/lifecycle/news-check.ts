@@ -1,0 +1,40 @@
+/**
+ * Tells the wake-ups that need an iteration of the main loop from those that only bring mail. It compares
+ * the present with the moment of its construction, at which the loop has read the registers.
+ */
+import type { Wakeup } from '../../base/ports/wakeup.ts';
+import type { Frame } from '../../base/records/record-kinds.ts';
+import type { PeerRegister } from '../members/peers.ts';
+import { differOnlyInCalls } from '../members/rules/register.ts';
+import type { Partners } from '../rpc/index.ts';
+
+type Followed = Pick<Partners, 'all' | 'changed' | 'calling' | 'read'>;
+
+export class NewsCheck {
+  private readonly partners: Followed;
+  private readonly wakeup: Wakeup;
+  private readonly wakeups: number | undefined;
+  private readonly frames: ReadonlyMap<PeerRegister, Frame | null>;
+  /** The callers that root's main loop publishes [P-305]. */
+  private readonly calling: string;
+
+  constructor(partners: Followed, wakeup: Wakeup) {
+    this.partners = partners;
+    this.wakeup = wakeup;
+    this.wakeups = wakeup.otherWakeups?.();
+    this.frames = new Map(partners.all.map((register) => [register, register.frame]));
+    this.calling = partners.calling.join();
+  }
+
+  /** Reads the notified registers, because the mail reads them only while something waits for it. */
+  findsOnlyMail(): boolean {
+    const { partners, wakeups, frames } = this;
+    if (wakeups === undefined || wakeups !== this.wakeup.otherWakeups?.()) return false;
+    const { changed } = partners;
+    if (changed.length > 0) partners.read(changed, (register) => register.poll());
+    return (
+      partners.all.every((each) => differOnlyInCalls(frames.get(each) ?? null, each.frame)) &&
+      partners.calling.join() === this.calling
+    );
+  }
+}
