@@ -6,7 +6,6 @@ they are written from their own memory and read into it, like those of any other
 from __future__ import annotations
 
 import array
-import contextlib
 import io
 import pickle
 import sys
@@ -116,9 +115,7 @@ def encode_state(state: object, warn: Callable[[str], None]) -> Parts:
     except Exception as error:  # Pickling runs the user's code, which may raise anything.
         text = f"the state cannot be pickled ({type(error).__name__}: {error})"
         # Release 0.2.0 takes any subclass of a plain type, such as a defaultdict with a lambda.
-        with contextlib.suppress(FlockstepError):
-            parts = Parts(state)
-        if parts is None:
+        if (parts := parts_unless_refused(state)) is None:
             raise FlockstepError("E_USAGE", text) from error
         warn(
             f"warning: {text}, so its subclasses of dict, list and tuple become plain ones, and "
