@@ -5,6 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { format, resolveConfig } from 'prettier';
 import { cliMarkdown, errorsMarkdown, manPage } from '../dist/src/frontends/cli/help/reference.js';
 import { singlePythonFile } from '../dist/src/pack/python-file.js';
+import { pythonApiPage } from '../dist/test/support/python-reference/page.js';
 import { performanceBlocks, readmeBlocks, withBlocks } from '../dist/bench/page.js';
 import { fileSystemBlocks } from '../dist/test/rig/table.js';
 
@@ -15,6 +16,7 @@ const markdown = async (name, text) => {
 };
 const fill = (name, blocks) => markdown(name, withBlocks(readFileSync(path(name), 'utf8'), blocks));
 
+await markdown('reference/api-python.md', pythonApiPage());
 await markdown('reference/cli.md', cliMarkdown());
 await markdown('reference/errors.md', errorsMarkdown());
 await fill('reference/filesystems.md', fileSystemBlocks(path('evidence')));

@@ -7,6 +7,8 @@ import { format, resolveConfig } from 'prettier';
 import { cliMarkdown, errorsMarkdown, manPage } from '../../src/frontends/cli/help/reference.ts';
 import { performanceBlocks, withBlocks, readmeBlocks, type BenchRecord } from '../../bench/page.ts';
 import { fileSystemBlocks } from '../rig/table.ts';
+import { missingPrograms } from '../process/targets/support.ts';
+import { pythonApiPage } from '../support/python-reference/page.ts';
 import { projectFiles, projectRoot } from './files.ts';
 
 const read = (path: string): string => readFileSync(join(projectRoot, path), 'utf8');
@@ -24,6 +26,11 @@ test('docs/reference/cli.md agrees with the command table (npm run generate:docs
     read('docs/reference/cli.md'),
     await formatted('docs/reference/cli.md', cliMarkdown()),
   );
+});
+
+test('docs/reference/api-python.md agrees with the docstrings (npm run generate:docs)', { skip: missingPrograms({ python3: 'python3' }) }, async () => {
+  const path = 'docs/reference/api-python.md';
+  assert.equal(read(path), await formatted(path, pythonApiPage()));
 });
 
 test('docs/reference/errors.md agrees with the error table (npm run generate:docs)', async () => {

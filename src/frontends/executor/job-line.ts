@@ -27,7 +27,7 @@ const DEFAULTS: JobFlags = {
   'retry-on': `signal,timeout,memory,${HOST_FAILED},${RESIDENT_EXITED}`,
 };
 /** These choose the inputs, the command or the job, which is the executor's task. */
-const UNFIT: readonly FlagName[] = [
+export const UNFIT: readonly FlagName[] = [
   'input',
   'each-line',
   'table',

@@ -1,11 +1,9 @@
-"""Runs Python functions on one host, or on many that share only a directory.
+"""Coordinates programs on hosts that share only a directory, and runs a command on every input.
 
-    with flockstep.Executor("sweep", workers=8, rerun="changed") as pool:
-        for result in pool.map(simulate, parameters):
-            ...
-
-`reads` names a file that a call opens through a C library. `open` reads any job, and `Master` lets
-a program take the items of a job itself.
+- `Master` makes your program a member of a group, whose members compute together or share items.
+- `Executor` calls a function with many arguments, on one host or many, and stores the results.
+- `open` reads the status and the results of any job.
+- `python -m flockstep.mpi` runs an unchanged mpi4py program without MPI.
 """
 from . import _standard_first, _stored_names  # noqa: F401
 

@@ -9,11 +9,18 @@ class BrokenExecutor(FlockstepError, concurrent.futures.BrokenExecutor):
 
 
 class CallFailed(RuntimeError):
-    """A call has neither returned nor raised, or its exception cannot be rebuilt here."""
+    """A call of an `Executor` has no result, and no exception of its own to raise.
+
+    The call has killed its worker or reached a limit, its stored result is lost, or its exception
+    cannot be rebuilt in this process.
+    """
 
 
 class ResumeWarning(UserWarning):
-    """A stored outcome is returned, although running the call again might give another."""
+    """An `Executor` has returned a stored result that is outdated, or a stored failure.
+
+    If a filter turns this warning into an error, the future of each such call raises it.
+    """
 
 
 class RemoteTraceback(Exception):

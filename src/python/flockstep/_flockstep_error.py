@@ -7,9 +7,21 @@ REASON_CHARACTERS_MAX = 512
 
 
 class FlockstepError(Exception):
+    """An error of flockstep itself. Test its `code`, because the text may change.
+
+    Attributes:
+        code: A code such as `"E_USAGE"`. See docs/reference/errors.md.
+        text: The message without the code.
+        reason: For `E_EXCHANGE`, why the operation has failed: `"view"` if the members have
+            changed, `"deadline"`, `"mismatch"` if they have called different collectives, or
+            `"broken"` if they must recover. See docs/reference/groups.md#collectives.
+    """
+
     def __init__(self, code: str, text: str, reason: str | None = None) -> None:
         super().__init__(f"{text} [{code}]")
-        self.code, self.text, self.reason = code, text, reason
+        self.code: str = code
+        self.text: str = text
+        self.reason: str | None = reason
 
     def __reduce__(self) -> tuple[Any, ...]:
         return type(self), (self.code, self.text, self.reason)

@@ -190,7 +190,7 @@ describe("our mpiexec beside Open MPI's", { skip, concurrency: 2 }, () => {
 });
 
 test('the manual lists exactly these differences, with their statuses', () => {
-  const manual = readFileSync(join(repository, 'docs/how-to/mpi4py.md'), 'utf8');
+  const manual = readFileSync(join(repository, 'docs/reference/mpi.md'), 'utf8');
   const section = manual.split('\n## ').find((text) => text.startsWith('Differences from mpiexec'));
   const lines = section?.match(/^\|.*/gm)?.slice(2) ?? [];
   const rows = lines.map((line) => line.split(/\s*\|\s*/).slice(1));

@@ -85,13 +85,42 @@ class SubmittedFuture(Future[T]):
 
 
 class Executor(concurrent.futures.Executor):
-    """Runs calls in worker processes, and keeps their results in the directory `output`.
+    """Runs calls in worker processes, and stores their results in a directory.
 
-    The same calls in a later run return those results. `rerun` chooses the calls that run again.
-    With `nodes`, the workers are in batch jobs, and go on when this program ends. Other keywords
-    are options of `flockstep run` or `flockstep submit`: `time="2h"` is `--time 2h`.
+    The same calls in a later run return the stored results. The end of a `with` block waits for the
+    calls. See docs/reference/python-package.md for what a worker sees, and which calls run again.
 
-    Whoever can write to `output` can run code in this program and in its workers.
+    Whoever can write to the directory can run code in this program and in its workers.
+
+    Example:
+        >>> with flockstep.Executor("powers", workers=1, rerun="changed") as pool:
+        ...     print(pool.submit(pow, 2, 10).result())
+        ...     print(list(pool.map(pow, [2, 3], [2, 2])))
+        1024
+        [4, 9]
+
+    Args:
+        output: The job's directory. A number in this place means `workers`, as in `Executor(4)`.
+        workers: The number of worker processes on each host. The default is one for each available
+            processor.
+        initializer: A function that each worker runs before its first call.
+        initargs: The arguments of `initializer`.
+        nodes: Runs the calls in this many batch jobs, which go on when this program ends. See
+            docs/reference/python-package.md#with-nodes.
+        rerun: Which stored calls run again. `"changed"` selects those that are outdated or lost. By
+            default, an outdated result is returned with a `ResumeWarning`.
+        max_workers: Another name for `workers`.
+        max_tasks_per_child: A worker is replaced after this many calls. By default, it stays.
+        mp_context: It has no effect, and exists for programs written for `ProcessPoolExecutor`.
+        **options: Options of `flockstep run`, and with `nodes` of `flockstep submit`, such as
+            `timeout="1h"`, `gpus_per_item=1`, `retry_failed=True` or `progress="live"`. See
+            docs/reference/api-python.md#further-options-of-executor.
+
+    Raises:
+        FlockstepError: The job cannot be opened. The code is `E_USAGE` for an option that is wrong
+            or does not fit an executor, such as `input` or `cluster_key`.
+        ValueError: `workers` or `max_tasks_per_child` is below 1.
+        TypeError: `initializer` is not callable, or `max_tasks_per_child` is not an integer.
     """
 
     def __init__(
@@ -150,6 +179,20 @@ class Executor(concurrent.futures.Executor):
             )
 
     def submit(self, fn: Callable[..., T], /, *args: Any, **kwargs: Any) -> Future[T]:
+        """Adds the call `fn(*args, **kwargs)` to the job, and returns its future.
+
+        The future raises the call's own exception, or the error of a value that cannot be pickled.
+        See docs/reference/python-package.md#how-a-call-ends for the other cases.
+
+        Args:
+            fn: A function of the script, a notebook or a module.
+            *args: Its positional arguments.
+            **kwargs: Its keyword arguments.
+
+        Raises:
+            BrokenExecutor: The job was stopped, or its master has failed.
+            RuntimeError: The executor was shut down, or this process is a forked child.
+        """
         return self._submit(Calls(self._functions, fn), args, kwargs, is_exposed=True)[1]
 
     def map(
@@ -160,7 +203,25 @@ class Executor(concurrent.futures.Executor):
         chunksize: int = 1,
         buffersize: int | None = None,
     ) -> Iterator[T]:
-        """Each call is an item of its own, so `chunksize` has no effect."""
+        """Submits a call for each set of arguments, and returns an iterator over the results.
+
+        The results come in the order of the arguments. At a failed call, the iterator raises what
+        the future of `submit` would. That cancels the remaining calls, and so does leaving a loop
+        over the results, unless the executor has `nodes`.
+
+        Args:
+            fn: A function of the script, a notebook or a module.
+            *iterables: One iterable for each parameter of `fn`, as for the built-in `map`.
+            timeout: The seconds to wait for all results. To limit each call, give `timeout` to the
+                executor instead.
+            chunksize: It has no effect, because each call is an item of its own.
+            buffersize: How many calls are submitted ahead of the result that you read. By default,
+                all are submitted at once.
+
+        Raises:
+            concurrent.futures.TimeoutError: The iterator has no result when `timeout` has passed.
+            ValueError: `chunksize` or `buffersize` is below 1.
+        """
         if chunksize < 1:
             raise ValueError("chunksize must be >= 1.")
         check_count("buffersize", buffersize)
@@ -185,6 +246,14 @@ class Executor(concurrent.futures.Executor):
         return results()
 
     def shutdown(self, wait: bool = True, *, cancel_futures: bool = False) -> None:
+        """Refuses further calls, and ends the executor once the submitted ones have ended.
+
+        Args:
+            wait: With False, the method returns at once. The program still waits for the calls when
+                it exits, unless the executor has `nodes`.
+            cancel_futures: Cancels the calls that have not begun. Right after `submit`, that may be
+                every call.
+        """
         if os.getpid() != self._pid:
             return
         with self._leaving_on_error():

@@ -32,26 +32,43 @@ def job_path(given: str | os.PathLike[str]) -> str:
 
 
 class Job:
-    """A job that is queued, running or over. Each method reads its present state."""
+    """A job that is queued, running or over. `open` returns one.
+
+    Each method reads the job's present state, and raises `FlockstepError` if it cannot.
+
+    Attributes:
+        directory: The absolute path of the job's directory.
+    """
 
     def __init__(self, directory: str | os.PathLike[str]) -> None:
-        self.directory = job_path(directory)
+        self.directory: str = job_path(directory)
 
     def __repr__(self) -> str:
         return f"flockstep.open({self.directory!r})"
 
     def status(self) -> dict[str, Any]:
-        """The object that `flockstep status --json` prints."""
+        """Returns the object that `flockstep status --json` prints."""
         return self._read("status", "--json")[0]
 
     def results(
         self, *, current: bool = False, unfinished: bool = False, unpickle: bool = False
     ) -> list[dict[str, Any]]:
-        """One row for each ended item, as `pandas.DataFrame` takes them.
+        """Returns a dictionary for each ended item, in a list that `pandas.DataFrame` takes.
 
-        `current` leaves out the items of earlier runs, and `unfinished` adds the open ones. A
-        call's `result` that is not plain JSON is a summary, unless `unpickle` is set, which
-        can run code that the directory holds.
+        The keys are the columns of `flockstep results --jsonl --fields`. The row of an executor's
+        call has `args`, and either `result` or `error`. A result that is a small dictionary with
+        text keys becomes one column for each key: `{"distance": 10}` becomes `result.distance`.
+
+        By default, the rows have only values that JSON can hold. `args` is None if the arguments
+        are not plain JSON. In a result, NaN becomes None, and an array or another object becomes a
+        short text.
+
+        Args:
+            current: Keeps only the items of the last run.
+            unfinished: Adds the items that are waiting or running.
+            unpickle: Makes `args`, `kwargs` and `result` the objects themselves, even instances of
+                the script's classes. This can run code from the job's directory. It imports the
+                modules that the function uses, if necessary from the original script's folders.
         """
         flags = flags_of({"current": current, "all": unfinished})
         rows = self._read("results", "--jsonl", "--fields", *flags)
@@ -62,9 +79,15 @@ class Job:
         return rows
 
     def state(self) -> Any:
-        """The newest stored state of `iterate`, or None. The computation may be running.
+        """Returns the newest stored state of `iterate`, even while the computation runs.
 
-        A state may be a pickle, which can run code that the directory holds.
+        The state is that of the computation that has run last, in Python or TypeScript, or None if
+        it has stored no round. It may be a pickle, which can run code from the job's directory. See
+        docs/reference/iterate.md#read-the-newest-state.
+
+        Raises:
+            FlockstepError: `E_RECORD` if the state is damaged, and `E_USAGE` if one of its classes
+                cannot be loaded.
         """
         epoch = self.status()["epoch"]
         return newest_state(self.directory, epoch) if epoch else None
@@ -100,7 +123,19 @@ def convert_call(row: dict[str, Any], stored: StoredValues | None) -> None:
 
 
 def open(directory: str | os.PathLike[str] = "flockstep-out") -> Job:
-    """Raises `FlockstepError` if the directory holds no job."""
+    """Opens the job of an executor, a group or a command for reading.
+
+    Example:
+        >>> job = flockstep.open("powers")
+        >>> sorted((row["args"], row["result"]) for row in job.results())
+        [([2, 2], 4), ([2, 10], 1024), ([3, 2], 9)]
+
+    Args:
+        directory: The job's output directory or its coordination directory.
+
+    Raises:
+        FlockstepError: The directory holds no job.
+    """
     job = Job(directory)
     with contextlib.suppress(FlockstepError):
         job.status()

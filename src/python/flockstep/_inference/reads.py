@@ -22,10 +22,18 @@ ARROW_READERS = ("csv", "dataset", "feather", "json", "orc", "parquet")
 
 
 def reads(path: Path) -> Path:
-    """Says that the running call depends on this file or directory, and returns the path.
+    """Says that the running call of an `Executor` depends on a path, and returns the path.
 
-    Call it before the file is opened, as in `h5py.File(flockstep.reads(name))`. It also counts
-    in a process that the call has started, and has no effect outside the calls of an `Executor`.
+    flockstep does not see the files that C libraries and other processes open. Name each before it
+    is opened, as in `h5py.File(flockstep.reads(path))`. Outside a call, `reads` only returns the
+    path.
+
+    It also works in a Python process that the call starts on the same host, such as that of a data
+    loader. The process must inherit the variable `FLOCKSTEP_PYTHON_READS`. If the process outlives
+    the call, the paths that it has named also count for the later calls of that worker.
+
+    Args:
+        path: A file or directory whose change makes the call's result outdated.
     """
     name = os.fsdecode(path)
     sys.audit(READS_EVENT, name)

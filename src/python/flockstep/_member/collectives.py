@@ -26,7 +26,17 @@ class GoneMember(NamedTuple):
 
 
 class Group(NamedTuple):
-    """The group after `recover`. `members` and `joined` are ids, the first of them by rank."""
+    """The members after `Master.recover`, as a named tuple.
+
+    Attributes:
+        rank: This member's new rank.
+        size: The new number of members.
+        members: The ids of the members, by rank.
+        gone: The members that are gone since the last completed operation. Each has its `id`, its
+            former `rank` and its `host`.
+        joined: The ids of the new members. A new member runs its program from the beginning, so
+            send it your state.
+    """
 
     rank: int
     size: int

@@ -23,14 +23,21 @@ _ABANDONED_SECONDS = 5
 
 
 class Item:
-    """A claimed input. One of complete, fail and release ends it, and returns the outcome."""
+    """An input from `Master.claim` or `Master.items`. End it with `complete`, `fail` or `release`.
+
+    Attributes:
+        id: The item's id in the job.
+        token: A number that tells this claim from other claims of the same item.
+        name: The input's name, if it has one.
+        path: A file with the input's content.
+        out: A directory whose files are stored with the result.
+    """
 
     def __init__(self, master: Any, message: Json) -> None:
         self.id: str = message["item"]
         self.token: int = message["token"]
         self.name: str | None = message["name"]
         self.path: str = message["path"]
-        # The files that are left in this directory are published with the result.
         self.out: str = message["out"]
         self._master = master
         self._lines: Lines = master._lines
@@ -38,17 +45,44 @@ class Item:
         self._thread = threading.current_thread()
 
     def read(self) -> bytes:
+        """Returns the content of the file `path`."""
         with open(self.path, "rb") as file:
             return file.read()
 
     def complete(self, stdout: bytes | str = b"", exit_status: int = 0) -> str:
+        """Stores the result with the files in `out`, and returns the outcome once it is on disk.
+
+        The outcome is `"published"`, `"duplicate"` if another result came first, or `"stale"` if
+        the item was taken back meanwhile. A failed attempt has the outcomes of `fail`.
+
+        Args:
+            stdout: The item's output, of up to 1 MiB. Write more to a file in `out`.
+            exit_status: Any status but 0 fails the attempt, unless `accept_exit` lists it.
+
+        Raises:
+            FlockstepError: `E_LEASE` if the program no longer holds the item, for example after
+                `timeout`, and `E_USAGE` if `stdout` is too large.
+        """
         return self._end(type="complete", exitStatus=exit_status, stdoutBase64=base64_of(stdout))
 
     def fail(self, reason: object) -> str:
-        """The traceback of an exception, or a long reason, is stored as the standard error."""
+        """Fails this attempt. Returns `"retried"` if the item gets another one, or `"failed"`.
+
+        Args:
+            reason: A text or an exception. A traceback or a long text is stored as the item's
+                standard error, which `flockstep logs --failed` shows.
+
+        Raises:
+            FlockstepError: `E_LEASE` if the program no longer holds the item.
+        """
         return self._end(**failure_of(str(reason), reason))
 
     def release(self) -> str:
+        """Gives the item back without using up an attempt, and returns `"released"`.
+
+        Raises:
+            FlockstepError: `E_LEASE` if the program no longer holds the item.
+        """
         return self._end(type="release")
 
     def _end(self, **request: Any) -> str:

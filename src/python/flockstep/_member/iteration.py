@@ -18,14 +18,23 @@ from .unpack import unpack
 
 
 class IterationError(Exception):
-    """`step` or `until` has raised an exception on `rank`. There, it is the `__cause__`.
+    """`step` or `until` of `Master.iterate` has raised an exception. Every member gets this error.
 
-    `name` is the name of its class, and `message` its text.
+    On the member that has raised it, the original exception is the `__cause__`.
+
+    Attributes:
+        rank: The rank of that member.
+        host: The host of that member.
+        name: The name of the original exception's class.
+        message: The text of the original exception.
     """
 
     def __init__(self, rank: int, host: str, name: str, message: str) -> None:
         super().__init__(rank, host, name, message)
-        self.rank, self.host, self.name, self.message = rank, host, name, message
+        self.rank: int = rank
+        self.host: str = host
+        self.name: str = name
+        self.message: str = message
 
     def __str__(self) -> str:
         return f"rank {self.rank} on {self.host} has raised {self.name}: {self.message}"

@@ -1,13 +1,9 @@
-"""A master of a flockstep cluster in Python 3.9+, standard library only.
+"""Makes a Python program a member of a flockstep group. It needs only Python 3.9 or newer.
 
-    with Master(dir="/shared/job", output="/shared/out", size=2, rank=0, create=True) as m:
-        for item in m.items():
-            item.complete(stdout=work_on(item.read()))
+    with Master(dir="/shared/job", output="/shared/out", create=True) as master:
+        total = master.allreduce(master.rank, operator.add)
 
-The coordination runs in a process of its own (`flockstep agent`), so heartbeats go on while this
-one computes. Options are those of the command: member_ttl=30 is --member-ttl 30, and feedback=True
-is --feedback. Threads may share a Master; a forked child may not use it. A failure raises
-FlockstepError with a code of docs/reference/errors.md.
+docs/reference/api-python.md describes each class and method.
 """
 from __future__ import annotations
 
@@ -47,13 +43,79 @@ _Seconds = Union[float, str]
 
 
 class Master(Messages):
-    """One member. `serve` maps names to a Journal, a Marked or a function (arguments, source).
+    """A member of a group of programs that share a directory.
 
-    `rank`, `size` and `members` change when members join or leave. `id` never changes.
-    If a failed proof of the lock has ended it, `failed_renewal` has the generation and the counts.
+    The constructor returns when the members have met. The tasks of a launcher such as `srun` meet
+    as one group. Without a launcher, the program joins the members that are already there, or
+    begins alone. The end of a `with` block calls `close`. See docs/reference/groups.md for the
+    rules of groups.
 
-    The keyword arguments are the options of `flockstep agent`, with times in seconds. Those that
-    the signature does not name work too.
+    A separate process, the agent, writes the heartbeats, so your program may compute for as long as
+    it needs. Threads may share a `Master`. The program may fork, as `multiprocessing` does, but
+    only the parent may use the `Master`.
+
+    Once the member has ended, a method that waits for an answer raises `FlockstepError`. The code
+    is `E_EVICTED` if the others have dropped the member, `E_CONTROL` if its agent has died or the
+    lock has failed, and `E_INTERRUPTED` after `leave` or `stop`.
+
+    An option that is a time takes seconds, or a text such as `"10m"`.
+
+    Example:
+        >>> import flockstep
+        >>> master = flockstep.Master("job", "out", create=True, quiet=True)
+        >>> master.rank, master.size
+        (0, 1)
+
+    Args:
+        dir: The coordination directory, which all members must see.
+        output: The directory for the results of items.
+        command: The words that start flockstep. By default, the package finds its own command.
+        serve: The procedures that members may `call` here, by name. Each is a `Journal`, a
+            `Marked`, or a function that gets the call's arguments and its source, such as
+            `"rank-0"`. Each call runs in a thread of its own.
+        effect: The effect class of the functions in `serve`. With `"none"`, a function only reads,
+            and may run again after a crash. With `"outside"`, it never runs again.
+        on_event: A function that gets each message of the agent, such as `view` or `stopping`. It
+            runs in the thread that reads the agent's answers, so it must not wait for a method of
+            this `Master`. See docs/reference/agent.md#messages.
+        create: Creates the two directories if they are absent.
+        quiet: Keeps the agent from printing on standard error, even when the member fails.
+        size: The number of members that meet, up to 1024. By default, the launcher gives it.
+        rank: This member's number, from 0. By default, the launcher gives it, or the members number
+            themselves.
+        join: Ignores the launcher, and joins the running members or begins alone.
+        fail_fast: Ends all members as soon as one of them is lost or leaves.
+        run_id: The name by which the members of one run find each other. The default is the
+            launcher's job and step, or else `"default"`.
+        member_ttl: A member that is silent for this long counts as lost. The default is 30 s.
+        join_timeout: How long to wait for the other members to start. The default is 60 s.
+        renew_interval: The time between two proofs that the file lock works. The default is 60 s.
+            With 0, the lock is proved only when the members change.
+        lock: The kind of lock: `"flock"`, `"fcntl"`, or `"names"` for a mount whose locks do not
+            reach other hosts. The default, `"auto"`, tries the first two.
+        input: A directory whose files become items, a file with one path on each line, or a list of
+            these.
+        workers: How many items the program may hold or wait for at once. The default is 64.
+        timeout: An item that has not ended in this time is taken back. With a list, such an item
+            gets the next value in its next attempt. By default, there is no limit.
+        max_attempts: The number of attempts before an item counts as failed. The default is 3.
+        feedback: Makes a new item of each file that the program leaves in `Item.out`.
+        **options: Any other option of `flockstep agent`: `retry_delay=10` means `--retry-delay 10`.
+            See docs/reference/api-python.md#further-options-of-master.
+
+    Attributes:
+        id: This member's id, which never changes.
+        view: A number that grows whenever the members change.
+        generation: The number of the last successful proof of the lock, as a text.
+        exit_code: What `close` returns, or None while the member runs.
+        error: The `code` and `message` of the error that has ended the member, or None.
+        failed_renewal: None, unless a failed proof of the lock has ended the member. It then has
+            that proof's `generation`, and the counts `attempts`, `successes` and `failures`.
+
+    Raises:
+        FlockstepError: The usual codes are `E_USAGE` for a wrong option, `E_DIRECTORY` for a
+            directory that cannot be used, `E_IN_USE` if another run uses it, `E_RENDEZVOUS` if the
+            members do not meet in time, and `E_NOT_QUALIFIED` if the lock does not work.
     """
 
     # What the greeting tells the agent about this client.
@@ -95,7 +157,8 @@ class Master(Messages):
         self._dir = os.path.realpath(dir)
         if size in (None, 1):
             _warn_of_open_master(self._dir)
-        self.id, self.view = "", 0
+        self.id: str = ""
+        self.view: int = 0
         self.generation: str | None = None
         self.exit_code: int | None = None
         self.error: Json | None = None
@@ -129,7 +192,7 @@ class Master(Messages):
 
     @property
     def rank(self) -> int:
-        """This member's position. It shifts when a member of a lower rank is gone."""
+        """This member's position, from 0. It shifts down when a member of a lower rank is gone."""
         place = self._membership
         self._view_of_rank = place.view
         return place.rank
@@ -140,7 +203,10 @@ class Master(Messages):
 
     @property
     def size(self) -> int:
-        """The first collective fails if a member has joined since the program last read this."""
+        """The number of current members.
+
+        The first collective fails if a member has joined since the program last read this.
+        """
         return self._read_members().size
 
     @size.setter
@@ -163,14 +229,36 @@ class Master(Messages):
         self._close(error)
 
     def close(self, timeout: float | None = 60) -> int:
-        """Leaves, and returns the agent's exit status.
+        """Leaves the group, waits for the agent to end, and returns its exit status.
 
-        Items that are still held are released. During an exception, their attempts fail instead.
+        The status is 0 if the job has no item left, 1 if items have failed, and 75 if some have not
+        ended. If the member itself has failed, the status is that of its `error`.
+
+        Items that the program still holds are released. If you call `close` while an `Exception` is
+        being handled, their attempts fail instead.
+
+        Example:
+            >>> master.close()
+            0
+
+        Args:
+            timeout: The seconds to wait for the agent's last message, and then for its exit.
+
+        Raises:
+            subprocess.TimeoutExpired: The agent has not ended in time.
         """
         return self._close(sys.exc_info()[1], timeout)
 
     def claim(self) -> Item | None:
-        """The next item; None once the job is over or was left, or a stop signal has come."""
+        """Waits for the next item, which the program then holds until it ends the item.
+
+        Returns None once the job is over, this member has left, or a stop signal has come. The job
+        is over when no item remains and every member waits for one. That ends the member too, so
+        use collectives before then. See docs/reference/groups.md#items.
+
+        Raises:
+            FlockstepError: `E_USAGE` if the program already holds or waits for `workers` items.
+        """
         answer = self._lines.say(self._lines.items, type="claim", count=1).get()
         if isinstance(answer, dict):
             item = Item(self, answer)
@@ -183,7 +271,20 @@ class Master(Messages):
         return None
 
     def items(self) -> Iterator[Item]:
-        """If a loop is left early, its item must end within 5 s, or the attempt fails."""
+        """Yields the items of `claim` until that returns None.
+
+        If `break` or an exception leaves a `for` loop over the items, you have 5 s to end the
+        current item. After that, its attempt fails.
+
+        The 5 s do not apply if you pass `items()` to another iterator, such as `enumerate`. So you
+        can take eight items with `list(islice(master.items(), 8))`, and end them much later. If you
+        drop such an iterator and still hold its last item after 5 s, you only get a warning.
+
+        Example:
+            >>> for item in master.items():
+            ...     print(item.name, item.complete(stdout=item.read().upper()))
+            greeting published
+        """
         return Items(self.claim)
 
     def publish(
@@ -192,7 +293,22 @@ class Master(Messages):
         content: bytes | str | None = None,
         path: str | os.PathLike[str] | None = None,
     ) -> bool:
-        """Adds an input. Returns False if the job has this content already."""
+        """Adds an item to the job. Returns False if the job already has this content.
+
+        See docs/reference/agent.md#publishing-a-name-again for a name whose content changes.
+
+        Example:
+            >>> master.publish("greeting", content="hello")
+            True
+
+        Args:
+            name: The name under which the results list the item.
+            content: The item's input, of up to 1 MiB.
+            path: A file with the input, in place of `content`. It may be larger.
+
+        Raises:
+            FlockstepError: `E_USAGE` if the input is missing or too large.
+        """
         source: Json = {}
         if path is not None:
             source["path"] = os.path.abspath(path)
@@ -201,21 +317,57 @@ class Master(Messages):
         return bool(self._lines.ask(type="publish", name=name, **source)["added"])
 
     def hold(self, on: bool | None) -> None:
-        """True: the job must not end yet. False: it may. None: it may while a claim waits."""
+        """Says whether the job may end when no item remains.
+
+        Args:
+            on: True keeps the job open, so that you can publish more items later. False lets it end
+                at any time. None restores the default: it may end while this member waits for an
+                item.
+        """
         self._lines.say(None, type="hold", on=on)
 
     def leave(self) -> None:
-        """Ends this member. The items that it holds may still be completed."""
+        """Tells this member to leave as one that has finished, and returns at once.
+
+        The other members go on. The program may still complete the items that it holds.
+        """
         self._lines.say(None, type="leave", finished=True)
 
     def stop(self, kind: str = "drain") -> None:
-        """Ends the whole job. The kind "now" also takes back the items that members hold."""
+        """Tells all members to stop, and returns at once. A later run resumes the job.
+
+        Args:
+            kind: With `"drain"`, the members may still complete the items that they hold. With
+                `"now"`, those items are taken back.
+        """
         self._lines.say(None, type="stop", kind=kind)
 
     def call(
         self, peer: int | str, procedure: str, arguments: Any, deadline: float | None = None
     ) -> Json:
-        """Calls a member by its rank or id. The answer has `outcome`, `ok`, `text` and `result`."""
+        """Calls a procedure that a member serves, and waits for the outcome.
+
+        A failed call raises no exception, so test `ok` in the dictionary that is returned. If it is
+        true, `result` is what the procedure has returned, with `{}` in place of None. Otherwise,
+        `status` and `text` say why. `outcome` is `"replied"`, `"refused"` or `"unknown"`. See
+        docs/reference/calls.md#outcomes.
+
+        Example:
+            >>> serve = {"double": lambda number, source: 2 * number}
+            >>> with flockstep.Master("rpc", "rpc-out", serve=serve, create=True) as server:
+            ...     answer = server.call(0, "double", 21)
+            >>> answer["ok"], answer["result"]
+            (True, 42)
+
+        Args:
+            peer: The member's rank or id.
+            procedure: A name in that member's `serve`.
+            arguments: The value that the procedure gets.
+            deadline: The longest time to wait, in seconds. None sets no limit.
+
+        Raises:
+            FlockstepError: `E_USAGE` if there is no such rank, or the arguments cannot be sent.
+        """
         fields = self._transfer.fields("arguments", arguments)
         answer = self._transfer.ask(deadline, type="call", peer=peer, procedure=procedure, **fields)
         result = self._transfer.value(answer, "result")
@@ -225,15 +377,52 @@ class Master(Messages):
     def exchange(
         self, payload: Any = None, deadline: float | None = None, kind: str = "exchange"
     ) -> list[Any]:
-        """Gives every member the payloads of all members, by rank."""
+        """Returns the values of all members, by rank, on every member. MPI calls this allgather.
+
+        Example:
+            >>> master.exchange({"rank": master.rank})
+            [{'rank': 0}]
+
+        Args:
+            payload: This member's value.
+            deadline: The longest time to wait, in seconds. None sets no limit.
+            kind: A name for this collective, which must be equal on all members. It has up to 32
+                lowercase letters, digits, dots and hyphens, and begins with a letter.
+
+        Raises:
+            FlockstepError: `E_EXCHANGE` if the collective fails, and `E_USAGE` if the value cannot
+                be sent.
+        """
         return self._round(kind, self._membership, None, deadline, payload)
 
     def barrier(self, deadline: float | None = None, kind: str = "barrier") -> list[Any]:
-        """Returns when all members have called it."""
+        """Waits until all members have called it. Returns a list with None for each member.
+
+        Args:
+            deadline: The longest time to wait, in seconds. None sets no limit.
+            kind: A name for this collective, as for `exchange`.
+
+        Raises:
+            FlockstepError: `E_EXCHANGE` if the collective fails.
+        """
         return self.exchange(None, deadline, kind)
 
     def broadcast(self, value: Any, root: int = 0, deadline: float | None = None) -> Any:
-        """Gives every member the value of the member `root`."""
+        """Returns a copy of one member's value on every member.
+
+        Example:
+            >>> master.broadcast({"rate": 0.1} if master.rank == 0 else None)
+            {'rate': 0.1}
+
+        Args:
+            value: The value to send. It is ignored on the other members.
+            root: The rank that sends.
+            deadline: The longest time to wait, in seconds. None sets no limit.
+
+        Raises:
+            FlockstepError: `E_EXCHANGE` if the collective fails, and `E_USAGE` if the value cannot
+                be sent.
+        """
         place = self._membership
         is_root = place.rank == root
         payloads = self._round("broadcast", place, root, deadline, value if is_root else None)
@@ -241,7 +430,21 @@ class Master(Messages):
         return copy.deepcopy(value) if is_root else payloads[root]
 
     def gather(self, value: _T, root: int = 0, deadline: float | None = None) -> list[_T] | None:
-        """Gives the member `root` the values of all members, by rank, and the others None."""
+        """Returns the values of all members, by rank, on one member. The others get None.
+
+        Example:
+            >>> master.gather(f"part {master.rank}")
+            ['part 0']
+
+        Args:
+            value: This member's value.
+            root: The rank that gets the values.
+            deadline: The longest time to wait, in seconds. None sets no limit.
+
+        Raises:
+            FlockstepError: `E_EXCHANGE` if the collective fails, and `E_USAGE` if the value cannot
+                be sent.
+        """
         place = self._membership
         values = self._round("gather", place, root, deadline, value)
         return values if place.rank == root else None
@@ -249,7 +452,21 @@ class Master(Messages):
     def scatter(
         self, values: Sequence[_T] | None, root: int = 0, deadline: float | None = None
     ) -> _T:
-        """Gives each member one of the values of the member `root`, by rank."""
+        """Distributes one member's list, and returns the value at this member's rank.
+
+        Example:
+            >>> master.scatter([f"part {rank}" for rank in range(master.size)])
+            'part 0'
+
+        Args:
+            values: One value for each member. Only the list of `root` counts.
+            root: The rank that sends.
+            deadline: The longest time to wait, in seconds. None sets no limit.
+
+        Raises:
+            FlockstepError: `E_EXCHANGE` if the collective fails, and `E_USAGE` if the list has the
+                wrong length or cannot be sent.
+        """
         place = self._membership
 
         def contribute() -> Json:
@@ -267,37 +484,95 @@ class Master(Messages):
     def allreduce(
         self, value: _T, reducer: Callable[[_T, _T], _T], deadline: float | None = None
     ) -> _T:
-        """Gives every member the values of all members, reduced in the order of their ranks."""
+        """Combines the values of all members by rank, and returns the result on every member.
+
+        Example:
+            >>> share = sum(range(master.rank, 100, master.size))
+            >>> master.allreduce(share, lambda a, b: a + b)
+            4950
+
+        Args:
+            value: This member's value.
+            reducer: A function that combines two values, such as `max` or `numpy.add`. With three
+                members, the result is `reducer(reducer(v0, v1), v2)`. It gets copies, and may
+                change them. If it raises an exception, your program gets that exception, and needs
+                no `recover`.
+            deadline: The longest time to wait, in seconds. None sets no limit.
+
+        Raises:
+            FlockstepError: `E_EXCHANGE` if the collective fails, and `E_USAGE` if the value cannot
+                be sent.
+        """
         view = self._seen_view(self._membership)
         result: _T = self._collectives.allreduce(value, reducer, view, deadline)
         return result
 
     def recover(self, deadline: float | None = None) -> Group:
-        """Forms the group anew after a collective has failed. All members must call it."""
+        """Forms the group anew after a collective has failed. All members must call it.
+
+        See docs/reference/groups.md#recovery.
+
+        Args:
+            deadline: The longest time to wait, in seconds. None sets no limit.
+
+        Raises:
+            FlockstepError: `E_EXCHANGE` if the deadline passes, or with the reason `mismatch` if a
+                member is one collective behind the others. Call `recover` again.
+        """
         return self._collectives.recover(deadline)
 
     def iterate(
         self, first: _T, step: Callable[[_T, int, int], _T], *, until: Callable[[_T], object],
         version: object = None, store_interval: float = 0, compare_code: bool = True,
     ) -> _T:
-        """Computes in rounds, and returns the first state of which `until` is true.
+        """Computes in rounds, and returns the last state on every member.
 
-        In each round, all members call `step(state, rank, size)`, and what rank 0 returns is the
-        next state. If members join or are gone, the new ones repeat the round. Each state is
-        stored, or one in `store_interval` seconds, and the same program again goes on from it.
-        It is the same if `first`, the code of `step` and `version` are. With `compare_code=False`,
-        the code does not count. Other values that `step` uses only give a warning if they differ,
-        so put the data and the parameters into `version`. A state is anything that pickle takes.
+        If a member joins or is gone, the current members repeat the round. The states are stored,
+        so the same program goes on from the newest one when you start it again. A program is the
+        same if `first`, the code of `step` and `version` are. See docs/reference/iterate.md.
 
-        If `step` or `until` raises an exception, every member gets an IterationError.
+        Example:
+            >>> def step(total, rank, size):
+            ...     share = sum(range(rank, 10, size))
+            ...     return total + master.allreduce(share, lambda a, b: a + b)
+            >>> master.iterate(0, step, until=lambda total: total > 100)
+            135
+
+        Args:
+            first: The first state. A state may be anything that pickle takes.
+            step: All members call `step(state, rank, size)` in each round. What it returns on rank
+                0 is the next state, and must not be None.
+            until: Gets each state, including the first, and says whether it is the last.
+            version: Any value whose change makes the computation begin anew. Put the data and the
+                parameters here, because a change of other values only gives a warning.
+            store_interval: The least number of seconds between two stored states. The last state is
+                always stored.
+            compare_code: With False, the stored rounds are kept after an edit of `step`.
+
+        Raises:
+            IterationError: `step` or `until` has raised an exception on some member, or a state
+                cannot be pickled or loaded.
+            FlockstepError: `E_USAGE` for a wrong argument, `E_IN_USE` if the other members run
+                another program, and `E_RECORD` if both stored states are damaged.
         """
         last: _T = self._iterations.run(first, step, until, version, store_interval, compare_code)
         return last
 
     def communicator(self) -> Communicator:
-        """Sends and receives with the current ranks, or in a step with those of its round.
+        """Returns a `Communicator` with the current ranks, or in a step with those of its round.
 
-        They stay valid after other members have left.
+        Make it before any member can finish.
+
+        `Master` has `send`, `receive` and `probe` too, but their ranks shift when a member leaves.
+        `Master.send` fails with `E_EXCHANGE` if a rank does not exist, and once if a rank has
+        passed to another member. `Master.receive` skips the messages from before the last
+        `recover`.
+
+        Example:
+            >>> world = master.communicator()
+            >>> world.send((world.rank + 1) % world.size, tag=7, data="hello")
+            >>> world.receive(tag=7)
+            Message(source=0, tag=7, data='hello')
         """
         place = self._iterations.round or self._read_members()
         return Communicator(self._transfer, place, self._collectives.recovery)

@@ -18,9 +18,16 @@ class _MessageFields(NamedTuple):
 
 
 class Message(_MessageFields):
-    """`source` is -1 if the sender has left and has no rank. `sender` is always its id."""
+    """What `receive` returns. It unpacks as `source, tag, data`.
 
-    sender = ""
+    Attributes:
+        source: The sender's rank, or -1 if the sender has left and has no rank.
+        tag: The tag that the sender has given.
+        data: The value that was sent.
+        sender: The sender's id.
+    """
+
+    sender: str = ""
 
 
 class Membership(NamedTuple):
@@ -40,7 +47,19 @@ class Messages:
         self._transfer, self._view, self._recovery = transfer, view, recovery
 
     def send(self, to: int | str, tag: int, data: Any, deadline: float | None = None) -> None:
-        """Returns when the message is in the receiver's inbox."""
+        """Sends a message, and returns when it is in the receiver's inbox.
+
+        Args:
+            to: The receiver's rank or id.
+            tag: A number from 0 to `2**31 - 1`, by which the receiver can select messages.
+            data: The value to send. See docs/reference/groups.md#values.
+            deadline: The longest time to wait, in seconds. None sets no limit.
+
+        Raises:
+            FlockstepError: `E_EXCHANGE` if the receiver is gone or the deadline passes, and
+                `E_USAGE` for a wrong tag, a rank that the communicator lacks, or a value that
+                cannot be sent.
+        """
         address = self._address("to", to, tag)
         if isinstance(data, bytes) and len(data) <= _BASE64_BYTES_MAX:
             fields = {"data": {"base64": base64.b64encode(data).decode()}}
@@ -51,7 +70,18 @@ class Messages:
     def receive(
         self, source: int | str | None = None, tag: int | None = None, deadline: float | None = None
     ) -> Message:
-        """Waits for the first message that fits. None fits every source, or every tag."""
+        """Waits for the first message that matches, and takes it from the inbox.
+
+        Args:
+            source: The sender's rank or id. None matches every sender.
+            tag: The message's tag. None matches every tag.
+            deadline: The longest time to wait, in seconds. None sets no limit.
+
+        Raises:
+            FlockstepError: `E_EXCHANGE` if the sender is gone or is recovering, or the deadline
+                passes, and `E_USAGE` for a wrong rank or tag. Without `source`, see
+                docs/reference/groups.md#receiving-from-anybody.
+        """
         wanted = self._address("from", source, tag)
         answer = self._transfer.ask(deadline, type="receive", recovery=self._recovery, **wanted)
         wrapped = self._transfer.value(answer, "data")
@@ -61,10 +91,17 @@ class Messages:
         return message
 
     def probe(self, source: int | str | None = None, tag: int | None = None) -> Any:
-        """A dict with `from`, `tag` and `bytes` of the first message that fits, or None.
+        """Describes the first message that matches, and leaves it in the inbox.
 
-        It fails as `receive` does if the sender is lost or is recovering, and if the program
-        polls for nothing but members that have finished.
+        Returns a dictionary with `from`, `tag` and `bytes`, or None if there is no such message.
+
+        Args:
+            source: The sender's rank or id. None matches every sender.
+            tag: The message's tag. None matches every tag.
+
+        Raises:
+            FlockstepError: `E_EXCHANGE` if the sender has died or is recovering, or if the program
+                polls only members that have left. See docs/reference/groups.md#polling.
         """
         wanted = self._address("from", source, tag)
         return self._transfer.ask(None, type="probe", recovery=self._recovery, **wanted)["message"]
@@ -79,8 +116,18 @@ class Messages:
 
 
 class Communicator(Messages):
-    """Sends and receives with the ranks of one moment, which stay when members leave or join."""
+    """Sends and receives with fixed ranks, which stay valid when members leave or join.
+
+    `Master.communicator` makes one. See docs/reference/groups.md#messages.
+
+    Attributes:
+        rank: This member's rank.
+        size: The number of members.
+        members: The ids of the members, by rank.
+    """
 
     def __init__(self, transfer: Transfer, place: Membership, recovery: int) -> None:
         super().__init__(transfer, place.view, recovery)
-        self.rank, self.size, self.members = place.rank, place.size, place.members
+        self.rank: int = place.rank
+        self.size: int = place.size
+        self.members: tuple[str, ...] = place.members

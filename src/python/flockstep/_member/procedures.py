@@ -12,9 +12,19 @@ _STORED_BYTES_MAX = 1_000_000
 
 
 class Journal(NamedTuple):
-    """A procedure whose state is stored in one commit with its reply, so it outlives a crash.
+    """A procedure for `serve` that changes a stored state exactly once, even across a crash.
 
-    `decide(state, arguments, source)` returns `(result, new_state)` and changes nothing else.
+    The state belongs to the rank, not to the member. See docs/reference/calls.md#effect-classes.
+
+    Example:
+        >>> def next_ticket(count, arguments, source):
+        ...     return {"ticket": count}, count + 1
+        >>> serve = {"ticket": flockstep.Journal(0, next_ticket)}
+
+    Attributes:
+        initial_state: The state before the first call. A state is plain JSON of up to 1 MB.
+        decide: `decide(state, arguments, source)` returns `(result, new_state)`, and must change
+            nothing else.
     """
 
     initial_state: Any
@@ -22,11 +32,18 @@ class Journal(NamedTuple):
 
 
 class Marked(NamedTuple):
-    """A procedure that acts elsewhere, exactly once.
+    """A procedure for `serve` that changes something outside flockstep exactly once.
 
-    `prepare(arguments, source)` returns `(result, effect)` without acting; None is no effect.
-    `apply(effect, mark)` acts and stores the mark in one step. After a crash it is called again,
-    unless `is_applied(effect, mark)` finds the mark.
+    It stores the call's unique id, the mark, with the change. See
+    docs/reference/calls.md#effect-classes.
+
+    Attributes:
+        prepare: `prepare(arguments, source)` returns `(result, effect)`, and changes nothing. The
+            effect is plain JSON of up to 1 MB, or None if there is nothing to do.
+        apply: `apply(effect, mark)` makes the change and stores the mark in one atomic step. It is
+            called again after a crash or an exception.
+        is_applied: `is_applied(effect, mark)` says whether the mark is stored. If so, `apply` is
+            not called.
     """
 
     prepare: Callable[[Any, str], tuple[Any, Any]]

@@ -1,0 +1,58 @@
+/** Lists the keywords that `Master` and `Executor` pass on as flags, from the flag table. */
+import { UNFIT } from '../../../src/frontends/executor/job-line.ts';
+import { visibleFlags } from '../../../src/frontends/cli/help/help.ts';
+import { FLAGS, groupsOf, type FlagName, type FlagSpec } from '../../../src/library/options/flags.ts';
+import { COMMANDS, type CommandSpec } from '../../../src/library/options/table.ts';
+
+type Meanings = CommandSpec['meanings'];
+
+/** An executor does not refuse all flags of these groups, but it chooses its items itself. */
+const GROUPS_OF_ITEMS = ['Inputs', 'Parameters', 'Pipelines', 'Exploration'];
+/** These concern only the output and exit status of a command line, or explorations, or are ignored. */
+const OF_COMMAND_LINE = ['print', 'keep-order', 'tag', 'json', 'stopped-ok', 'steal', 'notify-bugs'];
+const EXECUTOR_MEANINGS: Meanings = {
+  results: `${FLAGS.results.help} (default: table)`,
+  'retry-on':
+    'the failures that get another attempt, where exit stands for an exception ' +
+    '(default: all but an exception of the call)',
+};
+
+const keywordOf = (flag: string): string => flag.replaceAll('-', '_');
+
+const lineOf = (name: FlagName, meanings: Meanings): string => {
+  const { value, help, fallback }: FlagSpec = FLAGS[name];
+  const text = (meanings?.[name] ?? help)
+    .replaceAll(/(?<!")--([a-z-]+)/g, (_, flag: string) => `\`${keywordOf(flag)}\``)
+    .replace('may be repeated', 'may be a list');
+  const range = value?.range?.replace(', or a {column}', '') ?? value?.words?.join(', ');
+  return [
+    `- \`${keywordOf(name)}=${value?.placeholder ?? 'True'}\`: ${text}.`,
+    ...(range === undefined ? [] : [`Takes ${range}.`]),
+    ...(fallback === undefined || meanings?.[name] ? [] : [`Default: \`${fallback}\`.`]),
+  ].join(' ');
+};
+
+/** Leaves out the parameters that the class's `entry` describes. */
+const listOf = (flags: readonly FlagName[], meanings: Meanings, entry: string): string =>
+  groupsOf(flags.filter((name) => !entry.includes(`\n- \`${keywordOf(name)}\` (`)))
+    .map((group) => [`**${group.title}**\n`, ...group.flags.map((name) => lineOf(name, meanings))])
+    .map((lines) => lines.join('\n'))
+    .join('\n\n');
+
+const commandNamed = (name: string): CommandSpec => {
+  const command = COMMANDS.find((each) => each.name === name);
+  if (command === undefined) throw new Error(`there is no command ${name}`);
+  return command;
+};
+
+export const masterOptions = (entry: string): string => {
+  const agent = commandNamed('agent');
+  return listOf(visibleFlags(agent), agent.meanings, entry);
+};
+
+export const executorOptions = (entry: string): string => {
+  const flags = groupsOf(visibleFlags(commandNamed('submit')))
+    .flatMap((group) => (GROUPS_OF_ITEMS.includes(group.title) ? [] : group.flags))
+    .filter((name) => !UNFIT.includes(name) && !OF_COMMAND_LINE.includes(name));
+  return listOf(flags, EXECUTOR_MEANINGS, entry);
+};
