@@ -28,10 +28,14 @@ test('docs/reference/cli.md agrees with the command table (npm run generate:docs
   );
 });
 
-test('docs/reference/api-python.md agrees with the docstrings (npm run generate:docs)', { skip: missingPrograms({ python3: 'python3' }) }, async () => {
-  const path = 'docs/reference/api-python.md';
-  assert.equal(read(path), await formatted(path, pythonApiPage()));
-});
+test(
+  'docs/reference/api-python.md agrees with the docstrings (npm run generate:docs)',
+  { skip: missingPrograms({ python3: 'python3' }) },
+  async () => {
+    const path = 'docs/reference/api-python.md';
+    assert.equal(read(path), await formatted(path, pythonApiPage()));
+  },
+);
 
 test('docs/reference/errors.md agrees with the error table (npm run generate:docs)', async () => {
   assert.equal(

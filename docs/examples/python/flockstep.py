@@ -1307,7 +1307,8 @@ class Messages:
 
         Raises:
             FlockstepError: `E_EXCHANGE` if the receiver is gone or the deadline passes, and
-                `E_USAGE` for a wrong rank or tag, or a value that cannot be sent.
+                `E_USAGE` for a wrong tag, a rank that the communicator lacks, or a value that
+                cannot be sent.
         """
         address = self._address("to", to, tag)
         if isinstance(data, bytes) and len(data) <= _BASE64_BYTES_MAX:
@@ -2898,8 +2899,8 @@ class Master(Messages):
         output: The directory for the results of items.
         command: The words that start flockstep. By default, the package finds its own command.
         serve: The procedures that members may `call` here, by name. Each is a `Journal`, a
-            `Marked`, or a function that gets the call's arguments and a text that identifies the
-            caller. Each call runs in a thread of its own.
+            `Marked`, or a function that gets the call's arguments and its source, such as
+            `"rank-0"`. Each call runs in a thread of its own.
         effect: The effect class of the functions in `serve`. With `"none"`, a function only reads,
             and may run again after a crash. With `"outside"`, it never runs again.
         on_event: A function that gets each message of the agent, such as `view` or `stopping`. It
@@ -3193,7 +3194,7 @@ class Master(Messages):
             deadline: The longest time to wait, in seconds. None sets no limit.
 
         Raises:
-            FlockstepError: `E_USAGE` if the arguments cannot be sent.
+            FlockstepError: `E_USAGE` if there is no such rank, or the arguments cannot be sent.
         """
         fields = self._transfer.fields("arguments", arguments)
         answer = self._transfer.ask(deadline, type="call", peer=peer, procedure=procedure, **fields)
@@ -3320,8 +3321,10 @@ class Master(Messages):
 
         Args:
             value: This member's value.
-            reducer: A function that combines two values, such as `max` or `numpy.add`. If it raises
-                an exception, your program gets that exception, and needs no `recover`.
+            reducer: A function that combines two values, such as `max` or `numpy.add`. With three
+                members, the result is `reducer(reducer(v0, v1), v2)`. It gets copies, and may
+                change them. If it raises an exception, your program gets that exception, and needs
+                no `recover`.
             deadline: The longest time to wait, in seconds. None sets no limit.
 
         Raises:
@@ -3386,8 +3389,12 @@ class Master(Messages):
     def communicator(self) -> Communicator:
         """Returns a `Communicator` with the current ranks, or in a step with those of its round.
 
-        Make it before any member can finish. `Master` has `send`, `receive` and `probe` too, but
-        their ranks shift when a member leaves.
+        Make it before any member can finish.
+
+        `Master` has `send`, `receive` and `probe` too, but their ranks shift when a member leaves.
+        `Master.send` fails with `E_EXCHANGE` if a rank does not exist, and once if a rank has
+        passed to another member. `Master.receive` skips the messages from before the last
+        `recover`.
 
         Example:
             >>> world = master.communicator()

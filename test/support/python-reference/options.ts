@@ -1,7 +1,12 @@
 /** Lists the keywords that `Master` and `Executor` pass on as flags, from the flag table. */
 import { UNFIT } from '../../../src/frontends/executor/job-line.ts';
 import { visibleFlags } from '../../../src/frontends/cli/help/help.ts';
-import { FLAGS, groupsOf, type FlagName, type FlagSpec } from '../../../src/library/options/flags.ts';
+import {
+  FLAGS,
+  groupsOf,
+  type FlagName,
+  type FlagSpec,
+} from '../../../src/library/options/flags.ts';
 import { COMMANDS, type CommandSpec } from '../../../src/library/options/table.ts';
 
 type Meanings = CommandSpec['meanings'];
@@ -9,7 +14,15 @@ type Meanings = CommandSpec['meanings'];
 /** An executor does not refuse all flags of these groups, but it chooses its items itself. */
 const GROUPS_OF_ITEMS = ['Inputs', 'Parameters', 'Pipelines', 'Exploration'];
 /** These concern only the output and exit status of a command line, or explorations, or are ignored. */
-const OF_COMMAND_LINE = ['print', 'keep-order', 'tag', 'json', 'stopped-ok', 'steal', 'notify-bugs'];
+const OF_COMMAND_LINE = [
+  'print',
+  'keep-order',
+  'tag',
+  'json',
+  'stopped-ok',
+  'steal',
+  'notify-bugs',
+];
 const EXECUTOR_MEANINGS: Meanings = {
   results: `${FLAGS.results.help} (default: table)`,
   'retry-on':

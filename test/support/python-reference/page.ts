@@ -55,7 +55,9 @@ const linkTo = (name: string): string =>
 
 /** A docstring names a page by its path, which is also of use in `help()`. */
 const withLinks = (text: string): string =>
-  text.replaceAll(/docs\/reference\/api-python\.md(#[\w-]+)/g, '[the list below]($1)').replaceAll(/docs\/reference\/([\w-]+\.md(?:#[\w-]+)?)/g, '[$1]($1)');
+  text
+    .replaceAll(/docs\/reference\/api-python\.md(#[\w-]+)/g, '[the list below]($1)')
+    .replaceAll(/docs\/reference\/([\w-]+\.md(?:#[\w-]+)?)/g, '[$1]($1)');
 
 export const pythonEntries = (folder: string): Readonly<Record<string, string>> => {
   const script = join(projectRoot, 'test/support/python-reference/entries.py');
