@@ -1,12 +1,12 @@
 // Makes what the package ships. It runs after tsc, and overwrites none of its files.
 //
-//   the programs: one file each, since to load hundreds of modules takes longer than a short job
-//   dist/src/commands: what main.js loads (see COMMAND_FILES)
+//   dist/src/commands: one bundle for each program, since to load hundreds of modules takes longer than a short job
+//   main.js and the helper programs: small files that load their bundle through the code cache
 //   dist/library: what other programs import, in a few files, and the types of what is exported
 //   dist/src/report/page.html: the page of `report` with its style and its script, still without data
 import { createHash } from 'node:crypto';
-import { chmod, copyFile, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
-import { dirname, join, relative } from 'node:path';
+import { chmod, copyFile, mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { basename, dirname, join, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build, transform } from 'esbuild';
 import { packageFile, packageRoot } from './dist/src/host/process/package-files.js';
@@ -18,7 +18,6 @@ const library = join(packageRoot(), 'dist/library');
 
 /** The entry point of each program that the command line or the library starts. */
 const PROGRAMS = {
-  guardThread: 'src/frontends/run/guard-main.ts',
   lockProcess: 'src/host/fs/locks/lock-process-main.ts',
   doctorChild: 'src/host/doctor/child.ts',
   workerHost: 'src/host/workers/host-main.ts',
@@ -42,11 +41,26 @@ const COMMON = {
   lineLimit: 120,
 };
 
+/** Node loads CommonJS sooner than an ES module, and without starting the thread pool. */
+const makeCommonJs = async (name, options) => {
+  const outfile = packageFile(name);
+  await build({ ...COMMON, format: 'cjs', outfile, ...options });
+  await writeFile(join(dirname(outfile), 'package.json'), '{ "type": "commonjs" }\n');
+};
+
 const makePrograms = async () => {
-  for (const [name, entry] of Object.entries(PROGRAMS)) {
-    // The thread's file lies beside main.js.
-    const format = name === 'guardThread' ? 'cjs' : 'esm';
-    await build({ ...COMMON, format, entryPoints: [entry], outfile: packageFile(name) });
+  await makeCommonJs('main', {
+    entryPoints: ['src/frontends/cli/cli-main.ts'],
+    banner: { js: COMMAND_HEADER },
+  });
+  await chmod(packageFile('main'), 0o755);
+  await makeCommonJs('guardThread', { entryPoints: ['src/frontends/run/guard-main.ts'] });
+  for (const name of Object.keys(PROGRAMS)) {
+    const bundle = relative(dirname(packageFile(name)), join(commands, `${name}.js`));
+    await makeCommonJs(name, {
+      entryPoints: ['src/host/process/helper-main.ts'],
+      define: { BUNDLE: JSON.stringify(bundle) },
+    });
   }
   const starter = join(packageRoot(), 'src/host/workers/command/starter.py');
   await mkdir(dirname(packageFile('pythonStarter')), { recursive: true });
@@ -54,7 +68,7 @@ const makePrograms = async () => {
 };
 
 /**
- * The files of dist/src/commands. They import each other, and each has its own copy of any other module
+ * The bundles of the command line. They import each other, and each has its own copy of any other module
  * that it uses. Shared chunks would be dozens for each command, and would keep the code that it does not use.
  */
 const COMMAND_FILES = {
@@ -69,37 +83,99 @@ const COMMAND_FILES = {
   all: 'src/frontends/cli/bundles/all.ts',
 };
 
-/** A plugin for a bundle in `folder`, which imports those files of dist/src/commands instead of copying them. */
-const importing = (names, folder) => ({
+/** Makes a bundle import the others of COMMAND_FILES instead of copying them. */
+const commandFiles = {
   name: 'command-files',
   setup: (run) =>
     run.onResolve({ filter: /^\./ }, ({ path, resolveDir, kind }) => {
       const source = relative(packageRoot(), join(resolveDir, path));
-      const name = names.find((each) => COMMAND_FILES[each] === source);
+      const name = Object.keys(COMMAND_FILES).find((each) => COMMAND_FILES[each] === source);
       if (name === undefined || kind === 'entry-point') return null;
-      return { path: `./${relative(folder, join(commands, `${name}.js`))}`, external: true };
+      return { path: `./${name}.js`, external: true };
+    }),
+};
+
+/** Leaves `import()` of a package to the loader. A module that exports `then` resolves like a promise. */
+const importedPackages = {
+  name: 'imported-packages',
+  setup: (run) => {
+    run.onResolve({ filter: /^[^.]/ }, ({ path, kind }) =>
+      kind === 'dynamic-import' ? { path, namespace: 'package' } : null,
+    );
+    run.onLoad({ filter: /./, namespace: 'package' }, ({ path }) => ({
+      contents: `export const then = (resolve) => resolve(importPackage(${JSON.stringify(path)}));`,
+    }));
+  },
+};
+
+/** A plugin that replaces `pattern` in each source file whose path matches `filter`. */
+const replacing = (filter, pattern, replacement) => ({
+  name: 'replacing',
+  setup: (run) =>
+    run.onLoad({ filter }, async ({ path }) => {
+      const text = await readFile(path, 'utf8');
+      if (!pattern.test(text)) throw new Error(`${path} does not match ${pattern}`);
+      return { loader: 'ts', contents: text.replace(pattern, replacement) };
     }),
 });
 
-const makeCommands = async () => {
-  await rm(commands, { recursive: true, force: true });
-  const plugins = [importing(Object.keys(COMMAND_FILES), commands)];
-  await build({ ...COMMON, entryPoints: COMMAND_FILES, outdir: commands, plugins });
+/** The library compiles these at run time. As code of a bundle, they are in the code cache. */
+const INLINED = [
+  replacing(/options\/arguments\.ts$/, /requireDependency(?=\('commander'\))/, 'require'),
+  replacing(
+    /records\/generated\/[^/]*\.ts$/,
+    /lazyValidator\((".*")\)/,
+    (_, text) => `lazyValidator((module) => {${JSON.parse(text).replaceAll('\n', ' ')}})`,
+  ),
+];
+
+/** The licences of the packages that these files belong to. */
+const licencesOf = async (paths) => {
+  const folders = new Set(paths.flatMap((path) => path.match(/.*node_modules\/[^/]+/) ?? []));
+  const texts = [...folders].map(async (folder) => {
+    const path = resolve(packageRoot(), folder);
+    const licence = (await readdir(path)).find((name) => /^licen[cs]e/i.test(name));
+    return `${basename(path)}\n\n${await readFile(join(path, licence), 'utf8')}`;
+  });
+  return (await Promise.all(texts)).join('\n\n');
 };
 
-/** main.js is CommonJS, which Node loads without starting the thread pool. */
-const makeMain = async () => {
-  const folder = dirname(packageFile('main'));
-  await build({
+/**
+ * Each bundle has the form that src/host/process/load-bundle.ts expects, and ends with its digest.
+ * Returns the paths of the sources.
+ */
+const makeBundles = async (entryPoints, plugins) => {
+  const { outputFiles, metafile } = await build({
     ...COMMON,
-    entryPoints: ['src/frontends/cli/cli-main.ts'],
-    outfile: packageFile('main'),
+    entryPoints,
+    outdir: commands,
     format: 'cjs',
-    plugins: [importing(['start'], folder)],
-    banner: { js: COMMAND_HEADER },
+    packages: 'bundle',
+    supported: { 'dynamic-import': false },
+    define: { 'import.meta.url': 'bundleUrl' },
+    banner: { js: '(function (module, require, importPackage, bundleUrl) {"use strict";' },
+    footer: { js: '})' },
+    plugins: [...plugins, importedPackages, ...INLINED],
+    metafile: true,
+    write: false,
   });
-  await writeFile(join(folder, 'package.json'), '{ "type": "commonjs" }\n');
-  await chmod(packageFile('main'), 0o755);
+  for (const { path, contents } of outputFiles) {
+    const digest = path.endsWith('.js')
+      ? `// ${createHash('sha256').update(contents).digest('hex')}\n`
+      : '';
+    await writeFile(path, [contents, digest]);
+  }
+  return Object.keys(metafile.inputs);
+};
+
+const makeCommands = async () => {
+  await rm(commands, { recursive: true, force: true });
+  await mkdir(commands);
+  const sources = await Promise.all([
+    makeBundles(COMMAND_FILES, [commandFiles]),
+    makeBundles(PROGRAMS, []),
+  ]);
+  await writeFile(join(commands, 'licenses.txt'), await licencesOf(sources.flat()));
 };
 
 /** Relative specifiers in a file of types, with the file that each names. */
@@ -158,4 +234,4 @@ const makePage = async () => {
   await writeFile(packageFile('reportPage'), whole);
 };
 
-await Promise.all([makePrograms(), makeCommands(), makeMain(), makeLibrary(), makePage()]);
+await Promise.all([makePrograms(), makeCommands(), makeLibrary(), makePage()]);

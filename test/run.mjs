@@ -10,8 +10,8 @@
 //
 // Exit status: 1 if a test has failed; 2 when no file fits.
 import { setMaxListeners } from 'node:events';
-import { existsSync } from 'node:fs';
-import { availableParallelism } from 'node:os';
+import { chmodSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { run } from 'node:test';
 import { fileURLToPath } from 'node:url';
@@ -60,6 +60,13 @@ if (options['update-golden']) process.env.FLOCKSTEP_TEST_UPDATE_GOLDEN = '1';
 if (process.env.NODE_EXTRA_CA_CERTS !== undefined) {
   process.env.FLOCKSTEP_TEST_CERTIFICATES = process.env.NODE_EXTRA_CA_CERTS;
   delete process.env.NODE_EXTRA_CA_CERTS;
+}
+// All tests share one code cache, which ends with the run. Some run commands as another user.
+if (process.env.FLOCKSTEP_CODE_CACHE === undefined) {
+  const parent = mkdtempSync(join(tmpdir(), 'flockstep-test-code-'));
+  chmodSync(parent, 0o1777);
+  process.env.FLOCKSTEP_CODE_CACHE = parent;
+  process.once('exit', () => rmSync(parent, { recursive: true, force: true, maxRetries: 3 }));
 }
 // The process of each file inherits this flag, which changes no behaviour. A simulation ends before
 // inlining has paid for its compilation: model/group-histories takes a tenth less processor time.

@@ -42,7 +42,12 @@ export const runTestFile = async (
     const child = spawn(process.execPath, words, {
       cwd: root,
       // Extra certificates slow down each start of Node.
-      env: { ...cleanEnvironment, TMPDIR: temporary, NODE_EXTRA_CA_CERTS: undefined },
+      env: {
+        ...cleanEnvironment,
+        TMPDIR: temporary,
+        FLOCKSTEP_CODE_CACHE: dirname(root),
+        NODE_EXTRA_CA_CERTS: undefined,
+      },
       stdio: ['ignore', 'pipe', 'pipe'],
       timeout: 1000 * limitSeconds,
       killSignal: 'SIGKILL',

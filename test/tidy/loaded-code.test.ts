@@ -7,7 +7,7 @@ import * as whole from 'flockstep';
 import * as group from 'flockstep/group';
 import { projectRoot } from './files.ts';
 
-const STATIC_IMPORT = /\b(?:import|from)\s*"(\.[^"]+)"/g;
+const STATIC_IMPORT = /\b(?:import|from|require\()\s*"(\.[^"]+)"/g;
 
 /** The modules below src that are in a bundle, or in the files that it imports. */
 const modulesOf = (bundle: string): string[] => {
@@ -59,8 +59,8 @@ test('a command that reads a job, the lock process and the worker host load no m
   for (const name of ['status', 'results'])
     assertLacks(`src/commands/${name}.js`, `frontends/cli/commands/${name}.ts`, [MASTER]);
   const above = [/^(coordinator|runner|jobs|library|frontends)\//];
-  assertLacks('src/fs/lock-process-child.js', 'host/fs/locks/locks.ts', above);
-  assertLacks('src/workers/host.js', 'host/workers/host-main.ts', above);
+  assertLacks('src/commands/lockProcess.js', 'host/fs/locks/locks.ts', above);
+  assertLacks('src/commands/workerHost.js', 'host/workers/host-main.ts', above);
 });
 
 test('the patterns name modules that exist', () => {

@@ -34,8 +34,9 @@ test('what is packed has the command and the manual, all that it loads, and no d
     [],
   );
   assert.ok(paths.includes('dist/src/commands/all.js'));
-  assert.ok(paths.includes('dist/src/cli/package.json'), 'main.js is CommonJS');
-  const loaded = /(?:\bfrom\s*|\bimport\(?\s*|\brequire\()["'](\.[^"']+)["']/g;
+  for (const path of Object.values(PACKAGE_FILES).filter((each) => each.endsWith('.js')))
+    assert.ok(paths.includes(join(dirname(path), 'package.json')), `${path} is CommonJS`);
+  const loaded = /(?:\bfrom\s*|\bimport\(?\s*|\brequire\()["'](\.\.?\/[^"']+)["']/g;
   const missing = paths
     .filter((path) => /\.(js|d\.ts)$/.test(path))
     .flatMap((path) =>
@@ -78,19 +79,18 @@ const PROGRAMS: Readonly<Record<string, readonly string[]>> = {
   'commands/agent.js': ['./signals.js', './threads.js'],
   'commands/status.js': ['./threads.js'],
   'commands/results.js': ['./threads.js'],
-  'fs/lock-process-child.js': [],
-  'fs/doctor/child.js': [],
-  'workers/host.js': [],
+  'commands/lockProcess.js': [],
+  'commands/doctorChild.js': [],
+  'commands/workerHost.js': [],
+  'commands/watchdog.js': [],
 };
 
 test('each program that a job starts is one file: to load hundreds takes longer than a short job', () => {
   for (const [program, expected] of Object.entries(PROGRAMS)) {
     const text = readFileSync(join(projectRoot, 'dist/src', program), 'utf8');
-    const loaded = [...text.matchAll(/\b(?:import|from)\s*"(\.[^"]+)"/g)].map(
-      ([, name = '']) => name,
-    );
+    const loaded = [...text.matchAll(/\brequire\(\s*"(\.[^"]+)"/g)].map(([, name = '']) => name);
     assert.deepEqual([...new Set(loaded)].sort(), expected, program);
-    // Node decodes any other file slowly. esbuild escapes strings, but not regular expressions.
+    // The loader reads it as Latin-1. esbuild escapes strings, but not regular expressions.
     assert.equal(/\P{ASCII}.*/u.exec(text)?.[0], undefined, `${program} is ASCII`);
   }
 });

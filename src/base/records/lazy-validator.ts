@@ -9,11 +9,14 @@ interface Validator {
   readonly errors?: readonly { readonly instancePath: string; readonly message?: string }[] | null;
 }
 
-/** `code` is a CommonJS module that exports the validator. */
-export const lazyValidator = (code: string): (() => Validator) => {
+/** `code` is a CommonJS module that exports the validator. In a cached bundle it is a function. */
+export const lazyValidator = (code: string | ((module: object) => void)): (() => Validator) => {
   const module: { exports?: Validator } = {};
   return () => {
-    if (module.exports === undefined) compileFunction(code, ['module'])(module);
+    if (module.exports === undefined) {
+      if (typeof code === 'string') compileFunction(code, ['module'])(module);
+      else code(module);
+    }
     return module.exports as Validator;
   };
 };

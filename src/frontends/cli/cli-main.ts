@@ -2,9 +2,11 @@
  * The entry point of `flockstep`. It is bundled as CommonJS, so it runs before the thread pool exists,
  * and an agent can size its own pool, whoever has started it.
  */
+import { join } from 'node:path';
+import { loadBundle } from '../../host/process/load-bundle.ts';
 import { startPool } from '../../host/process/thread-pool.ts';
 import { agentPoolVariables } from '../../jobs/site/agent-threads.ts';
 
 if (process.argv[2] === 'agent') startPool(agentPoolVariables(process.argv.slice(3)));
 
-void import('./start.ts');
+loadBundle(join(__dirname, '../commands/start.js'));

@@ -4,6 +4,9 @@
 import { removePoolVariables } from '../../host/process/thread-pool.ts';
 import { holdStopSignals, honourNohup, ignoreDebugSignal } from '../terminal/stop-signals.ts';
 
+/** Node's own exit status for a top-level `await` that never settles. */
+const UNSETTLED_STATUS = 13;
+
 ignoreDebugSignal();
 honourNohup();
 removePoolVariables();
@@ -23,4 +26,10 @@ const loadBundle = (command = ''): Promise<{ answer: (words: string[]) => Promis
   return import('./bundles/all.ts');
 };
 
-await (await loadBundle(process.argv[2])).answer(process.argv.slice(2));
+// A command exits explicitly. One that is left with nothing to wait for must not seem to have succeeded.
+process.once('beforeExit', () => (process.exitCode = UNSETTLED_STATUS));
+
+// A turn of the event loop delivers the signals that have come during the loading.
+void loadBundle(process.argv[2]).then(({ answer }) =>
+  setImmediate(() => void answer(process.argv.slice(2))),
+);

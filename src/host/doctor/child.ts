@@ -255,4 +255,4 @@ const main = async (text: string): Promise<void> => {
 };
 
 const task = process.argv[2];
-if (task !== undefined) await main(task);
+if (task !== undefined) void main(task);

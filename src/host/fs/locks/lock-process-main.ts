@@ -100,10 +100,9 @@ const serve = async (root: string): Promise<void> => {
 
 const root = process.argv[2];
 invariant(root !== undefined, 'usage: lock-process-child ROOT');
-try {
-  await serve(root);
-} catch (error) {
+void serve(root)
   // If the master has exited, the error cannot be reported.
-  unlessFailing(() => answer({ kind: 'error', error: wireError(error) }));
-}
-process.exit();
+  .catch((error: unknown) =>
+    unlessFailing(() => answer({ kind: 'error', error: wireError(error) })),
+  )
+  .then(() => process.exit());

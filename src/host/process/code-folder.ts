@@ -1,0 +1,126 @@
+/**
+ * The files of the code cache. V8 runs their content without checking it, so they lie in a private
+ * folder and have a checksum. A failed file call throws.
+ *
+ *   KEY.code         the code, and a CRC-32
+ *   KEY.runs         one byte for each process that has ended
+ *   KEY.PID.partial  code that is being written
+ */
+import {
+  appendFileSync,
+  closeSync,
+  constants,
+  fstatSync,
+  lstatSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  statfsSync,
+  statSync,
+  unlinkSync,
+  writeFileSync,
+  type Stats,
+} from 'node:fs';
+import { join } from 'node:path';
+import { unlessFailing } from '../../base/errors/expected-failures.ts';
+
+const { O_APPEND, O_CREAT, O_NOFOLLOW, O_NONBLOCK, O_RDONLY, O_WRONLY } = constants;
+
+const OWN_NAME = /^[0-9a-f]{64}\.(code|runs|\d+\.partial)$/;
+const CHECKSUM_BYTES = 4;
+/** Enough for all programs of several installations. */
+const FOLDER_BYTES_MAX = 64 * 2 ** 20;
+const UNUSED_MS_MAX = 14 * 24 * 3600 * 1000;
+
+const isPrivate = ({ uid, mode }: Stats): boolean =>
+  uid === process.geteuid?.() && (mode & 0o077) === 0;
+
+/** Without the sticky bit, whoever may write to a directory can replace a folder in it. */
+const protectsEntries = ({ mode }: Stats): boolean => (mode & 0o022) === 0 || (mode & 0o1000) !== 0;
+
+/** Returns null for anything but a private regular file. It does not wait for the other end of a FIFO. */
+const withPrivateFile = <T>(path: string, flags: number, use: (file: number) => T): T | null => {
+  const file = openSync(path, flags | O_NOFOLLOW | O_NONBLOCK, 0o600);
+  try {
+    const found = fstatSync(file);
+    return found.isFile() && isPrivate(found) ? use(file) : null;
+  } finally {
+    closeSync(file);
+  }
+};
+
+/** It covers the key, so the code of one key is not valid under another. */
+const checksumOf = (key: string, code: Buffer): Buffer => {
+  const { crc32 } = process.getBuiltinModule('node:zlib');
+  const checksum = Buffer.alloc(CHECKSUM_BYTES);
+  checksum.writeUInt32LE(crc32(code, crc32(key)));
+  return checksum;
+};
+
+/** Creates this user's folder in `parent`. Returns null if another user could change its content. */
+export const openFolder = (parent: string): string | null => {
+  if (!protectsEntries(statSync(parent))) return null;
+  const folder = join(parent, `flockstep-code-${process.geteuid?.()}`);
+  unlessFailing(() => mkdirSync(folder, 0o700));
+  const found = lstatSync(folder);
+  return found.isDirectory() && isPrivate(found) ? folder : null;
+};
+
+/** Returns null if the file is missing, unreadable or damaged. */
+export const readCode = (folder: string, key: string): Buffer | null => {
+  const bytes = unlessFailing(() =>
+    withPrivateFile(join(folder, `${key}.code`), O_RDONLY, (file) => readFileSync(file)),
+  );
+  if (bytes === null) return null;
+  const code = bytes.subarray(0, -CHECKSUM_BYTES);
+  return checksumOf(key, code).equals(bytes.subarray(-CHECKSUM_BYTES)) ? code : null;
+};
+
+/** It needs no sync, because the checksum reveals what a crash has left incomplete. */
+export const writeCode = (folder: string, key: string, code: Buffer): void => {
+  const partial = join(folder, `${key}.${process.pid}.partial`);
+  try {
+    writeFileSync(partial, Buffer.concat([code, checksumOf(key, code)]), {
+      flag: 'wx',
+      mode: 0o600,
+    });
+    renameSync(partial, join(folder, `${key}.code`));
+  } finally {
+    unlessFailing(() => unlinkSync(partial));
+  }
+};
+
+/** Returns the number of this run, from 1, or null if it cannot be counted. */
+export const countRun = (folder: string, key: string): number | null =>
+  unlessFailing(() =>
+    withPrivateFile(join(folder, `${key}.runs`), O_WRONLY | O_APPEND | O_CREAT, (file) => {
+      appendFileSync(file, '.');
+      return fstatSync(file).size;
+    }),
+  );
+
+/** The cache must not take the last free space, which a job may need. */
+export const hasRoom = (folder: string): boolean => {
+  const { bavail, bsize } = statfsSync(folder);
+  return bavail * bsize >= FOLDER_BYTES_MAX;
+};
+
+/** Keeps the most recently used files, within the limits of age and size. */
+export const removeOldFiles = (folder: string): void => {
+  const find = (name: string): Stats | undefined =>
+    lstatSync(join(folder, name), { throwIfNoEntry: false });
+  const files = readdirSync(folder).flatMap((name) => {
+    const found = OWN_NAME.test(name) ? find(name) : undefined;
+    if (found === undefined) return [];
+    const runs = find(name.replace(/code$/, 'runs')) ?? found;
+    return [{ name, size: found.size, usedAtMs: Math.max(found.mtimeMs, runs.mtimeMs) }];
+  });
+  let bytes = 0;
+  for (const { name, size, usedAtMs } of files.toSorted((a, b) => b.usedAtMs - a.usedAtMs)) {
+    bytes += size;
+    if (bytes > FOLDER_BYTES_MAX || Date.now() - usedAtMs > UNUSED_MS_MAX)
+      unlessFailing(() => unlinkSync(join(folder, name)));
+  }
+};

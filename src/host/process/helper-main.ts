@@ -1,0 +1,8 @@
+/** The entry point of each helper program, such as the worker host. It is bundled as CommonJS. */
+import { join } from 'node:path';
+import { loadBundle } from './load-bundle.ts';
+
+/** The relative path of the program's bundle, which bundle.mjs fills in. */
+declare const BUNDLE: string;
+
+loadBundle(join(__dirname, BUNDLE));

@@ -1,0 +1,263 @@
+/** The code cache, with a small bundle in real processes, and once with the programs of flockstep. */
+import assert from 'node:assert/strict';
+import { execFileSync, spawn } from 'node:child_process';
+import * as fs from 'node:fs';
+import { join } from 'node:path';
+import { test, type TestContext } from 'node:test';
+import {
+  openFolder,
+  readCode,
+  removeOldFiles,
+  writeCode,
+} from '../../../src/host/process/code-folder.ts';
+import { temporaryDirectory } from '../../support/fs.ts';
+import { capture, cleanEnvironment, CLI, type Ended } from '../../support/processes.ts';
+
+const needsRoot = process.getuid?.() === 0 ? false : 'needs root';
+const NOBODY = 65_534;
+const KEY = 'a'.repeat(64);
+const CODE = Buffer.from('some code');
+
+const PROGRAM = `
+  import { readFileSync } from 'node:fs';
+  import { compileCached } from '${import.meta.resolve('../../../src/host/process/code-cache.js')}';
+  const script = compileCached('bundle.js', readFileSync('bundle.js', 'latin1'));
+  const origin = { undefined: 'compiled', false: 'cached', true: 'rejected' }[script.cachedDataRejected];
+  process.stdout.write(origin + ' ' + script.runInThisContext()[process.env.CALL ?? 'small']());`;
+
+const makeSite = (t: TestContext) => {
+  const cwd = temporaryDirectory(t);
+  const folder = join(cwd, `flockstep-code-${process.getuid?.()}`);
+  /** Every version has the same size and time, as in a reproducible build. */
+  const writeBundle = (version: number): void => {
+    const functions = `small: () => ${version}, large: () => '${'x'.repeat(100_000)}'.length`;
+    fs.writeFileSync(join(cwd, 'bundle.js'), `({ ${functions} })\n// digest ${version}\n`);
+    fs.utimesSync(join(cwd, 'bundle.js'), 0, 0);
+  };
+  writeBundle(1);
+  fs.writeFileSync(join(cwd, 'program.mjs'), PROGRAM);
+  const start = ([program = '', ...words]: string[], variables = {}): Promise<Ended> => {
+    const env = {
+      ...cleanEnvironment,
+      NODE_V8_COVERAGE: '',
+      FLOCKSTEP_CODE_CACHE: cwd,
+      ...variables,
+    };
+    return capture(spawn(program, words, { cwd, env, signal: t.signal })).ended;
+  };
+  const run = async (variables = {}, node = [process.execPath]): Promise<string> => {
+    const { status, stdout, stderr } = await start([...node, 'program.mjs'], variables);
+    assert.deepEqual({ status, stderr }, { status: 0, stderr: '' });
+    return stdout;
+  };
+  const files = (ending: string): string[] =>
+    fs
+      .readdirSync(folder)
+      .filter((name) => name.endsWith(ending))
+      .map((name) => join(folder, name));
+  return { cwd, folder, writeBundle, start, run, files };
+};
+
+test('code is used again, but not for other flags or another bundle', async (t) => {
+  const { run, writeBundle } = makeSite(t);
+  assert.equal(
+    await run({}, ['sh', '-c', 'umask 0; exec "$@"', 'sh', process.execPath]),
+    'compiled 1',
+  );
+  assert.equal(await run(), 'cached 1');
+  assert.equal(await run({ NODE_OPTIONS: '--no-warnings' }), 'compiled 1');
+  writeBundle(2);
+  assert.equal(await run(), 'compiled 2');
+});
+
+test('nothing is written if the cache is off, if its directory is missing, or under coverage', async (t) => {
+  const { cwd, run } = makeSite(t);
+  fs.mkdirSync(join(cwd, 'off'), 0o700);
+  await run({ FLOCKSTEP_CODE_CACHE: 'off' });
+  await run({ FLOCKSTEP_CODE_CACHE: join(cwd, 'missing') });
+  await run({ NODE_V8_COVERAGE: temporaryDirectory(t) });
+  assert.deepEqual(fs.readdirSync(cwd, { recursive: true }).map(String).toSorted(), [
+    'bundle.js',
+    'off',
+    'program.mjs',
+  ]);
+});
+
+test('a later run adds the functions that the first did not call', async (t) => {
+  const { run, files } = makeSite(t);
+  const hasLarge: boolean[] = [];
+  for (const CALL of ['small', 'large', 'large', 'large']) {
+    await run({ CALL });
+    hasLarge.push(fs.statSync(files('.code')[0]!).size > 100_000);
+  }
+  assert.deepEqual(hasLarge, [false, false, false, true]);
+  assert.equal(await run({ CALL: 'large' }), 'cached 100000');
+});
+
+test('a damaged file or a FIFO is not used, and is replaced', async (t) => {
+  const { run, files } = makeSite(t);
+  await run();
+  const path = files('.code')[0]!;
+  fs.writeFileSync(path, fs.readFileSync(path).fill(0xff, 100, 200));
+  assert.deepEqual([await run(), await run()], ['compiled 1', 'cached 1']);
+  const paths = files('');
+  for (const each of paths) fs.rmSync(each);
+  execFileSync('mkfifo', ['-m', '600', ...paths]);
+  assert.deepEqual([await run(), await run()], ['compiled 1', 'cached 1']);
+});
+
+test('a file that is truncated, renamed, open to others or a link is not read', (t) => {
+  const folder = temporaryDirectory(t);
+  const path = join(folder, `${KEY}.code`);
+  const other = join(folder, 'other.code');
+  for (const change of [
+    ...[0, 3, 4, CODE.length].map((length) => () => fs.truncateSync(path, length)),
+    () => fs.chmodSync(path, 0o620),
+    () => {
+      writeCode(folder, 'other', CODE);
+      fs.renameSync(other, path);
+    },
+    () => {
+      fs.renameSync(path, other);
+      fs.symlinkSync(other, path);
+    },
+  ]) {
+    writeCode(folder, KEY, CODE);
+    assert.deepEqual(readCode(folder, KEY), CODE);
+    change();
+    assert.equal(readCode(folder, KEY), null, String(change));
+  }
+});
+
+test('a folder that others can read or replace, or a link, is not used', async (t) => {
+  const { cwd, folder, run, files } = makeSite(t);
+  fs.chmodSync(cwd, 0o777);
+  assert.equal(openFolder(cwd), null);
+  fs.chmodSync(cwd, 0o1777);
+  assert.equal(openFolder(cwd), folder);
+  fs.chmodSync(folder, 0o750);
+  assert.equal(openFolder(cwd), null);
+  fs.rmdirSync(folder);
+  fs.symlinkSync(fs.mkdtempSync(join(cwd, 'target-')), folder);
+  assert.equal(await run(), 'compiled 1');
+  assert.deepEqual(files(''), []);
+});
+
+test('a file or a folder of another user is not used', { skip: needsRoot }, async (t) => {
+  const { folder, run, files } = makeSite(t);
+  await run();
+  for (const path of [...files('.code'), folder]) {
+    fs.chownSync(path, NOBODY, NOBODY);
+    assert.equal(await run(), 'compiled 1', path);
+  }
+});
+
+test('a write that fails halfway leaves no file', async (t) => {
+  const { run, files } = makeSite(t);
+  const limited = ['sh', '-c', 'ulimit -f 8; exec "$@"', 'sh', process.execPath];
+  assert.equal(await run({ CALL: 'large' }, limited), 'compiled 100000');
+  assert.deepEqual(files(''), files('.runs'));
+});
+
+test('a disk that is full, or nearly full, gets no code', { skip: needsRoot }, async (t) => {
+  const { cwd, run } = makeSite(t);
+  const lines = `mkdir disk; mount -t tmpfs -o size=1m tmpfs disk
+    fallocate -l 1m disk/filler; "$@"; rm disk/filler; "$@"
+    find disk -type f ! -name '*.runs'`;
+  const node = ['unshare', '--mount', 'sh', '-ec', lines, 'sh', process.execPath];
+  assert.equal(
+    await run({ FLOCKSTEP_CODE_CACHE: join(cwd, 'disk') }, node),
+    'compiled 1'.repeat(2),
+  );
+});
+
+test('twenty processes that write at once leave one valid file', async (t) => {
+  const { cwd, run, files } = makeSite(t);
+  const waitForAll = `
+    import { appendFileSync, statSync } from 'node:fs';
+    const code = script.createCachedData();
+    script.createCachedData = () => {
+      appendFileSync('arrived', '.');
+      while (statSync('arrived').size < 20) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20);
+      return code;
+    };`;
+  fs.appendFileSync(join(cwd, 'program.mjs'), waitForAll);
+  const outputs = await Promise.all(Array.from({ length: 20 }, () => run({ CALL: 'large' })));
+  assert.deepEqual([...new Set(outputs)], ['compiled 100000']);
+  assert.deepEqual([files('.code').length, files('.partial')], [1, []]);
+  assert.equal(await run({ CALL: 'large' }), 'cached 100000');
+});
+
+test('files go when they are unused or too many, but only those of the cache', (t) => {
+  const folder = temporaryDirectory(t);
+  const make = (name: string, days: number, mebibytes = 0): string => {
+    const path = join(folder, name);
+    const time = Date.now() / 1000 - days * 86_400;
+    fs.writeFileSync(path, '');
+    fs.truncateSync(path, mebibytes * 2 ** 20);
+    fs.utimesSync(path, time, time);
+    return name;
+  };
+  const kept = [make(`${KEY}.code`, 30, 40), make(`${KEY}.runs`, 1), make('notes.code', 30)];
+  for (const ending of ['code', 'runs', '77.partial']) make(`${'b'.repeat(64)}.${ending}`, 15);
+  removeOldFiles(folder);
+  assert.deepEqual(fs.readdirSync(folder).toSorted(), kept);
+  make(`${'c'.repeat(64)}.code`, 2, 40);
+  removeOldFiles(folder);
+  assert.deepEqual(fs.readdirSync(folder).toSorted(), kept);
+});
+
+/** Two releases of one major version, separated by a colon. `.ci/run --all` installs them. */
+const releases = process.env['FLOCKSTEP_TEST_NODE_RELEASES']?.split(':') ?? [];
+
+test(
+  'two releases of one major version of Node share a folder, but no code',
+  { skip: releases.length === 0 && 'FLOCKSTEP_TEST_NODE_RELEASES names no releases of Node' },
+  async (t) => {
+    const { run, start } = makeSite(t);
+    const versions = releases.map((node) =>
+      execFileSync(node, ['--version'], { encoding: 'utf8' }),
+    );
+    assert.equal(new Set(versions).size, 2);
+    assert.equal(new Set(versions.map((version) => version.split('.')[0])).size, 1);
+    for (const expected of ['compiled 1', 'cached 1'])
+      for (const node of releases) {
+        assert.equal(await run({}, [node]), expected);
+        assert.equal((await start([node, CLI, 'status', '--help'])).status, 0);
+      }
+  },
+);
+
+test('a master and its worker host run from the cache, import packages, and keep source positions', async (t) => {
+  const { cwd, start, files } = makeSite(t);
+  const preload = `
+    const { prototype } = require('node:vm').Script;
+    const { runInThisContext } = prototype;
+    prototype.runInThisContext = function () {
+      if (this.cachedDataRejected === false) require('node:fs').appendFileSync('cached', this.sourceMapURL + ' ');
+      return runInThisContext.call(this);
+    };
+    if (process.argv[2] === 'run') process.exit = () => { throw new Error('broken'); };`;
+  fs.writeFileSync(join(cwd, 'preload.cjs'), preload);
+  fs.mkdirSync(join(cwd, 'in'));
+  for (const name of ['a.txt', 'b.dat']) fs.writeFileSync(join(cwd, 'in', name), `${name}\n`);
+  const runInto = (output: string): Promise<Ended> =>
+    start(
+      [
+        CLI,
+        ...`run --quiet --print --input in --include *.txt --output ${output} -- cat {}`.split(' '),
+      ],
+      { NODE_OPTIONS: `--require "${cwd}/preload.cjs"` },
+    );
+  const first = await runInto('first');
+  assert.equal(first.stdout, 'a.txt\n', first.stderr);
+  assert.equal(files('.code').length, 2);
+  const second = await runInto('second');
+  assert.equal(second.stdout, first.stdout);
+  assert.equal(fs.readFileSync(join(cwd, 'cached'), 'utf8'), 'masters.js.map workerHost.js.map ');
+  const [, source = '', line] = /at exitWith \((.*\.ts):(\d+):\d+\)/.exec(second.stderr) ?? [];
+  assert.match(
+    fs.readFileSync(source, 'utf8').split('\n')[Number(line) - 1] ?? '',
+    /process\.exit/,
+  );
+});
