@@ -2,7 +2,7 @@
  * The main loop of a master whose job is open. Each iteration polls the peers, applies stop
  * requests, advances the work and the ballot, and renews the proof.
  */
-import { timeLimitReason, elapsedMs } from './outcome.ts';
+import { elapsedMs } from './outcome.ts';
 import type { MasterLifecycle } from './lifecycle.ts';
 import type { QuiescenceProof } from '../members/events.ts';
 import { HEARTBEAT_MS } from '../../base/records/limits.ts';
@@ -289,10 +289,7 @@ export class MainLoop {
     const { membership, lifecycle, renewal, change } = this.context;
     if (lifecycle.state.stage !== 'working' || renewal?.inFlight === true) return null;
     const isAskedInStop =
-      membership.rank !== 0 &&
-      timeLimitReason(membership.control) !== '' &&
-      stopOf(lifecycle.state) !== null &&
-      this.work.mayEndInStop === true;
+      membership.rank !== 0 && stopOf(lifecycle.state) !== null && this.work.mayEndInStop === true;
     const isAwaited = stopOf(lifecycle.state) !== null || change?.isPending === true;
     if (this.isLastBallotDue && this.isDrained())
       this.lastBallotAtMs ??= membership.ports.clock.now();
@@ -307,9 +304,7 @@ export class MainLoop {
   private get isLastBallotDue(): boolean {
     const { membership, lifecycle } = this.context;
     if (membership.rank !== 0 || this.isLastBallotOverdue) return false;
-    if (timeLimitReason(membership.control) === '' || lifecycle.state.stage !== 'working')
-      return false;
-    return this.work.mayEndInStop === true;
+    return lifecycle.state.stage === 'working' && this.work.mayEndInStop === true;
   }
 
   private get isLastBallotOverdue(): boolean {

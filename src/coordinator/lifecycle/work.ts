@@ -92,7 +92,7 @@ export interface ViewWork {
   };
   /** True if a stopping master need not wait for its work. */
   readonly isDrained: boolean;
-  /** True if a job that the time limit stops may still end as finished [P-179]. */
+  /** True if the time limit is stopping the job, which may still end as finished [P-179]. */
   readonly mayEndInStop?: boolean;
   readonly polling?: PollHints;
 

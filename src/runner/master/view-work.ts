@@ -13,7 +13,7 @@ import { busyOfAll } from '../scheduler/work-status.ts';
 import type { Work } from '../scheduler/work.ts';
 import { WorkPublisher, type WorkPublisherContext } from './work-publisher.ts';
 import type { Steering } from './steering.ts';
-import { reportedCounts } from '../../coordinator/lifecycle/outcome.ts';
+import { timeLimitReason, reportedCounts } from '../../coordinator/lifecycle/outcome.ts';
 import type { PollHints, ViewWork } from '../../coordinator/lifecycle/work.ts';
 
 /** Interval between progress events. */
@@ -80,7 +80,7 @@ export class JobInView implements ViewWork {
 
   get mayEndInStop(): boolean {
     const { membership, job } = this.context;
-    if (this.work.imports.wasCutShort) return false;
+    if (timeLimitReason(membership.control) === '' || this.work.imports.wasCutShort) return false;
     if (membership.rank !== 0) return true;
     if (job.isListing || job.parts.explorer !== null) return false;
     const { pending, leased, committing } = this.ledger.counts();
