@@ -16,9 +16,15 @@ const formatted = async (path: string, text: string): Promise<string> => {
   const options = await resolveConfig(join(projectRoot, path));
   return format(text, { ...options, parser: 'markdown' });
 };
-const assertBlocks = async (path: string, blocks: Record<string, string>): Promise<void> => {
-  for (const name of Object.keys(blocks)) assert.ok(read(path).includes(`generated:${name}`), name);
-  assert.equal(read(path), await formatted(path, withBlocks(read(path), blocks)));
+const assertBlocks = async (
+  pages: string | readonly string[],
+  blocks: Record<string, string>,
+): Promise<void> => {
+  const paths = [pages].flat();
+  const all = paths.map(read).join('');
+  for (const name of Object.keys(blocks)) assert.ok(all.includes(`generated:${name}`), name);
+  for (const path of paths)
+    assert.equal(read(path), await formatted(path, withBlocks(read(path), blocks)));
 };
 
 test('docs/reference/cli.md agrees with the command table (npm run generate:docs)', async () => {
@@ -52,8 +58,10 @@ test('docs/reference/filesystems.md agrees with docs/evidence (npm run generate:
 
 test('docs/performance.md and the README have the figures of docs/benchmarks.json (npm run generate:docs)', async () => {
   const record = JSON.parse(read('docs/benchmarks.json')) as BenchRecord;
-  await assertBlocks('docs/performance.md', performanceBlocks(record));
-  await assertBlocks('docs/internals/benchmarks.md', performanceBlocks(record));
+  await assertBlocks(
+    ['docs/performance.md', 'docs/internals/benchmarks.md'],
+    performanceBlocks(record),
+  );
   await assertBlocks('README.md', readmeBlocks(record));
   assert.match(read('README.md'), /^\| flockstep +\| +[0-9.]+ ms \|/m);
 });

@@ -6,10 +6,12 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { projectRoot } from './files.ts';
+import { overview } from '../../src/frontends/cli/help/help.ts';
 import { PACKAGE_FILES } from '../../src/host/process/package-files.ts';
 
 const manifest = JSON.parse(readFileSync(join(projectRoot, 'package.json'), 'utf8')) as {
   readonly version: string;
+  readonly description: string;
   readonly man: unknown;
   readonly bin: Readonly<Record<string, string>>;
   readonly scripts: Readonly<Record<string, string>>;
@@ -26,6 +28,7 @@ test('what is packed has the command and the manual, all that it loads, and no d
   assert.ok(Array.isArray(manifest.man), 'npm links the pages of a list alone');
   for (const path of [...Object.values(manifest.bin), ...(manifest.man as string[])])
     assert.ok(paths.includes(path.replace(/^\.\//, '')), path);
+  assert.ok(paths.includes('src/python/flockstep/py.typed'));
   for (const path of Object.values(PACKAGE_FILES)) assert.ok(paths.includes(path), path);
   for (const path of paths.filter((each) => /^dist\/.*\.js$/.test(each)))
     assert.ok(paths.includes(`${path}.map`), `the source map of ${path}`);
@@ -108,4 +111,13 @@ test('so does the trace of an error in the bundle of all commands', () => {
   const words = ['--import', breaking, join(projectRoot, 'dist/src/cli/main.js'), '--help'];
   const { stderr } = spawnSync(process.execPath, words, { encoding: 'utf8' });
   assert.match(stderr, /at exitWith \(.*\/guard\.ts:\d+:\d+\)/);
+});
+
+test("the help, the manual and the Python package begin with the package's description", () => {
+  const files = ['README.md', 'docs/flockstep.1', 'src/python/flockstep/__init__.py'];
+  const texts = files.map((path) => readFileSync(join(projectRoot, path), 'utf8'));
+  for (const text of [overview(), ...texts]) {
+    const beginning = text.slice(0, 200).replaceAll(/\s+/g, ' ').toLowerCase();
+    assert.ok(beginning.includes(manifest.description.slice(0, -1).toLowerCase()), beginning);
+  }
 });
