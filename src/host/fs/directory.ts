@@ -67,7 +67,7 @@ const KNOWN_DIRECTORIES_MAX = 4096;
 
 export class RealDirectory implements SharedDirectory {
   readonly root: string;
-  readonly medium = new Medium();
+  readonly medium: Medium = new Medium(() => this.keepsOwnTime());
   readonly #syncRegisters: boolean | undefined;
   readonly #appender = new Batcher<Uint8Array>(appendChunks);
   readonly #directorySync = new Batcher(fsyncDirectory);

@@ -176,3 +176,15 @@ describe('a register synced behind its writes', () => {
     register.close();
   });
 });
+
+it('P-9: only a local file system that was measured as quick stays so while its reads are slow', () => {
+  const isQuickAfter = (firstMs: number, isLocal: boolean): boolean => {
+    const medium = new Medium(() => isLocal);
+    medium.noteRead(firstMs);
+    for (let count = 0; count < 100; count += 1) medium.noteRead(SLOW_MS);
+    return medium.isQuick;
+  };
+  assert.equal(isQuickAfter(QUICK_MS, true), true);
+  assert.equal(isQuickAfter(QUICK_MS, false), false);
+  assert.equal(isQuickAfter(SLOW_MS, true), false);
+});

@@ -1,7 +1,7 @@
 /**
  * Measures the coordination directory while it is in use: how fast a register is read, whether a
- * watcher reports changes, and whether any reader is on another client. These measurements, and
- * never the file system's name, decide how registers are synced and how often they are polled.
+ * watcher reports changes, and whether any reader is on another client. These measurements decide
+ * how registers are synced and how often they are polled. No file system counts as fast by its name alone.
  *
  * If another client may read a register, each write is synced, either before it returns or in the
  * background. A fast read does not prove that all masters share one page cache, since reads under
@@ -43,11 +43,18 @@ export class Medium {
   #next = 0;
   #reach: Reach | null = null;
   #hasWatcherEvent = false;
+  #wasQuick = false;
+  readonly #isLocal: () => boolean;
+
+  constructor(isLocal: () => boolean = () => false) {
+    this.#isLocal = isLocal;
+  }
 
   /** Records the duration of one read of a register. */
   noteRead(elapsedMs: number): void {
     this.#samples[this.#next] = elapsedMs;
     this.#next = (this.#next + 1) % SAMPLES;
+    this.#wasQuick ||= elapsedMs < QUICK_MS;
   }
 
   /** Records that the watcher reported one of our own writes. */
@@ -66,7 +73,9 @@ export class Medium {
 
   get isQuick(): boolean {
     const { rereadMs } = this;
-    return rereadMs !== null && rereadMs < QUICK_MS;
+    if (rereadMs !== null && rereadMs < QUICK_MS) return true;
+    // A local file system has no delegation to lose, so its reads become slow only on a busy processor.
+    return this.#wasQuick && this.#isLocal();
   }
 
   get syncMode(): SyncMode {
