@@ -8,6 +8,9 @@ import { singlePythonFile } from '../dist/src/pack/python-file.js';
 import { pythonApiPage } from '../dist/test/support/python-reference/page.js';
 import { performanceBlocks, readmeBlocks, withBlocks } from '../dist/bench/page.js';
 import { fileSystemBlocks } from '../dist/test/rig/table.js';
+import { entriesOf } from '../dist/test/support/api-reference/entries.js';
+import { apiPages } from '../dist/test/support/api-reference/markdown.js';
+import { withProject } from '../dist/test/support/api-reference/project.js';
 
 const path = (name) => fileURLToPath(new URL(name, import.meta.url));
 const markdown = async (name, text) => {
@@ -19,6 +22,8 @@ const fill = (name, blocks) => markdown(name, withBlocks(readFileSync(path(name)
 await markdown('reference/api-python.md', pythonApiPage());
 await markdown('reference/cli.md', cliMarkdown());
 await markdown('reference/errors.md', errorsMarkdown());
+const entries = withProject(path('..'), {}, (project) => entriesOf(project, path('..')));
+for (const [page, text] of await apiPages(entries)) await markdown(`reference/${page}`, text);
 await fill('reference/filesystems.md', fileSystemBlocks(path('evidence')));
 const measured = JSON.parse(readFileSync(path('benchmarks.json'), 'utf8'));
 await fill('performance.md', performanceBlocks(measured));

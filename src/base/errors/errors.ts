@@ -318,8 +318,7 @@ export interface DeclaredDetails {
 export type ErrorDetails = DeclaredDetails & Readonly<Record<string, unknown>>;
 
 /**
- * The error that the library throws. Its `code` says what went wrong, and `exitCode` is the status
- * with which a command would end. Test for it with `isFlockstepError`, and match on `code`, not on
+ * The error that the library throws. Test for it with `isFlockstepError`, and match on `code`, not on
  * the message.
  *
  * @example
@@ -333,9 +332,13 @@ export type ErrorDetails = DeclaredDetails & Readonly<Record<string, unknown>>;
  * ```
  */
 export class FlockstepError extends Error {
+  /** What went wrong. The codes are listed in docs/reference/errors.md. */
   readonly code: ErrorCode;
+  /** The status with which a command would end after this error. */
   readonly exitCode: number;
+  /** Further facts. With `E_EXCHANGE`, `details.reason` is a `FailureReason`. */
   readonly details: ErrorDetails;
+  /** Makes an error with the exit code that `ERRORS` has for `code`. */
   constructor(
     code: ErrorCode,
     message: string,

@@ -1,8 +1,12 @@
 /** A structured log. A pino instance satisfies this interface. */
 export interface Log {
+  /** Logs a detail for finding faults. */
   debug(fields: Record<string, unknown>, message: string): void;
+  /** Logs a normal event. */
   info(fields: Record<string, unknown>, message: string): void;
+  /** Logs a problem that does not end the work. */
   warn(fields: Record<string, unknown>, message: string): void;
+  /** Logs a failure. */
   error(fields: Record<string, unknown>, message: string): void;
 }
 

@@ -128,8 +128,9 @@ export type Brought =
   | { readonly kind: 'refused'; readonly text: string };
 
 /**
- * The outcome of a result. 'failed' is final, 'retried' gets another attempt, and 'stale' means
- * that the lease has passed to another holder.
+ * What has become of an attempt. 'published' means that its result is stored, and 'duplicate' that
+ * another result came first. 'failed' is final, 'retried' gets another attempt, and 'stale' means that
+ * the item has passed to another holder.
  */
 export type Settlement = 'published' | 'duplicate' | 'stale' | 'failed' | 'retried' | 'released';
 

@@ -6,11 +6,15 @@ import type { RenewalTotals } from '../proof/prover.ts';
 export interface RenewalCounters {
   /** The last generation that has ended. It restarts at 0 in each view. */
   readonly generation: number;
+  /** How many renewals were begun. */
   readonly attempts: number;
+  /** How many renewals have succeeded. */
   readonly successes: number;
+  /** How many renewals have failed. */
   readonly failures: number;
-  /** The duration of the last renewal, and of all. */
+  /** The duration of the last renewal. */
   readonly lastSeconds: number;
+  /** The duration of all renewals together. */
   readonly totalSeconds: number;
   /** The cause of the last failure, or ''. */
   readonly lastFailure: string;
@@ -20,6 +24,7 @@ export interface RenewalCounters {
 export interface MasterCounters {
   /** Null while there has been nothing to renew, as on one client. */
   readonly renewals: RenewalCounters | null;
+  /** The counters of this master's calls. */
   readonly calls: CallCounters;
 }
 

@@ -151,22 +151,35 @@ export interface QuiescenceProof {
 
 /** The state of the job and the statistics of the run when a master ended. */
 export interface RunSummary {
+  /** The id of the job. */
   readonly epoch: string;
+  /** The name under which the masters have met. */
   readonly run: string;
+  /** The number of the last view, which increases with each change of masters. */
   readonly view: number;
+  /** Whether the job existed before this run. */
   readonly resumed: boolean;
+  /** The number of masters. */
   readonly masters: number;
+  /** The number of distinct clients of the file system, usually one for each host. */
   readonly clients: number;
+  /** Whether a master was given a made-up identity of its client, as in tests. */
   readonly syntheticTopology: boolean;
+  /** Whether the lock was proved to exclude across two or more clients. */
   readonly verified: boolean;
   /** The kind of lock of the last proof. Omitted if none began. */
   readonly lock?: LockKind;
-  /** A 63-bit number in decimal. */
+  /** The number of the last proof, which has up to 63 bits, in decimal. */
   readonly generation: string;
+  /** The digest of that proof. */
   readonly transcript: string;
+  /** What that proof covers: 'cross-client-files-v1', 'same-client-v1' or 'none'. */
   readonly scope: string;
+  /** The number of items of the job. */
   readonly items: number;
+  /** How many items are done, in this run or an earlier one. */
   readonly done: number;
+  /** How many items have failed for good. */
   readonly failed: number;
   /**
    * Open or failed items that this run does not select; `items` excludes them. Omitted if there are
@@ -179,17 +192,19 @@ export interface RunSummary {
   readonly incomplete?: true;
   /** Present if the job explores. */
   readonly campaign?: Campaign;
-  /** At most 100 entries. */
+  /** Up to 100 of the failed items. */
   readonly failedItems: readonly {
     readonly item: string;
     readonly name: string | null;
     readonly reason: string;
   }[];
-  /** In rank order. Masters that could no longer be reached are missing. */
+  /** The statistics of each master, by rank. Masters that could no longer be reached are missing. */
   readonly statistics: readonly PayloadStatistics[];
+  /** The masters' agreement that no work was left, or null if the run ended before it. */
   readonly quiescence: QuiescenceProof | null;
   /** This master's renewals; null if there was nothing to renew. */
   readonly renewals: RenewalMetrics | null;
+  /** How long the run took. */
   readonly elapsedMs: number;
 }
 
@@ -201,6 +216,7 @@ export const stoppedEarly = (stoppedBefore = 'work began'): FlockstepError =>
 
 /** How a master has ended. `runMaster` resolves to it. */
 export interface MasterOutcome {
+  /** The status with which the command would exit. */
   readonly exitCode: number;
   /** Null if the exit code is 0, or 1 (failed items). */
   readonly error: { readonly code: ErrorCode; readonly message: string } | null;

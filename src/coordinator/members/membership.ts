@@ -40,11 +40,13 @@ export interface MemberControl {
   readonly now: AbortSignal;
   /** @internal When the master's time limit ends, on its clock. Absent without a limit. */
   readonly endsAtMs?: number;
+  /** Gets the master's events. */
   readonly onEvent: (event: MasterEvent) => void;
   /** Called with the duration of each command. */
   readonly onRan?: (durationMs: number) => void;
   /** Called, perhaps several times, when the time limit (`maxTime`) asks this master to leave. */
   readonly onTimeUp?: () => void;
+  /** @hidden Lets the command line follow each attempt. */
   readonly attempts?: AttemptListener | undefined;
 }
 

@@ -4,13 +4,13 @@ import type { LockOption } from '../../base/records/lock-kinds.ts';
 
 /** Options of every master that enters a view, whether it runs a job or only proves the lock. */
 export interface MembershipOptions {
-  /** Run id from the launcher, `--run-id`, or 'default'. */
+  /** The name under which the masters meet. Default: 'default'. */
   readonly run: string;
-  /** Number of masters. */
+  /** The number of masters. Default: 1. */
   readonly size: number;
-  /** Rank from the launcher or `--rank`, or null to have one assigned in the rendezvous [P-25]. */
+  /** This master's rank. With null, the default, the masters number themselves [P-25]. */
   readonly rank: number | null;
-  /** The required epoch as 64 hex digits, or null for the directory's epoch or a new one. */
+  /** Refuses any job but the one with this id of 64 hex digits. Null, the default, accepts any job. */
   readonly epoch: string | null;
   /**
    * If present, the master joins the live view in the directory, or founds a view alone if there is
@@ -23,14 +23,15 @@ export interface MembershipOptions {
   readonly carrier?: CarrierOption;
   /** The kind of lock. 'auto' tries flock, then fcntl; it is the default except for `qualify`. */
   readonly lock?: LockOption;
+  /** How long the masters wait for each other at the start. Default: 60 s. */
   readonly joinTimeoutMs: number;
-  /** A master is lost if its register has not changed for this long on the observer's clock. */
+  /** A master is lost if it writes no heartbeat for this long, on the observer's clock. Default: 30 s. */
   readonly memberTtlMs: number;
-  /** The deadline for a whole proof. */
+  /** How long one proof of the lock may take. Default: 30 s. */
   readonly clusterTimeoutMs: number;
-  /** Interval between proofs of the lock; 0 turns renewal off. */
+  /** The time between two proofs of the lock. 0 turns these renewals off. Default: 60 s. */
   readonly renewIntervalMs: number;
-  /** Delays each renewal by up to this fraction of the interval, from 0 to 0.5. */
+  /** Delays each renewal by up to this fraction of the interval, from 0 to 0.5. Default: 0.1. */
   readonly renewJitter: number;
   /**
    * Makes every client hold a lock in each renewal. By default, more than 64 clients take turns

@@ -15,9 +15,16 @@ import type { Procedure } from './rules/procedure.ts';
 type WithoutChecks<P> = P extends Procedure ? Omit<P, 'checkArguments' | 'checkResult'> : never;
 
 /**
- * The definition of a procedure, as a plain object. `arguments` and `result` are JSON Schemas
- * (2020-12) of objects. `effect` is its effect class, which determines what a crash can leave
- * (docs/reference/calls.md).
+ * The definition of a procedure for `defineProcedure`. Its `name` begins with a lowercase letter, and
+ * has up to 64 lowercase letters, digits, dots and hyphens. Names that flockstep uses itself, such as
+ * `sequence`, are refused. `arguments` and `result` are JSON Schemas (2020-12) of objects. A run that
+ * exceeds the optional `deadlineMs` counts as having thrown. The other fields depend on `effect`
+ * (docs/reference/calls.md#effect-classes):
+ *
+ * - `none` and `outside` need `run(args, { from, mark, signal })`, which resolves to a
+ *   `ProcedureOutcome`.
+ * - `journal` needs `initialState`, `decide` and `reduce`, like a `JournalProcedure`.
+ * - `marked` needs the async functions `prepare`, `apply` and `isApplied`, like a `MarkedProcedure`.
  */
 export type ProcedureSpec = WithoutChecks<Procedure> & {
   readonly arguments: object;

@@ -68,7 +68,9 @@ export interface CallsControl {
 export interface ResumedCallTold {
   /** The endpoint that was called. */
   readonly peer: string;
+  /** The name of the procedure. */
   readonly procedure: string;
+  /** The arguments of the call. */
   readonly args: object;
 }
 
@@ -87,7 +89,10 @@ export interface CallOptions {
    * called master is gone, and under `runMaster` at most until the view ends.
    */
   readonly deadlineMs?: number | undefined;
-  /** Declares the call safe to execute twice, so that it is resent after its session is lost. */
+  /**
+   * Declares that the call may safely run twice, so that flockstep resends it if the callee has lost its
+   * cache of replies. Default: false.
+   */
   readonly guarded?: boolean;
 }
 

@@ -10,7 +10,10 @@ import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 export interface WaitOptions {
   /** Aborting ends the operation, which rejects with the signal's reason. */
   readonly signal?: AbortSignal | undefined;
-  /** Timeout in milliseconds. It does not count the time for writing a large value. */
+  /**
+   * After this time, the operation rejects with `E_EXCHANGE` and the reason `deadline`. The time counts
+   * from when the agent reads the operation, so it excludes writing a large value. Default: no limit.
+   */
   readonly deadlineMs?: number | undefined;
 }
 

@@ -61,8 +61,14 @@ const specOf = (options: SubmitOptions, { paths, values }: GivenSources): JobSpe
 };
 
 /**
- * Queues a job on the batch system, as `flockstep submit` does, and resolves without waiting for
- * it. The same call again resumes the job.
+ * Checks the inputs and queues a job on the batch system, as `flockstep submit` does. It resolves once
+ * the batch jobs are queued. To resume the job, make the same call again.
+ *
+ * The batch jobs get the working directory and the environment of your process, so await the call before
+ * you change the directory.
+ *
+ * @throws `E_USAGE` if an option is wrong or unknown.
+ * @throws `E_BATCH` if the batch system refuses the job.
  *
  * @example
  * ```ts

@@ -17,8 +17,8 @@ export type AcceptedMasterOptions = MasterOptions & {
 };
 
 /**
- * The options of `openHost` and `runMaster`. Only `command` is required. The defaults are those of
- * the command line, and `size` is 1.
+ * The options of `openHost` and `runMaster`. Only `command` is required. The defaults are those of the
+ * command line (docs/reference/cli.md#options), and `size` is 1.
  */
 export type GivenMasterOptions = Optional<AcceptedMasterOptions> & Pick<MasterOptions, 'command'>;
 /** The options of `runQualification`. Every field is optional. */

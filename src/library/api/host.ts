@@ -71,12 +71,13 @@ const rootObserver = (label: string, path: string): RootObserver => ({
 export interface QualificationHostOptions {
   /** The coordination directory on this host. */
   readonly dir: string;
-  /**
-   * As HostOptions.output. Null or left out: a temporary directory inside `dir` is probed instead.
-   */
+  /** The output directory, which is tested too. Default: a temporary directory inside `dir`. */
   readonly output?: string | null;
+  /** Creates the directories if they are absent. Default: false. */
   readonly create?: boolean;
+  /** The time limit for each child process that tests the lock on this host. Default: 5 s. */
   readonly probeTimeoutMs?: number;
+  /** Where the master logs. Default: `silentLog`. */
   readonly log?: Log;
 }
 
@@ -135,8 +136,9 @@ const controlPorts = (
 };
 
 /**
- * Prepares a directory and its locks for `runQualification`. Rejects with E_DIRECTORY, E_RECORD,
- * E_NATIVE … before anything is coordinated.
+ * Prepares a directory and its locks for `runQualification`.
+ *
+ * @throws `E_DIRECTORY`, `E_RECORD` or `E_NATIVE`, as with `openHost`.
  */
 export const openQualificationHost = async (
   host: QualificationHostOptions,

@@ -23,65 +23,83 @@ const laterTimeouts: Option<readonly number[]> = (later, { timeout }) =>
   timeout === undefined ? {} : { timeout: list([timeout, ...(later ?? []).map(seconds)]) };
 
 const OPTIONS = {
-  /** Coordination directory, on a file system that every member sees. */
+  /** The coordination directory, on a file system that every member sees. */
   dir: flag<string>('dir'),
   /** The directory for the results of items. */
   output: flag<string>('output'),
-  /** Directories, or files that list paths. Left out: the members publish the items. */
+  /** Directories of input files, or files that list paths. By default, the members publish the items. */
   input: flag<string | readonly string[]>('input'),
-  /** Make both directories if absent. */
+  /** Creates `dir` and `output` if they are absent. Default: false. */
   create: flag<boolean>('create', isTrue),
   /**
    * The number of members, who all meet before `join` resolves. Default: the number of tasks that a
    * launcher such as mpirun, srun or torchrun has started. Without one, this member joins whoever is there.
    */
   size: flag<number>('size'),
-  /** Default: the launcher's rank, or else a race on the directory decides. */
+  /** This member's rank. Default: the launcher's rank. Without one, the members number themselves. */
   rank: flag<number>('rank'),
-  /** Joins the members in the directory or begins alone, also under a launcher. Excludes `size`. */
+  /**
+   * Ignores the launcher: the program joins the members in the directory, or begins alone. It cannot be
+   * combined with `size`. Default: true if there is neither a launcher nor `size`.
+   */
   join: flag<boolean>('join'),
-  /** Ends all members when one is lost or leaves. Their programs get an error from the next operation. */
+  /**
+   * Ends all members as soon as one is lost or leaves (docs/reference/groups.md#when-a-member-fails).
+   * Default: false.
+   */
   failFast: flag<boolean>('fail-fast', isTrue),
   /** The name under which the members meet. Default: the id of the launcher's job. */
   run: flag<string>('run-id'),
   /** Refuses any job but the one with this id. */
   epoch: flag<string>('epoch'),
-  /** The most items that this member holds or waits for at once. */
+  /** The most items that this member holds or waits for at once. Default: 64. */
   workers: flag<number>('workers'),
-  /** An item that is not completed within this time is taken back. */
+  /** An item that is not completed within this time is taken back. Default: no limit. */
   timeoutMs: flag<number>('timeout', seconds),
-  /** The time limits that an item gets in turn, each after an attempt that ran out of time. */
+  /**
+   * The time limits that an item gets in turn, each after an attempt that ran out of time. It needs
+   * `timeoutMs`.
+   */
   laterTimeoutsMs: laterTimeouts,
-  /** Attempts before an item counts as failed. */
+  /** The number of attempts before an item, or a call of `map`, counts as failed. Default: 3. */
   maxAttempts: flag<number>('max-attempts'),
   /** The failures that get another attempt. 'exit' stands for `item.fail`. Default: both. */
   retryOn: flag<readonly ('exit' | 'timeout')[]>('retry-on', list),
-  /** The waits before the second attempt, the third and so on. The last value repeats. */
+  /** The waits before the second attempt, the third and so on. The last value repeats. Default: no wait. */
   retryDelaysMs: flag<readonly number[]>('retry-delay', (delays) => list(delays?.map(seconds))),
-  /** Stops the job when this many items have failed for good, or this share: 100 or '10%'. */
+  /**
+   * Stops the job when this many items have failed for good, or this share: 100 or '10%'. Default: no
+   * limit.
+   */
   maxFailures: flag<number | `${number}%`>('max-failures'),
-  /** Files that are left in `out` become items. */
+  /** Makes a new item of each file that is left in `item.out`. Default: false. */
   feedback: flag<boolean>('feedback', isTrue),
-  /** A member that is silent for this long counts as dead. */
+  /** A member whose agent writes no heartbeat for this long counts as dead. Default: 30 s. */
   memberTtlMs: flag<number>('member-ttl', seconds),
-  /** How long the members wait for each other at the start. */
+  /** How long the members wait for each other at the start. Default: 60 s. */
   joinTimeoutMs: flag<number>('join-timeout', seconds),
-  /** How long one proof of the lock may take. */
+  /** How long one proof of the lock may take. Default: 30 s. */
   clusterTimeoutMs: flag<number>('cluster-timeout', seconds),
-  /** 0: the lock is proved once, at the start. */
+  /**
+   * The time between two proofs of the lock. With 0, the lock is proved only at the start and when the
+   * members change. Default: 60 s.
+   */
   renewIntervalMs: flag<number>('renew-interval', seconds),
   /** The kind of lock. Default: 'auto'. */
   lock: flag<LockOption>('lock'),
-  /** How long held items may still be completed when the member ends. */
+  /** How long held items may still be completed when the member ends. Default: 30 s. */
   shutdownGraceMs: flag<number>('shutdown-grace', seconds),
-  /** A file with a secret that authenticates the members' calls and messages. */
+  /** A file with a secret that authenticates calls and messages (docs/reference/calls.md#authentication). */
   clusterKey: flag<string>('cluster-key'),
   /** A file that is kept up to date with this member's metrics, in the format of Prometheus. */
   metrics: flag<string>('metrics'),
 };
 
 type Values = {
-  readonly [Name in keyof typeof OPTIONS]: NonNullable<Parameters<(typeof OPTIONS)[Name]>[0]>;
+  readonly [Name in keyof typeof OPTIONS]: Exclude<
+    Parameters<(typeof OPTIONS)[Name]>[0],
+    undefined
+  >;
 };
 type RequiredName = 'dir' | 'output';
 

@@ -150,13 +150,21 @@ class ProcessChannel implements AgentChannel {
 }
 
 /**
- * Makes this program a member of a group that shares only a directory. Resolves when the members have met
- * and the job is open. Otherwise rejects with a FlockstepError that has the agent's error code.
+ * Makes this program a member of a group that shares only a directory. It resolves when the members have
+ * met (docs/reference/groups.md#meeting). It installs no signal handler, and keeps the process alive
+ * until the member ends. The program may block its event loop.
+ *
+ * @throws `E_USAGE` if an option has a wrong value. An unknown option only gives a warning.
+ * @throws `E_DIRECTORY` if a directory is missing or cannot be used.
+ * @throws `E_IN_USE` if another group is running in the directory.
+ * @throws `E_NOT_QUALIFIED` if a lock on one host does not exclude the others. The rarer codes are in
+ * docs/reference/errors.md.
  *
  * @example
  * // Start it with `mpirun -n 4 node sum.js` or `srun -n 4 node sum.js`.
- * await using cluster = await join({ dir: 'job', output: 'out', create: true });
+ * const cluster = await join({ dir: 'job', output: 'out', create: true });
  * const sum = await cluster.allreduce(cluster.rank, (left, right) => left + right);
+ * await cluster.leave();
  */
 export const join = async <P extends Procedures = Procedures>(
   options: JoinOptions<P>,

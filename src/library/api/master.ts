@@ -111,8 +111,12 @@ const hybridPort = async ({
 };
 
 /**
- * Prepares the directories, locks and workers of a master on this host, for `runMaster`. Rejects
- * with E_USAGE, E_COMMAND, E_DIRECTORY, E_RECORD, E_NATIVE … before anything is coordinated.
+ * Prepares the directories, locks and workers of a master on this host, for `runMaster`. A `pool` does
+ * the work in place of commands.
+ *
+ * @throws `E_USAGE`, `E_COMMAND` or `E_DIRECTORY` if an option, the command or a path is wrong.
+ * @throws `E_RECORD` if a stored file is damaged, and `E_NATIVE` if the addon for locks cannot be
+ * loaded.
  *
  * @example
  * ```ts
@@ -140,8 +144,10 @@ export const openHost = async (
 };
 
 /**
- * Compiles the schemas of a procedure that other masters may call. Give the result to `runMaster`
- * in `calls.procedures`. Rejects with E_USAGE if the definition is wrong.
+ * Compiles the schemas of a procedure that other masters may call. Give the result to `runMaster` in
+ * `calls.procedures` (docs/reference/calls.md#with-runmaster).
+ *
+ * @throws `E_USAGE` if the definition is wrong.
  *
  * @example
  * ```ts
@@ -160,8 +166,9 @@ export const defineProcedure = async (spec: ProcedureSpec): Promise<Procedure> =
   procedureOf(spec, await loadSchemaCompiler());
 
 /**
- * Runs a master from start to end inside this process, with the options that `openHost` was given.
- * The program must not block its event loop meanwhile. Never rejects: the outcome has the error.
+ * Runs `flockstep master` inside this process, with the options that `openHost` was given. The program
+ * must not block its event loop meanwhile. On several hosts, give all masters the same `size` and `run`.
+ * It never rejects: if the run fails, the outcome has the `error`.
  *
  * @example
  * ```ts
@@ -178,7 +185,10 @@ export const runMaster = (
   control: GivenControl = {},
 ): Promise<MasterOutcome> => runWholeMaster(masterOptionsOf(options), ports, controlOf(control));
 
-/** Proves the lock of a directory, once or several times. Never rejects. */
+/**
+ * Proves that a lock in a directory excludes the other hosts, as `flockstep qualify` does. It never
+ * rejects: if the proof fails, the outcome has the `error`.
+ */
 export const runQualification = (
   options: GivenQualificationOptions,
   ports: ControlPorts,

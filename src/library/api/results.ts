@@ -9,8 +9,11 @@ import { stateMarker } from '../../jobs/reader/states/item-states.ts';
 import { noticesBefore } from '../../jobs/pipelines/outdated.ts';
 
 /**
- * Yields each item that has ended, once, with its newest result, in the order of the inputs. Throws
- * E_DIRECTORY, E_RECORD and other errors of reading.
+ * Yields each item that has ended, once, with its newest result, in the order of the inputs. It also
+ * works while the job runs. If the coordination directory was removed, it reads the files in `results/`
+ * and `failures/`.
+ *
+ * @throws `E_DIRECTORY` or `E_RECORD` if the job cannot be read.
  *
  * @example
  * ```ts

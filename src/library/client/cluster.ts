@@ -42,8 +42,9 @@ const EVENTS = [
 ] as const;
 
 /**
- * The agent's messages that are not answers to requests. Their fields are in
- * schemas/agent-message.json.
+ * A message of the agent that answers no request. Its `type` is `waiting`, `joined`, `view`,
+ * `qualified`, `renewed`, `revoked`, `settled`, `stopping`, `notice`, `progress` or `ended`. See
+ * docs/reference/agent.md#messages for the main ones, and schemas/agent-message.json for all fields.
  */
 export type ClusterEvent = AgentMessageOf<(typeof EVENTS)[number]>;
 
@@ -51,17 +52,25 @@ export type ClusterEvent = AgentMessageOf<(typeof EVENTS)[number]>;
 export interface MemberOptions<P = Procedures> {
   /** What the other members may call, by name. Their types become those of `Cluster.call`. */
   readonly procedures?: P;
-  /** Gets every event, from the first on. */
+  /** Gets every event, including those that come before `join` resolves. */
   readonly onEvent?: (event: ClusterEvent) => void;
   /** Aborting this signal makes the member leave. */
   readonly signal?: AbortSignal;
 }
 
-/** How a member has ended: 0 if no item is left, 1 if some have failed, or else the status of `error`. */
+/** How a member has ended. */
 export interface ClusterEnd {
+  /**
+   * It is 0 if the job has no item left, 1 if items have failed, and 75 if some items have not ended
+   * yet. If the member has failed, it is the exit code of `error`.
+   */
   readonly exitCode: number;
+  /** Why the member has failed or was interrupted, or null. */
   readonly error: { readonly code: string; readonly message: string } | null;
-  /** Present if the last proof of the lock has failed. The counts are those of the last view. */
+  /**
+   * Present if the last proof of the lock has failed. `generation` identifies that proof, and the counts
+   * are those since the members last changed. The `details` of later errors have these values too.
+   */
   readonly failedRenewal?: {
     readonly generation: string;
     readonly attempts: number;
@@ -70,7 +79,10 @@ export interface ClusterEnd {
   };
 }
 
-/** An input for `Cluster.publish`: its content or the path of a file, and optionally a name. */
+/**
+ * An input for `Cluster.publish`: its content or the path of a file, and optionally a name. A `content`
+ * may have up to 1 MiB.
+ */
 export type NewInput = { readonly name?: string | null } & (
   { readonly content: string | Uint8Array } | { readonly path: string }
 );
@@ -79,33 +91,29 @@ export type NewInput = { readonly name?: string | null } & (
 export interface Recovery {
   /** This member's new rank. */
   readonly rank: number;
+  /** The new number of members. */
   readonly size: number;
   /** The ids of the members, by rank. */
   readonly members: readonly string[];
   /** The members that took part in the last completed operation and are gone, with their former ranks. */
   readonly gone: readonly { readonly id: string; readonly rank: number; readonly host: string }[];
-  /** The ids of the members that did not take part in it. They have none of the program's state. */
+  /** The ids of the new members. They run their program from the beginning, so send them your state. */
   readonly joined: readonly string[];
 }
 
 /**
- * One member of a group of programs that share a directory. `join` makes one.
+ * One member of a group of programs that share a directory. `join` makes one. In `Cluster<P>`, `P` is
+ * the type of the option `procedures`, from which `call` takes its types.
  *
- * All members must call the collectives (`barrier`, `broadcast`, `scatter`, `gather`, `exchange` and
- * `allreduce`) in the same order. A collective returns a value only if exactly the expected members have
- * taken part in it. Otherwise it rejects with E_EXCHANGE, and the survivors go on with `recover`.
- *
- * Values arrive as they were sent: JSON, typed arrays and `Buffer`s, also within objects, up to 2 GiB.
- * Whatever would change, such as a `Date` or a `Map`, is refused with E_USAGE.
- *
- * `P` is the type of the procedures, which `call` follows. A `Cluster` without it takes any member.
- *
- * Every promise settles, at the latest when the member ends. Errors are FlockstepErrors. An aborted signal
- * rejects with its reason, except that `call` still resolves to an outcome.
+ * Every operation settles, at the latest when the member ends. Besides the errors that each method
+ * lists, an operation rejects with the member's own error if the member has failed
+ * (docs/reference/groups.md#when-a-member-fails). An operation that carries a value can also reject with
+ * `E_USAGE`, `E_BUDGET` or `E_RECORD` (docs/reference/groups.md#values).
  *
  * @example
  * await using cluster = await join({ dir: 'job', output: 'out', create: true });
- * const largest = await cluster.allreduce(cluster.rank, Math.max);
+ * console.log(`rank ${cluster.rank} of ${cluster.size}`);
+ * await cluster.leave();
  */
 // oxlint-disable-next-line typescript/no-explicit-any -- Only `any` lets every typed member be a `Cluster`.
 export class Cluster<P = any> {
@@ -115,9 +123,9 @@ export class Cluster<P = any> {
   view = 0;
   /** The id of the job, which is the same in all its runs. */
   epoch = '';
-  /** Generation of the latest proof of the lock, or null before the first proof. */
+  /** Identifies the latest proof of the lock. It is null before the first proof. */
   generation: string | null = null;
-  /** Resolves when this member has ended. Rejects if its agent exited without sending `ended`. */
+  /** Resolves when this member has ended. It rejects if the agent has died. */
   readonly ended: Promise<ClusterEnd>;
   private readonly membership = new Membership();
   private readonly channel: AgentChannel;
@@ -216,8 +224,10 @@ export class Cluster<P = any> {
   }
 
   /**
-   * Resolves to this member's next item, or to null once the job is over, the member has left, or a stop
-   * signal has come.
+   * Resolves to this member's next item, which the member holds until you end it. It resolves to null
+   * once the job is over, the member has left, or a stop signal has come.
+   *
+   * @throws `E_USAGE` if the member would hold or wait for more than `workers` items.
    */
   async claim({ signal }: { readonly signal?: AbortSignal } = {}): Promise<Item | null> {
     signal?.throwIfAborted();
@@ -249,8 +259,15 @@ export class Cluster<P = any> {
   }
 
   /**
-   * Yields items until the job is over. If the loop is left by an exception or `break`, its last item
-   * fails an attempt unless it is ended within 5 s. To keep an item for longer, take it with `claim`.
+   * Yields items until the job is over (docs/reference/groups.md#items). If `break` or an exception
+   * leaves the loop, you have 5 s to end the last item, and then its attempt fails. To keep an item for
+   * longer, take it with `claim`.
+   *
+   * @example
+   * for await (const item of cluster.work()) {
+   *   const content = await item.read();
+   *   await item.complete({ stdout: `${content.length}\n` });
+   * }
    */
   async *work(options: { readonly signal?: AbortSignal } = {}): AsyncGenerator<Item, void, void> {
     for (;;) {
@@ -266,22 +283,27 @@ export class Cluster<P = any> {
     }
   }
 
-  /** `for await (const item of cluster)` is `work()`. */
+  /** Makes `for await (const item of cluster)` the same as a loop over `cluster.work()`. */
   [Symbol.asyncIterator](): AsyncGenerator<Item, void, void> {
     return this.work();
   }
 
   /**
-   * Calls `fn` once for each value, and resolves to all results in order. The members that run the same
-   * map share the calls, and a dead member's calls move to the others. A call that throws gets
-   * `maxAttempts` attempts, and then rejects the map with a `MapError`.
+   * Calls `fn`, which may be async, for each value, and resolves to all results in order. The members
+   * that run the same map share the calls, and a dead member's calls move to the others. Values and
+   * results may be anything that members can exchange.
    *
-   * The same program again uses the stored results. It compares the value and its index, the text of
-   * `fn`, `version`, and the earlier maps with what they have returned. **It compares no variable, function
-   * or file that `fn` uses.** After a change of those, give another `version`.
+   * The results are stored, and the next run of the program reuses them. **flockstep compares no
+   * variable, function or file that `fn` uses,** so put whatever may change into `version`. The rules
+   * are in docs/reference/library.md#clustermap.
+   *
+   * @throws A `MapError` on every member if a call has failed in all its `maxAttempts` attempts.
+   * @throws `E_USAGE` inside a call of another map, or during `iterate`.
+   * @throws `E_INTERRUPTED` after a stop signal.
    *
    * @example
-   * const scores = await cluster.map(seeds, (seed) => simulate(seed, steps), { version: steps });
+   * const gain = 1.5;
+   * const scaled = await cluster.map([1, 2, 3], (value) => value * gain, { version: gain });
    */
   async map<T, R>(
     values: Iterable<T>,
@@ -295,22 +317,22 @@ export class Cluster<P = any> {
 
   /**
    * Computes in rounds, and resolves to the last state on every member. In each round, all members call
-   * `step` with the same state, and what rank 0 returns is the next one. `step` may use every collective,
-   * and `communicator()`. If members join or are gone, the new ones repeat the round.
+   * `step` with the same state, and what rank 0 returns is the next one. `step` may use every
+   * collective, and `communicator()`. If a member joins or is gone, the current members repeat the
+   * round.
    *
-   * Each state is stored, and the same program again goes on from it. It compares the first state, the text
-   * of `step`, `version`, and what earlier calls of `map` and `iterate` have returned. With `compareCode: false`,
-   * the text of `step` does not count. **Other arguments or an edited main file only give a warning,** so put
-   * the data and the parameters into `version`.
+   * Each state is stored, and the next run of the program goes on from it. **Other arguments or an
+   * edited main file only give a warning,** so put the data and the parameters into `version`. The rules
+   * are in docs/reference/iterate.md.
    *
-   * If `step` or `until` throws, every member gets an `IterationError`, and the stored state stays.
+   * @throws An `IterationError` on every member if `step` or `until` throws. The stored state stays.
    *
    * @example
    * const last = await cluster.iterate(
    *   { round: 0, total: 0 },
-   *   async ({ round, total }, { rank, size }) => ({
+   *   async ({ round, total }, { rank }) => ({
    *     round: round + 1,
-   *     total: total + (await cluster.allreduce(sumOfShare(round, rank, size), add)),
+   *     total: total + (await cluster.allreduce(rank * round, (left, right) => left + right)),
    *   }),
    *   { until: ({ round }) => round === 100 },
    * );
@@ -319,7 +341,13 @@ export class Cluster<P = any> {
     return this.iterations.run(first, step, options);
   }
 
-  /** Adds an input to the job. `added` is false if an item with the same content exists. */
+  /**
+   * Adds an input to the job. `added` is false if an item with the same content exists. You can publish
+   * a name again with another content (docs/reference/agent.md#publishing-a-name-again).
+   *
+   * @example
+   * await cluster.publish({ name: 'first', content: 'a line of text' });
+   */
   async publish(input: NewInput): Promise<{ item: string; added: boolean }> {
     const { name = null } = input;
     const source =
@@ -334,19 +362,20 @@ export class Cluster<P = any> {
   }
 
   /**
-   * Controls when the job may end: true keeps it open, false lets it end at any time, and null lets
-   * it end only while a claim is waiting.
+   * Controls when a job without open items may end. True keeps the job open, so that you can publish
+   * more items later. False lets it end at any time. Null, the initial setting, lets it end only while
+   * this member waits for an item.
    */
   hold(on: boolean | null): void {
     this.lines.send({ type: 'hold', on });
   }
 
   /**
-   * Runs a procedure on the member with this rank or id. The procedure runs at most once, and the call
-   * outlives the joining and leaving of other members. It rejects only on misuse: every failure is an
-   * outcome.
+   * Runs a procedure on the member with this rank or id. A call that fails or is aborted does not
+   * reject, but resolves to an outcome (docs/reference/calls.md#outcomes), such as `unknown` if this
+   * member fails meanwhile. Other members may join or leave during the call.
    *
-   * The first call of a rank that has passed to another member is refused with the status VIEW.
+   * @throws `E_USAGE` if the name is invalid, or the arguments cannot be sent.
    *
    * @example
    * const procedures = { square: { effect: 'none', run: ({ x }: { x: number }) => x * x } } as const;
@@ -364,17 +393,36 @@ export class Cluster<P = any> {
     return answer as Promise<CallResult<ResultOf<P, Name>>>;
   }
 
-  /** Contributes a payload and resolves to the payloads of all members, indexed by rank. */
+  /**
+   * Resolves to the payloads of all members, by rank, like `MPI_Allgather`. Every member reads all
+   * payloads and holds them in memory, so with large values, `gather` and `broadcast` move less data.
+   *
+   * @throws `E_EXCHANGE` if the round fails.
+   */
   exchange<T = unknown>(payload: unknown, options: WaitOptions = {}): Promise<T[]> {
     return this.iterations.guard(this.collect('exchange', payload, options));
   }
 
-  /** Resolves when all members have called it. */
+  /**
+   * Resolves when all members have called it.
+   *
+   * @throws `E_EXCHANGE` if the round fails.
+   *
+   * @example
+   * await cluster.barrier({ deadlineMs: 60_000 });
+   */
   barrier(options: WaitOptions = {}): Promise<void> {
     return this.iterations.guard(this.collect('barrier', null, options).then(() => undefined));
   }
 
-  /** Resolves to the value of the member `root`, on every member. The others' `value` is ignored. */
+  /**
+   * Resolves to the value of the member `root`, on every member. The others' `value` is ignored.
+   *
+   * @throws `E_EXCHANGE` if the round fails.
+   *
+   * @example
+   * const seed = await cluster.broadcast(Math.random());
+   */
   broadcast<T>(value: T, root = 0, options: WaitOptions = {}): Promise<T> {
     const isRoot = this.membership.current.rank === root;
     // The root gets a copy too, so that the members stay alike if they change what they get.
@@ -390,6 +438,13 @@ export class Cluster<P = any> {
   /**
    * Resolves to `values[rank]` of the member `root`, which gives one value for each member. The others'
    * `values` are ignored.
+   *
+   * @throws `E_EXCHANGE` if the round fails.
+   * @throws `E_USAGE` if the root gives no array.
+   *
+   * @example
+   * const starts = cluster.rank === 0 ? cluster.members.map((_, rank) => rank * 100) : null;
+   * const start = await cluster.scatter(starts);
    */
   scatter<T>(values: readonly T[] | null, root = 0, options: WaitOptions = {}): Promise<T> {
     const contribution = (): { value: null } | { shares: readonly T[] } => {
@@ -401,7 +456,15 @@ export class Cluster<P = any> {
     return this.iterations.guard(round.then((shares) => shares[root] as T));
   }
 
-  /** Resolves to all values, indexed by rank, on the member `root`, and to null on the others. */
+  /**
+   * Resolves to all values, indexed by rank, on the member `root`, and to null on the others.
+   *
+   * @throws `E_EXCHANGE` if the round fails.
+   *
+   * @example
+   * const pids = await cluster.gather(process.pid);
+   * if (pids !== null) console.log(pids.join(' '));
+   */
   gather<T>(value: T, root = 0, options: WaitOptions = {}): Promise<T[] | null> {
     const isRoot = this.membership.current.rank === root;
     const round = this.collect<T>('gather', value, options, root);
@@ -409,33 +472,32 @@ export class Cluster<P = any> {
   }
 
   /**
-   * Reduces all members' values in rank order. With a pure reducer, every member gets the same
-   * result. The reducer gets copies, so it may add `right` to `left` in place. For values above 32 KiB,
-   * a reducer that uses no variable from outside runs on rank 0 alone.
+   * Combines the values of all members in the order of their ranks. With three members and the reducer
+   * `f`, every member gets `f(f(v0, v1), v2)`. The reducer gets copies, so it may change them.
+   *
+   * For values above 32 KiB, a reducer that uses no variable or function of your program is faster,
+   * because rank 0 can run it for all. The others then wait for rank 0's program, so await the result
+   * before you begin a long computation.
+   *
+   * @throws `E_EXCHANGE` if the round fails.
+   * @throws If the reducer throws, you get that exception, and the group needs no recovery.
    *
    * @example
-   * const total = await cluster.allreduce(count, (left, right) => left + right);
+   * const total = await cluster.allreduce(cluster.rank + 1, (left, right) => left + right);
    */
   allreduce<T>(value: T, reducer: (left: T, right: T) => T, options: WaitOptions = {}): Promise<T> {
     return this.iterations.guard(this.group.allreduce(value, reducer, options));
   }
 
   /**
-   * Forms the group anew after a collective has failed. It resolves when all current members have called
-   * it, and outlives further deaths. All survivors have failed in the same collective, so they can
-   * repeat it.
+   * Brings the members back into the same round after a collective has failed, so that they can repeat
+   * it. It resolves when all current members have called it, even if further members die meanwhile. See
+   * docs/reference/groups.md#recovery for the rules.
    *
-   * The exception is a member that has given up a collective at the moment when the others completed it.
-   * `recover` then rejects with the reason `mismatch`. Call it again, and take one member's state.
+   * If its deadline passes just when the others complete the recovery, the next call returns the result
+   * of that recovery.
    *
-   * @example
-   * try {
-   *   sums = await cluster.allreduce(sumsOfShare(cluster.rank, cluster.size), add);
-   * } catch (error) {
-   *   if (!isFlockstepError(error) || error.code !== 'E_EXCHANGE') throw error;
-   *   const { gone, joined } = await cluster.recover();
-   *   if (joined.length > 0) throw new Error('a new member lacks the state of the others');
-   * }
+   * @throws `E_EXCHANGE` with the reason `mismatch` if a member has fallen one round behind.
    */
   recover(options: WaitOptions = {}): Promise<Recovery> {
     return this.group.recover(options);
@@ -458,17 +520,20 @@ export class Cluster<P = any> {
   }
 
   /**
-   * Says that this member has done its part, and leaves once its items are completed or released. The
-   * exit code is 0 if the job has no item left, and 75 if it has. If the member has failed, this still
-   * resolves, to the exit code and the error of that failure.
+   * Tells the others that this member has finished, and ends it once its items are completed or
+   * released. Await every `send` first. If the member has failed, this still resolves, to the exit code
+   * and the error of that failure.
+   *
+   * @example
+   * process.exitCode = (await cluster.leave()).exitCode;
    */
   leave(): Promise<ClusterEnd> {
     return this.depart({ finished: true });
   }
 
   /**
-   * `await using` ends the member with its block. The items that it still holds fail an attempt. An
-   * exception may have ended the block, so only `leave` tells the others that the member has done its part.
+   * Lets `await using` end the member with its block. The items that the member still holds fail an
+   * attempt. The member does not count as finished unless the block has called `leave`.
    */
   async [Symbol.asyncDispose](): Promise<void> {
     this.abandon('its member was disposed of while it held the item');

@@ -15,7 +15,9 @@ export interface ReceivedMessage<Data = unknown> {
   readonly from: number;
   /** The sender's id. The property is not enumerable. */
   readonly sender?: string;
+  /** The tag that the sender has given. */
   readonly tag: number;
+  /** The value that was sent. */
   readonly data: Data;
 }
 
@@ -23,6 +25,7 @@ export interface ReceivedMessage<Data = unknown> {
 export interface MessageFilter {
   /** A rank in the communicator, or the id of a member. */
   readonly from?: number | string;
+  /** The tag that the message must have. */
   readonly tag?: number;
 }
 
@@ -48,12 +51,8 @@ const unwrapped = (data: unknown): unknown => {
 };
 
 /**
- * Point-to-point messages, for code that was written for MPI. `Cluster.communicator` makes one.
- *
- * Its ranks are those of the moment when it was made, and never shift. Two members can use it for as long
- * as both live, whoever else joins or leaves. Messages from one sender are received in the order of
- * sending, each at most once, and also after their sender has left. A communicator that is made after
- * `recover` gets no message that was sent before it.
+ * Sends and receives messages between two members (docs/reference/groups.md#messages). Its ranks are
+ * those of the moment when `Cluster.communicator` made it, and never shift.
  *
  * @example
  * const world = cluster.communicator();
@@ -63,6 +62,7 @@ const unwrapped = (data: unknown): unknown => {
 export class Communicator {
   /** This member's rank. */
   readonly rank: number;
+  /** The number of members when the communicator was made. */
   readonly size: number;
   /** The ids of the members, by rank. */
   readonly members: readonly string[];
@@ -81,8 +81,15 @@ export class Communicator {
   }
 
   /**
-   * Resolves when the message is in the inbox of `to`, which is a rank or an id, and waits while that is
-   * full. Rejects with the reason `view` if that member is gone.
+   * Sends `data` to the member with this rank or id. The tag is a whole number from 0. It resolves when
+   * the message is in the receiver's inbox, and waits while that is full.
+   *
+   * Messages that wait for the same receiver travel together, so `Promise.all` over many sends is far
+   * quicker than awaiting each in turn. A value above 32 KiB is written only while the event loop runs,
+   * so await such a send before you begin a long computation.
+   *
+   * @throws `E_EXCHANGE` with the reason `view` if the receiver is gone.
+   * @throws `E_USAGE` if the communicator has no such rank.
    */
   async send(
     to: number | string,
@@ -99,10 +106,15 @@ export class Communicator {
   }
 
   /**
-   * Takes the first matching message, and waits if there is none. It rejects with the reason `view` instead
-   * of waiting for a member that is gone, and with `broken` for one that is recovering. Without `from`, it
-   * goes on waiting when a member calls `leave`. It rejects once a member has joined or is gone without
-   * `leave`, or once nobody is left who could send.
+   * Takes the first matching message, and waits if there is none. Without `from`, it takes a message
+   * from any member (docs/reference/groups.md#receiving-from-anybody).
+   *
+   * @throws `E_EXCHANGE` with the reason `view` instead of waiting for a member that is gone, and with
+   * `broken` for one that is recovering.
+   * @throws `E_USAGE` if the communicator has no such rank.
+   *
+   * @example
+   * const { from, data } = await world.receive<number>({ tag: 7 }, { deadlineMs: 5_000 });
    */
   async receive<Data = unknown>(
     filter: MessageFilter = {},
@@ -119,9 +131,13 @@ export class Communicator {
   }
 
   /**
-   * Describes the first matching message without removing it. Resolves to null if none matches. It rejects
-   * as `receive` does if the sender is lost or is recovering, and if the program polls for nothing but
-   * members that have left.
+   * Describes the first matching message without removing it. It resolves to null if none matches.
+   *
+   * @throws `E_EXCHANGE` if the sender has died or is recovering, or if the program polls only members
+   * that have left (docs/reference/groups.md#polling).
+   *
+   * @example
+   * const shouldStop = (await world.probe({ from: 0, tag: 9 })) !== null;
    */
   async probe(
     filter: MessageFilter = {},

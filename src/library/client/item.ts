@@ -14,9 +14,9 @@ import { DETAILS_CHARACTERS_MAX, withoutMiddle } from '../../coordinator/wire/re
 
 /** What `Item.complete` stores beside the files in `out`. */
 export interface CompletionOptions {
-  /** Stored with the result. */
+  /** The standard output of the result, up to 1 MiB. Write more into a file. Default: empty. */
   readonly stdout?: string | Uint8Array;
-  /** Default: 0. */
+  /** The exit status of the attempt, as a command would have one. Default: 0. */
   readonly exitStatus?: number;
 }
 
@@ -29,22 +29,17 @@ export const stacksOf = (error: Error): string => {
 };
 
 /**
- * One attempt at an item of the job. End it with `complete`, `fail` or `release`.
- *
- * @example
- * for await (const item of cluster) {
- *   const content = await item.read();
- *   await item.complete({ stdout: `${content.length}\n` });
- * }
+ * One attempt at an item of the job. End it with `complete`, `fail` or `release`, each of which resolves
+ * once the outcome is durable.
  */
 export class Item {
-  /** SHA-256 of the content. */
+  /** The key of the item: the SHA-256 of its content, unless several inputs have that content. */
   readonly id: string;
   /** The fencing token: how many times the item has been leased. */
   readonly token: number;
   /** The input's file name, or the name under which it was published. */
   readonly name: string | null;
-  /** Path of the content on this host. */
+  /** The path of the content on this host. */
   readonly path: string;
   /** An empty directory for the item's output files. */
   readonly out: string;
@@ -64,7 +59,7 @@ export class Item {
     this.files = parts.files;
   }
 
-  /** Aborted when the item is revoked. */
+  /** Aborts when flockstep takes the item back, for example after `timeoutMs`. */
   get signal(): AbortSignal {
     return this.revoked.signal;
   }
@@ -81,8 +76,10 @@ export class Item {
   }
 
   /**
-   * Publishes the result: `stdout` and the files in `out`. Resolves once the outcome is durable, and
-   * rejects with E_LEASE if this member no longer holds the item.
+   * Stores the result: `stdout` and the files in `out`.
+   *
+   * @throws `E_LEASE` if this member no longer holds the item.
+   * @throws `E_USAGE` if `stdout` is too large. The member then still holds the item.
    */
   complete({ stdout = '', exitStatus = 0 }: CompletionOptions = {}): Promise<Settlement> {
     const output =
@@ -93,8 +90,10 @@ export class Item {
   }
 
   /**
-   * Fails this attempt. Any member may retry the item, up to --max-attempts. The stack of an Error, or
-   * a long reason, is stored as the standard error.
+   * Fails this attempt. Any member may try the item again, up to `maxAttempts` times in all. `flockstep
+   * logs --failed` shows the reason, or the stack of an Error.
+   *
+   * @throws `E_LEASE` if this member no longer holds the item.
    */
   fail(reason: string | Error): Promise<Settlement> {
     return this.failWith(
@@ -109,7 +108,11 @@ export class Item {
     return this.finish({ type: 'complete', ...this.lease, failed, ...output });
   }
 
-  /** Returns the item to the job unprocessed. */
+  /**
+   * Returns the item to the job unprocessed.
+   *
+   * @throws `E_LEASE` if this member no longer holds the item.
+   */
   release(): Promise<Settlement> {
     return this.finish({ type: 'release', ...this.lease });
   }

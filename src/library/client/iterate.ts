@@ -21,7 +21,9 @@ import { handled } from './round-communicator.ts';
 
 /** This member's place in one round of `Cluster.iterate`. */
 export interface RoundPlace {
+  /** This member's rank in the round. */
   readonly rank: number;
+  /** The number of members in the round. */
   readonly size: number;
 }
 
@@ -37,10 +39,14 @@ export interface IterateOptions<State> {
   readonly storeIntervalMs?: number;
 }
 
-/** The error with which `Cluster.iterate` rejects on every member if `step` or `until` has thrown. */
+/**
+ * The error with which `Cluster.iterate` rejects on every member if `step` or `until` has thrown. It has
+ * the `name` and `message` of the thrown error. It is only a type, so `instanceof` cannot test for it.
+ */
 export interface IterationError extends Error {
-  /** The member that has thrown. There, `cause` is what it has thrown. */
+  /** The rank of the member that has thrown. On that member, `cause` is what it has thrown. */
   readonly rank: number;
+  /** The host of that member. */
   readonly host: string;
   /** The `code` of the thrown error, if it is a text. */
   readonly code?: string;

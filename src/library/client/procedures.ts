@@ -7,13 +7,16 @@ import { partsOf, describePath } from '../../coordinator/wire/values/pack.ts';
 import type { Transfer } from '../../coordinator/wire/values/transfer.ts';
 
 /**
- * A procedure that this member serves to other members. Its arguments and its result may be any value
- * that can travel, also typed arrays.
+ * A procedure without a stored state. Its arguments and its result may be any value that members can
+ * exchange. If it returns nothing, its caller gets an empty object.
  */
 export interface ServedProcedure<Arguments = object, Result = unknown> {
   /** `none` only reads. `outside` has side effects, so a crash may leave the call's outcome unknown. */
   readonly effect: 'none' | 'outside';
-  /** After this time, a `none` procedure is tried again, and an `outside` call ends as `unknown`. */
+  /**
+   * After this time, a `none` procedure is tried again, and an `outside` call ends as `unknown`.
+   * Default: no limit.
+   */
   readonly deadlineMs?: number;
   /**
    * Returns the result. If it throws, the caller gets the status SERVERFAULT with the error's message.
@@ -22,18 +25,21 @@ export interface ServedProcedure<Arguments = object, Result = unknown> {
   run(args: Arguments, from: string, caller: string): Promise<Result> | Result;
 }
 
-/** What a persistent procedure has decided: the reply, and the effect or null for none. */
+/** What a `journal` or `marked` procedure has decided. */
 export interface Decision<Result = unknown, Effect = unknown> {
+  /** The reply. With `ok: false`, the caller gets the status `REFUSED_BY_PROCEDURE` and the text. */
   readonly outcome:
     | { readonly ok: true; readonly result: Result }
-    /** The caller gets the status REFUSED_BY_PROCEDURE with this text. */
     | { readonly ok: false; readonly text: string; readonly result?: object };
+  /** What `reduce` or `apply` gets, or null if the call changes nothing. */
   readonly effect: Effect | null;
 }
 
-/** Who has called a persistent procedure. `mark` is the unique id of the call. */
+/** Describes a call of a `journal` or `marked` procedure. */
 export interface PersistentCall {
+  /** The caller's rank, as in 'rank-1'. */
   readonly from: string;
+  /** The unique id of the call. */
   readonly mark: string;
 }
 
@@ -58,7 +64,9 @@ export interface JournalProcedure<
   State = unknown,
   Effect = unknown,
 > {
+  /** The effect class (docs/reference/calls.md#effect-classes). */
   readonly effect: 'journal';
+  /** The state before the first call. */
   readonly initialState: State;
   /** Computes the reply and the effect. It must be pure. */
   decide(state: State, args: Arguments, call: PersistentCall): Decision<Result, Effect>;
@@ -72,7 +80,9 @@ export interface JournalProcedure<
  * there.
  */
 export interface MarkedProcedure<Arguments = object, Result = unknown, Effect = unknown> {
+  /** The effect class (docs/reference/calls.md#effect-classes). */
   readonly effect: 'marked';
+  /** After this time, the procedure is tried again. Default: no limit. */
   readonly deadlineMs?: number;
   /** Computes the reply and the effect, without acting. */
   prepare(
@@ -81,6 +91,7 @@ export interface MarkedProcedure<Arguments = object, Result = unknown, Effect = 
   ): Promise<Decision<Result, Effect>> | Decision<Result, Effect>;
   /** Performs the effect and stores the mark with it, atomically. If it throws, it is called again. */
   apply(effect: Effect, mark: string): Promise<void> | void;
+  /** Says whether this mark is stored. If so, `apply` is not called. */
   isApplied(effect: Effect, mark: string): Promise<boolean> | boolean;
 }
 
@@ -88,7 +99,11 @@ export interface MarkedProcedure<Arguments = object, Result = unknown, Effect = 
 type ProcedureTaking<Arguments> =
   ServedProcedure<Arguments> | JournalProcedure<Arguments> | MarkedProcedure<Arguments>;
 
-/** Procedures by name. A parameter without a type annotation is an `object`. */
+/**
+ * The option `procedures` of `join`: an object with a `ServedProcedure`, `JournalProcedure` or
+ * `MarkedProcedure` under each name. A name begins with a letter, and has up to 64 letters, digits,
+ * dots, hyphens and underscores.
+ */
 export type Procedures = Readonly<Record<string, ProcedureTaking<object>>>;
 
 type ResultOfDecision<D> = D extends { readonly outcome: infer Outcome }
@@ -118,11 +133,14 @@ type ResultOfOne<P> = P extends { decide(...all: never[]): infer D }
 /** True for a name that these procedures define, as opposed to one that only another member serves. */
 type Defines<P, Name> = string extends keyof P ? false : Name extends keyof P ? true : false;
 
-/** The arguments of the procedure `Name`. */
+/**
+ * `ArgumentsOf<P, Name>` is the type of the arguments of the procedure `Name`, or `object` if `P` lacks
+ * it.
+ */
 export type ArgumentsOf<P, Name> =
   Defines<P, Name> extends true ? ArgumentsOfOne<P[Name & keyof P]> : object;
 
-/** The result of the procedure `Name`. */
+/** `ResultOf<P, Name>` is the type of the result of the procedure `Name`, or `object` if `P` lacks it. */
 export type ResultOf<P, Name> =
   Defines<P, Name> extends true ? ResultOfOne<P[Name & keyof P]> : object;
 

@@ -8,9 +8,9 @@ import type { PinOptions } from '../../host/workers/pinning.ts';
 
 /** The directories, inputs and resources that `openHost` gives to a master. */
 export interface HostOptions {
-  /** The coordination directory on this host; left out: .flockstep in the output directory. */
+  /** The coordination directory on this host. Default: `.flockstep` in the output directory. */
   readonly dir?: string;
-  /** The output directory on this host; on the same file system as `dir`. */
+  /** The output directory on this host. It must be on the same file system as `dir`. */
   readonly output: string;
   /**
    * A directory, a list file, '-' for a list of paths on standard input, or null for none. With
@@ -19,6 +19,7 @@ export interface HostOptions {
   readonly input: string | readonly string[] | null;
   /** Patterns that select files in input directories. */
   readonly include?: readonly string[];
+  /** Patterns for files and directories to skip. */
   readonly exclude?: readonly string[];
   /** Lines of lists end with a NUL character. */
   readonly nullSeparated?: boolean;
@@ -26,7 +27,10 @@ export interface HostOptions {
    * All masters of the job run on this host, so listed files need not be copied for other hosts.
    */
   readonly isLocal?: boolean;
-  /** Items that consist of values, instead of `input`. */
+  /**
+   * Items that consist of values, instead of `input`, as in `{ kind: 'lines', file: 'seeds.txt',
+   * endsWithNul: false }`.
+   */
   readonly values?: ValuesSpec | null;
   /** Lists and tables that are read in place of the files, or the standard input, of that name. */
   readonly copies?: Copies;
@@ -36,19 +40,19 @@ export interface HostOptions {
   readonly create?: boolean;
   /** A file for each result (default), or a few growing ones. */
   readonly results?: 'files' | 'table';
-  /** Larger inputs are refused. Left out: 256 MiB for a file that is copied, otherwise no limit. */
+  /** Larger inputs are refused. Default: 256 MiB for a file that is copied, otherwise no limit. */
   readonly maxItemBytes?: number | undefined;
   /** Read every input, even if its size and time are unchanged. */
   readonly rehash?: boolean;
-  /** An item that leaves more bytes in {out} fails; left out: no limit. */
+  /** An item that leaves more bytes in `{out}` fails. Default: no limit. */
   readonly maxOutBytes?: number;
-  /** An item that leaves more files in {out} fails; left out: 100 000. At most a million. */
+  /** An item that leaves more files in `{out}` fails. It may be up to a million. Default: 100 000. */
   readonly maxOutFiles?: number;
-  /** Time limit for each child process of the local lock probes. */
+  /** The time limit for each child process that tests the lock on this host. Default: 5 s. */
   readonly probeTimeoutMs?: number;
-  /** Left out: nothing is logged. */
+  /** Where the master logs. Default: `silentLog`. */
   readonly log?: Log;
-  /** The file that holds the cluster key; null or left out: no key. */
+  /** The file that holds the cluster key. Default: no key. */
   readonly clusterKey?: string | null;
   /**
    * Where the journal of calls is kept. 'state' (the default) keeps it with the job, so that any
@@ -56,6 +60,7 @@ export interface HostOptions {
    * absent.
    */
   readonly callJournal?: string;
+  /** The setup of this host, and the resources of each command. */
   readonly equipment?: {
     /** A shell command that runs once on each host before its first item. */
     readonly setup?: string;

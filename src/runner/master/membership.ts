@@ -14,8 +14,8 @@ export interface Membership extends MemberContext {
 
 export interface MasterControl extends LifecycleControl {
   /**
-   * For a program in this process that stores the job's items as requests. It gets the function that
-   * applies them without a call to root. Its new job has the shards of a single master.
+   * @hidden For a program in this process that stores the job's items as requests. It gets the function
+   * that applies them without a call to root. Its new job has the shards of a single master.
    */
   readonly feeder?: (applyUntil: (position: number) => Promise<void>) => void;
   /**

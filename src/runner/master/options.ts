@@ -7,9 +7,9 @@ import { SNAPSHOT_EVERY_DEFAULT } from '../../base/records/limits.ts';
 import { TASK_DEFAULTS, type TaskOptions } from '../scheduler/options.ts';
 
 interface RunOptions {
-  /** Null uses the existing job's number of shards, or a default for a new job. */
+  /** The number of parts of the job's ledger. By default, flockstep chooses it in the job's first run. */
   readonly shards: number | null;
-  /** Transactions between two snapshots of a ledger shard. */
+  /** The number of transactions between two snapshots of a shard. Default: 1024. */
   readonly snapshotEvery: number;
   /** For a new job: inputs with equal contents are one item, whatever their names. */
   readonly oncePerContent?: boolean;
@@ -21,12 +21,16 @@ interface RunOptions {
    */
   readonly continuesSelection?: boolean;
   /**
-   * Selections that earlier masters began with this same command line. If the last selection is one
-   * of them, a root continues it instead of beginning another.
+   * @hidden Selections that earlier masters began with this same command line. If the last selection is
+   * one of them, a root continues it instead of beginning another.
    */
   readonly ownSelections?: readonly number[];
-  /** The digest of the submission whose batch job runs this master. A stop of it binds the master. */
+  /**
+   * @hidden The digest of the submission whose batch job runs this master. A stop of it binds the
+   * master.
+   */
   readonly submission?: string;
+  /** How long a master that stops waits for its workers to end. Default: 30 s. */
   readonly shutdownGraceMs: number;
 }
 

@@ -7,8 +7,9 @@ import type { ItemNeeds } from '../../base/records/items/needs.ts';
 import { STREAM_BYTES_MAX_DEFAULT } from '../../base/records/limits.ts';
 
 export interface TaskOptions {
+  /** How many commands run at once. Default: the number of processors. */
   readonly workers: number;
-  /** Command and arguments with {} {id} {out} placeholders. */
+  /** The program and its arguments, with placeholders such as `{}` and `{out}`. */
   readonly command: readonly string[];
   /** Stands for {} in `command`, as with `xargs -I`. Braces then have no meaning. */
   readonly placeholder?: string;
@@ -20,26 +21,28 @@ export interface TaskOptions {
   readonly rerun?: 'all' | 'changed';
   /** The paths that each command writes, with placeholders. */
   readonly makes?: readonly string[];
-  /** Removes an item's own paths of `makes` before each attempt. Only the command line sets it. */
+  /** @hidden Removes an item's own paths of `makes` before each attempt. Only the command line sets it. */
   readonly clean?: boolean;
   /**
-   * The job has one item, so a path of `makes` needs no placeholder to be its own. Only the command line
-   * sets it.
+   * @hidden The job has one item, so a path of `makes` needs no placeholder to be its own. Only the
+   * command line sets it.
    */
   readonly hasOneItem?: boolean;
-  /** What `{rel}` leaves out of an input's name. Only the command line sets it. */
+  /** @hidden What `{rel}` leaves out of an input's name. Only the command line sets it. */
   readonly inputPrefixes?: readonly string[];
-  /** With these, `makes` is expanded for finished items. Only the command line sets them. */
+  /** @hidden With these, `makes` is expanded for finished items. Only the command line sets them. */
   readonly items?: 'files' | 'values' | 'results';
+  /** @hidden It accompanies `items`. */
   readonly input?: string;
-  /** The absolute path for each name of `--with`. Only the command line sets it. */
+  /** @hidden The absolute path for each name of `--with`. Only the command line sets it. */
   readonly shared?: Readonly<Record<string, string>>;
   /** Environment variables that commands inherit, and that an item's values never override. */
   readonly inherited?: ReadonlySet<string>;
-  /** Adopt files that a command leaves in {out} as items. */
+  /** Makes a new item of each file that a command leaves in `{out}`. Default: false. */
   readonly feedback: boolean;
-  /** Judges those files on this host, and adopts only some. Requires `feedback`. */
+  /** Selects which of those files become items, as `flockstep explore` does. It requires `feedback`. */
   readonly explore?: ExploreOptions;
+  /** The time limit of one attempt. Default: 0, which means no limit. */
   readonly timeoutMs: number;
   /** The time limits that an item gets in turn, each after an attempt that ran out of time. */
   readonly laterTimeoutsMs?: readonly number[];
@@ -52,8 +55,9 @@ export interface TaskOptions {
   readonly memoryCapacityBytes?: number;
   /** Ends a command that takes more than its memory. By default it is named in a warning. */
   readonly enforceMemory?: boolean;
-  /** Bytes kept of each output stream of one attempt. */
+  /** How much is kept of each output stream of one attempt. Default: 64 MiB. */
   readonly outputBytesMax: number;
+  /** The number of attempts before an item counts as failed. Default: 3. */
   readonly maxAttempts: number;
   /** The exit statuses and causes after which an item gets another attempt. Default: all. */
   readonly retryOn?: readonly (number | FailureCause)[];
@@ -64,7 +68,10 @@ export interface TaskOptions {
    * or 'memory', so does an end at the last value of that limit.
    */
   readonly acceptExit: AcceptedEnds;
-  /** Stops the job once this many items have failed permanently. By default there is no limit. */
+  /**
+   * Stops the job once this many items have failed for good: `{ count: 100 }` or `{ percent: 10 }`.
+   * Default: no limit.
+   */
   readonly maxFailures?: MaxFailures;
   /**
    * Time limit of this master: it starts no item that might not finish in time, and the job stays
@@ -74,7 +81,10 @@ export interface TaskOptions {
   readonly maxTime?: { readonly ms: number; readonly why: string };
   /** The time between TERM and KILL for a command. Default: 2 s. */
   readonly killGraceMs?: number;
-  /** An item fails once `maxTime` has ended this many attempts that had all of it. 0: never. */
+  /**
+   * An item fails once `maxTime` has ended this many attempts that each had the whole time. With 0, it
+   * never does. Default: 3.
+   */
   readonly maxInterruptions: number;
   /** The resources and time limits of single items. */
   readonly needs?: ItemNeeds;

@@ -50,15 +50,18 @@ export const arrayOver = (type: ElementType, buffer: ArrayBuffer): NumericArray 
  * An array with a shape, which Python sends and receives as a NumPy array. A NumPy array of one
  * dimension arrives as a plain typed array instead, if there is one for its element type.
  *
- * `data` holds the elements row by row. It is a `Uint8Array` for `bool`, has the bits of `float16`
- * in a `Uint16Array`, and has the real and the imaginary part of each complex number in turn.
- *
  * @example
  * const matrix = new NdArray(Float64Array.of(1, 2, 3, 4, 5, 6), [2, 3]);
  */
 export class NdArray<Data extends NumericArray = NumericArray> {
+  /**
+   * The elements, row by row. It is a `Uint8Array` for `bool`, has the bits of `float16` in a
+   * `Uint16Array`, and has the real and the imaginary part of each complex number in turn.
+   */
   readonly data: Data;
+  /** The length of each dimension. */
   readonly shape: readonly number[];
+  /** The element type. Default: that of `data`. */
   readonly dtype: ElementType;
 
   /** Throws E_USAGE if `data` does not fit the shape or the element type. */

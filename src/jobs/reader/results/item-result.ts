@@ -37,25 +37,40 @@ export interface ItemResult extends Measured {
   readonly reason: string;
   /** Only from `readResults`, for a done item that is not up to date. */
   readonly state?: 'outdated' | 'lost' | 'freed';
+  /** Why the item has that `state`. */
   readonly stateReason?: string;
+  /** The exit status of the last attempt, if it had one. */
   readonly exitStatus: number | null;
+  /** The signal that ended the command, if any. */
   readonly signal: string | null;
+  /** Whether the command reached its time limit. */
   readonly timedOut: boolean;
   /** How the last attempt failed: 'exit', 'signal', 'timeout' or 'memory'; else null. */
   readonly cause: string | null;
-  /** The memory and the time limit that the last attempt had; null if it had none. */
+  /** The memory that the last attempt was given, if any. */
   readonly memoryPerItemBytes: number | null;
+  /** The time limit of the last attempt, if any. */
   readonly timeoutMs: number | null;
+  /** It is 'crash' if an exploration has found that the input crashes its target. */
   readonly finding: 'crash' | null;
-  /** Unix milliseconds, by the clock of the host that ran it. */
+  /** When the last attempt began, in Unix milliseconds by the clock of its host. */
   readonly startedAt: number | null;
+  /** How long the last attempt ran. */
   readonly durationMs: number | null;
+  /** The number of attempts, including the last. */
   readonly attempts: number | null;
+  /** The host of the last attempt. */
   readonly host: string | null;
+  /** The number of the worker that ran the last attempt. */
   readonly worker: number | null;
+  /** The size of the standard output. */
   readonly stdoutBytes: number | null;
+  /** The size of the standard error. */
   readonly stderrBytes: number | null;
-  /** From standard output, or standard error if it failed. At most 200 characters; '' if none. */
+  /**
+   * The last line of standard output, or of standard error if the item failed. It has at most 200
+   * characters.
+   */
   readonly lastLine: string;
   /**
    * Only with the option `fields`. Empty unless standard output ends with a line that is a JSON

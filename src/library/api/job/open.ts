@@ -69,8 +69,11 @@ const hostOf = (inputs: JobInputs, dirs: { dir: string; output: string }): HostO
 };
 
 /**
- * Opens the job that has `directory` as its output or coordination directory. The job may be
- * queued, running or over. Rejects with E_DIRECTORY if there is none.
+ * Opens the job that has `directory` as its output or coordination directory. The job may be queued,
+ * running or over.
+ *
+ * @throws `E_DIRECTORY` if there is no job.
+ * @throws `E_USAGE` if an option is unknown.
  *
  * @example
  * ```ts

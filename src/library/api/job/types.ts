@@ -16,12 +16,16 @@ export interface OpenJobOptions {
   readonly onMessage?: (text: string) => void;
 }
 
-/** Give at most one of `input`, `eachLine`, `table`, `values` and `rows`. */
+/**
+ * The inputs for `submit` or `job.add`. Give at most one of `input`, `eachLine`, `table`, `values` and
+ * `rows`.
+ */
 export interface JobInputs {
   /** Directories, or files that list paths. */
   readonly input?: string | readonly string[];
   /** Patterns that select files in input directories. */
   readonly include?: readonly string[];
+  /** Patterns for files and directories to skip. */
   readonly exclude?: readonly string[];
   /** A file with an item on each line. */
   readonly eachLine?: string;
@@ -35,12 +39,16 @@ export interface JobInputs {
   readonly retryFailed?: boolean;
 }
 
-/** The command, the inputs and the nodes of a job for `submit`. */
+/**
+ * The command, the inputs and the nodes of a job for `submit`. Give at most one of `input`, `eachLine`,
+ * `table`, `values` and `rows`.
+ */
 export interface SubmitOptions extends JobInputs, OpenJobOptions {
   /** The program and its arguments, with placeholders. No shell reads them. */
   readonly command: readonly string[];
+  /** The output directory, which every node must see. */
   readonly output: string;
-  /** Default: 1. */
+  /** The number of nodes. Default: 1. */
   readonly nodes?: number;
   /** The time limit of each batch job, such as '2h'. */
   readonly time?: string;
@@ -50,28 +58,40 @@ export interface SubmitOptions extends JobInputs, OpenJobOptions {
 
 /** An item that has ended, with what its last attempt has left. */
 export interface EndedResult extends ItemResult {
+  /** How the item has ended. */
   readonly status: 'done' | 'failed';
-  /** The files of `{out}`. Items with equal files share a `path`, so do not change it. */
+  /**
+   * The files of `{out}`. Items with equal files share a `path`, so do not change it. With `isLink`, the
+   * file was a symbolic link, and the content of `path` is its target.
+   */
   readonly files: readonly {
     readonly name: string;
     readonly path: string;
     readonly bytes: number;
-    /** It was a symbolic link, and the content of `path` is its target. */
     readonly isLink: boolean;
   }[];
+  /** Reads the standard output. */
   stdout(): Promise<Buffer>;
+  /**
+   * Reads the standard error. If a done item has neither standard output nor files, only `flockstep
+   * logs` has it.
+   */
   stderr(): Promise<Buffer>;
 }
 
 export interface Abortable {
+  /** Aborting ends the wait. */
   readonly signal?: AbortSignal;
 }
 
 /** The options of `job.follow`. */
 export interface FollowOptions extends Abortable {
-  /** If false, yields only the items that have ended so far. */
+  /**
+   * If false, only the items that have ended so far are yielded. While `status()` has `incomplete`,
+   * results of an earlier run may be missing among them. Default: true.
+   */
   readonly wait?: boolean;
-  /** Also returns `fields`. */
+  /** Gives each result its `fields`. Default: false. */
   readonly fields?: boolean;
 }
 
@@ -81,33 +101,65 @@ export interface JobEnd {
   readonly exitCode: number;
   /** Why the job has ended with work left, or null. */
   readonly error: FlockstepError | null;
+  /** The status of the job at its end. */
   readonly status: Status;
 }
 
 /**
- * A job, seen from outside. It holds nothing open between calls.
+ * A job, seen from outside. Its methods print nothing, install no signal handler, and hold nothing open
+ * between calls. They read the job inside your process, so a file system that hangs blocks your event
+ * loop. Options of the type `Abortable` may have an abort `signal`.
  *
- * `add`, `cancel`, `pause`, `resume` and `stop` resolve to the record that the command prints with
- * `--json`. Once the request is stored, their signal only ends the wait for the masters.
+ * `add`, `cancel`, `pause`, `resume` and `stop` store a request in the job, like the commands of those
+ * names (docs/reference/requests.md). The `exitCode` of their outcome is 1 if the request was done only
+ * in part, or was not confirmed in time. Once the request is stored, aborting only ends the wait for its
+ * confirmation. They reject with `E_DIRECTORY` if `root` calls them on another user's job.
  */
 export interface Job {
-  /** The absolute paths of the output directory and of the coordination directory. */
+  /** The absolute path of the output directory. */
   readonly output: string;
+  /** The absolute path of the coordination directory. */
   readonly dir: string;
-  /** The record of `flockstep status --json`. */
+  /**
+   * Resolves to the job's current status, whose fields are in schemas/status.json.
+   *
+   * @example
+   * const { state, items } = await job.status();
+   * console.log(`${state}: ${items.done} done`);
+   */
   status(): Promise<Status>;
   /**
-   * Yields the items that have ended, and then each item as it ends, until the job ends. If work is
-   * left then, it throws the `error` of `wait`.
+   * Yields the items of the job's selection that have ended, and then each further item as it ends,
+   * until the job ends. It also waits for items that you add from within the loop. A failed item is
+   * yielded like any other, and an item that runs again is yielded again.
+   *
+   * @throws The `error` of `wait` if the job ends with work left, as after `stop`.
+   * @throws `E_RECORD` if a result or one of its files was removed. Both errors come after the last
+   * item.
+   *
+   * @example
+   * for await (const { name, status, reason } of job.follow())
+   *   if (status === 'failed') console.log(name, reason);
    */
   follow(options?: FollowOptions): AsyncGenerator<EndedResult, void, void>;
   /** Resolves when no master is alive and no batch job will bring one. */
   wait(options?: Abortable & { readonly onStatus?: (status: Status) => void }): Promise<JobEnd>;
+  /**
+   * Adds items to the job. A submitted job gets a node for them, even if it had ended.
+   *
+   * @throws `E_USAGE` if neither inputs nor `retryFailed` are given.
+   */
   add(inputs: JobInputs, options?: Abortable): Promise<Steering>;
-  /** Each item is given by its name, `#N`, the path of its input or its key. */
+  /**
+   * Cancels items. Each item is given by its name, `#N`, the path of its input or its key.
+   *
+   * @throws `E_USAGE` if no item is given.
+   */
   cancel(items: string | readonly string[], options?: Abortable): Promise<Steering>;
+  /** Lets the running commands finish, and starts no more until `resume`. */
   pause(options?: Abortable): Promise<Steering>;
+  /** Continues a paused job. */
   resume(options?: Abortable): Promise<Steering>;
-  /** `now` also ends the running commands. */
+  /** Stops the job once the running commands have finished. `now` ends those commands too. */
   stop(options?: Abortable & { readonly now?: boolean }): Promise<Steering>;
 }

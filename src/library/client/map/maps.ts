@@ -19,7 +19,7 @@ import { errorOf, failCall, resultOf, stageResult } from './outcomes.ts';
 export interface MapOptions {
   /** How many calls this member runs at once, at most 1024. Default: 1. */
   readonly concurrency?: number;
-  /** Another version uses no result that was stored under this one. */
+  /** Stands for whatever else the results depend on. Results of another version are not reused. */
   readonly version?: string | number;
   /** Rejects the map on this member at once. Its running calls still store their results. */
   readonly signal?: AbortSignal;

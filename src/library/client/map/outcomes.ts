@@ -21,7 +21,7 @@ import {
 
 /** The error with which a map rejects if a call has failed. */
 export interface MapError extends Error {
-  /** The position of the call's value. */
+  /** The position of the first value whose call has failed. */
   readonly index: number;
   /** The `code` of the thrown error, if it is a text. */
   readonly code?: string;

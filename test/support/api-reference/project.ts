@@ -1,0 +1,32 @@
+/** Opens the library's source with the compiler. TypeDoc would need a second, older TypeScript. */
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { API, type Project } from 'typescript/unstable/sync';
+
+/** Calls `use` with the library and with `extraFiles`, which exist only in memory. */
+export const withProject = <T>(
+  root: string,
+  extraFiles: Readonly<Record<string, string>>,
+  use: (project: Project) => T,
+): T => {
+  const files = new Map(Object.entries(extraFiles).map(([name, text]) => [join(root, name), text]));
+  const configuration = join(root, 'tsconfig.reference.json');
+  const settings = {
+    extends: './tsconfig.json',
+    include: [],
+    files: ['src/index.ts', ...files.keys()],
+  };
+  files.set(configuration, JSON.stringify(settings));
+  const api = new API({
+    cwd: root,
+    // With undefined, the compiler asks the real file system.
+    fs: { readFile: (path) => files.get(path), fileExists: (path) => files.has(path) || undefined },
+  });
+  try {
+    const [project] = api.updateSnapshot({ openProjects: [configuration] }).getProjects();
+    assert.ok(project !== undefined);
+    return use(project);
+  } finally {
+    api.close();
+  }
+};
