@@ -40,29 +40,60 @@ def head_of(kind: int, ranks: Sequence[int], body_bytes: int) -> bytes:
 
 
 class Parser:
-    """Finds the frames in a stream of bytes. It cuts a long PIECE, and so never holds much."""
+    """Finds the frames in a stream of bytes. It cuts a long PIECE, and so never holds much.
 
-    def __init__(self) -> None:
-        self._rest = bytearray()
+    Each body is copied once. A buffer that grows and shrinks for each piece would make the
+    allocator return its pages to the kernel, and fault them in again.
+    """
+
+    def __init__(self, is_eager: bool = False) -> None:
+        """An eager parser also cuts a PIECE where the data of each `feed` end."""
+        self._is_eager = is_eager
+        self._partial_head = b""
+        # The frame whose body is incomplete. It has only the prefix that each cut repeats.
+        self._open = Frame(MESSAGE, (), b"")
+        self._parts: list[memoryview] = []
+        self._held_bytes = self._missing_bytes = 0
 
     def feed(self, data: Bytes) -> list[Frame]:
-        rest, frames, at = self._rest, [], 0
-        rest += data
-        with memoryview(rest) as view:
-            while len(rest) - at >= _HEADER.size:
-                kind, count, length = _HEADER.unpack_from(rest, at)
-                start = at + _HEADER.size + 4 * count
-                taken = min(length, MESSAGE_ID.size + PIECE_BYTES) if kind == PIECE else length
-                if start + taken > len(rest):
-                    break
-                ranks = struct.unpack_from(f"<{count}I", rest, at + _HEADER.size)
-                at = start + taken
-                body = bytes(view[start:at])
-                frames.append(Frame(kind, ranks, body))
-                if taken < length:
-                    # The remainder gets a head of its own, in the place of bytes that were taken.
-                    head = head_of(PIECE, ranks, length - PIECE_BYTES) + body[:MESSAGE_ID.size]
-                    view[at - len(head):at] = head
-                    at -= len(head)
-        del rest[:at]
+        """The caller must not change the data afterwards."""
+        if self._partial_head:
+            data, self._partial_head = self._partial_head + data, b""
+        frames: list[Frame] = []
+        at = 0
+        while at < len(data):
+            take = self._continue_frame if self._missing_bytes else self._begin_frame
+            at = take(data, at, frames)
         return frames
+
+    def _begin_frame(self, data: Bytes, at: int, frames: list[Frame]) -> int:
+        """Returns the position after the bytes that it has taken."""
+        if len(data) - at >= _HEADER.size:
+            kind, count, length = _HEADER.unpack_from(data, at)
+            start: int = at + _HEADER.size + 4 * count
+            prefix_bytes = MESSAGE_ID.size if kind == PIECE else 0
+            if start + prefix_bytes <= len(data):
+                ranks = struct.unpack_from(f"<{count}I", data, at + _HEADER.size)
+                end: int = start + length
+                if end <= len(data) and length <= PIECE_BYTES:
+                    frames.append(Frame(kind, ranks, bytes(data[start:end])))
+                    return end
+                self._open = Frame(kind, ranks, bytes(data[start:start + prefix_bytes]))
+                self._missing_bytes = length - prefix_bytes
+                return start + prefix_bytes
+        self._partial_head = bytes(data[at:])
+        return len(data)
+
+    def _continue_frame(self, data: Bytes, at: int, frames: list[Frame]) -> int:
+        kind, ranks, prefix = self._open
+        wanted = self._missing_bytes
+        if kind == PIECE:
+            wanted = min(wanted, PIECE_BYTES - self._held_bytes)
+        part = memoryview(data)[at:at + wanted]
+        self._parts.append(part)
+        self._held_bytes += len(part)
+        self._missing_bytes -= len(part)
+        if len(part) == wanted or (kind == PIECE and self._is_eager):
+            frames.append(Frame(kind, ranks, b"".join([prefix, *self._parts])))
+            self._parts, self._held_bytes = [], 0
+        return at + len(part)

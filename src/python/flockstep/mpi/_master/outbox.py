@@ -20,6 +20,8 @@ class Outbox:
         return bool(self._tail or self._keys)
 
     def put(self, frame: bytes) -> None:
+        if len(frame) >= READ_BYTES:
+            return self.put_stored(self._store.put(frame))
         self._tail += frame
         if len(self._tail) >= READ_BYTES:
             self._store_tail()

@@ -22,7 +22,7 @@ class Pipe:
         self.bytes_read = 0
         # As in `Start`.
         self.program = 0
-        self._parser = Parser()
+        self._parser = Parser(is_eager=True)
         self._writing = threading.RLock()
         self._early: list[Frame] = []
 
