@@ -473,6 +473,16 @@ class Lines:
             raise
         return _checked(answer)
 
+    def ask_for_several(self, **request: Any) -> Iterator[Json]:
+        """For a request with `count`. The caller must take all answers."""
+        number = next(self._ids)
+        answers = self.say(("id", number), id=number, **request)
+        has_more = True
+        while has_more:
+            answer = _checked(answers.get())
+            has_more = answer.get("more", False)
+            yield answer
+
     def wait(self, key: object, **request: Any) -> Json:
         return _checked(self.say(key, **request).get())
 
@@ -531,7 +541,8 @@ class Lines:
         elif kind != "request":
             lease = ("item", message.get("item"), message.get("token"))
             keys = {"error": ("line", message.get("line")), "open": "open", "settled": lease}
-            answer = self._waiting.pop(keys.get(kind, ("id", message.get("id"))), None)
+            key = keys.get(kind, ("id", message.get("id")))
+            answer = self._waiting.get(key) if message.get("more") else self._waiting.pop(key, None)
             if answer is not None and "code" in message:
                 answer.put(FlockstepError(message["code"], message["text"], message.get("reason")))
             elif answer is not None:
@@ -558,6 +569,460 @@ def _line_of(request: Json) -> bytes:
         return text.encode() + b"\n"
     except (TypeError, ValueError) as error:
         raise FlockstepError("E_USAGE", f"{request['type']}: {error}") from None
+
+
+# --- Rebuilds a value from its packed form. Each array is read into the memory that it keeps.
+
+def unpack(stream: io.BufferedIOBase, size: int, sha256: str | None = None) -> Any:
+    """Raises E_RECORD unless the stream is a packed value with this size and digest."""
+    digest = hashlib.sha256()
+
+    def check_digest() -> None:
+        if sha256 not in (None, digest.hexdigest()):
+            raise ValueError("its SHA-256 differs from the sender's")
+
+    return _read_value(_Source(stream, digest.update), size, check_digest)
+
+
+def copy_of(
+    chunks: Sequence[bytes | memoryview], write: Callable[[bytes | memoryview], None]
+) -> Any:
+    """The value that a reader of the chunks would get. It shares no memory with them.
+
+    `write` gets the packed form from the copy, so both agree even if a thread changes the original.
+    """
+    with io.BufferedReader(_ChunkStream(chunks)) as stream:
+        return _read_value(_Source(stream, write), sum(map(len, chunks)), lambda: None)
+
+
+def _read_value(source: _Source, size: int, check_digest: Callable[[], None]) -> Any:
+    try:
+        line = source.line(size)
+        header = json.loads(line)
+        filled = [mark for mark in header["marks"] if "bytes" in mark]
+        sizes = [mark["bytes"] for mark in filled]
+        if len(line) + sum(sizes) != size or min(sizes, default=0) < 0:
+            raise ValueError("its size is not that of its arrays")
+        root = [header["value"]]
+        for mark in filled:
+            holder, key = _place_of(root, mark)
+            holder[key] = (_read_numbers if "dtype" in mark else _read_bytes)(source, mark)
+        source.check_end()
+        check_digest()
+        # The innermost come first, because a path leads through lists and keys that are texts.
+        for mark in sorted(header["marks"], key=lambda mark: -len(mark["path"])):
+            _restore(root, mark)
+        return root[0]
+    except (ValueError, LookupError, TypeError, AttributeError) as error:
+        raise FlockstepError("E_RECORD", f"a value is damaged: {error}") from None
+
+
+class _ChunkStream(io.RawIOBase):
+    def __init__(self, chunks: Sequence[bytes | memoryview]) -> None:
+        self._chunks = collections.deque(memoryview(chunk) for chunk in chunks if len(chunk))
+
+    def readable(self) -> bool:
+        return True
+
+    def readinto(self, target: Any) -> int:
+        if not self._chunks:
+            return 0
+        chunk = self._chunks.popleft()
+        size = min(len(chunk), len(target))
+        target[:size] = chunk[:size]
+        if size < len(chunk):
+            self._chunks.appendleft(chunk[size:])
+        return size
+
+
+class _Source:
+    """Reads exact amounts, and passes each to `on_read`."""
+
+    def __init__(
+        self, stream: io.BufferedIOBase, on_read: Callable[[bytes | memoryview], None]
+    ) -> None:
+        self._stream, self._on_read = stream, on_read
+
+    def line(self, size_max: int) -> bytes:
+        line = self._stream.readline(size_max)
+        self._count(line, line.endswith(b"\n"))
+        return line
+
+    def take(self, size: int) -> bytes:
+        data = self._stream.read(size)
+        self._count(data, len(data) == size)
+        return data
+
+    def fill(self, target: Any) -> None:
+        with memoryview(target).cast("B") as view:
+            self._count(view, self._stream.readinto(view) == len(view))
+
+    def check_end(self) -> None:
+        if self._stream.read(1):
+            raise ValueError("it is too long")
+
+    def _count(self, data: bytes | memoryview, is_whole: bool) -> None:
+        if not is_whole:
+            raise ValueError("it is cut short")
+        self._on_read(data)
+
+
+def _place_of(root: list[Any], mark: Json) -> tuple[Any, Any]:
+    holder: Any = root
+    key = 0
+    for step in mark["path"]:
+        holder, key = holder[key], step
+    return holder, key
+
+
+def _restore(root: list[Any], mark: Json) -> None:
+    """The mark `undefined` needs nothing: its place has null, or is absent."""
+    holder, key = _place_of(root, mark)
+    if "number" in mark:
+        holder[key] = int(mark["number"], 16) if "0x" in mark["number"] else float(mark["number"])
+    elif mark["type"] == "negative-zero":
+        holder[key] = -0.0
+    elif mark["type"] == "float":
+        holder[key] = float(holder[key])
+    elif mark["type"] == "tuple":
+        holder[key] = tuple(holder[key])
+    elif mark["type"] == "keys":
+        if len(mark["keys"]) != len(holder[key]):
+            raise ValueError("a dict has other keys than its mark")
+        holder[key] = dict(zip(mark["keys"], holder[key].values()))
+
+
+def _read_bytes(source: _Source, mark: Json) -> bytes | bytearray:
+    if mark.get("class") != "bytearray":
+        return source.take(mark["bytes"])
+    data = bytearray(mark["bytes"])
+    source.fill(data)
+    return data
+
+
+def _read_numbers(source: _Source, mark: Json) -> Any:
+    dtype, shape, kind = mark["dtype"], mark["shape"], mark.get("class", "")
+    size, typecode = ELEMENTS[dtype]
+    if math.prod(shape) * size != mark["bytes"]:
+        raise ValueError("an array does not fit its shape")
+    if kind.startswith("array"):
+        own = kind[len("array"):]
+        return _read_array(source, own if element_type_of(own) == dtype else typecode, shape[0])
+    try:
+        numpy = importlib.import_module("numpy")
+    except ImportError:
+        return _read_without_numpy(source, mark)
+    numbers = numpy.empty(shape, dtype)
+    source.fill(numbers.reshape(-1).view("uint8"))
+    if sys.byteorder == "big":
+        numbers.byteswap(inplace=True)
+    return numbers[()] if kind == "scalar" else numbers
+
+
+def _read_without_numpy(source: _Source, mark: Json) -> Any:
+    dtype, shape, is_scalar = mark["dtype"], mark["shape"], mark.get("class") == "scalar"
+    _, typecode = ELEMENTS[dtype]
+    if is_scalar and dtype == "bool":
+        return source.take(1) != b"\0"
+    if is_scalar and typecode:
+        return _read_array(source, typecode, 1)[0]
+    if len(shape) == 1 and typecode:
+        return _read_array(source, typecode, shape[0])
+    raise FlockstepError(
+        "E_USAGE", f"an array of {dtype} with the shape {tuple(shape)} has arrived: install NumPy"
+    )
+
+
+def _read_array(source: _Source, typecode: str, length: int) -> array.array[Any]:
+    numbers: array.array[Any] = array.array(typecode, [0]) * length
+    source.fill(numbers)
+    if sys.byteorder == "big":
+        numbers.byteswap()
+    return numbers
+
+
+# --- Chooses how a value travels: as JSON, packed into the request, or packed into a file.
+
+# By the path of its file, each large value that this member will get back from a round.
+Copies = Dict[str, Any]
+
+_INLINE_BYTES_MAX = 32 * 1024
+_NO_SPACE = (errno.ENOSPC, errno.EDQUOT, errno.EFBIG)
+
+
+class Transfer:
+    def __init__(self, lines: Lines) -> None:
+        # The agent names it in `open`.
+        self.prefix = ""
+        self._lines, self._numbers = lines, itertools.count(1)
+
+    def fields(
+        self, name: str, value: object, bytes_max: int = _INLINE_BYTES_MAX,
+        wrapper: str | None = None, copies: Copies | None = None,
+    ) -> Json:
+        """The fields of a request that carry a value. It may write a file."""
+        return self.fields_of_parts(name, Parts(value, wrapper), bytes_max, copies)
+
+    def fields_of_parts(
+        self, name: str, parts: Parts, bytes_max: int = _INLINE_BYTES_MAX,
+        copies: Copies | None = None,
+    ) -> Json:
+        self._lines.check_process()
+        needs_object = name in ("arguments", "result")
+        if parts.is_exact_json(bytes_max) and (isinstance(parts.json, dict) or not needs_object):
+            return {name: parts.json}
+        packed = self.carry(parts.packed(), bytes_max, copies)
+        return {name: {} if needs_object else None, "packed": packed}
+
+    def carry(
+        self, chunks: Sequence[bytes | memoryview], bytes_max: int = _INLINE_BYTES_MAX,
+        copies: Copies | None = None,
+    ) -> Json:
+        """The field `packed` of a request."""
+        if sum(map(len, chunks)) <= bytes_max:
+            return {"base64": base64.b64encode(b"".join(chunks)).decode()}
+        return self._write(chunks, copies)
+
+    def shares(self, values: Sequence[object], own_rank: int, copies: Copies) -> list[Json]:
+        shares: list[Json] = []
+        bytes_max = _INLINE_BYTES_MAX // len(values)
+        try:
+            for rank, value in enumerate(values):
+                kept = copies if rank == own_rank else None
+                shares.append(self.fields("payload", value, bytes_max, copies=kept))
+        except BaseException:
+            _remove_files(shares)
+            raise
+        return shares
+
+    def ask(self, deadline: float | None, **request: Any) -> Json:
+        """Removes the request's files if it is invalid. Otherwise they belong to the agent."""
+        try:
+            return self._lines.ask(deadline, **request)
+        except FlockstepError as error:
+            if error.code == "E_USAGE":
+                _remove_files([request, *request.get("shares", ())])
+            raise
+
+    def value(self, answer: Json, name: str) -> Any:
+        with self._receipt(answer) as receipt:
+            value = value_of(answer[name], answer.get("packed"))
+            receipt["ok"] = True
+            return value
+
+    @contextlib.contextmanager
+    def holding(self, answer: Json, copies: Copies) -> Iterator[tuple[list[Any], Json]]:
+        """Gives the payloads of a round, and their receipt, which is sent at the block's end."""
+        packed: list[Any] = answer.get("packed") or [None] * len(answer["payloads"])
+        with self._receipt(answer) as receipt:
+            values = []
+            for inline, each in zip(answer["payloads"], packed):
+                is_own = each is not None and each.get("path") in copies
+                values.append(copies.pop(each["path"]) if is_own else value_of(inline, each))
+            receipt["ok"] = True
+            yield values, receipt
+
+    @contextlib.contextmanager
+    def _receipt(self, answer: Json) -> Iterator[Json]:
+        receipt: Json = {"ok": False}
+        try:
+            yield receipt
+        finally:
+            if "receipt" in answer:
+                self._lines.say(None, type="read", receipt=answer["receipt"], **receipt)
+
+    def _write(self, chunks: Sequence[bytes | memoryview], copies: Copies | None) -> Json:
+        path, digest = f"{self.prefix}{next(self._numbers)}.value", hashlib.sha256()
+
+        def append(chunk: bytes | memoryview) -> None:
+            digest.update(chunk)
+            file.write(chunk)
+
+        try:
+            with contextlib.ExitStack() as undo:
+                with open(path, "xb") as file:
+                    undo.callback(_remove_file, path)
+                    if copies is None:
+                        for chunk in chunks:
+                            append(chunk)
+                    else:
+                        copies[path] = copy_of(chunks, append)
+                undo.pop_all()
+        except OSError as error:
+            code = "E_NO_SPACE" if error.errno in _NO_SPACE else "E_STORE"
+            raise FlockstepError(code, f"cannot write {path}: {error.strerror}") from error
+        return {"path": path, "bytes": sum(map(len, chunks)), "sha256": digest.hexdigest()}
+
+
+def value_of(inline: object, packed: Json | None) -> Any:
+    """Raises E_RECORD for a missing or damaged file."""
+    if packed is None:
+        return inline
+    if "base64" in packed:
+        data = base64.b64decode(packed["base64"])
+        return unpack(io.BytesIO(data), len(data))
+    try:
+        with open(packed["path"], "rb") as file:
+            return unpack(file, packed["bytes"], packed["sha256"])
+    except OSError as error:
+        text = f"cannot read the value {packed['path']}: {error.strerror}"
+        raise FlockstepError("E_RECORD", text) from error
+
+
+def _remove_files(carriers: Sequence[Json]) -> None:
+    for carrier in carriers:
+        if "path" in carrier.get("packed", ()):
+            _remove_file(carrier["packed"]["path"])
+
+
+def _remove_file(path: str) -> None:
+    with contextlib.suppress(OSError):
+        os.remove(path)
+
+
+# --- Messages from one member to another.
+
+_BASE64_BYTES_MAX = 24 * 1024
+
+
+class _MessageFields(NamedTuple):
+    source: int
+    tag: int
+    data: Any
+
+
+class Message(_MessageFields):
+    """What `receive` returns. It unpacks as `source, tag, data`.
+
+    Attributes:
+        source: The sender's rank, or -1 if the sender has left and has no rank.
+        tag: The tag that the sender has given.
+        data: The value that was sent.
+        sender: The sender's id.
+    """
+
+    sender: str = ""
+
+
+class Membership(NamedTuple):
+    rank: int
+    size: int
+    view: int
+    members: tuple[str, ...]
+
+
+class Messages:
+    """A member is given by its id, or by its rank in `view`. None is the current view.
+
+    Messages that were sent before `recovery` are left out. None is the last recovery.
+    """
+
+    def __init__(self, transfer: Transfer, view: int | None, recovery: int | None) -> None:
+        self._transfer, self._view, self._recovery = transfer, view, recovery
+
+    def send(self, to: int | str, tag: int, data: Any, deadline: float | None = None) -> None:
+        """Sends a message, and returns when it is in the receiver's inbox.
+
+        Args:
+            to: The receiver's rank or id.
+            tag: A number from 0 to `2**31 - 1`, by which the receiver can select messages.
+            data: The value to send. See docs/reference/groups.md#values.
+            deadline: The longest time to wait, in seconds. None sets no limit.
+
+        Raises:
+            FlockstepError: `E_EXCHANGE` if the receiver is gone or the deadline passes, and
+                `E_USAGE` for a wrong tag, a rank that the communicator lacks, or a value that
+                cannot be sent.
+        """
+        address = self._address("to", to, tag)
+        if isinstance(data, bytes) and len(data) <= _BASE64_BYTES_MAX:
+            fields = {"data": {"base64": base64.b64encode(data).decode()}}
+        else:
+            fields = self._transfer.fields("data", data, wrapper="json")
+        self._transfer.ask(deadline, type="send", **address, **fields)
+
+    def receive(
+        self, source: int | str | None = None, tag: int | None = None, deadline: float | None = None
+    ) -> Message:
+        """Waits for the first message that matches, and takes it from the inbox.
+
+        Args:
+            source: The sender's rank or id. None matches every sender.
+            tag: The message's tag. None matches every tag.
+            deadline: The longest time to wait, in seconds. None sets no limit.
+
+        Raises:
+            FlockstepError: `E_EXCHANGE` if the sender is gone or is recovering, or the deadline
+                passes, and `E_USAGE` for a wrong rank or tag. Without `source`, see
+                docs/reference/groups.md#receiving-from-anybody.
+        """
+        wanted = self._address("from", source, tag)
+        answer = self._transfer.ask(deadline, type="receive", recovery=self._recovery, **wanted)
+        return self._message_in(answer)
+
+    def probe(self, source: int | str | None = None, tag: int | None = None) -> Any:
+        """Describes the first message that matches, and leaves it in the inbox.
+
+        Returns a dictionary with `from`, `tag` and `bytes`, or None if there is no such message.
+
+        Args:
+            source: The sender's rank or id. None matches every sender.
+            tag: The message's tag. None matches every tag.
+
+        Raises:
+            FlockstepError: `E_EXCHANGE` if the sender has died or is recovering, or if the program
+                polls only members that have left. See docs/reference/groups.md#polling.
+        """
+        wanted = self._address("from", source, tag)
+        return self._transfer.ask(None, type="probe", recovery=self._recovery, **wanted)["message"]
+
+    def _message_in(self, answer: Json) -> Message:
+        wrapped = self._transfer.value(answer, "data")
+        data = base64.b64decode(wrapped["base64"]) if "base64" in wrapped else wrapped.get("json")
+        message = Message(answer["from"], answer["tag"], data)
+        message.sender = answer["sender"]
+        return message
+
+    def _address(self, rank_field: str, peer: int | str | None, tag: int | None) -> Json:
+        for name, number in (("rank", None if isinstance(peer, str) else peer), ("tag", tag)):
+            if number is not None and not (hasattr(number, "__index__") and number >= 0):
+                text = f"there is no {name} {repr(number)[:80]}; a {name} is a whole number from 0"
+                raise FlockstepError("E_USAGE", text)
+        field = "member" if isinstance(peer, str) else rank_field
+        return {field: peer, "tag": tag, "view": self._view}
+
+
+class Communicator(Messages):
+    """Sends and receives with fixed ranks, which stay valid when members leave or join.
+
+    `Master.communicator` makes one. See docs/reference/groups.md#messages.
+
+    Attributes:
+        rank: This member's rank.
+        size: The number of members.
+        members: The ids of the members, by rank.
+    """
+
+    def __init__(self, transfer: Transfer, place: Membership, recovery: int) -> None:
+        super().__init__(transfer, place.view, recovery)
+        self.rank: int = place.rank
+        self.size: int = place.size
+        self.members: tuple[str, ...] = place.members
+
+
+class RelayCommunicator(Communicator):
+    """The communicator of a member that takes every message, in a thread of its own."""
+
+    def __init__(self, lines: Lines, transfer: Transfer, place: Membership, recovery: int) -> None:
+        super().__init__(transfer, place, recovery)
+        self._lines = lines
+
+    def receive_several(self, count: int) -> Iterator[Message]:
+        """Gives up to `count` messages as they arrive, for one request to the agent."""
+        answers = self._lines.ask_for_several(
+            type="receive", count=count, view=self._view, recovery=self._recovery
+        )
+        return map(self._message_in, answers)
 
 
 # --- Says when rank 0 may reduce the values of a large allreduce for all members.
@@ -653,260 +1118,12 @@ def _codes_in(code: types.CodeType) -> Iterator[types.CodeType]:
             yield from _codes_in(constant)
 
 
-# --- Rebuilds a value from its packed form. Each array is read into the memory that it keeps.
-
-def unpack(stream: io.BufferedIOBase, size: int, sha256: str | None = None) -> Any:
-    """Raises E_RECORD unless the stream is a packed value with this size and digest."""
-    source = _Source(stream)
-    try:
-        line = source.line(size)
-        header = json.loads(line)
-        filled = [mark for mark in header["marks"] if "bytes" in mark]
-        sizes = [mark["bytes"] for mark in filled]
-        if len(line) + sum(sizes) != size or min(sizes, default=0) < 0:
-            raise ValueError("its size is not that of its arrays")
-        root = [header["value"]]
-        for mark in filled:
-            holder, key = _place_of(root, mark)
-            holder[key] = (_read_numbers if "dtype" in mark else _read_bytes)(source, mark)
-        source.check_end(sha256)
-        # The innermost come first, because a path leads through lists and keys that are texts.
-        for mark in sorted(header["marks"], key=lambda mark: -len(mark["path"])):
-            _restore(root, mark)
-        return root[0]
-    except (ValueError, LookupError, TypeError, AttributeError) as error:
-        raise FlockstepError("E_RECORD", f"a value is damaged: {error}") from None
-
-
-class _Source:
-    """Reads exact amounts, and keeps their digest."""
-
-    def __init__(self, stream: io.BufferedIOBase) -> None:
-        self._stream, self._digest = stream, hashlib.sha256()
-
-    def line(self, size_max: int) -> bytes:
-        line = self._stream.readline(size_max)
-        self._count(line, line.endswith(b"\n"))
-        return line
-
-    def take(self, size: int) -> bytes:
-        data = self._stream.read(size)
-        self._count(data, len(data) == size)
-        return data
-
-    def fill(self, target: Any) -> None:
-        with memoryview(target).cast("B") as view:
-            self._count(view, self._stream.readinto(view) == len(view))
-
-    def check_end(self, sha256: str | None) -> None:
-        if self._stream.read(1):
-            raise ValueError("it is too long")
-        if sha256 not in (None, self._digest.hexdigest()):
-            raise ValueError("its SHA-256 differs from the sender's")
-
-    def _count(self, data: bytes | memoryview, is_whole: bool) -> None:
-        if not is_whole:
-            raise ValueError("it is cut short")
-        self._digest.update(data)
-
-
-def _place_of(root: list[Any], mark: Json) -> tuple[Any, Any]:
-    holder: Any = root
-    key = 0
-    for step in mark["path"]:
-        holder, key = holder[key], step
-    return holder, key
-
-
-def _restore(root: list[Any], mark: Json) -> None:
-    """The mark `undefined` needs nothing: its place has null, or is absent."""
-    holder, key = _place_of(root, mark)
-    if "number" in mark:
-        holder[key] = int(mark["number"], 16) if "0x" in mark["number"] else float(mark["number"])
-    elif mark["type"] == "negative-zero":
-        holder[key] = -0.0
-    elif mark["type"] == "float":
-        holder[key] = float(holder[key])
-    elif mark["type"] == "tuple":
-        holder[key] = tuple(holder[key])
-    elif mark["type"] == "keys":
-        if len(mark["keys"]) != len(holder[key]):
-            raise ValueError("a dict has other keys than its mark")
-        holder[key] = dict(zip(mark["keys"], holder[key].values()))
-
-
-def _read_bytes(source: _Source, mark: Json) -> bytes | bytearray:
-    if mark.get("class") != "bytearray":
-        return source.take(mark["bytes"])
-    data = bytearray(mark["bytes"])
-    source.fill(data)
-    return data
-
-
-def _read_numbers(source: _Source, mark: Json) -> Any:
-    dtype, shape, kind = mark["dtype"], mark["shape"], mark.get("class", "")
-    size, typecode = ELEMENTS[dtype]
-    if math.prod(shape) * size != mark["bytes"]:
-        raise ValueError("an array does not fit its shape")
-    if kind.startswith("array"):
-        own = kind[len("array"):]
-        return _read_array(source, own if element_type_of(own) == dtype else typecode, shape[0])
-    try:
-        numpy = importlib.import_module("numpy")
-    except ImportError:
-        return _read_without_numpy(source, mark)
-    numbers = numpy.empty(shape, dtype)
-    source.fill(numbers.reshape(-1).view("uint8"))
-    if sys.byteorder == "big":
-        numbers.byteswap(inplace=True)
-    return numbers[()] if kind == "scalar" else numbers
-
-
-def _read_without_numpy(source: _Source, mark: Json) -> Any:
-    dtype, shape, is_scalar = mark["dtype"], mark["shape"], mark.get("class") == "scalar"
-    _, typecode = ELEMENTS[dtype]
-    if is_scalar and dtype == "bool":
-        return source.take(1) != b"\0"
-    if is_scalar and typecode:
-        return _read_array(source, typecode, 1)[0]
-    if len(shape) == 1 and typecode:
-        return _read_array(source, typecode, shape[0])
-    raise FlockstepError(
-        "E_USAGE", f"an array of {dtype} with the shape {tuple(shape)} has arrived: install NumPy"
-    )
-
-
-def _read_array(source: _Source, typecode: str, length: int) -> array.array[Any]:
-    numbers: array.array[Any] = array.array(typecode, [0]) * length
-    source.fill(numbers)
-    if sys.byteorder == "big":
-        numbers.byteswap()
-    return numbers
-
-
-# --- Chooses how a value travels: as JSON, packed into the request, or packed into a file.
-
-_INLINE_BYTES_MAX = 32 * 1024
-_NO_SPACE = (errno.ENOSPC, errno.EDQUOT, errno.EFBIG)
-
-
-class Transfer:
-    def __init__(self, lines: Lines) -> None:
-        # The agent names it in `open`.
-        self.prefix = ""
-        self._lines, self._numbers = lines, itertools.count(1)
-
-    def fields(
-        self, name: str, value: object, bytes_max: int = _INLINE_BYTES_MAX,
-        wrapper: str | None = None,
-    ) -> Json:
-        """The fields of a request that carry a value. It may write a file."""
-        return self.fields_of_parts(name, Parts(value, wrapper), bytes_max)
-
-    def fields_of_parts(self, name: str, parts: Parts, bytes_max: int = _INLINE_BYTES_MAX) -> Json:
-        self._lines.check_process()
-        needs_object = name in ("arguments", "result")
-        if parts.is_exact_json(bytes_max) and (isinstance(parts.json, dict) or not needs_object):
-            return {name: parts.json}
-        return {name: {} if needs_object else None, "packed": self.carry(parts.packed(), bytes_max)}
-
-    def carry(
-        self, chunks: Sequence[bytes | memoryview], bytes_max: int = _INLINE_BYTES_MAX
-    ) -> Json:
-        """The field `packed` of a request."""
-        if sum(map(len, chunks)) <= bytes_max:
-            return {"base64": base64.b64encode(b"".join(chunks)).decode()}
-        return self._write(chunks)
-
-    def shares(self, values: Sequence[object]) -> list[Json]:
-        shares: list[Json] = []
-        try:
-            for value in values:
-                shares.append(self.fields("payload", value, _INLINE_BYTES_MAX // len(values)))
-        except BaseException:
-            _remove_files(shares)
-            raise
-        return shares
-
-    def ask(self, deadline: float | None, **request: Any) -> Json:
-        """Removes the request's files if it is invalid. Otherwise they belong to the agent."""
-        try:
-            return self._lines.ask(deadline, **request)
-        except FlockstepError as error:
-            if error.code == "E_USAGE":
-                _remove_files([request, *request.get("shares", ())])
-            raise
-
-    def value(self, answer: Json, name: str) -> Any:
-        with self._receipt(answer) as receipt:
-            value = value_of(answer[name], answer.get("packed"))
-            receipt["ok"] = True
-            return value
-
-    @contextlib.contextmanager
-    def holding(self, answer: Json) -> Iterator[tuple[list[Any], Json]]:
-        """Gives the payloads of a round, and their receipt, which is sent at the block's end."""
-        packed = answer.get("packed") or [None] * len(answer["payloads"])
-        with self._receipt(answer) as receipt:
-            values = [value_of(*each) for each in zip(answer["payloads"], packed)]
-            receipt["ok"] = True
-            yield values, receipt
-
-    @contextlib.contextmanager
-    def _receipt(self, answer: Json) -> Iterator[Json]:
-        receipt: Json = {"ok": False}
-        try:
-            yield receipt
-        finally:
-            if "receipt" in answer:
-                self._lines.say(None, type="read", receipt=answer["receipt"], **receipt)
-
-    def _write(self, chunks: Sequence[bytes | memoryview]) -> Json:
-        path, digest = f"{self.prefix}{next(self._numbers)}.value", hashlib.sha256()
-        try:
-            with contextlib.ExitStack() as undo:
-                with open(path, "xb") as file:
-                    undo.callback(_remove_file, path)
-                    for chunk in chunks:
-                        digest.update(chunk)
-                        file.write(chunk)
-                undo.pop_all()
-        except OSError as error:
-            code = "E_NO_SPACE" if error.errno in _NO_SPACE else "E_STORE"
-            raise FlockstepError(code, f"cannot write {path}: {error.strerror}") from error
-        return {"path": path, "bytes": sum(map(len, chunks)), "sha256": digest.hexdigest()}
-
-
-def value_of(inline: object, packed: Json | None) -> Any:
-    """Raises E_RECORD for a missing or damaged file."""
-    if packed is None:
-        return inline
-    if "base64" in packed:
-        data = base64.b64decode(packed["base64"])
-        return unpack(io.BytesIO(data), len(data))
-    try:
-        with open(packed["path"], "rb") as file:
-            return unpack(file, packed["bytes"], packed["sha256"])
-    except OSError as error:
-        text = f"cannot read the value {packed['path']}: {error.strerror}"
-        raise FlockstepError("E_RECORD", text) from error
-
-
-def _remove_files(carriers: Sequence[Json]) -> None:
-    for carrier in carriers:
-        if "path" in carrier.get("packed", ()):
-            _remove_file(carrier["packed"]["path"])
-
-
-def _remove_file(path: str) -> None:
-    with contextlib.suppress(OSError):
-        os.remove(path)
-
-
 # --- Runs the rounds of collectives, so that a round that fails here fails for every member.
 
 _KIND = re.compile("[a-z][a-z0-9.-]{0,31}")
 _RANK_MAX = 1023
+# From this size of the group on, the agent lets rank 0 reduce large values for all members.
+_SHARED_REDUCTION_SIZE_MIN = 3
 _DEADLINE_SECONDS_MAX = (2**31 - 1) / 1000
 
 
@@ -947,24 +1164,31 @@ class Collectives:
 
     def run(
         self, kind: str, view: int, root: int | None, deadline: float | None,
-        contribute: Callable[[], Json],
+        contribute: Callable[[Copies], Json],
     ) -> list[Any]:
         """Returns the payloads by rank. `contribute` gives the fields with this member's value."""
+        copies: Copies = {}
         with self._noting_interrupt():
-            answer = self._exchange(kind, view, root, deadline, contribute)
-            with self._transfer.holding(answer) as (values, _):
+            answer = self._exchange(kind, view, root, deadline, lambda: contribute(copies))
+            with self._transfer.holding(answer, copies) as (values, _):
                 return values
 
     def allreduce(
-        self, value: object, reducer: Callable[[Any, Any], Any], view: int, deadline: float | None
+        self, value: object, reducer: Callable[[Any, Any], Any], place: Membership, view: int,
+        deadline: float | None,
     ) -> Any:
+        copies: Copies = {}
+
         def contribute() -> Json:
-            return {"reducer": reducer_digest(reducer), **self._transfer.fields("payload", value)}
+            digest = reducer_digest(reducer)
+            reduces = digest is None or place.rank == 0 or place.size < _SHARED_REDUCTION_SIZE_MIN
+            fields = self._transfer.fields("payload", value, copies=copies if reduces else None)
+            return {"reducer": digest, **fields}
 
         with contextlib.ExitStack() as stack:
             with self._noting_interrupt():
                 answer = self._exchange("allreduce", view, None, deadline, contribute)
-                values, receipt = stack.enter_context(self._transfer.holding(answer))
+                values, receipt = stack.enter_context(self._transfer.holding(answer, copies))
             if answer.get("reduction") == "wanted":
                 # An exception of the reducer is the program's, and leaves the group intact.
                 result = functools.reduce(reducer, values)
@@ -1254,133 +1478,6 @@ def outdated_text(count: int, causes: list[str]) -> str:
         f"{count} {results} outdated, because {changed} changed; "
         f'rerun="changed" runs {calls} again'
     )
-
-
-# --- Messages from one member to another.
-
-_BASE64_BYTES_MAX = 24 * 1024
-
-
-class _MessageFields(NamedTuple):
-    source: int
-    tag: int
-    data: Any
-
-
-class Message(_MessageFields):
-    """What `receive` returns. It unpacks as `source, tag, data`.
-
-    Attributes:
-        source: The sender's rank, or -1 if the sender has left and has no rank.
-        tag: The tag that the sender has given.
-        data: The value that was sent.
-        sender: The sender's id.
-    """
-
-    sender: str = ""
-
-
-class Membership(NamedTuple):
-    rank: int
-    size: int
-    view: int
-    members: tuple[str, ...]
-
-
-class Messages:
-    """A member is given by its id, or by its rank in `view`. None is the current view.
-
-    Messages that were sent before `recovery` are left out. None is the last recovery.
-    """
-
-    def __init__(self, transfer: Transfer, view: int | None, recovery: int | None) -> None:
-        self._transfer, self._view, self._recovery = transfer, view, recovery
-
-    def send(self, to: int | str, tag: int, data: Any, deadline: float | None = None) -> None:
-        """Sends a message, and returns when it is in the receiver's inbox.
-
-        Args:
-            to: The receiver's rank or id.
-            tag: A number from 0 to `2**31 - 1`, by which the receiver can select messages.
-            data: The value to send. See docs/reference/groups.md#values.
-            deadline: The longest time to wait, in seconds. None sets no limit.
-
-        Raises:
-            FlockstepError: `E_EXCHANGE` if the receiver is gone or the deadline passes, and
-                `E_USAGE` for a wrong tag, a rank that the communicator lacks, or a value that
-                cannot be sent.
-        """
-        address = self._address("to", to, tag)
-        if isinstance(data, bytes) and len(data) <= _BASE64_BYTES_MAX:
-            fields = {"data": {"base64": base64.b64encode(data).decode()}}
-        else:
-            fields = self._transfer.fields("data", data, wrapper="json")
-        self._transfer.ask(deadline, type="send", **address, **fields)
-
-    def receive(
-        self, source: int | str | None = None, tag: int | None = None, deadline: float | None = None
-    ) -> Message:
-        """Waits for the first message that matches, and takes it from the inbox.
-
-        Args:
-            source: The sender's rank or id. None matches every sender.
-            tag: The message's tag. None matches every tag.
-            deadline: The longest time to wait, in seconds. None sets no limit.
-
-        Raises:
-            FlockstepError: `E_EXCHANGE` if the sender is gone or is recovering, or the deadline
-                passes, and `E_USAGE` for a wrong rank or tag. Without `source`, see
-                docs/reference/groups.md#receiving-from-anybody.
-        """
-        wanted = self._address("from", source, tag)
-        answer = self._transfer.ask(deadline, type="receive", recovery=self._recovery, **wanted)
-        wrapped = self._transfer.value(answer, "data")
-        data = base64.b64decode(wrapped["base64"]) if "base64" in wrapped else wrapped.get("json")
-        message = Message(answer["from"], answer["tag"], data)
-        message.sender = answer["sender"]
-        return message
-
-    def probe(self, source: int | str | None = None, tag: int | None = None) -> Any:
-        """Describes the first message that matches, and leaves it in the inbox.
-
-        Returns a dictionary with `from`, `tag` and `bytes`, or None if there is no such message.
-
-        Args:
-            source: The sender's rank or id. None matches every sender.
-            tag: The message's tag. None matches every tag.
-
-        Raises:
-            FlockstepError: `E_EXCHANGE` if the sender has died or is recovering, or if the program
-                polls only members that have left. See docs/reference/groups.md#polling.
-        """
-        wanted = self._address("from", source, tag)
-        return self._transfer.ask(None, type="probe", recovery=self._recovery, **wanted)["message"]
-
-    def _address(self, rank_field: str, peer: int | str | None, tag: int | None) -> Json:
-        for name, number in (("rank", None if isinstance(peer, str) else peer), ("tag", tag)):
-            if number is not None and not (hasattr(number, "__index__") and number >= 0):
-                text = f"there is no {name} {repr(number)[:80]}; a {name} is a whole number from 0"
-                raise FlockstepError("E_USAGE", text)
-        field = "member" if isinstance(peer, str) else rank_field
-        return {field: peer, "tag": tag, "view": self._view}
-
-
-class Communicator(Messages):
-    """Sends and receives with fixed ranks, which stay valid when members leave or join.
-
-    `Master.communicator` makes one. See docs/reference/groups.md#messages.
-
-    Attributes:
-        rank: This member's rank.
-        size: The number of members.
-        members: The ids of the members, by rank.
-    """
-
-    def __init__(self, transfer: Transfer, place: Membership, recovery: int) -> None:
-        super().__init__(transfer, place.view, recovery)
-        self.rank: int = place.rank
-        self.size: int = place.size
-        self.members: tuple[str, ...] = place.members
 
 
 # --- Tells the user's code from that of Python, of installed packages and of this package.
@@ -3297,13 +3394,13 @@ class Master(Messages):
         """
         place = self._membership
 
-        def contribute() -> Json:
+        def contribute(copies: Copies) -> Json:
             if place.rank != root:
                 return {}
             if values is None or isinstance(values, Mapping) or len(values) != place.size:
                 text = f"the root of a scatter needs a list of {place.size} values, one a member"
                 raise FlockstepError("E_USAGE", text)
-            return {"shares": self._transfer.shares(values)}
+            return {"shares": self._transfer.shares(values, place.rank, copies)}
 
         view = self._seen_view(place)
         share: _T = self._collectives.run("scatter", view, root, deadline, contribute)[root]
@@ -3331,8 +3428,9 @@ class Master(Messages):
             FlockstepError: `E_EXCHANGE` if the collective fails, and `E_USAGE` if the value cannot
                 be sent.
         """
-        view = self._seen_view(self._membership)
-        result: _T = self._collectives.allreduce(value, reducer, view, deadline)
+        place = self._membership
+        view = self._seen_view(place)
+        result: _T = self._collectives.allreduce(value, reducer, place, view, deadline)
         return result
 
     def recover(self, deadline: float | None = None) -> Group:
@@ -3417,7 +3515,10 @@ class Master(Messages):
     def _round(
         self, kind: str, place: Membership, root: int | None, deadline: float | None, value: object
     ) -> list[Any]:
-        contribute = functools.partial(self._transfer.fields, "payload", value)
+        def contribute(copies: Copies) -> Json:
+            gets_own = root is None or (kind == "gather" and place.rank == root)
+            return self._transfer.fields("payload", value, copies=copies if gets_own else None)
+
         return self._collectives.run(kind, self._seen_view(place), root, deadline, contribute)
 
     def _close(self, error: BaseException | None, timeout: float | None = 60) -> int:
@@ -3483,6 +3584,10 @@ class RelayMaster(Master):
     """A member that carries the messages of other processes, which may compute while it waits."""
 
     _TRAITS = {**Master._TRAITS, "relays": True}
+
+    def communicator(self) -> RelayCommunicator:
+        place = self._read_members()
+        return RelayCommunicator(self._lines, self._transfer, place, self._collectives.recovery)
 
 
 _open_masters: set[Master] = set()

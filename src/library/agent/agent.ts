@@ -388,7 +388,27 @@ export class Agent {
   private async answer(request: OpenRequest, wait: Wait): Promise<AgentMessage> {
     if (request.type === 'publish') return this.withPublishSlot(() => this.publish(request));
     if (request.type === 'map-wait') return this.maps.wait(request, wait.signal);
-    return (this.group ?? (await this.joined.promise)).answer(request, wait);
+    const group = this.group ?? (await this.joined.promise);
+    return request.type === 'receive'
+      ? this.receiveMessages(group, request, wait)
+      : group.answer(request, wait);
+  }
+
+  /**
+   * Sends all messages but the last, which is the request's answer. A packed value is always the last, so
+   * that further files stay in the inbox, which removes them if the client never asks.
+   */
+  private async receiveMessages(
+    group: Group,
+    request: AgentRequestOf<'receive'>,
+    wait: Wait,
+  ): Promise<AgentMessage> {
+    for (let left = request.count ?? 1; ; left -= 1) {
+      const message = (await group.answer(request, wait)) as AgentMessageOf<'received'>;
+      const isOver = wait.signal.aborted || this.state === 'ended';
+      if (left === 1 || isOver || message.packed !== undefined) return message;
+      this.world.send({ ...message, more: true });
+    }
   }
 
   private close(id: number, sendAnswer: () => void): void {

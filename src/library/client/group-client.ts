@@ -21,6 +21,7 @@ import { checkProcedureName } from './procedures.ts';
 import { withoutMiddle, REASON_CHARACTERS_MAX } from '../../coordinator/wire/reasons.ts';
 import {
   INLINE_BYTES_MAX,
+  pathOfValue,
   type LineValue,
   type Outgoing,
   type Transfer,
@@ -52,8 +53,21 @@ type Share = NonNullable<AgentRequestOf<'read'>['result']>;
 const shareOf = (value: LineValue): Share =>
   ({ payload: value.json, ...packedField(value) }) as Share;
 
-const valuesOf = ({ payloads, packed }: AgentMessageOf<'exchanged'>): LineValue[] =>
-  payloads.map((json, rank) => ({ json, packed: packed?.[rank] ?? undefined }));
+/** A file of this member is given by its entry in `sent`, which `Transfer` reads from memory. */
+const valuesOf = (
+  { payloads, packed }: AgentMessageOf<'exchanged'>,
+  sent: readonly LineValue[],
+): LineValue[] =>
+  payloads.map((json, rank) => {
+    const value = { json, packed: packed?.[rank] ?? undefined };
+    const path = pathOfValue(value);
+    if (path === undefined) return value;
+    return sent.find((own) => pathOfValue(own) === path) ?? value;
+  });
+
+interface RoundResult extends AgentMessageOf<'exchanged'> {
+  readonly values: readonly LineValue[];
+}
 
 type Exchange = Omit<AgentRequestOf<'exchange'>, 'id'>;
 
@@ -90,7 +104,7 @@ export class GroupClient {
   /** Resolves to the values by rank. The agent leaves out those that this member does not need. */
   async exchange(collective: Collective, options: WaitOptions): Promise<unknown[]> {
     const answer = await this.round(collective, options);
-    return this.read(valuesOf(answer), answer.receipt);
+    return this.read(answer.values, answer.receipt);
   }
 
   async allreduce<T>(value: T, reducer: Reducer<T>, options: WaitOptions): Promise<T> {
@@ -99,9 +113,9 @@ export class GroupClient {
     const answer = await this.round(collective, options);
     const { receipt, reduction } = answer;
     if (reduction !== 'wanted' || receipt === undefined)
-      return reduce((await this.read(valuesOf(answer), receipt)) as T[], reducer);
+      return reduce((await this.read(answer.values, receipt)) as T[], reducer);
     const read: AgentRequestOf<'read'> = { type: 'read', receipt, ok: false };
-    const readAll = async (): Promise<T[]> => (await this.read(valuesOf(answer))) as T[];
+    const readAll = async (): Promise<T[]> => (await this.read(answer.values)) as T[];
     let values: T[];
     try {
       const reduced = reduceInIsolation(await readAll(), reducer);
@@ -122,7 +136,7 @@ export class GroupClient {
   private async round(
     { kind, root, reducer, contribution }: Collective,
     options: WaitOptions,
-  ): Promise<AgentMessageOf<'exchanged'>> {
+  ): Promise<RoundResult> {
     const { collectives: toldView } = this.notifiedViews;
     const view = this.membership.seenView;
     const head: Exchange = { type: 'exchange', kind, ...shareOf({ json: null }), view, toldView };
@@ -146,7 +160,9 @@ export class GroupClient {
       throw error;
     }
     const site = new CallSite();
+    let sent: readonly LineValue[] = [];
     const send = (...values: LineValue[]): Promise<AgentMessage> => {
+      sent = values;
       const shares = values.map(shareOf);
       const question: Exchange = {
         ...head,
@@ -157,7 +173,9 @@ export class GroupClient {
       return this.lines.begin(question, options, site);
     };
     const answer = this.sendInOrder({ outgoing, send, onFailure: refuse });
-    return (await this.noteView(orAbort(answer, options), true)) as AgentMessageOf<'exchanged'>;
+    const message = await this.noteView(orAbort(answer, options), true);
+    const exchanged = message as AgentMessageOf<'exchanged'>;
+    return { ...exchanged, values: valuesOf(exchanged, sent) };
   }
 
   async recover(options: WaitOptions): Promise<AgentMessageOf<'recovered'>['group']> {

@@ -225,6 +225,33 @@ test('agents call each other, exchange payloads and send messages', async (conte
   assert.deepEqual(await Promise.all(agents.map(({ ended }) => ended)), [0, 0]);
 });
 
+test('a receive with a count ends with that count, a packed value or a cancel', async (context) => {
+  const agent = new AgentProcess(context, agentOptions(makeFixture(context, 0), ['--size', '1']));
+  agent.say({ type: 'hello', v: 1, readsPacked: true });
+  agent.say({ type: 'join' });
+  await agent.next('open');
+  const packed = { base64: Buffer.from('{"value":1,"marks":[]}\n').toString('base64') };
+  for (const tag of [0, 1, 2, 3, 4])
+    await agent.ask({ type: 'send', to: 0, tag, data: null, ...(tag === 3 && { packed }) });
+  const expectMessage = async (id: number, tag: number, more?: true): Promise<void> => {
+    const message = await agent.next('received');
+    assert.deepEqual([message.id, message.tag, message.more], [id, tag, more]);
+  };
+  agent.say({ type: 'receive', id: 10, count: 2 });
+  await expectMessage(10, 0, true);
+  await expectMessage(10, 1);
+  agent.say({ type: 'receive', id: 11, count: 9 });
+  await expectMessage(11, 2, true);
+  await expectMessage(11, 3);
+  agent.say({ type: 'receive', id: 12, count: 9 });
+  await expectMessage(12, 4, true);
+  agent.say({ type: 'cancel', id: 12 });
+  const { id, reason } = await agent.next('refused');
+  assert.deepEqual([id, reason], [12, 'cancelled']);
+  agent.say({ type: 'hold', on: false });
+  assert.equal(await agent.ended, 0);
+});
+
 test('an agent that is killed: the other one goes on and does its items again', async (context) => {
   const fixture = makeFixture(context, 4);
   const extra = ['--input', fixture.input, '--member-ttl', '8', '--json'];

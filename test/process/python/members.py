@@ -78,6 +78,20 @@ def survive():
         m.barrier()
 
 
+def own_values():
+    opened = []
+    sys.addaudithook(lambda event, details: event == "open" and opened.append(details[:2]))
+    with member() as m:
+        values = [bytearray([rank]) * 50_000 for rank in (0, 1)]
+        own = values[m.rank].copy()
+        assert m.allreduce(own, operator.iadd) == values[0] + values[1]
+        assert m.exchange(own) == values
+        assert m.gather(own, root=1) == [None, values][m.rank]
+        assert m.scatter(values, root=1) == own
+        read = [path for path, mode in opened if mode == "r" and str(path).endswith(".value")]
+        check([m.id in path for path in read], [False] * 3)
+
+
 def fail_rounds():
     with member() as m:
         refusal = failure_of(m.gather, [{1}, 1][m.rank])
@@ -222,7 +236,7 @@ def reduce_large():
         for reducer in (operator.add, lambda left, right: "".join(map(str, [left, right]))):
             opened.clear()
             assert m.allreduce(text, reducer) == joined
-            check(len(opened), 3 if rank == 0 else 1)
+            check(len(opened), 2 if rank == 0 else 1)
         assert m.allreduce(text, join_texts) == joined
         check(len(calls), 2)
         check(m.allreduce(text, lambda *_: rank), rank)

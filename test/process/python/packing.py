@@ -112,7 +112,7 @@ class Plain(Case):
         self.assertIn("packed", self.transfer.fields("payload", 1700000000123456800))
         self.assertEqual(self.transfer.fields("result", 5)["result"], {})
         self.assertIn("path", self.transfer.fields("payload", "x" * 32767)["packed"])
-        shares = self.transfer.shares([bytes(9000), bytes(7000), 1, 2])
+        shares = self.transfer.shares([bytes(9000), bytes(7000), 1, 2], 0, {})
         self.assertEqual(["path" in share["packed"] for share in shares[:2]], [True, False])
 
     def test_no_damaged_byte_gives_a_value(self):
@@ -133,7 +133,7 @@ class Plain(Case):
         self.transfer._lines.say.assert_called_with(None, type="read", receipt=7, ok=False)
 
     def test_a_value_that_is_not_sent_leaves_no_file(self):
-        self.assert_raises("E_USAGE", "a set", self.transfer.shares, [bytes(40000), set()])
+        self.assert_raises("E_USAGE", "a set", self.transfer.shares, [bytes(40000), set()], 0, {})
         limits = resource.getrlimit(resource.RLIMIT_FSIZE)
         self.addCleanup(resource.setrlimit, resource.RLIMIT_FSIZE, limits)
         resource.setrlimit(resource.RLIMIT_FSIZE, (39999, limits[1]))
@@ -205,6 +205,19 @@ class WithNumpy(Case):
         with mock.patch.dict(sys.modules, numpy=None):
             self.assertEqual(repr(unpacked(simple)), "[array('h', [0, 1]), 3, True]")
             self.assert_raises("E_USAGE", "install NumPy", unpacked, matrix)
+
+    def test_an_own_value_is_a_copy_that_equals_its_file_and_does_not_need_it(self):
+        import numpy
+        matrix, data = numpy.arange(20_000.0).reshape(2, -1), bytearray(b"ab")
+        value = {1: (matrix, matrix.T, numpy.zeros(0), numpy.int8(3)), "b": [b"", data, b"c"]}
+        copies = {}
+        file = self.transfer.fields("payload", value, copies=copies)["packed"]
+        expected = packed(value)
+        self.assertTrue(packed(value_of(None, file)) == expected)
+        os.remove(file["path"])
+        matrix[0, 0] = data[0] = 7
+        with self.transfer.holding({"payloads": [None], "packed": [file]}, copies) as ([own], _):
+            self.assertTrue(packed(own) == expected)
 
     def test_a_large_value_is_not_copied(self):
         import numpy

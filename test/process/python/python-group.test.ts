@@ -92,6 +92,11 @@ describe('members in Python', SUITE, () => {
     await Promise.all([0, 1, 2].map((rank) => run({ options: { size: 3, rank } })));
   });
 
+  test('a member reads only the large values of others', async (context) => {
+    const { run } = membersOf(context, 'own_values');
+    await Promise.all([0, 1].map((rank) => run({ options: { size: 2, rank } })));
+  });
+
   test('a refused value or Ctrl-C fails the round for all, until they recover', async (context) => {
     const { run } = membersOf(context, 'fail_rounds');
     await Promise.all([0, 1].map((rank) => run({ options: { size: 2, rank } })));

@@ -16,6 +16,7 @@ const NEWLINE = 0x0a;
 const DECIMAL_BITS_MAX = 2048;
 
 type Mark = PackedHeader['marks'][number];
+export type Chunks = [header: Uint8Array, ...arrays: Uint8Array[]];
 type Path = (string | number)[];
 
 /** A value taken apart. `json` may have a `bigint`. `arrays` are views of the value's own memory. */
@@ -162,8 +163,8 @@ const headerOf = (parts: Parts): Buffer => {
 };
 
 /** The chunks that together are the packed form. Throws E_BUDGET above the limit. */
-export const packParts = (parts: Parts): Uint8Array[] => {
-  const chunks = [headerOf(parts), ...parts.arrays];
+export const packParts = (parts: Parts): Chunks => {
+  const chunks: Chunks = [headerOf(parts), ...parts.arrays];
   const bytes = sizeOf(chunks);
   if (bytes > VALUE_BYTES_MAX)
     throw new FlockstepError(
@@ -231,6 +232,24 @@ const withValueAt = (root: unknown, path: Readonly<Path>, value: unknown): unkno
   return root;
 };
 
+/** The value takes over the memory of `arrays`, each of which must fill its buffer. */
+export const assemble = (
+  header: PackedHeader,
+  arrays: readonly Uint8Array<ArrayBuffer>[],
+): unknown => {
+  let value: unknown = header.value;
+  let next = 0;
+  for (const mark of header.marks) {
+    const array = mark.bytes === undefined ? undefined : arrays[next++];
+    if (array !== undefined) value = withValueAt(value, mark.path, arrayOf(mark, array.buffer));
+    else if (mark.number !== undefined)
+      value = withValueAt(value, mark.path, numberOf(mark.number));
+    else if (mark.type === 'undefined') value = withValueAt(value, mark.path, undefined);
+    else if (mark.type === 'negative-zero') value = withValueAt(value, mark.path, -0);
+  }
+  return value;
+};
+
 /** Rebuilds a value from chunks. Each array gets memory of its own, and no chunk is kept. */
 export class Unpacker {
   private readonly bytes: number;
@@ -265,17 +284,7 @@ export class Unpacker {
   finish(): unknown {
     if (this.header === null || sizeOf(this.arrays.slice(this.index)) > 0)
       throw damagedValue('it is cut short');
-    let value: unknown = this.header.value;
-    let next = 0;
-    for (const mark of this.header.marks) {
-      const array = mark.bytes === undefined ? undefined : this.arrays[next++];
-      if (array !== undefined) value = withValueAt(value, mark.path, arrayOf(mark, array.buffer));
-      else if (mark.number !== undefined)
-        value = withValueAt(value, mark.path, numberOf(mark.number));
-      else if (mark.type === 'undefined') value = withValueAt(value, mark.path, undefined);
-      else if (mark.type === 'negative-zero') value = withValueAt(value, mark.path, -0);
-    }
-    return value;
+    return assemble(this.header, this.arrays);
   }
 
   /** Returns the part of the chunk that follows the header. */

@@ -5,7 +5,18 @@ import type { Packed } from '../../../base/records/generated/agent-request.ts';
 import { whyUnparsable } from '../../../base/strings/wire-text.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import type { ItemFiles } from '../channel.ts';
-import { damagedValue, pack, packParts, partsOf, sizeOf, unpack, Unpacker } from './pack.ts';
+import {
+  assemble,
+  damagedValue,
+  pack,
+  packParts,
+  parseHeader,
+  partsOf,
+  sizeOf,
+  unpack,
+  Unpacker,
+  type Chunks,
+} from './pack.ts';
 
 /** A value as a protocol line carries it. If `packed` is present, `json` is ignored. */
 export interface LineValue {
@@ -24,12 +35,34 @@ const CHUNKS_MAX = 64;
 /** Stands for the JSON nesting that a request adds around a value, which counts towards the limit on depth. */
 const REQUEST_LEVELS = '[[[[';
 
+/** The packed form of a large value, in memory that the program cannot change. */
+interface Snapshot {
+  readonly chunks: readonly Uint8Array[];
+  /** The value may take over the memory, so this is called at most once, after the file is written. */
+  readonly toValue: () => unknown;
+}
+
+const snapshotOf = (chunks: Chunks): Snapshot => {
+  if (chunks.length > CHUNKS_MAX) {
+    const bytes = Buffer.concat(chunks);
+    return { chunks: [bytes], toValue: () => unpack(bytes) };
+  }
+  const [header, ...originals] = chunks;
+  const arrays = originals.map((array) => new Uint8Array(array));
+  return { chunks: [header, ...arrays], toValue: () => assemble(parseHeader(header), arrays) };
+};
+
+export const pathOfValue = ({ packed }: LineValue): string | undefined =>
+  packed !== undefined && 'path' in packed ? packed.path : undefined;
+
 export class Transfer {
   /** The path prefix of this client's value files. The agent supplies it when the job is open. */
   prefix = '';
   private readonly files: ItemFiles;
   /** The results of `copy`, which the program cannot change while they are written. */
   private readonly copies = new WeakSet<object>();
+  /** The content of each written file, for as long as the caller keeps the result of its `Outgoing`. */
+  private readonly snapshots = new WeakMap<LineValue, Snapshot>();
   private written = 0;
 
   constructor(files: ItemFiles) {
@@ -53,8 +86,15 @@ export class Transfer {
     const isCopy = value instanceof Object && this.copies.delete(value);
     const isLarge = sizeOf(chunks) > inlineBytesMax;
     if (isLarge && isCopy && chunks.length <= CHUNKS_MAX) return () => this.write(chunks);
+    if (isLarge) {
+      const snapshot = snapshotOf(chunks);
+      return async () => {
+        const written = await this.write(snapshot.chunks);
+        this.snapshots.set(written, snapshot);
+        return written;
+      };
+    }
     const bytes = Buffer.concat(chunks);
-    if (isLarge) return () => this.write([bytes]);
     const isJson =
       parts.marks.length === 0 && whyUnparsable(REQUEST_LEVELS + bytes.toString()) === '';
     const inline = isJson
@@ -76,8 +116,15 @@ export class Transfer {
     };
   }
 
-  /** Throws E_RECORD if the value is missing or damaged. */
-  async read({ json, packed }: LineValue): Promise<unknown> {
+  /**
+   * Throws E_RECORD if the value is missing or damaged. The first read of a result of `Outgoing` comes from
+   * memory. A later one needs the file, because the program may have changed that memory.
+   */
+  async read(value: LineValue): Promise<unknown> {
+    const snapshot = this.snapshots.get(value);
+    this.snapshots.delete(value);
+    if (snapshot !== undefined) return snapshot.toValue();
+    const { json, packed } = value;
     if (packed === undefined) return json;
     if ('base64' in packed) return unpack(Buffer.from(packed.base64, 'base64'));
     const { path, bytes, sha256 } = packed;

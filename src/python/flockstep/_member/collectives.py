@@ -9,12 +9,15 @@ from typing import Any, Callable, Iterator, NamedTuple
 
 from .._flockstep_error import REASON_CHARACTERS_MAX, FlockstepError, without_middle
 from .lines import Lines
+from .messages import Membership
 from .pack import Json
 from .reduction import arrives_unchanged, reducer_digest
-from .transfer import Transfer
+from .transfer import Copies, Transfer
 
 _KIND = re.compile("[a-z][a-z0-9.-]{0,31}")
 _RANK_MAX = 1023
+# From this size of the group on, the agent lets rank 0 reduce large values for all members.
+_SHARED_REDUCTION_SIZE_MIN = 3
 _DEADLINE_SECONDS_MAX = (2**31 - 1) / 1000
 
 
@@ -55,24 +58,31 @@ class Collectives:
 
     def run(
         self, kind: str, view: int, root: int | None, deadline: float | None,
-        contribute: Callable[[], Json],
+        contribute: Callable[[Copies], Json],
     ) -> list[Any]:
         """Returns the payloads by rank. `contribute` gives the fields with this member's value."""
+        copies: Copies = {}
         with self._noting_interrupt():
-            answer = self._exchange(kind, view, root, deadline, contribute)
-            with self._transfer.holding(answer) as (values, _):
+            answer = self._exchange(kind, view, root, deadline, lambda: contribute(copies))
+            with self._transfer.holding(answer, copies) as (values, _):
                 return values
 
     def allreduce(
-        self, value: object, reducer: Callable[[Any, Any], Any], view: int, deadline: float | None
+        self, value: object, reducer: Callable[[Any, Any], Any], place: Membership, view: int,
+        deadline: float | None,
     ) -> Any:
+        copies: Copies = {}
+
         def contribute() -> Json:
-            return {"reducer": reducer_digest(reducer), **self._transfer.fields("payload", value)}
+            digest = reducer_digest(reducer)
+            reduces = digest is None or place.rank == 0 or place.size < _SHARED_REDUCTION_SIZE_MIN
+            fields = self._transfer.fields("payload", value, copies=copies if reduces else None)
+            return {"reducer": digest, **fields}
 
         with contextlib.ExitStack() as stack:
             with self._noting_interrupt():
                 answer = self._exchange("allreduce", view, None, deadline, contribute)
-                values, receipt = stack.enter_context(self._transfer.holding(answer))
+                values, receipt = stack.enter_context(self._transfer.holding(answer, copies))
             if answer.get("reduction") == "wanted":
                 # An exception of the reducer is the program's, and leaves the group intact.
                 result = functools.reduce(reducer, values)

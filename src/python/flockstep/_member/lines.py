@@ -9,7 +9,7 @@ import os
 import queue
 import subprocess
 import threading
-from typing import Any, Callable, Sequence
+from typing import Any, Callable, Iterator, Sequence
 
 from .._flockstep_error import FlockstepError
 from .pack import Json
@@ -84,6 +84,16 @@ class Lines:
             raise
         return _checked(answer)
 
+    def ask_for_several(self, **request: Any) -> Iterator[Json]:
+        """For a request with `count`. The caller must take all answers."""
+        number = next(self._ids)
+        answers = self.say(("id", number), id=number, **request)
+        has_more = True
+        while has_more:
+            answer = _checked(answers.get())
+            has_more = answer.get("more", False)
+            yield answer
+
     def wait(self, key: object, **request: Any) -> Json:
         return _checked(self.say(key, **request).get())
 
@@ -142,7 +152,8 @@ class Lines:
         elif kind != "request":
             lease = ("item", message.get("item"), message.get("token"))
             keys = {"error": ("line", message.get("line")), "open": "open", "settled": lease}
-            answer = self._waiting.pop(keys.get(kind, ("id", message.get("id"))), None)
+            key = keys.get(kind, ("id", message.get("id")))
+            answer = self._waiting.get(key) if message.get("more") else self._waiting.pop(key, None)
             if answer is not None and "code" in message:
                 answer.put(FlockstepError(message["code"], message["text"], message.get("reason")))
             elif answer is not None:

@@ -25,10 +25,10 @@ from .collectives import Collectives, Group
 from .items import Item, Items, base64_of, failure_of
 from .iteration import IterationError, Iterations
 from .lines import Lines, in_background
-from .messages import Communicator, Membership, Message, Messages
+from .messages import Communicator, Membership, Message, Messages, RelayCommunicator
 from .pack import Json
 from .procedures import Journal, Marked, Procedure, effect_class_of, response_to
-from .transfer import Transfer
+from .transfer import Copies, Transfer
 
 __all__ = [
     "Communicator", "FlockstepError", "Group", "Item", "IterationError", "Journal", "Marked",
@@ -469,13 +469,13 @@ class Master(Messages):
         """
         place = self._membership
 
-        def contribute() -> Json:
+        def contribute(copies: Copies) -> Json:
             if place.rank != root:
                 return {}
             if values is None or isinstance(values, Mapping) or len(values) != place.size:
                 text = f"the root of a scatter needs a list of {place.size} values, one a member"
                 raise FlockstepError("E_USAGE", text)
-            return {"shares": self._transfer.shares(values)}
+            return {"shares": self._transfer.shares(values, place.rank, copies)}
 
         view = self._seen_view(place)
         share: _T = self._collectives.run("scatter", view, root, deadline, contribute)[root]
@@ -503,8 +503,9 @@ class Master(Messages):
             FlockstepError: `E_EXCHANGE` if the collective fails, and `E_USAGE` if the value cannot
                 be sent.
         """
-        view = self._seen_view(self._membership)
-        result: _T = self._collectives.allreduce(value, reducer, view, deadline)
+        place = self._membership
+        view = self._seen_view(place)
+        result: _T = self._collectives.allreduce(value, reducer, place, view, deadline)
         return result
 
     def recover(self, deadline: float | None = None) -> Group:
@@ -589,7 +590,10 @@ class Master(Messages):
     def _round(
         self, kind: str, place: Membership, root: int | None, deadline: float | None, value: object
     ) -> list[Any]:
-        contribute = functools.partial(self._transfer.fields, "payload", value)
+        def contribute(copies: Copies) -> Json:
+            gets_own = root is None or (kind == "gather" and place.rank == root)
+            return self._transfer.fields("payload", value, copies=copies if gets_own else None)
+
         return self._collectives.run(kind, self._seen_view(place), root, deadline, contribute)
 
     def _close(self, error: BaseException | None, timeout: float | None = 60) -> int:
@@ -655,6 +659,10 @@ class RelayMaster(Master):
     """A member that carries the messages of other processes, which may compute while it waits."""
 
     _TRAITS = {**Master._TRAITS, "relays": True}
+
+    def communicator(self) -> RelayCommunicator:
+        place = self._read_members()
+        return RelayCommunicator(self._lines, self._transfer, place, self._collectives.recovery)
 
 
 _open_masters: set[Master] = set()

@@ -2,9 +2,10 @@
 from __future__ import annotations
 
 import base64
-from typing import Any, NamedTuple
+from typing import Any, Iterator, NamedTuple
 
 from .._flockstep_error import FlockstepError
+from .lines import Lines
 from .pack import Json
 from .transfer import Transfer
 
@@ -84,11 +85,7 @@ class Messages:
         """
         wanted = self._address("from", source, tag)
         answer = self._transfer.ask(deadline, type="receive", recovery=self._recovery, **wanted)
-        wrapped = self._transfer.value(answer, "data")
-        data = base64.b64decode(wrapped["base64"]) if "base64" in wrapped else wrapped.get("json")
-        message = Message(answer["from"], answer["tag"], data)
-        message.sender = answer["sender"]
-        return message
+        return self._message_in(answer)
 
     def probe(self, source: int | str | None = None, tag: int | None = None) -> Any:
         """Describes the first message that matches, and leaves it in the inbox.
@@ -105,6 +102,13 @@ class Messages:
         """
         wanted = self._address("from", source, tag)
         return self._transfer.ask(None, type="probe", recovery=self._recovery, **wanted)["message"]
+
+    def _message_in(self, answer: Json) -> Message:
+        wrapped = self._transfer.value(answer, "data")
+        data = base64.b64decode(wrapped["base64"]) if "base64" in wrapped else wrapped.get("json")
+        message = Message(answer["from"], answer["tag"], data)
+        message.sender = answer["sender"]
+        return message
 
     def _address(self, rank_field: str, peer: int | str | None, tag: int | None) -> Json:
         for name, number in (("rank", None if isinstance(peer, str) else peer), ("tag", tag)):
@@ -131,3 +135,18 @@ class Communicator(Messages):
         self.rank: int = place.rank
         self.size: int = place.size
         self.members: tuple[str, ...] = place.members
+
+
+class RelayCommunicator(Communicator):
+    """The communicator of a member that takes every message, in a thread of its own."""
+
+    def __init__(self, lines: Lines, transfer: Transfer, place: Membership, recovery: int) -> None:
+        super().__init__(transfer, place, recovery)
+        self._lines = lines
+
+    def receive_several(self, count: int) -> Iterator[Message]:
+        """Gives up to `count` messages as they arrive, for one request to the agent."""
+        answers = self._lines.ask_for_several(
+            type="receive", count=count, view=self._view, recovery=self._recovery
+        )
+        return map(self._message_in, answers)

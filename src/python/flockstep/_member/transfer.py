@@ -8,12 +8,15 @@ import hashlib
 import io
 import itertools
 import os
-from typing import Any, Iterator, Sequence
+from typing import Any, Dict, Iterator, Sequence
 
 from .._flockstep_error import FlockstepError
 from .lines import Lines
 from .pack import Json, Parts
-from .unpack import unpack
+from .unpack import copy_of, unpack
+
+# By the path of its file, each large value that this member will get back from a round.
+Copies = Dict[str, Any]
 
 _INLINE_BYTES_MAX = 32 * 1024
 _NO_SPACE = (errno.ENOSPC, errno.EDQUOT, errno.EFBIG)
@@ -27,31 +30,38 @@ class Transfer:
 
     def fields(
         self, name: str, value: object, bytes_max: int = _INLINE_BYTES_MAX,
-        wrapper: str | None = None,
+        wrapper: str | None = None, copies: Copies | None = None,
     ) -> Json:
         """The fields of a request that carry a value. It may write a file."""
-        return self.fields_of_parts(name, Parts(value, wrapper), bytes_max)
+        return self.fields_of_parts(name, Parts(value, wrapper), bytes_max, copies)
 
-    def fields_of_parts(self, name: str, parts: Parts, bytes_max: int = _INLINE_BYTES_MAX) -> Json:
+    def fields_of_parts(
+        self, name: str, parts: Parts, bytes_max: int = _INLINE_BYTES_MAX,
+        copies: Copies | None = None,
+    ) -> Json:
         self._lines.check_process()
         needs_object = name in ("arguments", "result")
         if parts.is_exact_json(bytes_max) and (isinstance(parts.json, dict) or not needs_object):
             return {name: parts.json}
-        return {name: {} if needs_object else None, "packed": self.carry(parts.packed(), bytes_max)}
+        packed = self.carry(parts.packed(), bytes_max, copies)
+        return {name: {} if needs_object else None, "packed": packed}
 
     def carry(
-        self, chunks: Sequence[bytes | memoryview], bytes_max: int = _INLINE_BYTES_MAX
+        self, chunks: Sequence[bytes | memoryview], bytes_max: int = _INLINE_BYTES_MAX,
+        copies: Copies | None = None,
     ) -> Json:
         """The field `packed` of a request."""
         if sum(map(len, chunks)) <= bytes_max:
             return {"base64": base64.b64encode(b"".join(chunks)).decode()}
-        return self._write(chunks)
+        return self._write(chunks, copies)
 
-    def shares(self, values: Sequence[object]) -> list[Json]:
+    def shares(self, values: Sequence[object], own_rank: int, copies: Copies) -> list[Json]:
         shares: list[Json] = []
+        bytes_max = _INLINE_BYTES_MAX // len(values)
         try:
-            for value in values:
-                shares.append(self.fields("payload", value, _INLINE_BYTES_MAX // len(values)))
+            for rank, value in enumerate(values):
+                kept = copies if rank == own_rank else None
+                shares.append(self.fields("payload", value, bytes_max, copies=kept))
         except BaseException:
             _remove_files(shares)
             raise
@@ -73,11 +83,14 @@ class Transfer:
             return value
 
     @contextlib.contextmanager
-    def holding(self, answer: Json) -> Iterator[tuple[list[Any], Json]]:
+    def holding(self, answer: Json, copies: Copies) -> Iterator[tuple[list[Any], Json]]:
         """Gives the payloads of a round, and their receipt, which is sent at the block's end."""
-        packed = answer.get("packed") or [None] * len(answer["payloads"])
+        packed: list[Any] = answer.get("packed") or [None] * len(answer["payloads"])
         with self._receipt(answer) as receipt:
-            values = [value_of(*each) for each in zip(answer["payloads"], packed)]
+            values = []
+            for inline, each in zip(answer["payloads"], packed):
+                is_own = each is not None and each.get("path") in copies
+                values.append(copies.pop(each["path"]) if is_own else value_of(inline, each))
             receipt["ok"] = True
             yield values, receipt
 
@@ -90,15 +103,22 @@ class Transfer:
             if "receipt" in answer:
                 self._lines.say(None, type="read", receipt=answer["receipt"], **receipt)
 
-    def _write(self, chunks: Sequence[bytes | memoryview]) -> Json:
+    def _write(self, chunks: Sequence[bytes | memoryview], copies: Copies | None) -> Json:
         path, digest = f"{self.prefix}{next(self._numbers)}.value", hashlib.sha256()
+
+        def append(chunk: bytes | memoryview) -> None:
+            digest.update(chunk)
+            file.write(chunk)
+
         try:
             with contextlib.ExitStack() as undo:
                 with open(path, "xb") as file:
                     undo.callback(_remove_file, path)
-                    for chunk in chunks:
-                        digest.update(chunk)
-                        file.write(chunk)
+                    if copies is None:
+                        for chunk in chunks:
+                            append(chunk)
+                    else:
+                        copies[path] = copy_of(chunks, append)
                 undo.pop_all()
         except OSError as error:
             code = "E_NO_SPACE" if error.errno in _NO_SPACE else "E_STORE"

@@ -2,13 +2,14 @@
 from __future__ import annotations
 
 import array
+import collections
 import hashlib
 import importlib
 import io
 import json
 import math
 import sys
-from typing import Any
+from typing import Any, Callable, Sequence
 
 from .._flockstep_error import FlockstepError
 from .pack import ELEMENTS, Json, element_type_of
@@ -16,7 +17,27 @@ from .pack import ELEMENTS, Json, element_type_of
 
 def unpack(stream: io.BufferedIOBase, size: int, sha256: str | None = None) -> Any:
     """Raises E_RECORD unless the stream is a packed value with this size and digest."""
-    source = _Source(stream)
+    digest = hashlib.sha256()
+
+    def check_digest() -> None:
+        if sha256 not in (None, digest.hexdigest()):
+            raise ValueError("its SHA-256 differs from the sender's")
+
+    return _read_value(_Source(stream, digest.update), size, check_digest)
+
+
+def copy_of(
+    chunks: Sequence[bytes | memoryview], write: Callable[[bytes | memoryview], None]
+) -> Any:
+    """The value that a reader of the chunks would get. It shares no memory with them.
+
+    `write` gets the packed form from the copy, so both agree even if a thread changes the original.
+    """
+    with io.BufferedReader(_ChunkStream(chunks)) as stream:
+        return _read_value(_Source(stream, write), sum(map(len, chunks)), lambda: None)
+
+
+def _read_value(source: _Source, size: int, check_digest: Callable[[], None]) -> Any:
     try:
         line = source.line(size)
         header = json.loads(line)
@@ -28,7 +49,8 @@ def unpack(stream: io.BufferedIOBase, size: int, sha256: str | None = None) -> A
         for mark in filled:
             holder, key = _place_of(root, mark)
             holder[key] = (_read_numbers if "dtype" in mark else _read_bytes)(source, mark)
-        source.check_end(sha256)
+        source.check_end()
+        check_digest()
         # The innermost come first, because a path leads through lists and keys that are texts.
         for mark in sorted(header["marks"], key=lambda mark: -len(mark["path"])):
             _restore(root, mark)
@@ -37,11 +59,31 @@ def unpack(stream: io.BufferedIOBase, size: int, sha256: str | None = None) -> A
         raise FlockstepError("E_RECORD", f"a value is damaged: {error}") from None
 
 
-class _Source:
-    """Reads exact amounts, and keeps their digest."""
+class _ChunkStream(io.RawIOBase):
+    def __init__(self, chunks: Sequence[bytes | memoryview]) -> None:
+        self._chunks = collections.deque(memoryview(chunk) for chunk in chunks if len(chunk))
 
-    def __init__(self, stream: io.BufferedIOBase) -> None:
-        self._stream, self._digest = stream, hashlib.sha256()
+    def readable(self) -> bool:
+        return True
+
+    def readinto(self, target: Any) -> int:
+        if not self._chunks:
+            return 0
+        chunk = self._chunks.popleft()
+        size = min(len(chunk), len(target))
+        target[:size] = chunk[:size]
+        if size < len(chunk):
+            self._chunks.appendleft(chunk[size:])
+        return size
+
+
+class _Source:
+    """Reads exact amounts, and passes each to `on_read`."""
+
+    def __init__(
+        self, stream: io.BufferedIOBase, on_read: Callable[[bytes | memoryview], None]
+    ) -> None:
+        self._stream, self._on_read = stream, on_read
 
     def line(self, size_max: int) -> bytes:
         line = self._stream.readline(size_max)
@@ -57,16 +99,14 @@ class _Source:
         with memoryview(target).cast("B") as view:
             self._count(view, self._stream.readinto(view) == len(view))
 
-    def check_end(self, sha256: str | None) -> None:
+    def check_end(self) -> None:
         if self._stream.read(1):
             raise ValueError("it is too long")
-        if sha256 not in (None, self._digest.hexdigest()):
-            raise ValueError("its SHA-256 differs from the sender's")
 
     def _count(self, data: bytes | memoryview, is_whole: bool) -> None:
         if not is_whole:
             raise ValueError("it is cut short")
-        self._digest.update(data)
+        self._on_read(data)
 
 
 def _place_of(root: list[Any], mark: Json) -> tuple[Any, Any]:

@@ -10,7 +10,7 @@ from typing import Union
 
 from ..._flockstep_error import FlockstepError
 from ..._member.lines import in_background
-from ..._member.master import Master
+from ..._member.master import RelayMaster
 from .._frames import MESSAGE, PIECE_BYTES, Frame, Parser, head_of
 from .._notices import Notice, RoundWanted, frame_of
 from .._store import Store
@@ -23,20 +23,28 @@ _Batch = Union[tuple[int, bytes], FlockstepError]
 _BATCH_BYTES = 8 * 1024 * 1024
 # A larger value travels as a file.
 _FILE_BYTES_MIN = 32 * 1024
+# So many small batches may wait in memory. A large one ends the request.
+_BATCHES_PER_REQUEST = 64
 _FLUSH_SECONDS = 30
 
 
 class Link:
-    def __init__(self, master: Master, store: Store, wake: int) -> None:
+    def __init__(self, master: RelayMaster, store: Store, wake: int) -> None:
         """`wake` gets a byte for each arrival."""
         self._master, self._store, self._wake = master, store, wake
         self._group = master.communicator()
         self.rank, self.size = self._group.rank, self._group.size
-        # While it is full, further batches wait in the shared directory.
+        # While it is full, further large batches wait in the shared directory.
         self._arrived: queue.Queue[_Batch] = queue.Queue(1)
-        self._changed = threading.Condition()
+        self._lock = threading.RLock()
+        self._round_due = threading.Condition(self._lock)
+        self._outbox_emptied = threading.Condition(self._lock)
         # What waits for each master. A master has an entry while a thread sends to it.
         self._outboxes: dict[int, Outbox] = {}
+        # The masters whose new outbox needs a thread. There is a thread for each outbox, which is
+        # used again, because its start costs as much as a small message.
+        self._unserved: queue.SimpleQueue[int] = queue.SimpleQueue()
+        self._sending_threads = 0
         # The frames for all masters that wait for the next round.
         self._shared = Outbox(store)
         self._rounds_wanted = 0
@@ -74,42 +82,49 @@ class Link:
         is_for_all = len(ranks_by_master) == self.size - 1 > 1
         if is_for_all and (kind != MESSAGE or len(body) > _FILE_BYTES_MIN):
             ranks = [rank for each in ranks_by_master.values() for rank in each]
-            with self._changed:
+            with self._lock:
                 self._shared.put(head_of(kind, ranks, len(body)) + body)
-                self._changed.notify_all()
+                self._round_due.notify()
         else:
             for master, ranks in ranks_by_master.items():
                 self._send(master, head_of(kind, ranks, len(body)) + body)
 
     def join_round(self, wanted: RoundWanted) -> None:
-        with self._changed:
+        with self._lock:
             self._rounds_wanted = max(self._rounds_wanted, wanted.number)
-            self._changed.notify_all()
+            self._round_due.notify()
 
     def discard(self) -> None:
         """Drops what waits, so that the notice of the run's end does not queue behind it."""
-        with self._changed:
+        with self._lock:
             for outbox in (self._shared, *self._outboxes.values()):
                 outbox.clear()
 
     def flush(self) -> None:
-        with self._changed:
-            self._changed.wait_for(lambda: not self._outboxes, _FLUSH_SECONDS)
+        with self._lock:
+            self._outbox_emptied.wait_for(lambda: not self._outboxes, _FLUSH_SECONDS)
 
     def _send(self, master: int, frame: bytes) -> None:
-        with self._changed:
+        with self._lock:
             if master not in self._outboxes:
                 self._outboxes[master] = Outbox(self._store)
-                in_background(self._send_all, master)
+                self._unserved.put(master)
             self._outboxes[master].put(frame)
+            if self._sending_threads < len(self._outboxes):
+                in_background(self._serve_outboxes)
+                self._sending_threads += 1
+
+    def _serve_outboxes(self) -> None:
+        while True:
+            self._send_all(self._unserved.get())
 
     def _send_all(self, master: int) -> None:
         while True:
-            with self._changed:
+            with self._lock:
                 batch = self._outboxes[master].take(_BATCH_BYTES // len(self._outboxes))
                 if not batch:
                     del self._outboxes[master]
-                    self._changed.notify_all()
+                    self._outbox_emptied.notify_all()
                     return
             try:
                 self._group.send(master, 0, batch)
@@ -120,8 +135,8 @@ class Link:
         current = self._group
         while True:
             try:
-                source, _, batch = current.receive()
-                self._report((source, batch))
+                for source, _, batch in current.receive_several(_BATCHES_PER_REQUEST):
+                    self._report((source, batch))
             except FlockstepError as error:
                 if not self._is_about_newcomer(error):
                     return self._report(error)
@@ -132,8 +147,8 @@ class Link:
         others = [master for master in range(self.size) if master != self.rank]
         done, senders = 0, self.size
         while True:
-            with self._changed:
-                self._changed.wait_for(lambda: self._shared or self._rounds_wanted > done)
+            with self._lock:
+                self._round_due.wait_for(lambda: self._shared or self._rounds_wanted > done)
                 own = self._shared.take(_BATCH_BYTES // senders) or None
             done += 1
             if own is not None:

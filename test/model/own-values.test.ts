@@ -1,0 +1,49 @@
+/** A member gets its own large value from memory, as a copy that only the result has. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { startCluster, type TestMember } from '../../src/testing/index.ts';
+
+const filled = (value: number): Float64Array => new Float64Array(9_000).fill(value);
+
+const addInPlace = (left: Float64Array, right: Float64Array): Float64Array => {
+  for (const [index, each] of right.entries()) left[index] = (left[index] ?? NaN) + each;
+  right.fill(NaN);
+  return left;
+};
+
+test('a member does not read the file of its own value', async (context) => {
+  const cluster = await startCluster({ masters: 2 });
+  context.after(() => cluster.close());
+  assert.ok(cluster.world !== null);
+  const { files } = cluster.world;
+  const [a, b] = cluster.members as [TestMember, TestMember];
+  const manyArrays = Array.from({ length: 100 }, (_, index) => Buffer.alloc(500, index));
+  for (const value of [{ part: filled(1).subarray(1), bytes: Buffer.from('a') }, manyArrays]) {
+    const gathered = a.gather(value);
+    await cluster.sleep(500);
+    const name = files.pristineNames('shared/payloads')?.find((each) => each.endsWith('.value'));
+    const path = `shared/payloads/${name}`;
+    files.put(path, Buffer.alloc(files.pristine(path)?.length ?? assert.fail('no file')));
+    await b.gather(null);
+    assert.deepEqual(await gathered, [value, null]);
+  }
+});
+
+for (const masters of [2, 3])
+  test(`with ${masters} members, the program and the reducer may change their arrays`, async (context) => {
+    const cluster = await startCluster({ masters });
+    context.after(() => cluster.close());
+    // In isolation on rank 0, this one fails only after it has changed its argument.
+    const doubleAndAdd = (left: Float64Array, right: Float64Array): Float64Array => {
+      left.set(left.map((each) => 2 * each));
+      return addInPlace(left, right);
+    };
+    const reduceOn = async (member: TestMember): Promise<void> => {
+      const own = filled(1);
+      const results = [member.allreduce(own, addInPlace), member.allreduce(own, doubleAndAdd)];
+      own.fill(9);
+      assert.deepEqual(await Promise.all(results), [filled(masters), filled(2 ** masters - 1)]);
+      assert.deepEqual(own, filled(9));
+    };
+    await Promise.all(cluster.members.map(reduceOn));
+  });
