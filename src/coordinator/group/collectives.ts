@@ -9,18 +9,19 @@
 import { deferred, SerialQueue, type Deferred } from '../../base/async/queues.ts';
 import { boundedText, messageOf, refuseUsage } from '../../base/errors/errors.ts';
 import type { GroupReply } from '../../base/records/generated/group-reply.ts';
-import type { GroupRequest, Position } from '../../base/records/generated/group-request.ts';
+import type { Position } from '../../base/records/generated/group-request.ts';
 import type { AgentMessageOf, AgentRequestOf } from '../wire/messages.ts';
 import type { LineValue } from '../wire/values/transfer.ts';
 import { groupFailure, ignoreRefusal, noSuchRank, type Wait } from '../wire/wait.ts';
 import { Condition } from '../../base/async/waiting.ts';
 import { nextState, READY, type CollectiveEvent } from './collective-state.ts';
-import { callMember, type GroupContext } from './context.ts';
+import type { GroupContext } from './context.ts';
 import type { Delivery } from './delivery.ts';
 import { reducerValue } from './reductions.ts';
+import type { RootRequests } from './root-requests.ts';
 import { nameIn, type Roster } from './rosters.ts';
-import { GROUP, PLAIN_BARRIER, replyOf } from './round-keeper.ts';
-import type { Fault, Known, Outcome, Part, Regrouping } from './round-keeper.ts';
+import { PLAIN_BARRIER } from './round-keeper.ts';
+import type { Fault, Known, Outcome, Part, Regrouping, ToRoot } from './round-keeper.ts';
 import { CARRIED_BYTES_MAX } from './value-store.ts';
 
 type Exchange = AgentRequestOf<'exchange'>;
@@ -75,6 +76,7 @@ const checkRoot = ({ kind, root, shares }: Exchange, size: number, rank: number)
 
 export class Collectives {
   private readonly context: GroupContext;
+  private readonly root: RootRequests;
   private readonly delivery: Delivery;
   private readonly isLeaving: () => boolean;
   private readonly queue = new SerialQueue();
@@ -94,8 +96,14 @@ export class Collectives {
    */
   private undeliveredRecovery: Meeting | null = null;
 
-  constructor(context: GroupContext, delivery: Delivery, isLeaving: () => boolean) {
+  constructor(
+    context: GroupContext,
+    root: RootRequests,
+    delivery: Delivery,
+    isLeaving: () => boolean,
+  ) {
     this.context = context;
+    this.root = root;
     this.delivery = delivery;
     this.isLeaving = isLeaving;
   }
@@ -236,13 +244,13 @@ export class Collectives {
 
   private give(part: Part, expected: Roster, signal?: AbortSignal): Promise<GroupReply | null> {
     const { attempt } = this.progress;
-    const give = (): GroupRequest => ({
+    const give = (): ToRoot => ({
       type: 'give',
       position: this.position(expected),
       attempt,
       part,
     });
-    return this.askRoot(give, signal);
+    return this.root.ask(give, signal);
   }
 
   /** Passes the values on, and waits until the client has read them. */
@@ -304,13 +312,14 @@ export class Collectives {
    */
   private async meet({ signal }: Wait): Promise<Meeting> {
     const { rosters } = this.context;
-    const request = (): GroupRequest => ({
+    const request = (): ToRoot => ({
       type: 'recover',
       position: this.position(),
       hasMissed: this.progress.hasMissed,
     });
     for (;;) {
-      const reply = (await this.askRoot(request, signal)) ?? (await this.withdraw({ fault: null }));
+      const reply =
+        (await this.root.ask(request, signal)) ?? (await this.withdraw({ fault: null }));
       if (reply.state === 'withdrawn') throw signal.reason as Error;
       if (reply.state === 'view') await rosters.reach(reply.view, signal);
       if (reply.state !== 'done') continue;
@@ -372,7 +381,7 @@ export class Collectives {
     return this.queued > 0 || !this.isLeaving();
   }
 
-  // --- Calls to root ---
+  // --- Requests to root ---
 
   private learn(outcome: Outcome): void {
     this.progress.last = outcome;
@@ -395,25 +404,11 @@ export class Collectives {
   }
 
   private async withdraw({ fault }: { readonly fault: Fault | null }): Promise<GroupReply> {
-    const reply = await this.askRoot(() => ({
+    const reply = await this.root.ask(() => ({
       type: 'withdraw',
       position: this.position(),
       fault,
     }));
     return reply ?? { state: 'withdrawn' };
-  }
-
-  /** Asks each root in turn until one answers. Null if `signal` aborts first. */
-  private async askRoot(
-    request: () => GroupRequest,
-    signal?: AbortSignal,
-  ): Promise<GroupReply | null> {
-    while (signal?.aborted !== true) {
-      const call = { procedure: GROUP, args: request(), ...(signal && { signal }) };
-      const result = await callMember(this.context, this.context.rosters.rootId, call);
-      const reply = result === null ? null : replyOf(result);
-      if (reply !== null && reply.state !== 'again') return reply;
-    }
-    return null;
   }
 }

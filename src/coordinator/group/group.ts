@@ -20,6 +20,8 @@ import { Inbox } from './inbox.ts';
 import { Outbox } from './outbox.ts';
 import { Recoveries } from './recoveries.ts';
 import { Reductions } from './reductions.ts';
+import { RootAnswers } from './root-answers.ts';
+import { RootRequests } from './root-requests.ts';
 import { Rosters } from './rosters.ts';
 import { GROUP, RoundKeeper } from './round-keeper.ts';
 import { Senders } from './senders.ts';
@@ -53,6 +55,7 @@ export class Group implements GroupContext {
   readonly procedures: readonly Procedure[];
   private readonly collectives: Collectives;
   private readonly keeper: RoundKeeper;
+  private readonly answers: RootAnswers;
   private readonly inbox: Inbox;
   private readonly outbox: Outbox;
   private readonly caller: Caller;
@@ -69,8 +72,16 @@ export class Group implements GroupContext {
     this.store = new ValueStore({ directory, clock, id, readsPacked });
     this.activity = new Activity(clock, program);
     const reductions = new Reductions(this);
-    this.collectives = new Collectives(this, new Delivery(this, reductions), isLeaving);
+    const requests = new RootRequests(this, (request) => this.answers.answerOwn(request));
+    this.collectives = new Collectives(this, requests, new Delivery(this, reductions), isLeaving);
     this.keeper = new RoundKeeper(this, this.collectives);
+    this.answers = new RootAnswers(this, this.keeper);
+    link.calls.setBulletinReader({
+      collect: () => requests.collect() || this.answers.collect(),
+      isWaiting: () => requests.isWaiting,
+      isServing: () => this.answers.isServing,
+      hasUnreadAnswers: () => this.answers.hasUnreadAnswers,
+    });
     const senders = new Senders(this, this.departures);
     this.idle = new IdleMembers(this, this.activity);
     this.inbox = new Inbox(this, senders, this.idle);
@@ -95,6 +106,7 @@ export class Group implements GroupContext {
   enter(view: View): void {
     this.rosters.enter(view);
     this.keeper.onView();
+    this.answers.onView();
     this.inbox.onView();
     this.outbox.onView();
     this.caller.onView();

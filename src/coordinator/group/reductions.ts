@@ -41,6 +41,12 @@ export const isReducedOnce = (parts: readonly Part[]): boolean => {
   );
 };
 
+/** The digests are most of the outcome of a small allreduce, where no member needs them. */
+export const withoutUnusedReducers = (parts: readonly Part[]): readonly Part[] =>
+  parts[0]?.kind === 'allreduce' && !isReducedOnce(parts)
+    ? parts.map((part) => ({ ...part, values: part.values.slice(0, 1) }))
+    : parts;
+
 export class Reductions {
   readonly procedure: Procedure;
   private readonly context: GroupContext;

@@ -14,6 +14,7 @@ import type { GroupRequest, Position } from '../../base/records/generated/group-
 import { groupFailure } from '../wire/wait.ts';
 import { Condition } from '../../base/async/waiting.ts';
 import { callMember, type GroupContext } from './context.ts';
+import { withoutUnusedReducers } from './reductions.ts';
 import { nameIn, type Roster } from './rosters.ts';
 
 export const GROUP = 'flockstep.group';
@@ -26,7 +27,7 @@ export type Fault = Extract<GroupReply, { state: 'fault' }>['fault'];
 export type Known = Extract<GroupReply, { state: 'known' }>;
 type Give = Extract<GroupRequest, { type: 'give' }>;
 type Recover = Extract<GroupRequest, { type: 'recover' }>;
-type ToRoot = Exclude<GroupRequest, { type: 'ask' | 'recovering' }>;
+export type ToRoot = Exclude<GroupRequest, { type: 'ask' | 'recovering' }>;
 export type Part = Give['part'];
 
 interface Survivor {
@@ -54,7 +55,7 @@ interface OwnSide {
  */
 export const PLAIN_BARRIER: Part = { kind: 'barrier', root: null, values: [] };
 
-const isPlainBarrier = (part: Part | undefined): boolean => isDeepStrictEqual(part, PLAIN_BARRIER);
+const isPlainBarrier = (part: Part): boolean => isDeepStrictEqual(part, PLAIN_BARRIER);
 
 export const replyOf = (result: object): GroupReply => {
   if (!isGroupReply(result)) throw groupFailure('unknown', `${GROUP} has got an invalid answer`);
@@ -62,7 +63,7 @@ export const replyOf = (result: object): GroupReply => {
 };
 
 /** Whether the member has contributed to this outcome, and does not know it yet. */
-const isNewsTo = ({ after, firstView }: Position, outcome: Outcome): boolean =>
+export const isNewsTo = ({ after, firstView }: Position, outcome: Outcome): boolean =>
   outcome.number > after && outcome.view >= firstView;
 
 const describe = ({ kind, root }: Part): string =>
@@ -130,8 +131,8 @@ export class RoundKeeper {
     this.changed.notifyAll();
   }
 
-  /** Holds the call until its reply is decided, a newer request of the member replaces it, or `signal` aborts. */
-  async answer(request: GroupRequest, from: string, signal: AbortSignal): Promise<GroupReply> {
+  /** Holds the request until its reply is decided, a newer request of the member replaces it, or `signal` aborts. */
+  async answer(request: GroupRequest, from: string, signal?: AbortSignal): Promise<GroupReply> {
     const { rosters } = this.context;
     if (request.type === 'recovering') {
       this.context.recoveries.noteWaiting(request);
@@ -140,7 +141,7 @@ export class RoundKeeper {
     if (request.type === 'ask') {
       // From that view on, this member takes no outcome from the former root.
       await rosters.reach(request.view, signal);
-      return signal.aborted ? { state: 'again' } : this.own.knowledge;
+      return signal?.aborted === true ? { state: 'again' } : this.own.knowledge;
     }
     const { serial, view } = request.position;
     if (serial > (this.serials.get(from) ?? 0)) this.serials.set(from, serial);
@@ -152,7 +153,7 @@ export class RoundKeeper {
         const reply = this.hasTakenOver ? this.decide(request, from) : null;
         if (reply !== null) return reply;
       }
-      if (signal.aborted) break;
+      if (signal?.aborted === true) break;
       await this.changed.wait(signal);
     }
     return { state: 'again' };
@@ -192,9 +193,9 @@ export class RoundKeeper {
       return { state: 'fault', fault };
     }
     if (this.gives.size === this.roster.ids.length) {
-      const parts = this.roster.ids.map((id) => this.gives.get(id)?.part);
+      const parts = this.roster.ids.flatMap((id) => this.gives.get(id)?.part ?? []);
       if (give.part.refused !== undefined) this.complete('refused', null);
-      else this.complete('values', parts.every(isPlainBarrier) ? [] : parts);
+      else this.complete('values', parts.every(isPlainBarrier) ? [] : withoutUnusedReducers(parts));
     }
     return null;
   }

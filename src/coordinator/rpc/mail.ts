@@ -105,6 +105,10 @@ export interface RegisterMailContext extends FoldersContext {
   readonly pace?: () => MailPace;
   /** Chooses the registers to read. Without it, `pace` does. */
   readonly partners?: Partners | null;
+  /** Called whenever the newest frames are searched for mail. */
+  readonly onCollect?: () => void;
+  /** Whether an answer is awaited that comes in a frame, but not as mail. */
+  readonly isWaiting?: () => boolean;
 }
 
 const entryKey = ({ kind, name }: { readonly kind: MailKind; readonly name: string }): string =>
@@ -141,7 +145,7 @@ export class RegisterMail implements ReplierMail {
   private lastAnnounced: ReadonlySet<WaitingMail> = new Set();
   /** Whether some mail did not fit into the last frame. */
   private isFrameFull = false;
-  private readonly waiting: MailWait;
+  readonly waiting: MailWait;
   private hasWarned = false;
   /** Whether mail folders are known to exist. */
   private isFound = false;
@@ -167,7 +171,8 @@ export class RegisterMail implements ReplierMail {
         },
       }),
       isClosed: () => this.isClosed,
-      hasCalls: () => this.posted.all.some(({ kind }) => kind === 'call'),
+      hasCalls: () =>
+        context.isWaiting?.() === true || this.posted.all.some(({ kind }) => kind === 'call'),
       idleMs: () => this.hastened(this.pace.pollMs),
       readsQuickly: () => context.readsQuickly?.() ?? true,
     });
@@ -371,7 +376,7 @@ export class RegisterMail implements ReplierMail {
   }
 
   /** The register is written once at the end of this turn, for all mail posted in it. */
-  private announce(): void {
+  announce(): void {
     const beganMs = this.context.clock.now();
     this.context.own.update({});
     queueMicrotask(() => this.waiting.wrote(beganMs));
@@ -479,6 +484,7 @@ export class RegisterMail implements ReplierMail {
 
   /** Collects the announcements from the newest frames, including frames that other code has read. */
   private collectAnnouncements(): void {
+    this.context.onCollect?.();
     let hasChanged = false;
     for (const [endpoint, { frame }] of this.senders)
       if (this.updateAnnouncements(endpoint, frame())) hasChanged = true;

@@ -7,7 +7,9 @@
  */
 import type { Peers } from '../members/peers.ts';
 import { messageOf } from '../../base/errors/errors.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import type { View } from '../../base/records/record-kinds.ts';
+import { Bulletins } from './bulletins.ts';
 import { RegisterMail, type Sender } from './mail.ts';
 import { Replier } from './replier.ts';
 import { Requester } from './requester.ts';
@@ -35,14 +37,32 @@ export type MemberCallContext = Pick<
   'epoch' | 'incarnation' | 'host' | 'own' | 'ports' | 'mayAct' | 'tally' | 'partners'
 >;
 
+/** The code that exchanges requests and answers through bulletins. */
+interface BulletinReader {
+  /** Called after registers have been read. Returns true if it has found something new. */
+  readonly collect: () => boolean;
+  readonly isWaiting: () => boolean;
+  readonly isServing: () => boolean;
+  readonly hasUnreadAnswers: () => boolean;
+}
+
 export interface MemberCalls {
   /** True once this member has begun to end. */
   readonly isClosed: boolean;
   /** Calls a member by its incarnation, which may be this member's own. Never rejects. */
   call(member: string, procedure: string, args: object, options?: CallOptions): Promise<CallResult>;
+  readonly bulletins: Bulletins;
+  /** False while new answers must be held back. */
+  readonly mayAnswer: boolean;
+  setBulletinReader(reader: BulletinReader): void;
+  /** Polls the registers as for mail, for as long as the reader waits or serves. */
+  expectBulletins(): void;
+  /** Reports how long a request has waited, or 0 for one that this member has answered. It paces the polls. */
+  answeredAfter(waitedMs: number): void;
 }
 
 export class MemberCallService implements MemberCalls {
+  readonly bulletins: Bulletins;
   private readonly context: MemberCallContext;
   private readonly mail: RegisterMail;
   private readonly requesters = new Map<string, Requester>();
@@ -50,11 +70,24 @@ export class MemberCallService implements MemberCalls {
   private procedures: readonly Procedure[] = [];
   private members: ReadonlySet<string> = new Set();
   private replying: Promise<void> | null = null;
+  private reader: BulletinReader | null = null;
+  private isPolling = false;
+  private isDelivering = false;
 
   constructor(context: MemberCallContext) {
     const { ports, incarnation: endpoint } = context;
     this.context = context;
-    this.mail = new RegisterMail({ ...ports, ...context, endpoint, senders: new Map() });
+    this.mail = new RegisterMail({
+      ...ports,
+      ...context,
+      endpoint,
+      senders: new Map(),
+      onCollect: () => {
+        if (this.reader?.collect() === true) this.expectBulletins();
+      },
+      isWaiting: () => this.reader?.isWaiting() === true,
+    });
+    this.bulletins = new Bulletins({ ...ports, ...context, announce: () => this.mail.announce() });
   }
 
   /** Whether mail was sent or received recently. */
@@ -66,6 +99,25 @@ export class MemberCallService implements MemberCalls {
     return this.stopping.signal.aborted;
   }
 
+  get mayAnswer(): boolean {
+    return this.isClosed ? this.isDelivering : this.context.mayAct();
+  }
+
+  setBulletinReader(reader: BulletinReader): void {
+    this.reader = reader;
+  }
+
+  expectBulletins(): void {
+    this.mail.waiting.note();
+    if (this.isPolling) return;
+    // The main loop reads the same registers, and handles their failures.
+    this.pollForBulletins().catch(ignoreFailure);
+  }
+
+  answeredAfter(waitedMs: number): void {
+    this.mail.waiting.answeredAfter(waitedMs);
+  }
+
   serve(procedures: readonly Procedure[]): void {
     this.procedures = procedures;
   }
@@ -74,7 +126,7 @@ export class MemberCallService implements MemberCalls {
   enter(view: View, peers: Peers): void {
     this.members = new Set(view.members.map(({ incarnation }) => incarnation));
     const dropped = [...this.requesters].filter(([member]) => !this.members.has(member));
-    if (dropped.length > 0) this.mail.pollRegisters();
+    if (dropped.length > 0 || this.reader?.isWaiting() === true) this.mail.pollRegisters();
     for (const [member, requester] of dropped) {
       requester.peerGone('the called member is gone');
       this.requesters.delete(member);
@@ -88,6 +140,8 @@ export class MemberCallService implements MemberCalls {
       ];
     });
     this.mail.setSenders(new Map(senders));
+    this.bulletins.setSenders(new Map(senders));
+    this.reader?.collect();
   }
 
   /** Called in every turn of the main loop. Starts the replier when the first call arrives. */
@@ -117,18 +171,39 @@ export class MemberCallService implements MemberCalls {
   /** Settles all calls. An orderly end leaves the last answers for the members that wait for them. */
   async close({ isOrderly }: { readonly isOrderly: boolean }): Promise<void> {
     if (this.isClosed) return;
-    const { clock, wakeup } = this.context.ports;
     this.stopping.abort();
-    wakeup.nudge();
+    this.context.ports.wakeup.nudge();
     await this.replying;
-    if (isOrderly) {
-      this.mail.releaseHeld();
-      this.mail.pollRegisters();
-      await this.mail.delivered(clock.now() + DELIVERY_MS);
-    }
+    if (isOrderly) await this.deliver();
+    if (!isOrderly || this.reader?.hasUnreadAnswers() !== true) this.bulletins.note(null);
+    await this.bulletins.settled();
     for (const requester of this.requesters.values()) requester.peerGone('this member has ended');
     await Promise.all([...this.requesters.values()].map((requester) => requester.close()));
     await this.mail.close({ keepsAnswers: isOrderly });
+  }
+
+  /** Announces the last answers, and waits a while for their readers. */
+  private async deliver(): Promise<void> {
+    const { clock } = this.context.ports;
+    const untilMs = clock.now() + DELIVERY_MS;
+    this.isDelivering = true;
+    this.mail.releaseHeld();
+    this.mail.pollRegisters();
+    await this.mail.delivered(untilMs);
+    while (clock.now() < untilMs && this.reader?.hasUnreadAnswers() === true)
+      await this.mail.wait(untilMs);
+    this.isDelivering = false;
+  }
+
+  private async pollForBulletins(): Promise<void> {
+    const { reader } = this;
+    this.isPolling = true;
+    try {
+      while (!this.isClosed && reader !== null && (reader.isWaiting() || reader.isServing()))
+        await this.mail.wait(Infinity);
+    } finally {
+      this.isPolling = false;
+    }
   }
 
   private requester(peer: string): Requester {

@@ -18,6 +18,7 @@ import {
 } from '../rules/envelope.ts';
 import { isVerified, principalOf, VERIFIER } from '../rules/authentication.ts';
 import { envelopeText } from '../rules/announcements.ts';
+import { announcedBulletin } from '../rules/bulletin.ts';
 import { announcedPairs } from '../rules/callers.ts';
 import { acceptName, authName, REJECT, rejectName, STATUS, statusName } from '../rules/status.ts';
 import { isMailAnnouncement } from '../../../base/records/generated/mail-announcement.ts';
@@ -278,7 +279,8 @@ export const announcementFacts = (
   if (!Array.isArray(frame.calls)) return [];
   const entries = frame.calls as readonly unknown[];
   const pairs = entries.flatMap((each) => announcedPairs(each) ?? []);
-  const mail = entries.filter((each) => announcedPairs(each) === null);
+  const bulletin = announcedBulletin(entries);
+  const mail = entries.filter((each) => each !== bulletin && announcedPairs(each) === null);
   const announced = mail.flatMap((each) => announcedBy(each, frame));
   return [
     ...pairs.slice(0, ENTRIES_SHOWN).map(([from, to]) => fact('names', `rank ${from} calls ${to}`)),

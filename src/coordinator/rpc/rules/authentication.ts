@@ -12,6 +12,7 @@ import { check } from '../../../base/errors/assert.ts';
 import type { Call, OpenedCall, OpenedReply, Principal } from './envelope.ts';
 import { AUTH, type AuthStatus } from './status.ts';
 import type { ClusterKey } from '../../../base/records/cluster-key.ts';
+import type { Bulletin } from '../../../base/records/generated/bulletin.ts';
 
 /** Credential flavors: none, or a named principal. Other flavors are refused. */
 export const CREDENTIAL = { NONE: 0, NAMED: 1 } as const;
@@ -98,7 +99,7 @@ export const mayUse = (principal: Principal, endpoint: string): boolean =>
 
 const DOMAIN = 'flockstep-call-verifier-v1\0';
 
-type Envelope = OpenedCall | OpenedReply;
+type Envelope = OpenedCall | OpenedReply | Bulletin;
 
 /** The HMAC of the envelope without the fields that are computed last: verifier and digest. */
 const macOf = (envelope: Envelope, key: Uint8Array): Buffer => {

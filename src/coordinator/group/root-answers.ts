@@ -1,0 +1,121 @@
+/**
+ * Root's end of the requests for rounds [P-314]. It passes the request in each member's bulletin to the
+ * round keeper once, and shows the answers in its own bulletin while their requests are shown.
+ */
+import { Condition } from '../../base/async/waiting.ts';
+import type { GroupAnswers } from '../../base/records/generated/group-answers.ts';
+import type { GroupReply } from '../../base/records/generated/group-reply.ts';
+import { GROUP_REQUEST } from '../../base/records/generated/group-request.ts';
+import type { GroupContext } from './context.ts';
+import { answersOf, type Answered } from './round-answers.ts';
+import type { RoundKeeper, ToRoot } from './round-keeper.ts';
+
+/** It tells the members that this root reads their bulletins. */
+const NO_ANSWERS: GroupAnswers = { outcome: null, replies: [] };
+
+/** The newest request that a member has shown. */
+interface Entry {
+  readonly from: string;
+  readonly request: ToRoot;
+  reply: GroupReply | null;
+  isShown: boolean;
+}
+
+const isDue = (entry: Entry): entry is Entry & Answered => entry.isShown && entry.reply !== null;
+
+export class RootAnswers {
+  private readonly context: GroupContext;
+  private readonly keeper: RoundKeeper;
+  private readonly entries = new Map<string, Entry>();
+  private readonly resumed = new Condition();
+  /** The entries that root's bulletin answers. Null until this member is root. */
+  private published: ReadonlySet<Entry> | null = null;
+  private isScheduled = false;
+
+  constructor(context: GroupContext, keeper: RoundKeeper) {
+    this.context = context;
+    this.keeper = keeper;
+    this.onView();
+  }
+
+  /** Whether members have made requests, so that more are likely. */
+  get isServing(): boolean {
+    return this.entries.size > 0;
+  }
+
+  get hasUnreadAnswers(): boolean {
+    return [...this.entries.values()].some(isDue);
+  }
+
+  onView(): void {
+    const { rosters } = this.context;
+    for (const id of this.entries.keys()) if (!rosters.has(id)) this.entries.delete(id);
+    if (rosters.rank === 0 && this.published === null) this.clear();
+  }
+
+  /** Root's own request needs no bulletin. Like the others, it waits while root may not act [P-295]. */
+  async answerOwn(request: ToRoot): Promise<GroupReply> {
+    const { link, rosters } = this.context;
+    while (!link.calls.mayAnswer || link.calls.isClosed) await this.resumed.wait();
+    const reply = await this.keeper.answer(request, rosters.ownId);
+    while (!link.calls.mayAnswer) await this.resumed.wait();
+    return reply;
+  }
+
+  /** Takes the requests from the frames that have been read. Returns true if they have changed. */
+  collect(): boolean {
+    const { link, rosters } = this.context;
+    if (this.published === null || !link.calls.mayAnswer) return false;
+    this.resumed.notifyAll();
+    let hasChanged = false;
+    for (const id of rosters.current.ids) if (this.collectFrom(id)) hasChanged = true;
+    this.publish();
+    return hasChanged;
+  }
+
+  private collectFrom(from: string): boolean {
+    const { calls } = this.context.link;
+    const shown = calls.bulletins.read(from, GROUP_REQUEST);
+    const request = shown !== null && 'position' in shown ? shown : null;
+    const known = this.entries.get(from);
+    const knownSerial = known?.request.position.serial ?? 0;
+    const wasShown = known?.isShown;
+    if (known !== undefined) known.isShown = request?.position.serial === knownSerial;
+    if (request === null || request.position.serial <= knownSerial || calls.isClosed)
+      return known?.isShown !== wasShown;
+    const entry: Entry = { from, request, reply: null, isShown: true };
+    this.entries.set(from, entry);
+    void this.keeper.answer(request, from).then((reply) => {
+      entry.reply = reply;
+      this.publishSoon();
+    });
+    return true;
+  }
+
+  /** The keeper answers all requests of a round in one turn, and they share one bulletin. */
+  private publishSoon(): void {
+    if (this.isScheduled) return;
+    this.isScheduled = true;
+    queueMicrotask(() => {
+      this.isScheduled = false;
+      this.publish();
+    });
+  }
+
+  private publish(): void {
+    const { calls } = this.context.link;
+    const { published } = this;
+    if (published === null || !calls.mayAnswer) return;
+    const due = [...this.entries.values()].filter(isDue);
+    if (due.length === 0 && published.size > 0) this.clear();
+    if (due.every((entry) => published.has(entry))) return;
+    this.published = new Set(due);
+    calls.bulletins.post(answersOf(due));
+    calls.answeredAfter(0);
+  }
+
+  private clear(): void {
+    this.published = new Set();
+    this.context.link.calls.bulletins.note(NO_ANSWERS);
+  }
+}

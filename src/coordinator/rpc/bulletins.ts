@@ -1,0 +1,155 @@
+/**
+ * A bulletin is one value that a member shows in its frames until it replaces it [P-314]. It needs no
+ * session, and any number of members can read it. A reader may miss a bulletin that is replaced, and may
+ * see one again, so its users number their requests themselves.
+ */
+import { SerialQueue } from '../../base/async/queues.ts';
+import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
+import type { SharedDirectory, SharedPath } from '../../base/ports/directory.ts';
+import type { ClusterKey } from '../../base/records/cluster-key.ts';
+import { contentDigest } from '../../base/records/content.ts';
+import type { RecordKind } from '../../base/records/envelope.ts';
+import { layout } from '../../base/records/layout.ts';
+import { CALL_ROOM_BYTES, RECORD_BYTES_MAX } from '../../base/records/limits.ts';
+import type { Frame } from '../../base/records/record-kinds.ts';
+import { parseJson } from '../../base/strings/json.ts';
+import type { OwnRegister } from '../members/register.ts';
+import type { Senders } from './mail.ts';
+import type { MailAnnouncement } from './rules/announcements.ts';
+import { announcedBulletin, announcementOfBulletin, bodyOf } from './rules/bulletin.ts';
+
+/** This name comes first among the register's announcers, so it is offered half the room for calls. */
+const ANNOUNCER = 'without-session';
+/** Less than that half, because the work status may take some of the room. */
+const INLINE_BYTES_MAX = CALL_ROOM_BYTES / 2 - 1024;
+
+interface BulletinsContext {
+  readonly incarnation: string;
+  readonly own: Pick<OwnRegister, 'setCallAnnouncer'>;
+  readonly directory: SharedDirectory;
+  readonly clusterKey: ClusterKey;
+  /** Has the register written at the end of this turn. */
+  readonly announce: () => void;
+}
+
+interface Reading {
+  readonly frame: Frame | null;
+  readonly name: string | undefined;
+  readonly body: unknown;
+}
+
+export class Bulletins {
+  private readonly context: BulletinsContext;
+  private readonly readings = new Map<string, Reading>();
+  private readonly fileCalls = new SerialQueue();
+  private senders: Senders = new Map();
+  private number = 0;
+  /** The list with this member's announcement, or ''. */
+  private text = '';
+  private file: SharedPath | null = null;
+
+  constructor(context: BulletinsContext) {
+    this.context = context;
+    const encode = (roomBytes: number): string =>
+      Buffer.byteLength(this.text) <= roomBytes ? this.text : '';
+    context.own.setCallAnnouncer(encode, ANNOUNCER);
+  }
+
+  setSenders(senders: Senders): void {
+    this.senders = senders;
+    for (const member of this.readings.keys())
+      if (!senders.has(member)) this.readings.delete(member);
+  }
+
+  /** Replaces this member's bulletin with a small one or none. The next frame shows that soon enough. */
+  note(body: object | null): void {
+    this.number += 1;
+    this.show(body === null ? '' : this.encode(body));
+  }
+
+  /** Replaces this member's bulletin and writes a frame. Returns false if the body does not fit. */
+  postInline(body: object): boolean {
+    this.number += 1;
+    const text = this.encode(body);
+    if (Buffer.byteLength(text) > INLINE_BYTES_MAX) return false;
+    this.show(text);
+    this.context.announce();
+    return true;
+  }
+
+  /** Like `postInline`, but a large body goes into a file. If that fails, the readers find no bulletin. */
+  post(body: object): void {
+    if (this.postInline(body)) return;
+    const { directory, incarnation, announce } = this.context;
+    const { number } = this;
+    const bytes = Buffer.from(`${JSON.stringify(body)}\n`);
+    const digest = contentDigest(bytes);
+    const path = layout.payload(incarnation, digest);
+    void this.fileCalls.run(async () => {
+      if (number !== this.number) return;
+      await directory.createOnce(path, bytes, { durable: false, alone: true }).catch(ignoreFailure);
+      if (number !== this.number) return this.removeUnlessShown(path);
+      this.show(this.encode(digest), path);
+      announce();
+    });
+  }
+
+  /** Resolves when no file is being written or removed. */
+  settled(): Promise<void> {
+    return this.fileCalls.idle();
+  }
+
+  /**
+   * The body in the newest frame that has been read of a member. Null if that member is gone, or shows
+   * no valid and readable bulletin of this kind. A known bulletin is returned as the same object.
+   */
+  read<T>(member: string, kind: Pick<RecordKind<T>, 'is'>): T | null {
+    const sender = this.senders.get(member);
+    if (sender === undefined) return null;
+    const frame = sender.frame();
+    const known = this.readings.get(member);
+    if (known?.frame === frame) return known.body as T | null;
+    const entry = announcedBulletin(frame?.calls);
+    const isKnown = known !== undefined && known.body !== null && known.name === entry?.name;
+    const body = isKnown ? (known.body as T) : entry && this.open(entry, member, kind);
+    this.readings.set(member, { frame, name: entry?.name, body });
+    return body;
+  }
+
+  private open<T>(
+    entry: MailAnnouncement,
+    member: string,
+    kind: Pick<RecordKind<T>, 'is'>,
+  ): T | null {
+    const shown = bodyOf(entry, member, this.context.clusterKey);
+    const body = typeof shown === 'string' ? this.readFile(member, shown) : shown;
+    return kind.is(body) ? body : null;
+  }
+
+  private readFile(member: string, digest: string): unknown {
+    const path = layout.payload(member, digest);
+    const bytes = unlessFailing(() => this.context.directory.readFresh(path, RECORD_BYTES_MAX));
+    if (bytes === null || contentDigest(bytes) !== digest) return null;
+    return parseJson(Buffer.from(bytes).toString('utf8'));
+  }
+
+  private encode(body: object | string): string {
+    const { incarnation: from, clusterKey } = this.context;
+    return JSON.stringify([
+      announcementOfBulletin({ from, number: this.number, body }, clusterKey),
+    ]);
+  }
+
+  private show(text: string, file: SharedPath | null = null): void {
+    if (this.file !== null) this.removeUnlessShown(this.file);
+    this.text = text;
+    this.file = file;
+  }
+
+  /** A file that stays is harmless, and `gc` removes it. */
+  private removeUnlessShown(path: SharedPath): void {
+    void this.fileCalls.run(async () => {
+      if (path !== this.file) await this.context.directory.remove(path).catch(ignoreFailure);
+    });
+  }
+}

@@ -1,0 +1,61 @@
+/** How the outcome of a round gets from root to the members, in memory. */
+import assert from 'node:assert/strict';
+import { test, type TestContext } from 'node:test';
+import { Bulletins } from '../../src/coordinator/rpc/bulletins.ts';
+import { MemberCallService } from '../../src/coordinator/rpc/index.ts';
+import { startCluster, type TestMember } from '../../src/testing/index.ts';
+
+/** Too large for a frame, and too small for a value's file. */
+const MEDIUM = 'x'.repeat(20_000);
+
+const start = async (t: TestContext, masters: number) => {
+  const cluster = await startCluster({ masters, options: { memberTtlMs: 4_000 } });
+  t.after(() => cluster.close());
+  const { files } = cluster.world ?? assert.fail('the cluster is simulated');
+  const all = <T>(part: (member: TestMember) => Promise<T>) => Promise.all(cluster.members.map(part));
+  const payloads = (): string[] =>
+    (files.pristineNames('shared/payloads') ?? []).map((name) => `shared/payloads/${name}`);
+  const calls = t.mock.method(MemberCallService.prototype, 'call').mock;
+  return { cluster, files, all, payloads, calls };
+};
+
+test('P-315: root answers a barrier once, with the same bytes in a group of any size', async (t) => {
+  const posts = t.mock.method(Bulletins.prototype, 'post').mock;
+  for (const size of [2, 5]) {
+    const { all, calls } = await start(t, size);
+    await all((member) => member.barrier());
+    assert.equal(calls.callCount(), 0);
+  }
+  const [small, ...large] = posts.calls.map((call) => call.arguments);
+  assert.deepEqual(large, [small]);
+});
+
+test('P-314: a large outcome is one file, which root removes when all have read it', async (t) => {
+  const { cluster, all, payloads, calls } = await start(t, 3);
+  const values = await all((member) => member.broadcast(member.rank === 0 ? MEDIUM : null));
+  assert.deepEqual(values, [MEDIUM, MEDIUM, MEDIUM]);
+  assert.equal(payloads().length, 1);
+  assert.equal(calls.callCount(), 0);
+  await cluster.sleep(2_000);
+  assert.deepEqual(payloads(), []);
+});
+
+for (const fate of ['lives', 'dies'])
+  test(`P-314: a slow member gets an outcome whose file is damaged, if root ${fate}`, async (t) => {
+    const { cluster, files, payloads } = await start(t, 3);
+    const [root, slow, quick] = cluster.members as [TestMember, TestMember, TestMember];
+    const late = slow.broadcast(null);
+    await cluster.sleep(500);
+    slow.pause(1_000);
+    await Promise.all([root.broadcast(MEDIUM), quick.broadcast(null)]);
+    const path = payloads()[0] ?? assert.fail('the outcome has a file');
+    files.put(path, Buffer.from(files.pristine(path) ?? []).fill('y', 10_000, 10_001));
+    if (fate === 'dies') root.kill();
+    assert.equal(await late, MEDIUM);
+  });
+
+test('P-314: members call a root that shows no bulletin', async (t) => {
+  t.mock.method(Bulletins.prototype, 'read', () => null);
+  const { all } = await start(t, 2);
+  assert.deepEqual(await all((member) => member.allreduce(member.rank, Math.max)), [1, 1]);
+});

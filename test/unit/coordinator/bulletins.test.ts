@@ -1,0 +1,55 @@
+/** Which bulletins a member accepts, and which answer it takes from root's. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { answersOf, replyIn } from '../../../src/coordinator/group/round-answers.ts';
+import { PLAIN_BARRIER, type ToRoot } from '../../../src/coordinator/group/round-keeper.ts';
+import { announcementOfBulletin, bodyOf } from '../../../src/coordinator/rpc/rules/bulletin.ts';
+
+const A = 'a'.repeat(32);
+const B = 'b'.repeat(32);
+const POSITION = { serial: 7, view: 2, members: '0'.repeat(64), firstView: 1, after: 4 };
+const MEMBER = { ownId: A, view: 2 };
+const DONE = { state: 'done', outcome: { number: 5, view: 2, kind: 'values', value: { text: '[]' } } } as const;
+
+const give = (changes: Partial<typeof POSITION> = {}): ToRoot => ({
+  type: 'give',
+  position: { ...POSITION, ...changes },
+  attempt: 0,
+  part: PLAIN_BARRIER,
+});
+
+test('P-315: a member takes only an outcome to which it has contributed', () => {
+  const answers = answersOf([{ from: B, request: give(), reply: DONE }]);
+  assert.deepEqual(replyIn(answers, give(), MEMBER), DONE);
+  assert.equal(replyIn(answers, give({ after: 5 }), MEMBER), null, 'it knows the outcome');
+  const newcomer = give({ view: 3, firstView: 3, after: 0 });
+  assert.equal(replyIn(answers, newcomer, { ownId: A, view: 3 }), null, 'it has joined later');
+  assert.equal(replyIn(answers, give({ view: 1 }), { ownId: A, view: 1 }), null, 'it was dropped');
+});
+
+test('P-315: a withdrawal waits for its own answer', () => {
+  const request: ToRoot = { type: 'withdraw', position: POSITION, fault: null };
+  const other = { from: B, request: give(), reply: DONE };
+  assert.equal(replyIn(answersOf([other]), request, MEMBER), null);
+  assert.deepEqual(replyIn(answersOf([other, { from: A, request, reply: DONE }]), request, MEMBER), DONE);
+});
+
+test('P-315: a failure is listed once, and answers no later request', () => {
+  const reply = { state: 'view', view: 2 } as const;
+  const answers = answersOf([A, B].map((from) => ({ from, request: give(), reply })));
+  assert.equal(answers.replies.length, 1);
+  assert.deepEqual(replyIn(answers, give(), MEMBER), reply);
+  assert.equal(replyIn(answers, give({ serial: 8 }), MEMBER), null);
+});
+
+test('P-314: a bulletin counts only unchanged, from its member and under the cluster key', () => {
+  const key = Buffer.alloc(32, 1);
+  const bulletin = { from: A, number: 1, body: give() };
+  const entry = announcementOfBulletin(bulletin, key);
+  assert.deepEqual(bodyOf(entry, A, key), give());
+  assert.equal(bodyOf(entry, B, key), null);
+  for (const other of [null, Buffer.alloc(32, 2)])
+    assert.equal(bodyOf(announcementOfBulletin(bulletin, other), A, key), null);
+  for (const change of [{ body: give({ serial: 8 }) }, { verifier: null }])
+    assert.equal(bodyOf({ ...entry, envelope: { ...entry.envelope, ...change } }, A, key), null);
+});
