@@ -12,7 +12,8 @@ const start = async (t: TestContext, masters: number) => {
   const cluster = await startCluster({ masters, options: { memberTtlMs: 4_000 } });
   t.after(() => cluster.close());
   const { files } = cluster.world ?? assert.fail('the cluster is simulated');
-  const all = <T>(part: (member: TestMember) => Promise<T>) => Promise.all(cluster.members.map(part));
+  const all = <T>(part: (member: TestMember) => Promise<T>) =>
+    Promise.all(cluster.members.map(part));
   const payloads = (): string[] =>
     (files.pristineNames('shared/payloads') ?? []).map((name) => `shared/payloads/${name}`);
   const calls = t.mock.method(MemberCallService.prototype, 'call').mock;

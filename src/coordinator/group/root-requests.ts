@@ -96,7 +96,7 @@ export class RootRequests {
     }
   }
 
-  /** A root up to release d545acc5 shows no bulletin, and reads none. */
+  /** A root before 0.3.0 shows no bulletin, and reads none. */
   private post(root: string, request: ToRoot): boolean {
     const { bulletins, isClosed } = this.context.link.calls;
     return (

@@ -46,7 +46,7 @@ export class Recorder {
   };
   /** Null while the first members are starting. */
   cluster: TestCluster | null = null;
-  /** Called whenever an operation has begun. */
+  /** Called whenever an operation has begun or ended. */
   readonly listeners = new Set<() => void>();
   private count = 0;
 
@@ -100,6 +100,7 @@ export class Recorder {
       operation.failure = failureOf(error);
     }
     operation.ended = { ...this.now(), members: this.membersOf(member) };
+    for (const listener of this.listeners) listener();
     return operation;
   }
 

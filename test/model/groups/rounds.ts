@@ -114,14 +114,15 @@ export class Rounds {
   private lastMoment(round: number, seen: readonly string[]): AbortSignal {
     const { recorder, random } = this.context;
     const controller = new AbortController();
-    const hasBegun = (id: string): boolean =>
-      recorder.history.operations.some(
-        (each) => each.member === id && each.type === 'collective' && each.round === round,
-      );
+    const isLate = round % 2 === 1;
     const look = (): void => {
-      if (!seen.every(hasBegun)) return;
+      const begun = recorder.history.operations.filter(
+        (each) => each.type === 'collective' && each.round === round,
+      );
+      if (!seen.every((id) => begun.some(({ member }) => member === id))) return;
+      if (isLate && begun.every(({ ended }) => ended === undefined)) return;
       recorder.listeners.delete(look);
-      void recorder.sleep(drawMs(random, 100) / 10).then(() => cancel(controller));
+      void recorder.sleep(isLate ? 0 : drawMs(random, 100) / 10).then(() => cancel(controller));
     };
     recorder.listeners.add(look);
     return controller.signal;

@@ -35,7 +35,10 @@ export interface Round {
   readonly trouble: { readonly member: number; readonly what: Trouble } | null;
 }
 
-/** `last-moment` cancels the collective just after the last member has begun it. */
+/**
+ * `last-moment` cancels the collective just after the last member has begun it, or in odd rounds as soon
+ * as it has ended for one member.
+ */
 type Trouble = Limit | 'last-moment' | 'unfit' | 'odd';
 
 /** A step of the messages and calls that a member makes beside its collectives. */
@@ -152,7 +155,7 @@ const asLoop = (random: SeededRandom, rounds: readonly Round[]): Round[] => {
   });
 };
 
-/** Makes one round's answers so large that root posts them one by one, and kills root meanwhile. */
+/** Makes one round's outcome so large that it needs a file, and kills root once a member has it. */
 const splitOutcome = (random: SeededRandom, rounds: Round[]): Blow => {
   const round = random.below(rounds.length);
   const split = { kind: 'broadcast', shape: 'medium', isUnfitForAll: false, trouble: null };

@@ -9,7 +9,10 @@ const A = 'a'.repeat(32);
 const B = 'b'.repeat(32);
 const POSITION = { serial: 7, view: 2, members: '0'.repeat(64), firstView: 1, after: 4 };
 const MEMBER = { ownId: A, view: 2 };
-const DONE = { state: 'done', outcome: { number: 5, view: 2, kind: 'values', value: { text: '[]' } } } as const;
+const DONE = {
+  state: 'done',
+  outcome: { number: 5, view: 2, kind: 'values', value: { text: '[]' } },
+} as const;
 
 const give = (changes: Partial<typeof POSITION> = {}): ToRoot => ({
   type: 'give',
@@ -31,7 +34,10 @@ test('P-315: a withdrawal waits for its own answer', () => {
   const request: ToRoot = { type: 'withdraw', position: POSITION, fault: null };
   const other = { from: B, request: give(), reply: DONE };
   assert.equal(replyIn(answersOf([other]), request, MEMBER), null);
-  assert.deepEqual(replyIn(answersOf([other, { from: A, request, reply: DONE }]), request, MEMBER), DONE);
+  assert.deepEqual(
+    replyIn(answersOf([other, { from: A, request, reply: DONE }]), request, MEMBER),
+    DONE,
+  );
 });
 
 test('P-315: a failure is listed once, and answers no later request', () => {

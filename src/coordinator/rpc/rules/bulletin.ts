@@ -1,6 +1,6 @@
 /**
  * How a bulletin is written into a frame [P-314]. It is an announcement for an endpoint that no master
- * has, so masters up to release d545acc5 ignore it.
+ * has, so masters before 0.3.0 ignore it.
  */
 import type { ClusterKey } from '../../../base/records/cluster-key.ts';
 import { isBulletin, type Bulletin } from '../../../base/records/generated/bulletin.ts';
