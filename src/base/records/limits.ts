@@ -76,11 +76,8 @@ export const SNAPSHOT_EVERY_FACTOR_MAX = 16;
 
 /** The heartbeat interval of an idle master. */
 export const HEARTBEAT_MS = 250;
-/**
- * The interval during rendezvous. It is short, so that a live master soon shows two sequence
- * numbers.
- */
-export const RENDEZVOUS_HEARTBEAT_MS = 25;
+/** The shortest poll interval of a master that waits for a view. */
+export const RENDEZVOUS_POLL_MS = 25;
 export const CLUSTER_TIMEOUT_MS_MAX = 3_600_000;
 /** A write is late if a reader cannot see it this long after learning of it. */
 export const VISIBILITY_DEADLINE_MS = 2_000;

@@ -318,6 +318,7 @@ const join = async (
     mayJoin: options.failFast !== true,
     joinTimeoutMs: options.joinTimeoutMs,
     memberTtlMs: options.memberTtlMs,
+    clusterTimeoutMs: options.clusterTimeoutMs,
     stopped: () => isAskedToStop(control),
     onTurn: async () => entry.requests?.refreshIfDue(ports),
     mayFound: control.mayFound,
@@ -326,6 +327,7 @@ const join = async (
   try {
     return await joining;
   } finally {
+    ports.wakeup.follow?.([], { othersToo: true });
     await probation.close();
   }
 };

@@ -32,6 +32,7 @@ import type { MasterLifecycle } from './lifecycle.ts';
 import { MainLoop, type LoopEnd } from './main-loop.ts';
 import { shutdownStep } from '../members/membership.ts';
 import { paceOf } from '../members/pace.ts';
+import type { PeerRegister } from '../members/peers.ts';
 import { Prover } from '../proof/prover.ts';
 import { isObservedChange, rootChange } from '../proof/root-change.ts';
 import { isSeenEviction } from './outcome.ts';
@@ -180,12 +181,17 @@ export class ViewRun {
   private async opened(): Promise<View | null> {
     const stop = new AbortController();
     const monitoring = this.change === null ? null : this.monitorWhileOpening(stop.signal);
+    const { peers, ports } = this.membership;
+    // The exchanges wait for root alone. A master with partners follows its registers itself.
+    const root = this.lifecycle.partners === null ? peers.root : null;
+    if (root !== null) ports.wakeup.follow?.([root.incarnation], { othersToo: false });
     try {
       await this.open();
     } catch (error) {
       if (this.isCurrent && this.hasTimedOut()) await this.awaitChange(error);
       if (this.isCurrent) throw this.lifecycle.failure.error ?? error;
     } finally {
+      if (root !== null) ports.wakeup.follow?.([], { othersToo: true });
       stop.abort();
       await monitoring;
     }
@@ -194,16 +200,14 @@ export class ViewRun {
 
   /** Polls for lost members and newer views while `open` waits in its exchanges. */
   private async monitorWhileOpening(signal: AbortSignal): Promise<void> {
-    const { peers, ports, options, view } = this.membership;
+    const { ports, view } = this.membership;
     const pauseMs = Math.max(
       POLL_MS,
       largeViewBeatMs(view.members.length, paceOf(this.membership)),
     );
     while (!signal.aborted && this.isCurrent && this.lifecycle.failure.error === null) {
       try {
-        const silentMs = options.memberTtlMs / 4;
-        await prefetchRegisters(ports, peers.due(ports.clock.now(), silentMs));
-        peers.poll(ports.clock.now(), { silentMs, all: true });
+        await this.pollUnread(ports.clock.now() - pauseMs / 2);
         this.move(await this.monitor.check({ opening: this.lifecycle.state.stage === 'opening' }));
       } catch (error) {
         this.lifecycle.fatal(error);
@@ -215,6 +219,17 @@ export class ViewRun {
       else await ports.clock.sleep(pauseMs, signal);
     }
     ports.wakeup.nudge();
+  }
+
+  /** Polls the registers that no exchange has polled since `sinceMs`. */
+  private async pollUnread(sinceMs: number): Promise<void> {
+    const { peers, ports, options } = this.membership;
+    const silentMs = options.memberTtlMs / 4;
+    const isUnread = ({ polledAt }: PeerRegister): boolean => polledAt < sinceMs;
+    const unread = peers.followed.filter(isUnread);
+    await prefetchRegisters(ports, peers.due(ports.clock.now(), silentMs).filter(isUnread));
+    for (const register of unread) register.poll();
+    peers.pollWithoutRoot(ports.clock.now(), { silentMs, all: true });
   }
 
   private move(view: View | null): void {

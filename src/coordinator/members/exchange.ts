@@ -19,7 +19,7 @@ import {
 } from '../../base/records/timeout-texts.ts';
 import type { Exchange, ExchangeResult } from '../../base/ports/exchange.ts';
 import { layout } from '../../base/records/layout.ts';
-import { RECORD_BYTES_MAX } from '../../base/records/limits.ts';
+import { HEARTBEAT_MS, RECORD_BYTES_MAX } from '../../base/records/limits.ts';
 import { nextPollMs } from './rules/pace.ts';
 import type { Frame } from '../../base/records/record-kinds.ts';
 import { isTransientStoreError } from '../../base/async/retry-policy.ts';
@@ -44,12 +44,28 @@ export interface ExchangeContext {
   readonly countsFailure?: (code: string) => boolean;
   /**
    * For background exchanges: the minimum sleep between polls, as a fraction of the remaining time,
-   * so that any number of exchanges fits one deadline. By default polls are as fast as possible.
+   * so that any number of exchanges fits one deadline. By default polls begin as fast as possible.
    */
   readonly sleepFraction?: number;
   /** The sleep between polls in a large view. */
   readonly largeViewPollMs?: number;
 }
+
+/** Intervals up to this one are left to `Wakeup.wait`, which knows what a read costs. */
+const QUICK_POLL_MS = 5;
+
+/** The wait between two polls of an exchange that holds up the work. It backs off [P-188]. */
+const waitInForeground = (
+  { clock, wakeup, rank, largeViewPollMs = 0 }: ExchangeContext,
+  { beganMs, deadlineMs, attempt }: Record<'beganMs' | 'deadlineMs' | 'attempt', number>,
+): Promise<void> => {
+  const now = clock.now();
+  const mostMs = Math.max(HEARTBEAT_MS, largeViewPollMs);
+  const pollMs = nextPollMs(now - beganMs, { leastMs: largeViewPollMs, mostMs });
+  if (pollMs <= QUICK_POLL_MS) return wakeup.wait(deadlineMs, attempt);
+  // Root would otherwise read all missing registers for each message from its own host.
+  return wakeup.idle(Math.min(deadlineMs, now + pollMs), rank === 0 ? largeViewPollMs : 0);
+};
 
 /** Polls until there is a result or the deadline passes, and at least once. */
 const pollUntil = async <T>(
@@ -74,9 +90,7 @@ const pollUntil = async <T>(
     if (found !== null) return found;
     if (clock.now() >= deadlineMs) return null;
     if (sleepFraction !== undefined) await sleep(sleepFraction);
-    else if (largeViewPollMs > 0)
-      await wakeup.idle(Math.min(deadlineMs, clock.now() + largeViewPollMs));
-    else await wakeup.wait(deadlineMs, attempt);
+    else await waitInForeground(context, { beganMs, deadlineMs, attempt });
   }
 };
 

@@ -21,6 +21,13 @@ export const largeViewPollMsOf = ({ view, rank, ports }: ViewMembership): number
 /** Long enough for the commands of a killed master to have ended too. */
 const GONE_MS_MIN = 3_000;
 
+const goneMs = (memberTtlMs: number): number =>
+  Math.max(GONE_MS_MIN, 1.5 * paceFor(memberTtlMs, false).beatMs + 1_000);
+
+/** How long it takes until a member that stays silent next passes a limit of `isLost`. */
+export const untilLostMs = (silentMs: number, memberTtlMs: number): number =>
+  Math.min(...[goneMs(memberTtlMs), memberTtlMs].filter((ms) => ms >= silentMs)) - silentMs;
+
 /**
  * True if a member counts as lost [P-172]. The wait is shorter if its process is gone from this
  * host. It must still have missed a heartbeat, because its pid may belong to another container.
@@ -30,7 +37,6 @@ export const isLost = (
   memberTtlMs: number,
   isMissing: () => boolean,
 ): boolean => {
-  const { beatMs } = paceFor(memberTtlMs, false);
-  const isGone = silentMs > Math.max(GONE_MS_MIN, 1.5 * beatMs + 1_000) && isMissing();
+  const isGone = silentMs > goneMs(memberTtlMs) && isMissing();
   return isGone || silentMs > memberTtlMs;
 };

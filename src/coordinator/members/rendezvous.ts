@@ -7,21 +7,19 @@
  */
 import { FlockstepError, knownCode } from '../../base/errors/errors.ts';
 import { sealRecord } from '../../base/records/envelope.ts';
-import { MASTERS_INLINE_MAX, RENDEZVOUS_HEARTBEAT_MS } from '../../base/records/limits.ts';
+import { MASTERS_INLINE_MAX } from '../../base/records/limits.ts';
 import { VIEW, type Roster, type View } from '../../base/records/record-kinds.ts';
 import { foundedBy, isRetirement, latestViewNumber, rankIn, type Member } from './rules/view.ts';
 import { layout } from '../../base/records/layout.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
+import { CandidatePace } from './candidate-pace.ts';
 import { stoppedEarly } from './events.ts';
 import { wakeRoot } from './wakeup-file.ts';
 import {
   RosterReader,
-  NO_TOKEN,
-  SEEN_PHASE,
   withHeartbeat,
   checkStopped,
   type RendezvousContext,
-  type RendezvousMessage,
 } from './roster-reader.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
 import { isStopAnnounced } from './rules/register.ts';
@@ -129,11 +127,13 @@ export const rendezvous = async (given: RendezvousContext): Promise<Joined> => {
   let deadline = clock.now() + given.joinTimeoutMs;
   let context = given.anyRun ? ofRun(given, await runOfDirectory(given)) : given;
   let reader = new RosterReader(context, await announce(context));
+  // Each write on this host would otherwise wake every candidate.
+  given.wakeup.follow?.([], { othersToo: false });
+  const pace = new CandidatePace(given);
   let why = '';
   let previous: View | null = null;
   for (;;) {
     const turnAtMs = clock.now();
-    own.beat();
     await withRetry(directory, () => reader.poll());
     const latest = reader.latestView;
     if (given.anyRun && latest !== null && latest.run !== context.roster.run) {
@@ -141,15 +141,13 @@ export const rendezvous = async (given: RendezvousContext): Promise<Joined> => {
       reader = new RosterReader(context, await announce(context), latest.view);
       continue;
     }
-    const { seen, heard } = reader;
-    const payload = { seen, heard, client: probation.client } satisfies RendezvousMessage;
-    own.update({ contribution: { token: NO_TOKEN, phase: SEEN_PHASE, payload, ahead: [] } });
     const joined = joinedIn(latest, own.current.incarnation);
     if (joined !== null) {
       const isFounder = joined.rank === 0 && joined.view.cause.kind === 'founded';
       if (isFounder) await sweepPrevious(directory, previous, reader);
       return joined;
     }
+    pace.answer(reader);
     previous = latest;
     probation.follow(latest, reader.invitations);
     const other = reader.ofOtherRelease();
@@ -166,8 +164,8 @@ export const rendezvous = async (given: RendezvousContext): Promise<Joined> => {
     if (judgement.why !== why) context.onWait((why = judgement.why));
     await context.onTurn?.();
     checkStopped(context);
-    if (clock.now() >= deadline) throw timeoutError(context, why);
-    await clock.sleep(Math.max(RENDEZVOUS_HEARTBEAT_MS, reader.largeViewPollMs));
+    if (clock.now() >= deadline) throw timeoutError(context, why + reader.startedText);
+    await pace.sleep(reader);
     // These waits have their own bounds, so they do not count towards the join timeout [P-19].
     if (judgement.untilGone === true || reader.isOpening || probation.isAwaited)
       deadline += clock.now() - turnAtMs;

@@ -6,7 +6,8 @@ import { UNKNOWN_VERSION } from '../../base/records/envelope.ts';
 import { isIncarnation } from '../../base/records/ids.ts';
 import { MASTERS_INLINE_MAX } from '../../base/records/limits.ts';
 import { contributionOf } from './rules/exchange.ts';
-import { pollMsForViewSize } from './rules/pace.ts';
+import { possibleGatherers, type Presence } from './rules/gatherer.ts';
+import { largeViewBeatMs, paceFor, pollMsForViewSize } from './rules/pace.ts';
 import { EVICTED_TEXT } from './rules/view-change.ts';
 import {
   ROSTER,
@@ -37,8 +38,8 @@ import { layout } from '../../base/records/layout.ts';
 import { isWakeupFile, incarnationOfWakeup } from './wakeup-file.ts';
 import { invitationsIn, type Invitation } from './invitation.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';
-import { isLost } from './pace.ts';
-import { PeerRegister } from './peers.ts';
+import { isLost, untilLostMs } from './pace.ts';
+import { PeerRegister, pollQuietly } from './peers.ts';
 import { hasEnded } from './rules/register.ts';
 import { prefetchRegisters } from './parallel-reads.ts';
 import {
@@ -66,7 +67,7 @@ export interface CandidateProbation {
 
 export interface RendezvousContext extends Pick<
   ControlPorts,
-  'directory' | 'clock' | 'random' | 'isMissing'
+  'directory' | 'clock' | 'random' | 'isMissing' | 'readsQuickly' | 'wakeup'
 > {
   readonly own: OwnRegister;
   /** This master's roster record, without its digest. */
@@ -83,6 +84,7 @@ export interface RendezvousContext extends Pick<
   readonly lockOf?: (view: View) => LockKind | null;
   readonly lacksRoom?: () => string;
   readonly memberTtlMs: number;
+  readonly clusterTimeoutMs: number;
   readonly stopped: () => boolean;
   /** Called while the master waits, before `stopped` is asked. */
   readonly onTurn?: () => Promise<void>;
@@ -121,6 +123,10 @@ export const rendezvousMessageOf = (frame: Frame | null): Partial<RendezvousMess
  */
 const aliveAfterMs = (memberTtlMs: number): number => Math.min(memberTtlMs / 2, 2_000);
 
+/** The next candidate takes the place of a gatherer that has missed several heartbeats. */
+const gathererSilentMs = ({ roster, memberTtlMs }: RendezvousContext): number =>
+  Math.max(2_000, 4 * largeViewBeatMs(roster.size, paceFor(memberTtlMs, false)));
+
 export const checkStopped = ({ stopped }: RendezvousContext): void => {
   if (stopped()) throw stoppedEarly('the masters had met');
 };
@@ -149,6 +155,10 @@ export class RosterReader {
   private knownLock: { readonly view: View; readonly kind: LockKind } | null = null;
   /** Number of names in this run's roster, including members. */
   private announced = 0;
+  /** The incarnations in this run's roster that are not members of the latest view, in order. */
+  private candidates: readonly string[] = [];
+  /** The candidates that may be gathering this one. Empty if it gathers, or knows of none. */
+  private gatherers: readonly string[] = [];
   /** The latest view known not to name this candidate; null before the first poll. */
   private unnamedUpTo: number | null;
 
@@ -158,20 +168,61 @@ export class RosterReader {
     this.unnamedUpTo = unnamedUpTo;
   }
 
-  /**
-   * True in a large ranked run, where this master watches only the masters that propose first
-   * [P-190].
-   */
+  /** True in a large run that another master gathers. This one then ignores the rest [P-190]. */
   private get isFollowing(): boolean {
-    return followsFirst(this.self);
+    const { self, gatherers } = this;
+    return followsFirst(self) || (self.size > MASTERS_INLINE_MAX && gatherers.length > 0);
+  }
+
+  /** True once a gatherer has seen this candidate. */
+  get isGathered(): boolean {
+    return this.gatherers.some((incarnation) => this.hasAnswered(incarnation));
+  }
+
+  /** How many masters wait for each other. */
+  get masters(): number {
+    return this.self.wants === 'found' ? this.self.size : this.announced;
   }
 
   /** The poll interval if many masters are waiting; otherwise 0. */
   get largeViewPollMs(): number {
-    const { wants, size, rank } = this.self;
-    return wants === 'found'
-      ? pollMsForViewSize(size, rank)
-      : pollMsForViewSize(this.announced, null);
+    return pollMsForViewSize(this.masters, this.self.wants === 'found' ? this.self.rank : null);
+  }
+
+  /**
+   * Changes with each event after which a view may soon name this master. An arrival is none while
+   * further masters are missing.
+   */
+  get progress(): string {
+    const { self, candidates, previous, invitations } = this;
+    const isComplete = self.wants === 'found' && candidates.length >= self.size;
+    const states = new Set(this.seenOfPrevious()?.members.map(({ state }) => state));
+    const arrivals = isComplete ? candidates.length : 0;
+    return [arrivals, previous?.view, invitations.length, ...states].join();
+  }
+
+  /** For the message of a master that cannot tell how many others are alive; otherwise ''. */
+  get startedText(): string {
+    return this.isFollowing ? ` (started: ${this.candidates.length})` : '';
+  }
+
+  /** The time until a member of the latest view may next count as lost. */
+  get untilLossMs(): number {
+    const { clock, memberTtlMs } = this.context;
+    const silences = this.memberRegisters.map((register) => register.silentForMs(clock.now()));
+    return Math.min(...silences.map((silentMs) => untilLostMs(silentMs, memberTtlMs)));
+  }
+
+  private get memberRegisters(): PeerRegister[] {
+    return this.registersOf((this.previous?.members ?? []).map(({ incarnation }) => incarnation));
+  }
+
+  private registersOf(incarnations: readonly string[]): PeerRegister[] {
+    return incarnations.flatMap((incarnation) => this.registers.get(incarnation) ?? []);
+  }
+
+  private hasAnswered(incarnation: string): boolean {
+    return hasSeen(this.registers.get(incarnation)?.frame ?? null, this.self.incarnation);
   }
 
   /**
@@ -182,8 +233,12 @@ export class RosterReader {
     return this.joinsLargeView && this.root?.frame?.lifecycle === 'qualifying';
   }
 
+  /** Reads the register if no poll has done so. */
   frameOf(incarnation: string): Frame | null {
-    return this.registers.get(incarnation)?.frame ?? null;
+    this.watch(incarnation);
+    const register = this.registers.get(incarnation);
+    if (register?.frame === null) pollQuietly(register);
+    return register?.frame ?? null;
   }
 
   private get root(): PeerRegister | undefined {
@@ -196,9 +251,17 @@ export class RosterReader {
 
   /**
    * The registers to poll. A master joining a large view polls other members only while root is
-   * silent.
+   * silent. In a small run, each candidate polls the others until they have answered it, so that it
+   * can report who is missing or differs.
    */
   private get due(): PeerRegister[] {
+    if (this.gatherers.length > 0) {
+      const awaited = this.isFollowing
+        ? []
+        : this.candidates.filter((each) => !this.hasAnswered(each));
+      const candidates = new Set([...this.gatherers, ...awaited]);
+      return [...this.memberRegisters, ...this.registersOf([...candidates])];
+    }
     const { clock, memberTtlMs } = this.context;
     const { root } = this;
     const all = [...this.registers.values()];
@@ -206,9 +269,7 @@ export class RosterReader {
     const isAlive = (register: PeerRegister): boolean =>
       !hasEnded(register.frame) && register.silentForMs(clock.now()) < memberTtlMs / 4;
     if (isAlive(root)) return [root];
-    const other = (this.previous?.members ?? [])
-      .flatMap(({ incarnation }) => this.registers.get(incarnation) ?? [])
-      .find((register) => register.hasMoved && isAlive(register));
+    const other = this.memberRegisters.find((register) => register.hasMoved && isAlive(register));
     return other === undefined ? all : [root, other];
   }
 
@@ -269,16 +330,31 @@ export class RosterReader {
       (register) =>
         this.rosters.has(register.incarnation) && register.frame?.lifecycle === 'joining',
     );
+    const priorityOf = ({ incarnation, hasMoved }: PeerRegister): number =>
+      this.gatherers.at(-1) === incarnation ? 2 : Number(hasMoved || this.hasAnswered(incarnation));
     return known
-      .toSorted((a, b) => Number(b.hasMoved) - Number(a.hasMoved))
+      .toSorted((a, b) => priorityOf(b) - priorityOf(a))
       .slice(0, Math.min(3 * this.context.roster.size + 8, SEEN_MAX))
-      .map((register) => register.incarnation);
+      .map((register) => register.incarnation)
+      .toSorted();
   }
 
   async poll(): Promise<void> {
     await this.readViews();
+    const view = this.previous;
+    if (view !== null && rankIn(view, this.self.incarnation) !== null) return;
     await this.readRoster();
-    const registers = this.due;
+    for (const { incarnation } of view === null ? [] : this.watchedOf(view))
+      this.watch(incarnation);
+    const { due } = this;
+    await this.pollRegisters(due);
+    // A proposal or refusal must know of a candidate that has failed since it answered.
+    if (this.gatherers.length > 0 && this.judge().kind !== 'wait')
+      await this.pollRegisters([...this.registers.values()].filter((each) => !due.includes(each)));
+  }
+
+  private async pollRegisters(due: readonly PeerRegister[]): Promise<void> {
+    const registers = due.filter(({ frame }) => !hasEnded(frame));
     await prefetchRegisters(this.context, registers);
     for (const register of registers) register.poll();
   }
@@ -294,7 +370,6 @@ export class RosterReader {
     if (fault !== '') throw damagedRecord(directory, path, fault);
     if (rankIn(view, this.self.incarnation) === null) await this.checkUnnamed(latest);
     [this.previous, this.retired] = isRetirement(view) ? [null, view] : [view, null];
-    for (const member of this.watchedOf(view)) this.watch(member.incarnation);
   }
 
   private watchedOf({ members }: View): readonly Member[] {
@@ -325,11 +400,44 @@ export class RosterReader {
     const waking = new Set(names.filter(isWakeupFile).map(incarnationOfWakeup));
     this.invitations = invitationsIn(names);
     this.announced = names.length - this.invitations.length;
-    for (const name of names) {
-      const incarnation = name.endsWith('.json') ? name.slice(0, -5) : '';
-      if (!isIncarnation(incarnation) || this.rosters.has(incarnation)) continue;
-      if (this.isFollowing && !waking.has(incarnation)) continue;
-      if (this.joinsLargeView && incarnation !== this.root?.incarnation) continue;
+    const listed = names
+      .map((name) => (name.endsWith('.json') ? name.slice(0, -5) : ''))
+      .filter((incarnation) => isIncarnation(incarnation));
+    const members = (this.previous?.members ?? []).map(({ incarnation }) => incarnation);
+    const earlier = new Set(members);
+    this.candidates = listed.filter((incarnation) => !earlier.has(incarnation));
+    this.gatherers = followsFirst(this.self)
+      ? this.candidates.filter((incarnation) => waking.has(incarnation))
+      : possibleGatherers(this.preceding, (incarnation) => this.presenceOf(incarnation));
+    const readsAll = !this.isFollowing && !this.joinsLargeView;
+    await this.readRecords(
+      listed.filter((each) => readsAll || each === members[0] || this.gatherers.includes(each)),
+    );
+  }
+
+  /** The candidates that would gather before this one: rank 0, and then the lower incarnations. */
+  private get preceding(): string[] {
+    const { self, candidates, rosters } = this;
+    if (self.wants === 'join' || self.rank === 0) return [];
+    const first = candidates.filter((each) => rosters.get(each)?.rank === 0);
+    const lower = candidates.filter((each) => each < self.incarnation && !first.includes(each));
+    return [...first, ...lower].filter((each) => rosters.get(each)?.wants !== 'join');
+  }
+
+  private presenceOf(incarnation: string): Presence {
+    const { context } = this;
+    const register = this.registers.get(incarnation);
+    if (register === undefined) return 'unknown';
+    if (hasEnded(register.frame)) return 'ended';
+    // Only a poll shows silence. The time since then may be a stall of this master.
+    if (register.silentForMs(register.polledAt) > gathererSilentMs(context)) return 'silent';
+    return register.hasMoved ? 'advancing' : 'unknown';
+  }
+
+  private async readRecords(incarnations: readonly string[]): Promise<void> {
+    const { directory, roster } = this.context;
+    for (const incarnation of incarnations) {
+      if (this.rosters.has(incarnation)) continue;
       const path = layout.rosterRecord(roster.run, incarnation);
       const record = await readUnlessRemoved(
         this.context,
@@ -388,7 +496,8 @@ export class RosterReader {
         failure: frame?.failure ?? null,
       });
     }
-    return { self: this.self, candidates, previous: this.seenOfPrevious() };
+    const { self, isFollowing } = this;
+    return { self, candidates, previous: this.seenOfPrevious(), isFollowing };
   }
 
   private seenOfPrevious(): RendezvousSnapshot['previous'] {

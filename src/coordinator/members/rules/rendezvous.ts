@@ -35,6 +35,8 @@ export interface RendezvousSnapshot {
   readonly candidates: readonly Candidate[];
   /** The latest view, which does not name the observer; null if there is none. */
   readonly previous: { readonly view: View; readonly members: readonly PreviousMember[] } | null;
+  /** True if the observer has not read all candidates, because another one gathers them [P-190]. */
+  readonly isFollowing?: boolean;
 }
 
 /** True if masters of this run are still alive, so that a restarted master joins them [P-23]. */
@@ -236,19 +238,14 @@ const judgeRanks = (self: Roster, live: readonly Candidate[]): Judgement | null 
 
 /** Decides the next step of a candidate that founds a view. */
 export const judgeRendezvous = (snapshot: RendezvousSnapshot): Judgement => {
-  const { self, candidates, previous } = snapshot;
+  const { self, candidates, previous, isFollowing = false } = snapshot;
   const live = candidates.filter((candidate) => candidate.live);
   const failed = live.find((candidate) => candidate.failure !== null);
   const refusal = judgePrevious(snapshot) ?? judgeAgreement(self, live) ?? judgeRanks(self, live);
   if (refusal !== null) return refusal;
   if (failed?.failure)
     return refuse(failed.failure.code, `${who(failed.roster)} gave up: ${failed.failure.text}`);
-  if (followsFirst(self))
-    return {
-      kind: 'wait',
-      why: `waiting for rank 0 to gather the ${self.size} masters of run ${self.run}`,
-    };
-  if (live.length < self.size)
+  if (!isFollowing && live.length < self.size)
     return {
       kind: 'wait',
       why: `${live.length} of ${self.size} masters of run ${self.run} are here`,
@@ -260,6 +257,11 @@ export const judgeRendezvous = (snapshot: RendezvousSnapshot): Judgement => {
       why: awaitsEnd(unknown.member, previous.view),
       untilGone: true,
     };
+  if (isFollowing) {
+    const gatherer = self.rank === null ? 'another master' : 'rank 0';
+    const why = `waiting for ${gatherer} to gather the ${self.size} masters of run ${self.run}`;
+    return { kind: 'wait', why };
+  }
   if (self.rank !== null && self.rank !== 0)
     return { kind: 'wait', why: 'waiting for rank 0 to begin' };
   const ordered =

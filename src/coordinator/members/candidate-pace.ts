@@ -1,0 +1,65 @@
+/** When a master that waits for a view polls, and when it writes its register [P-188]. */
+import { HEARTBEAT_MS, RENDEZVOUS_POLL_MS } from '../../base/records/limits.ts';
+import { paceOf } from './pace.ts';
+import { PollBackoff } from './poll-backoff.ts';
+import {
+  NO_TOKEN,
+  SEEN_PHASE,
+  type RendezvousContext,
+  type RendezvousMessage,
+  type RosterReader,
+} from './roster-reader.ts';
+import { largeViewBeatMs, nextPollMs, type Pace } from './rules/pace.ts';
+
+/** A candidate polls at least this often within any timeout that the others apply to it. */
+const POLLS_PER_TIMEOUT = 16;
+/** Allows for a timer that fires early. */
+const BEAT_DUE_SHARE = 0.8;
+
+export class CandidatePace {
+  private readonly context: RendezvousContext;
+  private readonly backoff = new PollBackoff();
+  private writtenText = '';
+  private writtenAtMs = Number.NEGATIVE_INFINITY;
+
+  constructor(context: RendezvousContext) {
+    this.context = context;
+  }
+
+  /** Writes what `reader` has seen, if that has changed or a heartbeat is due. */
+  answer(reader: RosterReader): void {
+    const { own, clock, probation } = this.context;
+    const { seen, heard } = reader;
+    const payload = { seen, heard, client: probation.client } satisfies RendezvousMessage;
+    const text = JSON.stringify(payload);
+    const beatMs = reader.isGathered ? this.pace.beatMs : this.longestPollMs(reader);
+    const isBeatDue = clock.now() - this.writtenAtMs >= BEAT_DUE_SHARE * beatMs;
+    if (text === this.writtenText && !isBeatDue) return;
+    this.writtenText = text;
+    this.writtenAtMs = clock.now();
+    own.note({ contribution: { token: NO_TOKEN, phase: SEEN_PHASE, payload, ahead: [] } });
+    own.beat();
+  }
+
+  /** Sleeps until the next poll. */
+  sleep(reader: RosterReader): Promise<void> {
+    const { clock } = this.context;
+    const now = clock.now();
+    this.backoff.note(now, reader.progress, false);
+    const mostMs = Math.min(this.longestPollMs(reader), reader.untilLossMs + 1);
+    const pollMs = nextPollMs(this.backoff.waitedMs(now), { leastMs: 0, mostMs });
+    return clock.sleep(Math.max(RENDEZVOUS_POLL_MS, reader.largeViewPollMs, pollMs));
+  }
+
+  private get pace(): Pace {
+    return paceOf({ options: this.context, ports: this.context });
+  }
+
+  private longestPollMs({ masters }: RosterReader): number {
+    const { memberTtlMs, clusterTimeoutMs } = this.context;
+    return Math.min(
+      Math.max(HEARTBEAT_MS, largeViewBeatMs(masters, this.pace)),
+      Math.min(memberTtlMs, clusterTimeoutMs) / POLLS_PER_TIMEOUT,
+    );
+  }
+}

@@ -1,0 +1,136 @@
+/** What masters read, parse and write until a view names them, counted in the simulation. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { HEARTBEAT_MS } from '../../src/base/records/limits.ts';
+import { enterView } from '../../src/coordinator/lifecycle/enter.ts';
+import { simulate, type SimulatedWorld } from '../../src/testing/sim/index.ts';
+import { overriding } from '../support/overriding.ts';
+import { defaults } from './cluster.ts';
+import { counting, noCounts } from './counting.ts';
+
+const WORLD = { seed: 94, clients: 2 };
+const TTL_MS = 30_000;
+
+/** Masters that end as soon as they have a view. Their reads reach a server. */
+const meetingOf = (world: SimulatedWorld, size: number, hasRanks: boolean) => {
+  const counts = { ...noCounts(), parses: 0 };
+  const start = (index: number, joinTimeoutMs = 60_000) => {
+    const master = world.createMaster({ client: index % WORLD.clients });
+    const stop = new AbortController();
+    const rank = hasRanks ? index : null;
+    const exit = master.run((ports) => {
+      const directory = overriding(
+        counting(ports.directory, counts, () => true),
+        {
+          decodeLine: (line) => {
+            counts.parses += 1;
+            return ports.directory.decodeLine!(line);
+          },
+        },
+      );
+      const entry = {
+        options: { ...defaults, size, rank, joinTimeoutMs, memberTtlMs: TTL_MS },
+        ports: { ...ports, directory, readsQuickly: () => false },
+        control: { drain: stop.signal, now: stop.signal, onEvent: () => undefined },
+        configuration: 'c'.repeat(64),
+        clusterKey: '',
+      };
+      return enterView(entry, async () => ({ error: null }));
+    });
+    const ending = exit.then((ended) =>
+      ended.kind === 'returned' ? (ended.value.error?.message ?? 'met') : ended.kind,
+    );
+    return { master, stop, ending };
+  };
+  const startMany = (length: number) => Array.from({ length }, (_, index) => start(index));
+  /** The mean cost of a master during `action`. */
+  const costOf = async (action: () => Promise<unknown>) => {
+    Object.assign(counts, noCounts(), { parses: 0 });
+    await action();
+    const { registerReads, looks, parses, registerWrites } = counts;
+    const reads = registerReads + looks;
+    return { reads: reads / size, parses: parses / size, writes: registerWrites / size };
+  };
+  return { start, startMany, costOf };
+};
+
+type Candidate = ReturnType<ReturnType<typeof meetingOf>['start']>;
+
+/** The virtual time until all have ended in the expected way. */
+const timeUntil = async (
+  world: SimulatedWorld,
+  all: readonly Candidate[],
+  expected = /^met$/,
+): Promise<number> => {
+  const beganMs = world.now;
+  for (const { ending } of all) assert.match(await ending, expected);
+  return world.now - beganMs;
+};
+
+const byIncarnation = (all: readonly Candidate[]): Candidate[] =>
+  all.toSorted((a, b) => (a.master.ports.incarnation < b.master.ports.incarnation ? -1 : 1));
+
+for (const hasRanks of [true, false]) {
+  const how = hasRanks ? 'with ranks' : 'without ranks';
+
+  test(`P-190: ${how}, a meeting of 64 costs a master about as much as one of 4`, async (t) => {
+    const costWith = (size: number) =>
+      simulate(WORLD, (world) => {
+        const { startMany, costOf } = meetingOf(world, size, hasRanks);
+        return costOf(async () =>
+          t.diagnostic(`${size}: ${await timeUntil(world, startMany(size))} ms`),
+        );
+      });
+    const [few, many] = [await costWith(4), await costWith(64)];
+    t.diagnostic(JSON.stringify({ few, many }));
+    for (const kind of ['reads', 'parses', 'writes'] as const)
+      assert.ok(many[kind] <= 1.5 * few[kind], kind);
+  });
+
+  test(`P-188: ${how}, 15 masters wait cheaply, and meet the last one soon after it starts`, (t) =>
+    simulate(WORLD, async (world) => {
+      const { start, startMany, costOf } = meetingOf(world, 16, hasRanks);
+      const early = startMany(15);
+      await world.sleep(3_000);
+      const cost = await costOf(() => world.sleep(16 * HEARTBEAT_MS));
+      t.diagnostic(JSON.stringify(cost));
+      // A poll lists two directories, and reads the gatherer on both carriers.
+      assert.ok(cost.reads < 16 * 8 && cost.parses < 16 * 2 && cost.writes < 4);
+      assert.ok((await timeUntil(world, [...early, start(15)])) < 2 * HEARTBEAT_MS);
+    }));
+
+  test(`${how}, all waiting masters learn that one has given up`, () =>
+    simulate(WORLD, async (world) => {
+      const early = meetingOf(world, 6, hasRanks).startMany(5);
+      await world.sleep(3_000);
+      const [last, ...others] = (hasRanks ? early : byIncarnation(early)).toReversed();
+      last!.stop.abort();
+      await last!.ending;
+      assert.ok((await timeUntil(world, others, /gave up/)) <= 2 * HEARTBEAT_MS);
+    }));
+}
+
+test('P-190: without ranks, a large run meets although its first candidates were killed', () =>
+  simulate(WORLD, async (world) => {
+    const { startMany } = meetingOf(world, 17, false);
+    const early = byIncarnation(startMany(16));
+    await world.sleep(500);
+    for (const { master } of early.splice(0, 14)) master.kill();
+    // Only masters that follow a killed one have to wait for its silence.
+    const elapsedMs = await timeUntil(world, [...early, ...startMany(15)]);
+    assert.ok(elapsedMs > 1_000 && elapsedMs < 8_000, `${elapsedMs} ms`);
+  }));
+
+test('a master that follows a gatherer says at its timeout how many have started', () =>
+  simulate(WORLD, async (world) => {
+    const { start } = meetingOf(world, 17, true);
+    await timeUntil(world, [start(0), start(1, 1_000)], /17 masters of run test \(started: 2\)/);
+  }));
+
+test('P-23: the backoff does not delay the end of the wait for a silent member', () =>
+  simulate(WORLD, async (world) => {
+    const { startMany } = meetingOf(world, 1, true);
+    const aloneMs = await timeUntil(world, startMany(1));
+    const lateMs = (await timeUntil(world, startMany(1))) - aloneMs - TTL_MS;
+    assert.ok(Math.abs(lateMs) <= 25, `${lateMs} ms`);
+  }));
