@@ -17,12 +17,10 @@ import { layout } from '../../base/records/layout.ts';
 import { timingDigest } from '../members/rules/configuration.ts';
 import {
   CALL_ROOM_BYTES,
-  HEARTBEAT_MS,
   MASTERS_INLINE_MAX,
   registerCapacityBytes,
 } from '../../base/records/limits.ts';
 import { whyAlone } from '../../base/mounts/mount-diagnoses.ts';
-import { largeViewBeatMs } from '../members/rules/pace.ts';
 import { newFrameState } from '../members/rules/register.ts';
 import { boundedWith } from '../../base/strings/error-text.ts';
 import { CarrierControl } from '../members/carrier.ts';
@@ -35,7 +33,6 @@ import type { LifecycleControl } from './context.ts';
 import type { MembershipOptions } from '../members/options.ts';
 import { type MasterOutcome, stoppedEarly } from '../members/events.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';
-import { paceOf } from '../members/pace.ts';
 import { RetryPolicy, retryingPorts, withRetry } from '../../base/async/retry-policy.ts';
 import { PeerRegister, peersOf, type Peers } from '../members/peers.ts';
 import { OwnRegister } from '../members/register.ts';
@@ -43,6 +40,7 @@ import { rendezvous, type Joined } from '../members/rendezvous.ts';
 import { readRecord } from '../../base/async/record-reader.ts';
 import { LOCK_TEXTS } from '../../base/records/lock-texts.ts';
 import { latestViewNumber } from '../members/rules/view.ts';
+import { runHeartbeat } from './heartbeat.ts';
 import { failedOutcome } from './outcome.ts';
 
 export interface Entry<O extends MembershipOptions, P extends ControlPorts> {
@@ -329,27 +327,5 @@ const join = async (
   } finally {
     ports.wakeup.follow?.([], { othersToo: true });
     await probation.close();
-  }
-};
-
-/** Lifecycle states in which no exchange waits for this master, so the slow heartbeat suffices. */
-const SLOW_HEARTBEAT_STATES: ReadonlySet<string> = new Set(['running', 'draining', 'leaving']);
-
-/** Writes heartbeats independently of the main loop, which may be waiting for something else. */
-const runHeartbeat = async (
-  { options, ports, own, view }: ViewMembership,
-  retryPolicy: RetryPolicy,
-  signal: AbortSignal,
-): Promise<void> => {
-  while (!signal.aborted) {
-    const isSlow = SLOW_HEARTBEAT_STATES.has(own.current.lifecycle);
-    const pace = paceOf({ options, ports });
-    const beatMs = isSlow
-      ? pace.beatMs
-      : Math.max(HEARTBEAT_MS, largeViewBeatMs(view.members.length, pace));
-    await ports.clock.sleep(beatMs, signal);
-    if (signal.aborted) return;
-    own.beat();
-    retryPolicy.logSlowCalls();
   }
 };

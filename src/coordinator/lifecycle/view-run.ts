@@ -14,6 +14,7 @@ import {
   messageOf,
 } from '../../base/errors/errors.ts';
 import { largeViewBeatMs } from '../members/rules/pace.ts';
+import { HEARTBEAT_MS } from '../../base/records/limits.ts';
 import type { View } from '../../base/records/record-kinds.ts';
 import { isLeaving, stopOf } from './rules/lifecycle.ts';
 import { endsJob } from '../members/rules/view-change.ts';
@@ -207,7 +208,7 @@ export class ViewRun {
     );
     while (!signal.aborted && this.isCurrent && this.lifecycle.failure.error === null) {
       try {
-        await this.pollUnread(ports.clock.now() - pauseMs / 2);
+        await this.pollUnread(pauseMs);
         this.move(await this.monitor.check({ opening: this.lifecycle.state.stage === 'opening' }));
       } catch (error) {
         this.lifecycle.fatal(error);
@@ -221,11 +222,16 @@ export class ViewRun {
     ports.wakeup.nudge();
   }
 
-  /** Polls the registers that no exchange has polled since `sinceMs`. */
-  private async pollUnread(sinceMs: number): Promise<void> {
+  /** Polls the registers that no exchange has just polled. */
+  private async pollUnread(pauseMs: number): Promise<void> {
     const { peers, ports, options } = this.membership;
+    // No register has heartbeats more often than this, so further reads would only load the server.
+    const freshMs = ports.readsQuickly?.() === false ? HEARTBEAT_MS : 0;
+    const sinceMs = ports.clock.now() - Math.max(freshMs, pauseMs / 2);
     const silentMs = options.memberTtlMs / 4;
-    const isUnread = ({ polledAt }: PeerRegister): boolean => polledAt < sinceMs;
+    // A member must not count as lost by an old read.
+    const isUnread = (register: PeerRegister): boolean =>
+      register.polledAt < sinceMs || register.silentForMs(ports.clock.now()) > silentMs;
     const unread = peers.followed.filter(isUnread);
     await prefetchRegisters(ports, peers.due(ports.clock.now(), silentMs).filter(isUnread));
     for (const register of unread) register.poll();

@@ -53,6 +53,8 @@ export interface ExchangeContext {
 
 /** Intervals up to this one are left to `Wakeup.wait`, which knows what a read costs. */
 const QUICK_POLL_MS = 5;
+/** A longer write was probably a stall, which says nothing about the next one. */
+const WRITE_MS_MAX = 50;
 
 /** The wait between two polls of an exchange that holds up the work. It backs off [P-188]. */
 const waitInForeground = (
@@ -237,8 +239,14 @@ const asPeer = async (
   payload: object,
   deadlineMs: number,
 ): Promise<ExchangeResult> => {
+  const { clock, wakeup } = context;
   context.own.update({ contribution: { ...key, payload: { ...payload }, ahead: [] } });
+  const beganMs = clock.now();
   context.own.flush();
+  // Root's answer takes a write too, so earlier polls would find nothing.
+  const writeMs = Math.min(clock.now() - beganMs, WRITE_MS_MAX);
+  if (context.sleepFraction === undefined && writeMs > QUICK_POLL_MS)
+    await wakeup.idle(Math.min(deadlineMs, clock.now() + writeMs));
   const root = context.peers.get(0);
   const found = await pollUntil<ExchangeResult>(context, deadlineMs, () => {
     const decision = decisionOf(root.poll(), key, context.size);

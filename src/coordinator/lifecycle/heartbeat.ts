@@ -1,0 +1,52 @@
+/** Writes heartbeats independently of the main loop, which may be waiting for something else. */
+import type { RetryPolicy } from '../../base/async/retry-policy.ts';
+import { HEARTBEAT_MS } from '../../base/records/limits.ts';
+import type { ViewMembership } from '../members/membership.ts';
+import { paceOf } from '../members/pace.ts';
+import type { OwnRegister } from '../members/register.ts';
+import { largeViewBeatMs } from '../members/rules/pace.ts';
+
+/** Lifecycle states in which no exchange waits for this master, so the slow heartbeat suffices. */
+const SLOW_HEARTBEAT_STATES: ReadonlySet<string> = new Set(['running', 'draining', 'leaving']);
+
+/** True during a first proof, unless the choice of the carrier needs further frames [P-16]. */
+const mayBackOff = ({ current, carrierControl }: OwnRegister): boolean => {
+  if (current.lifecycle !== 'qualifying' || current.carrier.uses !== 'in-place') return false;
+  const next = carrierControl?.next() ?? current.carrier;
+  return next.uses === current.carrier.uses && next.sees === current.carrier.sees;
+};
+
+/**
+ * During a first proof, a quick heartbeat serves only to repeat a message whose write has failed or
+ * was missed. So the intervals after each message double, up to the slow heartbeat.
+ */
+export const runHeartbeat = async (
+  { options, ports, own, view }: ViewMembership,
+  retryPolicy: RetryPolicy,
+  signal: AbortSignal,
+): Promise<void> => {
+  const { clock } = ports;
+  let seen = own.current;
+  let messageAtMs = clock.now();
+  let beatAtMs = messageAtMs;
+  while (!signal.aborted) {
+    const isSlow = SLOW_HEARTBEAT_STATES.has(own.current.lifecycle);
+    const pace = paceOf({ options, ports });
+    const beatMs = isSlow
+      ? pace.beatMs
+      : Math.max(HEARTBEAT_MS, largeViewBeatMs(view.members.length, pace));
+    await clock.sleep(beatMs, signal);
+    if (signal.aborted) return;
+    const now = clock.now();
+    const { contribution, decision } = own.current;
+    if (contribution !== seen.contribution || decision !== seen.decision) messageAtMs = now;
+    seen = own.current;
+    const isRepeatDue = now > messageAtMs && now - beatAtMs >= beatAtMs - messageAtMs;
+    const isSlowBeatDue = now + beatMs - beatAtMs > pace.beatMs;
+    if (isRepeatDue || isSlowBeatDue || !mayBackOff(own)) {
+      beatAtMs = now;
+      own.beat();
+    }
+    retryPolicy.logSlowCalls();
+  }
+};
