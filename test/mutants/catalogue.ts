@@ -2572,6 +2572,14 @@ export const MUTANTS: readonly Mutant[] = [
     pattern: /ten evictions/,
   },
   {
+    name: 'backoff-delays-the-loss-of-a-member',
+    file: 'coordinator/members/candidate-pace.ts',
+    text: 'reader.untilLossMs + 1',
+    replacement: 'Infinity',
+    tests: ['model/meeting-cost'],
+    pattern: /P-23/,
+  },
+  {
     name: 'masters-of-different-sizes-meet',
     file: 'coordinator/members/rules/rendezvous.ts',
     text: 'roster.size !== self.size',
