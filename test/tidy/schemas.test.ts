@@ -9,8 +9,8 @@ import { projectRoot } from './files.ts';
 
 /** Change a digest only after reading the schema's diff: a published field is a promise. */
 const PUBLISHED: Readonly<Record<string, string>> = {
-  'agent-message': 'cd22adfd98f66a914cb5f26201b4255b6dc77a20b263309ca9e7ed6f8a4f4641',
-  'agent-request': '457624d769e08caf5ed3c17d6d574f837a60b354882d73629e0ae0fa91a0cfbf',
+  'agent-message': 'fab89f4f7d7bcdecb11191a81904848277bd7bc932cdc1d471acad02b33127aa',
+  'agent-request': '1237779f40ff48ba1e3de1e8b900f1926498cb95e34d8a6e474c5c5a7883d7d6',
   'packed-header': '708ad0b7f8c342451a4cee25c2847cd1d17630e3bf2296b8d8974bc4d43b272c',
   report: '6607da9ce8bc827528d230d051cf05e5af0500633e094d0a3715f93f3a85acf1',
   result: '1bfd58683df7baf855c4d09ca9d80bc11dd074f70332946b57c115e964df026e',
