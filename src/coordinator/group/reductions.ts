@@ -9,10 +9,12 @@ import {
   GROUP_REDUCTION,
   type GroupReduction,
 } from '../../base/records/generated/group-reduction.ts';
+import type { GroupRequest } from '../../base/records/generated/group-request.ts';
 import { Condition } from '../../base/async/waiting.ts';
 import { procedureOf, type GroupContext } from './context.ts';
-import type { Part } from './round-keeper.ts';
 import type { Carried } from './value-store.ts';
+
+type Part = Extract<GroupRequest, { type: 'give' }>['part'];
 
 const REDUCTION = 'flockstep.reduction';
 /** In a smaller group, fetching rank 0's result costs more than reading the other member's value. */
