@@ -2116,6 +2116,20 @@ export const MUTANTS: readonly Mutant[] = [
     pattern: /rules of values/,
   },
   {
+    name: 'frame-with-a-known-state-is-not-checked',
+    file: 'coordinator/members/rules/register.ts',
+    text: ' || sealCanonical(head + tail.slice(1)) !== text',
+    replacement: '',
+    tests: ['unit/coordinator/register'],
+  },
+  {
+    name: 'mail-starts-an-iteration-of-the-main-loop',
+    file: 'coordinator/lifecycle/main-loop.ts',
+    text: 'MAIL_ONLY_MS = 100',
+    replacement: 'MAIL_ONLY_MS = 0',
+    tests: ['model/mail-wakeups'],
+  },
+  {
     name: 'main-loop-rereads-what-the-mail-has-read',
     file: 'coordinator/lifecycle/main-loop.ts',
     text: 'isEarlyPoll ? now : now - HEARTBEAT_MS;',
