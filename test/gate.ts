@@ -22,6 +22,8 @@ const MANUAL: readonly Entry[] = [
   ['process/docs/how-to'],
   ['process/docs/coming-from'],
   ['process/docs/launch-scripts'],
+  ['process/docs/api-reference'],
+  ['process/docs/python-reference'],
 ];
 
 /** `npm run mutants` runs exactly these tests, so the gate catches every mutant that it catches. */
@@ -32,6 +34,10 @@ const NEEDED_BY_MUTANTS = MUTANTS.flatMap(({ tests, pattern }) =>
 /** Each mechanism once with real processes, unless the manual or the quick set runs it. */
 const MECHANISMS: Readonly<Record<string, Entry>> = {
   // Outside systems
+  "V8's code cache": [
+    'process/host/code-cache',
+    /run from the cache|damaged file|nearly full|later run/,
+  ],
   'a shared file system': ['rig/rigs', /^moosefs/],
   'a batch system': ['process/jobs/scenarios-slurm', /a plain job, which the site suspends/],
   'the installed wheel': ['process/pack/wheel', /^the wheel$/],
@@ -52,8 +58,13 @@ const MECHANISMS: Readonly<Record<string, Entry>> = {
   'a crash during a call': ['process/coordinator/calls', /killed before its reply/],
 
   // Programs
+  'a receive with a count': ['process/library/agent', /with a count/],
   'members in TypeScript': ['process/library/join', /two members share inputs/],
-  'members in Python': ['process/python/python-group', /a death between two collectives/],
+  'members in Python': [
+    'process/python/python-group',
+    /a death between two collectives/,
+    /reads only/,
+  ],
   'a program that computes': ['process/coordinator/group-endings', /computes beside/],
   iterate: ['process/python/python-group', /a computation fails, resumes/],
   'the ranks of flockstep.mpi': [
