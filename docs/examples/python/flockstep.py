@@ -2983,6 +2983,9 @@ class Master(Messages):
     is `E_EVICTED` if the others have dropped the member, `E_CONTROL` if its agent has died or the
     lock has failed, and `E_INTERRUPTED` after `leave` or `stop`.
 
+    A method that carries a value can also raise `E_BUDGET` if the value is too large, or `E_RECORD`
+    if its file is damaged. See docs/reference/groups.md#large-values.
+
     An option that is a time takes seconds, or a text such as `"10m"`.
 
     Example:
@@ -3130,7 +3133,9 @@ class Master(Messages):
     def size(self) -> int:
         """The number of current members.
 
-        The first collective fails if a member has joined since the program last read this.
+        If another member joins after you have read `size`, your first collective fails, because you
+        may have divided the work by the old number. See
+        docs/reference/groups.md#which-members-a-collective-expects.
         """
         return self._read_members().size
 
@@ -3247,8 +3252,10 @@ class Master(Messages):
         Args:
             on: True keeps the job open, so that you can publish more items later. False lets it end
                 at any time. None restores the default: it may end while this member waits for an
-                item.
+                item. Any other value only gives a `RuntimeWarning`.
         """
+        if on is not None and not isinstance(on, bool):
+            _warn_of_ignored("hold", on, "True, False or None")
         self._lines.say(None, type="hold", on=on)
 
     def leave(self) -> None:
@@ -3263,8 +3270,10 @@ class Master(Messages):
 
         Args:
             kind: With `"drain"`, the members may still complete the items that they hold. With
-                `"now"`, those items are taken back.
+                `"now"`, those items are taken back. Any other value only gives a `RuntimeWarning`.
         """
+        if kind not in ("drain", "now"):
+            _warn_of_ignored("stop", kind, "'drain' or 'now'")
         self._lines.say(None, type="stop", kind=kind)
 
     def call(
@@ -3411,6 +3420,10 @@ class Master(Messages):
     ) -> _T:
         """Combines the values of all members by rank, and returns the result on every member.
 
+        For values above 32 KiB, rank 0 runs the reducer for all members, which is faster. It does
+        so only if the reducer gives the same result everywhere, as `numpy.add` does. So avoid
+        random numbers, files and your program's own objects in a reducer.
+
         Example:
             >>> share = sum(range(master.rank, 100, master.size))
             >>> master.allreduce(share, lambda a, b: a + b)
@@ -3454,8 +3467,8 @@ class Master(Messages):
         """Computes in rounds, and returns the last state on every member.
 
         If a member joins or is gone, the current members repeat the round. The states are stored,
-        so the same program goes on from the newest one when you start it again. A program is the
-        same if `first`, the code of `step` and `version` are. See docs/reference/iterate.md.
+        and the next run of the program goes on from the newest one. It begins anew instead if you
+        have changed `first`, `version` or the code of `step`. See docs/reference/iterate.md.
 
         Example:
             >>> def step(total, rank, size):
@@ -3485,14 +3498,16 @@ class Master(Messages):
         return last
 
     def communicator(self) -> Communicator:
-        """Returns a `Communicator` with the current ranks, or in a step with those of its round.
+        """Returns a `Communicator`, in which the current members keep their ranks.
 
-        Make it before any member can finish.
+        Make it before any member can finish. In a step of `iterate`, it has the members of that
+        round.
 
         `Master` has `send`, `receive` and `probe` too, but their ranks shift when a member leaves.
-        `Master.send` fails with `E_EXCHANGE` if a rank does not exist, and once if a rank has
-        passed to another member. `Master.receive` skips the messages from before the last
-        `recover`.
+        If rank 1 leaves and rank 2 takes its number, your next `Master.send` to rank 1 fails with
+        `E_EXCHANGE`, so that the wrong member does not get the message. Later sends go to the new
+        rank 1. Sending to a rank that does not exist gives the same error. `Master.receive` skips
+        the messages from before the last `recover`.
 
         Example:
             >>> world = master.communicator()
@@ -3617,6 +3632,12 @@ def _watch_program() -> None:
     os.register_at_fork(after_in_child=after_fork)
     threading.excepthook = after_thread
     atexit.register(at_exit)
+
+
+def _warn_of_ignored(method: str, given: object, expected: str) -> None:
+    """An exception would end programs that run with 0.2.0."""
+    text = f"Master.{method}({given!r}) has no effect: the argument must be {expected}"
+    warnings.warn(text, RuntimeWarning, stacklevel=3)
 
 
 def _warn_of_open_master(directory: str) -> None:

@@ -27,7 +27,7 @@ export interface LifecycleControl extends MemberControl {
   /** @internal Connects an agent, whose calls outlive views. */
   readonly member?: MemberHooks;
   /**
-   * Asked just before this master would found a view. If false, it ends as if asked to stop, so a
+   * Called before this master begins a run alone. If false, it ends as if asked to stop, so a
    * master that arrives at the end of a run does not begin another. If it throws, the master ends
    * with that error.
    */

@@ -42,7 +42,7 @@ export interface QualificationOptions extends Pick<
   | 'memberTtlMs'
   | 'clusterTimeoutMs'
 > {
-  /** Number of generations to run after the first, without pause. */
+  /** How often the proof is repeated after the first, without pause. */
   readonly renewals: number;
 }
 

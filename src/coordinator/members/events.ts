@@ -223,7 +223,7 @@ export interface MasterOutcome {
   /** Rank in the view, or null if the master never joined one. */
   readonly rank: number | null;
   /**
-   * The master left on request or was evicted. The root of a later view reports how the job ends.
+   * The master left on request or was evicted. One of the remaining masters reports how the job ends.
    */
   readonly othersGoOn?: true;
   /**

@@ -13,13 +13,16 @@ export interface MembershipOptions {
   /** Refuses any job but the one with this id of 64 hex digits. Null, the default, accepts any job. */
   readonly epoch: string | null;
   /**
-   * If present, the master joins the live view in the directory, or founds a view alone if there is
-   * none. With `anyRun` it joins whichever run is live, and `run` only names a view that it founds.
+   * Makes the master join those that are running in the directory, or begin alone if there are none.
+   * With `anyRun`, it joins them even if they have another `run`.
    */
   readonly join?: { readonly anyRun: boolean };
   /** A lost master ends the run on all masters (75), instead of being evicted [P-183]. */
   readonly failFast?: boolean;
-  /** How registers are written. The default, 'auto', measures which carrier suits the clients. */
+  /**
+   * How a master shows its state to the others: by rewriting one file, by writing new files, or both.
+   * The default, 'auto', measures which suits the file system.
+   */
   readonly carrier?: CarrierOption;
   /** The kind of lock. 'auto' tries flock, then fcntl; it is the default except for `qualify`. */
   readonly lock?: LockOption;

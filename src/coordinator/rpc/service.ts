@@ -46,9 +46,8 @@ export interface CallsControl {
    */
   readonly procedures?: readonly Procedure[];
   /**
-   * Makes this master's sessions persistent: they are stored in the repliers' journals and survive
-   * a replier's restart, at the cost of a sync per reply. By default a session ends with either of
-   * its masters.
+   * Lets this master's open calls get their replies even if the callee restarts. That costs one sync
+   * for each reply. By default, such calls end as `unknown`.
    */
   readonly persistent?: boolean;
   /**
@@ -101,7 +100,7 @@ export type CallResult<Result = object> =
   /** The procedure was executed exactly once, and succeeded. */
   | { readonly kind: 'replied'; readonly ok: true; readonly result: Result }
   /**
-   * The replier processed the call, and it failed. docs/reference/calls.md lists the values of `status`.
+   * The callee processed the call, and it failed. docs/reference/calls.md lists the values of `status`.
    */
   | {
       readonly kind: 'replied';

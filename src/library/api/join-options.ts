@@ -48,7 +48,7 @@ const OPTIONS = {
    * Default: false.
    */
   failFast: flag<boolean>('fail-fast', isTrue),
-  /** The name under which the members meet. Default: the id of the launcher's job. */
+  /** The name under which the members meet. Default: the launcher's job and step, or else 'default'. */
   run: flag<string>('run-id'),
   /** Refuses any job but the one with this id. */
   epoch: flag<string>('epoch'),

@@ -157,6 +157,7 @@ class ProcessChannel implements AgentChannel {
  * @throws `E_USAGE` if an option has a wrong value. An unknown option only gives a warning.
  * @throws `E_DIRECTORY` if a directory is missing or cannot be used.
  * @throws `E_IN_USE` if another group is running in the directory.
+ * @throws `E_RENDEZVOUS` if the members do not meet within `joinTimeoutMs`, or their options conflict.
  * @throws `E_NOT_QUALIFIED` if a lock on one host does not exclude the others. The rarer codes are in
  * docs/reference/errors.md.
  *

@@ -183,8 +183,9 @@ export class Cluster<P = any> {
   }
 
   /**
-   * The current number of members. The first collective expects the members of the moment at which the
-   * program has last read this, so it fails if another one has joined since.
+   * The current number of members. If another member joins after you have read `size`, your first
+   * collective fails, because you may have divided the work by the old number
+   * (docs/reference/groups.md#which-members-a-collective-expects).
    */
   get size(): number {
     return this.membership.readMembers().size;
@@ -494,10 +495,11 @@ export class Cluster<P = any> {
    * it. It resolves when all current members have called it, even if further members die meanwhile. See
    * docs/reference/groups.md#recovery for the rules.
    *
-   * If its deadline passes just when the others complete the recovery, the next call returns the result
-   * of that recovery.
+   * If `recover` fails at its deadline, call it again. The others may have completed the recovery
+   * meanwhile, and the second call then returns the group that they have formed.
    *
-   * @throws `E_EXCHANGE` with the reason `mismatch` if a member has fallen one round behind.
+   * @throws `E_EXCHANGE` with the reason `mismatch` if one member has missed the result of a collective
+   * that the others have completed. Call `recover` again, and broadcast one member's state.
    */
   recover(options: WaitOptions = {}): Promise<Recovery> {
     return this.group.recover(options);
@@ -543,7 +545,12 @@ export class Cluster<P = any> {
     });
   }
 
-  /** Stops the whole job. `now` also revokes the items that members hold. */
+  /**
+   * Tells all members to stop, and resolves when this one has ended. A later run resumes the job. With
+   * 'drain', the members may still complete the items that they hold. With 'now', those are taken back.
+   *
+   * @throws `E_USAGE` for any other `kind`.
+   */
   stop(kind: 'drain' | 'now' = 'drain'): Promise<ClusterEnd> {
     this.lines.send({ type: 'stop', kind });
     return this.ended;

@@ -35,7 +35,7 @@ export const stacksOf = (error: Error): string => {
 export class Item {
   /** The key of the item: the SHA-256 of its content, unless several inputs have that content. */
   readonly id: string;
-  /** The fencing token: how many times the item has been leased. */
+  /** How many times the item has been claimed. It tells this claim from other claims of the same item. */
   readonly token: number;
   /** The input's file name, or the name under which it was published. */
   readonly name: string | null;

@@ -82,7 +82,10 @@ export interface JournalProcedure<
 export interface MarkedProcedure<Arguments = object, Result = unknown, Effect = unknown> {
   /** The effect class (docs/reference/calls.md#effect-classes). */
   readonly effect: 'marked';
-  /** After this time, the procedure is tried again. Default: no limit. */
+  /**
+   * The time limit of `prepare`, which is tried up to three times in all.
+   * Default: no limit.
+   */
   readonly deadlineMs?: number;
   /** Computes the reply and the effect, without acting. */
   prepare(

@@ -624,8 +624,8 @@ export const COMMANDS: readonly CommandSpec[] = [
       up to 1 MiB. After {"loss":1,"stats":{"time":2}}, the fields are called loss and stats.time.
 
       If names collide, \`{name}\` is your parameter, \`.name\` is your field, and \`(name)\` is the
-      built-in column. The plain name means the built-in column for those from input to path, and
-      your parameter or field for all others.
+      built-in column. Without these marks, a name from input to path in the list above, such as
+      status, means the built-in column. A later name, such as timeout, means your parameter or field.
 
       With --csv, text that begins with =, +, -, @, a tab or a carriage return gets an apostrophe
       before it, because a spreadsheet would run it as a formula. Negative numbers get none. --raw

@@ -17,7 +17,7 @@ export interface TaskOptions {
   readonly workdir?: string;
   /** With `workdir`: the working directory of the master, which need not be given. */
   readonly here?: string;
-  /** Runs finished items again: all of them, or those that ran with a different command. */
+  /** Runs finished items again: all of them, or those that are outdated (docs/reference/identity.md). */
   readonly rerun?: 'all' | 'changed';
   /** The paths that each command writes, with placeholders. */
   readonly makes?: readonly string[];
@@ -49,8 +49,9 @@ export interface TaskOptions {
   /** The memory of a command. An item gets the next value after an attempt that ran out of it. */
   readonly memoryPerItemBytes?: readonly number[];
   /**
-   * What the running commands of this master may have of `memoryPerItemBytes` together. Default for
-   * several values: the memory that is available on the host. For one, only `workers` limits them.
+   * The total memory for this master's running commands, each of which counts with its
+   * `memoryPerItemBytes`. If that option has several values, the default is the host's available
+   * memory. Otherwise there is no limit by default.
    */
   readonly memoryCapacityBytes?: number;
   /** Ends a command that takes more than its memory. By default it is named in a warning. */
@@ -64,8 +65,8 @@ export interface TaskOptions {
   /** The waits before the second attempt, the third and so on. The last value repeats. */
   readonly retryDelaysMs?: readonly number[];
   /**
-   * Exit statuses that count as success besides 0. 'any' accepts every status, not signals. With 'timeout'
-   * or 'memory', so does an end at the last value of that limit.
+   * Exit statuses that count as success besides 0. 'any' accepts every status, not signals. With
+   * 'timeout' or 'memory', a command that reaches the last value of that limit is done too.
    */
   readonly acceptExit: AcceptedEnds;
   /**

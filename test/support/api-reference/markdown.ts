@@ -1,6 +1,6 @@
 /** Writes the pages of the TypeScript reference. */
-import { posix } from 'node:path';
 import { format } from 'prettier';
+import { pageLink } from '../page-links.ts';
 import { PAGES, type Page } from './contents.ts';
 import type { Declaration } from './declarations.ts';
 import type { Entry } from './entries.ts';
@@ -21,10 +21,8 @@ const withoutRuleNumbers = (text: string): string => text.replaceAll(/\s\[P-\d+\
 const prose = (text: string): string =>
   withoutRuleNumbers(text)
     .replaceAll(/(?<!\n)\n(?!\n|- ) */g, ' ')
-    .replaceAll(
-      PACKAGE_PATH,
-      (path) => `[${posix.basename(path)}](${posix.relative('docs/reference', path)})`,
-    )
+    .replaceAll(/\((?=docs\/)/g, '(see ')
+    .replaceAll(PACKAGE_PATH, pageLink)
     .trim();
 
 const errorList = (errors: readonly string[]): string => {

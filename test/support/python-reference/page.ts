@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { projectRoot } from '../../tidy/files.ts';
+import { pageLink } from '../page-links.ts';
 import { executorOptions, masterOptions } from './options.ts';
 
 const membersOf = (owner: string, names: string): string[] =>
@@ -57,7 +58,7 @@ const linkTo = (name: string): string =>
 const withLinks = (text: string): string =>
   text
     .replaceAll(/docs\/reference\/api-python\.md(#[\w-]+)/g, '[the list below]($1)')
-    .replaceAll(/docs\/reference\/([\w-]+\.md(?:#[\w-]+)?)/g, '[$1]($1)');
+    .replaceAll(/docs\/reference\/[\w-]+\.md(?:#[\w-]+)?/g, pageLink);
 
 export const pythonEntries = (folder: string): Readonly<Record<string, string>> => {
   const script = join(projectRoot, 'test/support/python-reference/entries.py');

@@ -25,15 +25,21 @@ export interface ItemResult extends Measured {
    * then the path below it. Null if the item is not an input file, and in jobs of formats 1 and 2.
    */
   readonly origin: string | null;
-  /** The last run with input options named it. Also true if the coordination directory is gone. */
+  /**
+   * Whether the last run with input options included the item. It is also true if the coordination
+   * directory is gone.
+   */
   readonly current: boolean;
   /** Its file now has other content, which is a different item. */
   readonly superseded: boolean;
   /** The values that define the item; "#" is its position among the inputs, from 1. */
   readonly parameters: Parameters;
-  /** `running` means that a live master holds its lease. */
+  /** `running` means that a live master has claimed the item. */
   readonly status: 'done' | 'failed' | 'running' | 'waiting';
-  /** Why it failed, or that it is an executor that exceeded its memory; else ''. */
+  /**
+   * Why the item has failed, or ''. In an exploration, a done item has a reason if its executor
+   * exceeded the memory limit.
+   */
   readonly reason: string;
   /** Only from `readResults`, for a done item that is not up to date. */
   readonly state?: 'outdated' | 'lost' | 'freed';

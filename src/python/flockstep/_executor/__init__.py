@@ -184,6 +184,9 @@ class Executor(concurrent.futures.Executor):
         The future raises the call's own exception, or the error of a value that cannot be pickled.
         See docs/reference/python-package.md#how-a-call-ends for the other cases.
 
+        To get the results in the order in which the calls finish, pass their futures to
+        `concurrent.futures.as_completed`. `concurrent.futures.wait` works too.
+
         Args:
             fn: A function of the script, a notebook or a module.
             *args: Its positional arguments.
@@ -208,6 +211,8 @@ class Executor(concurrent.futures.Executor):
         The results come in the order of the arguments. At a failed call, the iterator raises what
         the future of `submit` would. That cancels the remaining calls, and so does leaving a loop
         over the results, unless the executor has `nodes`.
+
+        For the order in which the calls finish, use `submit` and `concurrent.futures.as_completed`.
 
         Args:
             fn: A function of the script, a notebook or a module.

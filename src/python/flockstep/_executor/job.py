@@ -55,9 +55,22 @@ class Job:
     ) -> list[dict[str, Any]]:
         """Returns a dictionary for each ended item, in a list that `pandas.DataFrame` takes.
 
-        The keys are the columns of `flockstep results --jsonl --fields`. The row of an executor's
-        call has `args`, and either `result` or `error`. A result that is a small dictionary with
-        text keys becomes one column for each key: `{"distance": 10}` becomes `result.distance`.
+        Each row has the item's name in `input`, and its `status`, such as `"done"` or `"failed"`.
+        `last` is its last line of output, `reason` says why it has failed, and `duration` is in
+        seconds. `current` is the text `"yes"` if the last run included the item, or else `"no"`.
+
+        The other keys of every row are `exit`, `signal`, `attempts`, `host`, `worker`, `start`,
+        `cpu-time`, `peak-memory`, `cause`, `memory-per-item` and `timeout`. If any result is not up
+        to date, the rows also have `state` and `state-reason`. See docs/reference/cli.md#results
+        for their meanings.
+
+        The row of a command also has the item's parameters, under `"1"`, `"2"` and so on, or under
+        the table's column names. If the command prints a JSON object as its last line, each of its
+        fields is a key too.
+
+        The row of an executor's call also has `args`, and a value in `result` or `error`. A result
+        that is a small dictionary with text keys is split up: `{"distance": 10}` gives the key
+        `result.distance`.
 
         By default, the rows have only values that JSON can hold. `args` is None if the arguments
         are not plain JSON. In a result, NaN becomes None, and an array or another object becomes a
