@@ -58,7 +58,7 @@ const makePrograms = async () => {
   for (const name of Object.keys(PROGRAMS)) {
     const bundle = relative(dirname(packageFile(name)), join(commands, `${name}.js`));
     await makeCommonJs(name, {
-      entryPoints: ['src/host/process/helper-main.ts'],
+      entryPoints: ['src/host/loader/helper-main.ts'],
       define: { BUNDLE: JSON.stringify(bundle) },
     });
   }
@@ -141,7 +141,7 @@ const licencesOf = async (paths) => {
 };
 
 /**
- * Each bundle has the form that src/host/process/load-bundle.ts expects, and ends with its digest.
+ * Each bundle has the form that src/host/loader/load-bundle.ts expects, and ends with its digest.
  * Returns the paths of the sources.
  */
 const makeBundles = async (entryPoints, plugins) => {

@@ -701,7 +701,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'cached-code-is-not-checked',
-    file: 'host/process/code-folder.ts',
+    file: 'host/loader/code-folder.ts',
     text: 'checksumOf(key, code).equals(bytes.subarray(-CHECKSUM_BYTES)) ? code : null',
     replacement: 'code',
     tests: ['process/host/code-cache'],
@@ -709,7 +709,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'code-folder-may-be-open',
-    file: 'host/process/code-folder.ts',
+    file: 'host/loader/code-folder.ts',
     text: 'found.isDirectory() && isPrivate(found)',
     replacement: 'found.isDirectory()',
     tests: ['process/host/code-cache'],
@@ -717,7 +717,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'code-of-another-user-runs',
-    file: 'host/process/code-folder.ts',
+    file: 'host/loader/code-folder.ts',
     text: 'uid === process.geteuid?.() && ',
     replacement: '',
     tests: ['process/host/code-cache'],
@@ -725,7 +725,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'code-cache-removes-any-file',
-    file: 'host/process/code-folder.ts',
+    file: 'host/loader/code-folder.ts',
     text: 'OWN_NAME.test(name)',
     replacement: 'true',
     tests: ['process/host/code-cache'],
@@ -733,7 +733,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'code-of-another-bundle-runs',
-    file: 'host/process/code-cache.ts',
+    file: 'host/loader/code-cache.ts',
     text: "source.slice(source.lastIndexOf('//'))",
     replacement: '0',
     tests: ['process/host/code-cache'],

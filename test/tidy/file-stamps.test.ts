@@ -13,8 +13,8 @@ const ALLOWED = [
   'src/host/fs/file-stamp.ts',
   // Measures the precision of a file system's times.
   'src/host/fs/mount/facts.ts',
-  // Identifies the Node binary and a bundle on this host, and lies below `fs`.
-  'src/host/process/code-cache.ts',
+  // Identifies the Node binary and a bundle on this host, before any bundle is loaded.
+  'src/host/loader/code-cache.ts',
   // Looks a file up in /proc/locks, and lies below `fs`.
   'src/host/process/process-facts.ts',
   'src/python/flockstep/_file_stamp.py',

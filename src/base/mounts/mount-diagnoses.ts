@@ -9,17 +9,9 @@ import { DIAGNOSES, severityOf, type Diagnosis, type DiagnosisCode } from './dia
 import { bounded, TEXT_CHARACTERS_MAX } from '../strings/error-text.ts';
 import { KERNEL_KINDS, type LockOption } from '../records/lock-kinds.ts';
 import { LOCK_TEXTS, lockHangs, isGrantedTwice } from '../records/lock-texts.ts';
+import { unescaped } from './escapes.ts';
 
 export type MountDescription = HostFacts['mount'];
-
-/**
- * Decodes the octal escapes in which the kernel lists spaces, backslashes, '#' and, in option
- * values, commas. Split a text into its fields before decoding it.
- */
-export const unescaped = (text: string): string =>
-  text.replaceAll(/\\([0-7]{3})/g, (_, digits: string) =>
-    String.fromCharCode(Number.parseInt(digits, 8)),
-  );
 
 /** The value of an option's last occurrence: '' if it has no value, and null if it is absent. */
 export const optionOf = (options: string, name: string): string | null => {

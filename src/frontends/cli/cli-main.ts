@@ -3,7 +3,7 @@
  * and an agent can size its own pool, whoever has started it.
  */
 import { join } from 'node:path';
-import { loadBundle } from '../../host/process/load-bundle.ts';
+import { loadBundle } from '../../host/loader/load-bundle.ts';
 import { startPool } from '../../host/process/thread-pool.ts';
 import { agentPoolVariables } from '../../jobs/site/agent-threads.ts';
 

@@ -9,7 +9,7 @@ import {
   readCode,
   removeOldFiles,
   writeCode,
-} from '../../../src/host/process/code-folder.ts';
+} from '../../../src/host/loader/code-folder.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 import { capture, cleanEnvironment, CLI, type Ended } from '../../support/processes.ts';
 
@@ -20,14 +20,14 @@ const CODE = Buffer.from('some code');
 
 const PROGRAM = `
   import { readFileSync } from 'node:fs';
-  import { compileCached } from '${import.meta.resolve('../../../src/host/process/code-cache.js')}';
+  import { compileCached } from '${import.meta.resolve('../../../src/host/loader/code-cache.js')}';
   const script = compileCached('bundle.js', readFileSync('bundle.js', 'latin1'));
   const origin = { undefined: 'compiled', false: 'cached', true: 'rejected' }[script.cachedDataRejected];
   process.stdout.write(origin + ' ' + script.runInThisContext()[process.env.CALL ?? 'small']());`;
 
 const makeSite = (t: TestContext) => {
   const cwd = temporaryDirectory(t);
-  const folder = join(cwd, `flockstep-code-${process.getuid?.()}`);
+  const folder = join(cwd, `.flockstep-code-${process.getuid?.()}`);
   /** Every version has the same size and time, as in a reproducible build. */
   const writeBundle = (version: number): void => {
     const functions = `small: () => ${version}, large: () => '${'x'.repeat(100_000)}'.length`;
@@ -81,6 +81,40 @@ test('nothing is written if the cache is off, if its directory is missing, or un
     'off',
     'program.mjs',
   ]);
+});
+
+test('the folder lies in TMPDIR, where it is no input of a job', async (t) => {
+  const { cwd, start, files } = makeSite(t);
+  const words = [CLI, ...'run --quiet --print --input . -- basename {}'.split(' ')];
+  const variables = { FLOCKSTEP_CODE_CACHE: '', TMPDIR: cwd };
+  await start([process.execPath, 'program.mjs'], variables);
+  assert.equal(files('.code').length, 1);
+  const { stdout, stderr } = await start(words, variables);
+  assert.deepEqual(stdout.trim().split('\n').toSorted(), ['bundle.js', 'program.mjs'], stderr);
+});
+
+test('/tmp replaces a TMPDIR that is missing or on a file server', async (t) => {
+  const { cwd, run } = makeSite(t);
+  // It also keeps the process out of the real /tmp.
+  const preload = `
+    const fs = require('node:fs');
+    const { readFileSync, statSync } = fs;
+    const mounts = '1 0 0:1 / / rw - ext4 disk rw\\n2 1 0:2 / ' + process.cwd() + '/server rw - nfs4 host:/ rw';
+    fs.readFileSync = (path, ...more) => path === '/proc/self/mountinfo' ? mounts : readFileSync(path, ...more);
+    fs.statSync = (path, ...more) => {
+      if (path !== '/tmp') return statSync(path, ...more);
+      process.stdout.write('/tmp ');
+      throw new Error('unusable');
+    };`;
+  fs.writeFileSync(join(cwd, 'preload.cjs'), preload);
+  fs.mkdirSync(join(cwd, 'server'), 0o700);
+  fs.symlinkSync('server', join(cwd, 'link'));
+  const node = [process.execPath, '--require', './preload.cjs'];
+  for (const name of ['missing', 'server', 'link']) {
+    const variables = { FLOCKSTEP_CODE_CACHE: '', TMPDIR: join(cwd, name) };
+    assert.equal(await run(variables, node), '/tmp compiled 1', name);
+  }
+  assert.deepEqual(fs.readdirSync(join(cwd, 'server')), []);
 });
 
 test('a later run adds the functions that the first did not call', async (t) => {

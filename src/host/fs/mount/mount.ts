@@ -6,7 +6,7 @@
  */
 import { constants, readFileSync, readlinkSync, realpathSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { unescaped } from '../../../base/mounts/mount-diagnoses.ts';
+import { unescaped } from '../../../base/mounts/escapes.ts';
 import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 import { withFileSync } from '../descriptor.ts';
 

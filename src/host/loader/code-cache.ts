@@ -9,6 +9,7 @@ import { isAbsolute } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Script } from 'node:vm';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
+import { staysOnLocalMounts } from '../fs/mount/mount.ts';
 import {
   countRun,
   hasRoom,
@@ -27,12 +28,14 @@ interface Entry {
   readonly code: Buffer | null;
 }
 
-/** The default is not TMPDIR, which may be new for each batch job, or on a file server. */
-const parentDirectory = (): string | null => {
+/** The directories that may hold the cache's folder, in the order of preference. */
+const parentDirectories = (): string[] => {
+  const { FLOCKSTEP_CODE_CACHE: chosen, NODE_V8_COVERAGE, TMPDIR = '' } = process.env;
   // Cached functions lack the counters for coverage.
-  if (process.env['NODE_V8_COVERAGE']) return null;
-  const parent = process.env['FLOCKSTEP_CODE_CACHE'] || '/tmp';
-  return isAbsolute(parent) ? parent : null;
+  if (NODE_V8_COVERAGE) return [];
+  if (chosen) return isAbsolute(chosen) ? [chosen] : [];
+  // A file server that hangs would block the start and the exit, where nothing limits the wait.
+  return isAbsolute(TMPDIR) && staysOnLocalMounts(TMPDIR) ? [TMPDIR, '/tmp'] : ['/tmp'];
 };
 
 const identityOf = (path: string): unknown[] => {
@@ -62,12 +65,14 @@ const keyOf = (path: string, source: string): string => {
 };
 
 const findEntry = (path: string, source: string): Entry | null => {
-  const parent = parentDirectory();
-  if (parent === null || source.length < CACHED_LENGTH_MIN) return null;
-  const folder = openFolder(parent);
-  if (folder === null) return null;
-  const key = keyOf(path, source);
-  return { parent, key, code: readCode(folder, key) };
+  if (source.length < CACHED_LENGTH_MIN) return null;
+  for (const parent of parentDirectories()) {
+    const folder = unlessFailing(() => openFolder(parent));
+    if (folder === null) continue;
+    const key = keyOf(path, source);
+    return { parent, key, code: readCode(folder, key) };
+  }
+  return null;
 };
 
 /**

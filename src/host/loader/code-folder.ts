@@ -62,7 +62,8 @@ const checksumOf = (key: string, code: Buffer): Buffer => {
 /** Creates this user's folder in `parent`. Returns null if another user could change its content. */
 export const openFolder = (parent: string): string | null => {
   if (!protectsEntries(statSync(parent))) return null;
-  const folder = join(parent, `flockstep-code-${process.geteuid?.()}`);
+  // A batch job may work in its TMPDIR. With this name, neither `--input .` nor `*` selects the folder.
+  const folder = join(parent, `.flockstep-code-${process.geteuid?.()}`);
   unlessFailing(() => mkdirSync(folder, 0o700));
   const found = lstatSync(folder);
   return found.isDirectory() && isPrivate(found) ? folder : null;
