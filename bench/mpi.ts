@@ -52,7 +52,8 @@ export interface MpiPart {
 const outputOf = async (launch: Launch, python: string, program: string[]): Promise<string> => {
   const cwd = mkdtempSync(join(tmpdir(), 'flockstep-bench-'));
   try {
-    const env = { ...environment(), ...packageVariables(cwd), TMPDIR: cwd };
+    const directories = { TMPDIR: cwd, FLOCKSTEP_CODE_CACHE: tmpdir() };
+    const env = { ...environment(), ...packageVariables(cwd), ...directories };
     const ends = launch(python, cwd).map(([command = '', ...words]) =>
       promisify(execFile)(command, [...words, ...program], { cwd, env }),
     );

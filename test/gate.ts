@@ -36,7 +36,7 @@ const MECHANISMS: Readonly<Record<string, Entry>> = {
   // Outside systems
   "V8's code cache": [
     'process/host/code-cache',
-    /run from the cache|damaged file|nearly full|later run/,
+    /run from the cache|damaged file|nearly full|later run|TMPDIR/,
   ],
   'a shared file system': ['rig/rigs', /^moosefs/],
   'a batch system': ['process/jobs/scenarios-slurm', /a plain job, which the site suspends/],
