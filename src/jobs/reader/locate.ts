@@ -26,6 +26,8 @@ export interface JobDirs {
   readonly output: string | null;
   /** The user named only the coordination directory; `output` was derived from it. */
   readonly isDirNamed: boolean;
+  /** The output directory that `dir` belongs to, if `dir` was found through a copy of that. */
+  readonly original?: string;
 }
 
 export interface NamedDirs {
@@ -81,13 +83,20 @@ const locateFromDir = (typed: string): JobDirs => {
   return { dir, output: outputOf(dir) ?? outputOf(resolve(typed)), isDirNamed: true };
 };
 
+const locateFromOutput = (output: string, dir: string): JobDirs => {
+  const dirs = { dir, output, isDirNamed: false };
+  const original = outputOf(dir);
+  if (original === null || original === output || isSame(original, output)) return dirs;
+  // After a move, nothing at the former path leads to `dir`.
+  return isSame(coordinationOf(original), dir) ? { ...dirs, original } : dirs;
+};
+
 const locateAt = (typed: string): JobDirs | null => {
   // This look comes first, so that no link to or in the directory is still cached as absent.
   if (freshStatus(resolve(typed)) === null) return null;
   const path = followed(typed);
   for (const dir of [linkedAt(path, 'output'), join(path, WITHIN_OUTPUT)])
-    if (dir !== null && isCoordination(dir))
-      return { dir: followed(dir), output: path, isDirNamed: false };
+    if (dir !== null && isCoordination(dir)) return locateFromOutput(path, followed(dir));
   return isCoordination(path) ? locateFromDir(typed) : null;
 };
 
@@ -169,7 +178,9 @@ const beside = (typed: string, named: NamedDirs): NamedDirs => {
   const dirs = inherited.length === 0 ? null : locateAt(typed);
   if (dirs === null) return named;
   const isOtherDir =
-    dir !== undefined && !isSame(dir, dirs.dir) && !isSame(locateFromDir(dir).output, typed);
+    dir !== undefined &&
+    (dirs.original !== undefined || !isSame(dir, dirs.dir)) &&
+    !isSame(locateFromDir(dir).output, typed);
   const isOtherOutput =
     output !== undefined && dirs.output !== null && !isSame(output, dirs.output);
   return {
@@ -188,6 +199,30 @@ export const locateJob = (typed: string | undefined, named: NamedDirs = {}): Job
   if (isSame(typed, dirs.output)) return { ...dirs, isDirNamed: false };
   named.warn?.(`${typed} is not used: the job is the one in ${flags.dir} (--dir)`);
   return dirs;
+};
+
+const epochsIn = (dir: string): string[] =>
+  unlessFailing(() => readdirSync(join(dir, layout.epochs))) ?? [];
+
+/**
+ * The directories that a command may change. The link file of a copied directory still leads to the
+ * original job, so a copied output directory is refused, and a copied coordination directory has no
+ * output.
+ */
+export const changeableDirs = (dirs: JobDirs): JobDirs => {
+  const { dir, output, original, isDirNamed } = dirs;
+  if (output === null) return dirs;
+  if (original !== undefined)
+    throw new FlockstepError(
+      'E_DIRECTORY',
+      `${output} seems to be a copy: it leads to the job in ${dir}, whose output is ${original}; ` +
+        'name both directories of the job to change, with --dir and --output',
+    );
+  const owner = coordinationOf(output);
+  if (!isDirNamed || isSame(owner, dir)) return dirs;
+  // Jobs that merely share an output directory have no epoch in common.
+  const epochs = epochsIn(owner);
+  return epochsIn(dir).some((epoch) => epochs.includes(epoch)) ? { ...dirs, output: null } : dirs;
 };
 
 /** Like `locateJob`, but also accepts an output directory whose coordination directory is gone. */

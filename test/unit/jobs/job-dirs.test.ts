@@ -1,10 +1,15 @@
 /** Which job and which item a person means. */
 import assert from 'node:assert/strict';
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { findItems } from '../../../src/jobs/reader/results/item-query.ts';
-import { locateAmong, locateJob, type NamedDirs } from '../../../src/jobs/reader/locate.ts';
+import {
+  changeableDirs,
+  locateAmong,
+  locateJob,
+  type NamedDirs,
+} from '../../../src/jobs/reader/locate.ts';
 import { linkJobDirectories } from '../../../src/host/fs/job-links.ts';
 import type { ItemState } from '../../../src/base/records/items/item.ts';
 import { layout } from '../../../src/base/records/layout.ts';
@@ -50,6 +55,33 @@ test('a job is found from either of its directories, also where they stand apart
   assert.deepEqual(found(out), [within, out]);
   for (const wrong of [folder('empty'), join(folder(), 'absent')])
     assert.throws(() => locateJob(wrong), { code: 'E_DIRECTORY' });
+});
+
+test('a job is not changed through a copy, but is after a move', (context) => {
+  const folder = folderFor(context);
+  const [dir, out] = [folder('job'), folder('out')];
+  const [dirCopy, outCopy] = [`${dir}-copy`, `${out}-copy`];
+  const changed = (typed: string | undefined, named?: NamedDirs): (string | null)[] => {
+    const dirs = changeableDirs(locateJob(typed, named));
+    return [dirs.dir, dirs.output];
+  };
+  jobIn(dir, out);
+  folder('job', layout.epochs, 'first');
+  cpSync(dir, dirCopy, { recursive: true });
+  cpSync(out, outCopy, { recursive: true });
+  assert.throws(() => changed(outCopy), /seems to be a copy/);
+  assert.throws(() => changed(outCopy, { dir, inherited: ['dir'] }), /seems to be a copy/);
+  assert.deepEqual(changed(dirCopy), [dirCopy, null]);
+  assert.deepEqual(changed(undefined, { dir: dirCopy, output: outCopy }), [dirCopy, outCopy]);
+  for (const typed of [dir, out]) assert.deepEqual(changed(typed), [dir, out]);
+  renameSync(out, `${out}-moved`);
+  assert.deepEqual(changed(`${out}-moved`), [dir, `${out}-moved`]);
+  renameSync(`${out}-moved`, out);
+  renameSync(dir, `${dir}-moved`);
+  assert.deepEqual(changed(`${dir}-moved`), [`${dir}-moved`, out]);
+  jobIn(folder('other'), out);
+  folder('other', layout.epochs, 'second');
+  assert.deepEqual(changed(`${dir}-moved`), [`${dir}-moved`, out], 'two jobs share an output');
 });
 
 test('the first word is the directory if a job is there, else an item', (context) => {

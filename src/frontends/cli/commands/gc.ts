@@ -7,7 +7,7 @@ import { collectGarbage, type CollectionOptions } from '../../../jobs/gc/collect
 import type { CollectionPorts } from '../../../jobs/gc/plan.ts';
 import { makeRoom } from '../../../jobs/gc/room.ts';
 import { StoreCollection } from '../../../jobs/gc/store-collection.ts';
-import { locateJob } from '../../../jobs/reader/locate.ts';
+import { changeableDirs, locateJob } from '../../../jobs/reader/locate.ts';
 import { portsOf } from '../../../jobs/reader/open.ts';
 import { refusePurged } from '../../../jobs/store/purge.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
@@ -52,7 +52,7 @@ const collectWithoutRoom = async (
 export const gc = async (parsed: Parsed): Promise<number> => {
   const { values, given, operands } = parsed;
   const { replaced = false, files = false, retire = false } = values;
-  const dirs = locateJob(operands[0], namedDirs(parsed));
+  const dirs = changeableDirs(locateJob(operands[0], namedDirs(parsed)));
   const isDry = values.yes !== true;
   // A coordination directory that was named directly may be a copy, which need not match the output.
   const isOutputNamed = !dirs.isDirNamed && dirs.output !== null;

@@ -4,7 +4,7 @@ import { cancelItems } from '../../../library/api/steering/cancel.ts';
 import { setPaused } from '../../../library/api/steering/pause.ts';
 import { stopJob } from '../../../library/api/steering/stop.ts';
 import { workingDirectory } from '../../../host/process/raw-bytes.ts';
-import { locateAmong, locateJob } from '../../../jobs/reader/locate.ts';
+import { changeableDirs, locateAmong, locateJob } from '../../../jobs/reader/locate.ts';
 import { refuseUsage } from '../../../base/errors/errors.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
 import { namedDirs } from '../job-dirs.ts';
@@ -23,7 +23,7 @@ export const add = async (parsed: Parsed): Promise<number> => {
     refuseUsage(
       `add takes one kind of inputs and no command, but ${JSON.stringify(words[1])} follows`,
     );
-  const dirs = locateJob(words[0], namedDirs(parsed));
+  const dirs = changeableDirs(locateJob(words[0], namedDirs(parsed)));
   if (dirs.output === null) refuseUsage('add needs the output directory of the job: give --output');
   const files = fileOptionsOf(inputs, parsed.values, workingDirectory());
   const host = { ...files, dir: dirs.dir, output: dirs.output, values };

@@ -3,7 +3,7 @@ import { statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { readClusterKey } from '../../../host/fs/cluster-key.ts';
 import { RealClock } from '../../../host/process/clock.ts';
-import { locateJob, type JobDirs } from '../../../jobs/reader/locate.ts';
+import { changeableDirs, locateJob, type JobDirs } from '../../../jobs/reader/locate.ts';
 import { contentDigest } from '../../../base/records/content.ts';
 import { FlockstepError, refuseUsage } from '../../../base/errors/errors.ts';
 import type { Steering } from '../../../base/records/generated/steering.ts';
@@ -117,6 +117,8 @@ export const openJob = async (directory: string, options: OpenJobOptions = {}): 
       return { exitCode, error, status };
     },
     add: async (inputs, given) => {
+      if (changeableDirs(dirs).output === null)
+        refuseUsage(`${dir} is a copy, and ${output} belongs to the original: run the copy first`);
       const host = hostOf(inputs, { dir, output });
       return steer((job) => addItems(job, host, inputs.retryFailed === true), given);
     },

@@ -16,7 +16,7 @@ import {
   type Confirmation,
 } from '../../../runner/steering/confirm.ts';
 import type { StoredLogs } from '../../../runner/steering/target.ts';
-import type { JobDirs } from '../../../jobs/reader/locate.ts';
+import { changeableDirs, type JobDirs } from '../../../jobs/reader/locate.ts';
 import { findJob, portsOf, type JobPorts, type JobReader } from '../../../jobs/reader/open.ts';
 
 export const NO_MASTER = 'no master is alive';
@@ -43,7 +43,8 @@ export interface Steerable extends Requester {
 }
 
 /** Throws if this user may not write to the job, or lacks its key. */
-export const openSteerable = async (dirs: JobDirs, requester: Requester): Promise<Steerable> => {
+export const openSteerable = async (located: JobDirs, requester: Requester): Promise<Steerable> => {
+  const dirs = changeableDirs(located);
   // Opening for writing alone would turn any empty directory into a coordination directory.
   openCoordinationForReading(dirs.dir);
   const directory = await openCoordinationDirectory(dirs.dir);
