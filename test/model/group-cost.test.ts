@@ -7,6 +7,7 @@ import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { HEARTBEAT_MS } from '../../src/base/records/limits.ts';
 import { startCluster, type TestMember } from '../../src/testing/index.ts';
+import { SimulatedWakeup } from '../../src/testing/sim/wakeup.ts';
 
 const ROUNDS = 100;
 /** By then the members have chosen their carrier. */
@@ -75,6 +76,25 @@ for (const [name, operation] of Object.entries(OPERATIONS))
       assert.ok(others < 0.1, `${others} other operations`);
     }
   });
+
+test('during calls, a main loop that wakes often adds hardly any reads', async (t) => {
+  const { mock } = t.mock.method(SimulatedWakeup.prototype, 'idle');
+  const { cluster, other, costsOf } = await startPair(t);
+  const wakeups = new Set(mock.calls.map((call) => call.this as SimulatedWakeup));
+  mock.restore();
+  const readsWith = async (woken: Iterable<SimulatedWakeup>): Promise<number> => {
+    const costs = await costsOf(ROUNDS, async () => {
+      for (let round = 0; round < ROUNDS; round += 1) {
+        if (round % 10 === 0) await other.call(0, 'echo', {});
+        for (const wakeup of woken) wakeup.nudge();
+        await cluster.sleep(8);
+      }
+    });
+    return costs.reduce((sum, { reads }) => sum + reads, 0);
+  };
+  const [quiet, busy] = [await readsWith([]), await readsWith(wakeups)];
+  assert.ok(busy < 1.1 * quiet, `${busy} reads against ${quiet}`);
+});
 
 for (const early of [0, 1])
   test(`P-188: while rank ${early} waits for minutes in a barrier, each member reads once per heartbeat`, async (t) => {

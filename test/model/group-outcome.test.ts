@@ -4,6 +4,7 @@ import { test, type TestContext } from 'node:test';
 import { Bulletins } from '../../src/coordinator/rpc/bulletins.ts';
 import { MemberCallService } from '../../src/coordinator/rpc/index.ts';
 import { startCluster, type TestMember } from '../../src/testing/index.ts';
+import { SimulatedDirectory } from '../../src/testing/sim/directory.ts';
 
 /** Too large for a frame, and too small for a value's file. */
 const MEDIUM = 'x'.repeat(20_000);
@@ -54,6 +55,27 @@ for (const fate of ['lives', 'dies'])
     if (fate === 'dies') root.kill();
     assert.equal(await late, MEDIUM);
   });
+
+test('P-314: a member gets an outcome whose file appears late, although root leaves at once', async (t) => {
+  const { cluster } = await start(t, 2);
+  const [root, slow] = cluster.members as [TestMember, TestMember];
+  const visibleAtMs = cluster.now + 1_200;
+  const read = Reflect.get(SimulatedDirectory.prototype, 'readFresh');
+  t.mock.method(
+    SimulatedDirectory.prototype,
+    'readFresh',
+    function (this: SimulatedDirectory, path: string, maxBytes: number) {
+      const isHidden = path.startsWith('payloads/') && cluster.now < visibleAtMs;
+      return isHidden ? null : read.call(this, path, maxBytes);
+    },
+  );
+  const late = slow.broadcast(null);
+  await cluster.sleep(500);
+  slow.pause(400);
+  await root.broadcast(MEDIUM);
+  const [value] = await Promise.all([late, root.leave()]);
+  assert.equal(value, MEDIUM);
+});
 
 test('P-314: members call a root that shows no bulletin', async (t) => {
   t.mock.method(Bulletins.prototype, 'read', () => null);

@@ -121,6 +121,16 @@ test('P-190: without ranks, a large run meets although its first candidates were
     assert.ok(elapsedMs > 1_000 && elapsedMs < 8_000, `${elapsedMs} ms`);
   }));
 
+test('P-21: without ranks, a large run meets although its gatherer and a follower are not replaced', () =>
+  simulate(WORLD, async (world) => {
+    const { start, startMany } = meetingOf(world, 17, false);
+    const early = byIncarnation(startMany(16));
+    await world.sleep(500);
+    for (const { master } of early.splice(0, 2)) master.kill();
+    const elapsedMs = await timeUntil(world, [...early, start(16)]);
+    assert.ok(elapsedMs < 8_000, `${elapsedMs} ms`);
+  }));
+
 test('a master that follows a gatherer says at its timeout how many have started', () =>
   simulate(WORLD, async (world) => {
     const { start } = meetingOf(world, 17, true);

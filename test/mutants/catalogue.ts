@@ -2135,7 +2135,15 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'isEarlyPoll ? now : now - HEARTBEAT_MS;',
     replacement: 'isEarlyPoll ? now : Infinity;',
     tests: ['model/group-cost'],
-    pattern: /allreduce of two/,
+    pattern: /wakes often/,
+  },
+  {
+    name: 'late-outcome-file-is-given-up',
+    file: 'coordinator/rpc/bulletins.ts',
+    text: '< VISIBILITY_DEADLINE_MS',
+    replacement: '< 0 * VISIBILITY_DEADLINE_MS',
+    tests: ['model/group-outcome'],
+    pattern: /appears late/,
   },
   {
     name: 'long-wait-for-an-answer-polls-at-full-speed',

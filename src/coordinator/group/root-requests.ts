@@ -60,6 +60,8 @@ export class RootRequests {
     if (this.pending === null || this.pending.root === rosters.ownId) return false;
     const { root, request, answer } = this.pending;
     const answers = link.calls.bulletins.read(root, GROUP_ANSWERS);
+    // A root that is leaving answers no call, and removes the file once the request is gone.
+    if (link.calls.bulletins.mayAppear(root)) return false;
     const reply = answers && replyIn(answers, request, rosters);
     if (answers !== null && reply === null) return false;
     this.pending = null;

@@ -6,7 +6,7 @@ import { UNKNOWN_VERSION } from '../../base/records/envelope.ts';
 import { isIncarnation } from '../../base/records/ids.ts';
 import { MASTERS_INLINE_MAX } from '../../base/records/limits.ts';
 import { contributionOf } from './rules/exchange.ts';
-import { possibleGatherers, type Presence } from './rules/gatherer.ts';
+import { gatheredEarlier, possibleGatherers, type Presence } from './rules/gatherer.ts';
 import { largeViewBeatMs, paceFor, pollMsForViewSize } from './rules/pace.ts';
 import { EVICTED_TEXT } from './rules/view-change.ts';
 import {
@@ -221,8 +221,8 @@ export class RosterReader {
     return incarnations.flatMap((incarnation) => this.registers.get(incarnation) ?? []);
   }
 
-  private hasAnswered(incarnation: string): boolean {
-    return hasSeen(this.registers.get(incarnation)?.frame ?? null, this.self.incarnation);
+  private hasAnswered(incarnation: string, other = this.self.incarnation): boolean {
+    return hasSeen(this.registers.get(incarnation)?.frame ?? null, other);
   }
 
   /**
@@ -497,7 +497,23 @@ export class RosterReader {
       });
     }
     const { self, isFollowing } = this;
-    return { self, candidates, previous: this.seenOfPrevious(), isFollowing };
+    const previous = this.seenOfPrevious();
+    return { self, candidates: this.withGatheredEarlier(candidates), previous, isFollowing };
+  }
+
+  /** Completes a large run without ranks with candidates that have died while they waited. */
+  private withGatheredEarlier(candidates: readonly Candidate[]): readonly Candidate[] {
+    const { size, rank } = this.self;
+    if (size <= MASTERS_INLINE_MAX || rank !== null || this.isFollowing) return candidates;
+    const idOf = ({ roster }: Candidate): string => roster.incarnation;
+    const live = candidates.filter((each) => each.live).map(idOf);
+    const others = candidates.filter((each) => !each.live && each.failure === null).map(idOf);
+    // A candidate that may still answer must not lose its place to a dead one.
+    const mayAnswer = others.some((each) => this.presenceOf(each) !== 'silent');
+    if (mayAnswer || live.length >= size || live.length + others.length < size) return candidates;
+    const earlier = gatheredEarlier(live, others, (each, other) => this.hasAnswered(each, other));
+    const added = new Set(earlier.slice(0, size - live.length));
+    return candidates.map((each) => (added.has(idOf(each)) ? { ...each, live: true } : each));
   }
 
   private seenOfPrevious(): RendezvousSnapshot['previous'] {

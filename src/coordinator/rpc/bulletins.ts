@@ -4,18 +4,22 @@
  * see one again, so its users number their requests themselves.
  */
 import { SerialQueue } from '../../base/async/queues.ts';
-import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
+import { ignoreFailure, onFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
+import type { Clock } from '../../base/ports/clock.ts';
 import type { SharedDirectory, SharedPath } from '../../base/ports/directory.ts';
 import type { ClusterKey } from '../../base/records/cluster-key.ts';
 import { contentDigest } from '../../base/records/content.ts';
 import type { RecordKind } from '../../base/records/envelope.ts';
 import { layout } from '../../base/records/layout.ts';
-import { CALL_ROOM_BYTES, RECORD_BYTES_MAX } from '../../base/records/limits.ts';
+import {
+  CALL_ROOM_BYTES,
+  RECORD_BYTES_MAX,
+  VISIBILITY_DEADLINE_MS,
+} from '../../base/records/limits.ts';
 import type { Frame } from '../../base/records/record-kinds.ts';
 import { parseJson } from '../../base/strings/json.ts';
 import type { OwnRegister } from '../members/register.ts';
 import type { Senders } from './mail.ts';
-import type { MailAnnouncement } from './rules/announcements.ts';
 import { announcedBulletin, announcementOfBulletin, bodyOf } from './rules/bulletin.ts';
 
 /** This name comes first among the register's announcers, so it is offered half the room for calls. */
@@ -27,6 +31,7 @@ interface BulletinsContext {
   readonly incarnation: string;
   readonly own: Pick<OwnRegister, 'setCallAnnouncer'>;
   readonly directory: SharedDirectory;
+  readonly clock: Clock;
   readonly clusterKey: ClusterKey;
   /** Has the register written at the end of this turn. */
   readonly announce: () => void;
@@ -36,6 +41,8 @@ interface Reading {
   readonly frame: Frame | null;
   readonly name: string | undefined;
   readonly body: unknown;
+  /** When the body's file was first found unreadable, or null. */
+  readonly missedAtMs: number | null;
 }
 
 export class Bulletins {
@@ -87,9 +94,10 @@ export class Bulletins {
     const path = layout.payload(incarnation, digest);
     void this.fileCalls.run(async () => {
       if (number !== this.number) return;
-      await directory.createOnce(path, bytes, { durable: false, alone: true }).catch(ignoreFailure);
+      const options = { durable: false, alone: true };
+      const created = await directory.createOnce(path, bytes, options).catch(onFailure(null));
       if (number !== this.number) return this.removeUnlessShown(path);
-      this.show(this.encode(digest), path);
+      this.show(created === null ? '' : this.encode(digest), path);
       announce();
     });
   }
@@ -108,22 +116,29 @@ export class Bulletins {
     if (sender === undefined) return null;
     const frame = sender.frame();
     const known = this.readings.get(member);
-    if (known?.frame === frame) return known.body as T | null;
+    if (known?.frame === frame && known.missedAtMs === null) return known.body as T | null;
     const entry = announcedBulletin(frame?.calls);
-    const isKnown = known !== undefined && known.body !== null && known.name === entry?.name;
-    const body = isKnown ? (known.body as T) : entry && this.open(entry, member, kind);
-    this.readings.set(member, { frame, name: entry?.name, body });
+    const same = known?.name === entry?.name ? known : undefined;
+    if (same !== undefined && same.body !== null) {
+      this.readings.set(member, { ...same, frame });
+      return same.body as T;
+    }
+    const { clusterKey, clock, directory } = this.context;
+    const shown = entry && bodyOf(entry, member, clusterKey);
+    const isFile = typeof shown === 'string';
+    // A fresh listing clears the absence that the last attempt has left in the client's cache.
+    if (isFile && same !== undefined) unlessFailing(() => directory.listFresh(layout.payloads));
+    const value = isFile ? this.readFile(member, shown) : shown;
+    const body = kind.is(value) ? value : null;
+    const missedAtMs = isFile && body === null ? (same?.missedAtMs ?? clock.now()) : null;
+    this.readings.set(member, { frame, name: entry?.name, body, missedAtMs });
     return body;
   }
 
-  private open<T>(
-    entry: MailAnnouncement,
-    member: string,
-    kind: Pick<RecordKind<T>, 'is'>,
-  ): T | null {
-    const shown = bodyOf(entry, member, this.context.clusterKey);
-    const body = typeof shown === 'string' ? this.readFile(member, shown) : shown;
-    return kind.is(body) ? body : null;
+  /** Whether the last `read` has missed a file that this host may see later than its announcement. */
+  mayAppear(member: string): boolean {
+    const missedAtMs = this.readings.get(member)?.missedAtMs ?? null;
+    return missedAtMs !== null && this.context.clock.now() - missedAtMs < VISIBILITY_DEADLINE_MS;
   }
 
   private readFile(member: string, digest: string): unknown {

@@ -30,3 +30,19 @@ export const possibleGatherers = (
   }
   return unknown === 0 ? [] : polled;
 };
+
+/**
+ * The silent candidates that have answered a live one, or another that is returned. A follower answers
+ * only its gatherer, so a later gatherer has no other evidence that it belongs to this start [P-21].
+ */
+export const gatheredEarlier = (
+  live: readonly string[],
+  silent: readonly string[],
+  hasAnswered: (candidate: string, other: string) => boolean,
+): string[] => {
+  const counted = new Set(live);
+  for (const other of counted)
+    for (const candidate of silent)
+      if (!counted.has(candidate) && hasAnswered(candidate, other)) counted.add(candidate);
+  return [...counted].slice(live.length);
+};
