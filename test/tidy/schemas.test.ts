@@ -14,7 +14,7 @@ const PUBLISHED: Readonly<Record<string, string>> = {
   'packed-header': '708ad0b7f8c342451a4cee25c2847cd1d17630e3bf2296b8d8974bc4d43b272c',
   report: '6607da9ce8bc827528d230d051cf05e5af0500633e094d0a3715f93f3a85acf1',
   result: '1bfd58683df7baf855c4d09ca9d80bc11dd074f70332946b57c115e964df026e',
-  status: '5fe2bf2c0464a4f054a11fd635fad1b55041ecaded6722b2dcc5ef9ecc679e17',
+  status: 'b676906dfcfa87ed435db515ee531bb85f463b1e0ca7cafaadbd813eefd9d6e9',
 };
 
 /** Shorter blocks, such as a list of strings with its limits, are equal by coincidence. */

@@ -60,6 +60,7 @@ export const headline = (status: Status): string => {
   const seen = Math.min(...masters.map(({ silentSeconds = 0 }) => silentSeconds));
   if (state === 'resumable' && masters.some(({ stopped }) => stopped === true))
     return `flockstep: run ${run}: suspended by a signal; SIGCONT continues it`;
+  if (status.joining !== undefined) return `flockstep: ${status.joining}`;
   const isNow = state !== 'running' || seen < NOW_SECONDS;
   const which = run === null ? '' : `run ${run}: `;
   return `flockstep: ${which}${stateText(status)}${isNow ? '' : `, seen ${roughly(seen)} ago`}`;

@@ -221,6 +221,11 @@ const SENTENCES: {
     remedy: 'Make room. If the job has ended, run the same command again.',
   }),
   'nobody-works': (cause, place) => {
+    if (cause.isRetired === true)
+      return {
+        text: 'The job was retired.',
+        remedy: 'The same command begins a new job, from the start.',
+      };
     const { left, code, said, gone, isCutShort, storedRound, hasNoItems = false } = cause;
     const failure = failureOf(cause, place);
     const isSaidMoot = (said === '' && gone.length > 0) || (said === NOTHING_LEFT && left > 0);

@@ -157,7 +157,9 @@ export const printWarning = (text: string): void =>
 /** One line: what happened, what to do, and the code to look up. `command` is as for `remedyOf`. */
 export const errorLine = (error: FlockstepError, command?: string): string => {
   const message = printable(error.message).replace(/\.$/, '');
-  return `flockstep: ${message}. ${remedyOf(error.code, command)} [${error.code}]`;
+  const { remedy } = error.details;
+  const advice = typeof remedy === 'string' ? printable(remedy) : remedyOf(error.code, command);
+  return `flockstep: ${message}. ${advice} [${error.code}]`;
 };
 
 /** The error line, wrapped to the width of a terminal, with a final newline. */

@@ -115,6 +115,12 @@ export const auditDirectory = ({ directory, output }: AuditSources): Audit => {
     throw new FlockstepError(
       'E_DIRECTORY',
       `${directory.hostPath(layout.view(latest))}: the job was retired`,
+      {
+        details: {
+          remedy:
+            'Its records are gone; if it left results, verify --contents of its output directory checks those.',
+        },
+      },
     );
   if (epoch === undefined)
     throw new FlockstepError(

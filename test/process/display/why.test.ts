@@ -136,6 +136,8 @@ describe('why', { concurrency: 3 }, () => {
     const missing = first(await whyOnce(t, dirOf(fixture), 'masters-missing'));
     assert.equal(missing.cause, 'masters-missing');
     assert.match(missing.text, /1 of 2/);
+    const status = await flockstep(t, ['status', dirOf(fixture)]).ended;
+    assert.match(status.stderr, /1 of 2 have come/);
   });
 
   staged('a colleague who may only read; nothing is written', async (t) => {

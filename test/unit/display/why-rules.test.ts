@@ -453,3 +453,8 @@ test('a submitted job is not advised to start a master by hand', (t) => {
   for (const { remedy } of why.causes) assert.doesNotMatch(remedy, /flockstep master/);
   golden(t, why.causes.map(({ remedy }) => remedy).join('\n'));
 });
+
+test('a retired job is not said to go on', () => {
+  const [cause] = causesOf(seen({}, { job: null, isRetired: true }));
+  assert.match(describeCause(cause!, { typed: [], dir: 'job' }).remedy, /begins a new job/);
+});

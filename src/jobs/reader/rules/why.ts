@@ -148,6 +148,7 @@ export interface WhyFacts {
   /** Live masters that are waiting to join a view. */
   readonly arrived: readonly { readonly host: string; readonly size: number }[];
   readonly job: JobDiagnosis | null;
+  readonly isRetired?: boolean;
 }
 
 /** Distributes over `K`, so that each kind is a separate member of `Cause`. */
@@ -184,6 +185,7 @@ export type Cause =
       readonly isCutShort: boolean;
       /** The ledger has no item at all, as that of a group whose programs only communicate. */
       readonly hasNoItems?: boolean;
+      readonly isRetired?: boolean;
       readonly storedRound?: number;
       readonly exception?: string;
       /** Present if this proof has ended the run. */
@@ -493,9 +495,10 @@ const causesWhileRunning = (facts: WhyFacts, job: JobDiagnosis): Cause[] => {
 
 /** Returns at least one cause, the main one first. */
 export const causesOf = (facts: WhyFacts): readonly Cause[] => {
-  const { job } = facts;
+  const { job, isRetired = false } = facts;
   const first = [...fullDisks(facts), ...arrivals(facts)];
-  if (job === null) return first.length > 0 ? first : [{ kind: 'nobody-works', ...NEVER_STARTED }];
+  if (job === null)
+    return first.length > 0 ? first : [{ kind: 'nobody-works', ...NEVER_STARTED, isRetired }];
   const { items, masters } = job;
   if (masters.some(({ isAlive }) => isAlive)) return [...first, ...causesWhileRunning(facts, job)];
   const isAborted = hasRunFailed(job.abort, items);

@@ -31,6 +31,7 @@ import { arrivedMasters, isGoneHere, masterFacts, watchMembers } from './masters
 import { recentDelays } from '../../../coordinator/proof/delays.ts';
 import { evidenceName } from '../../../coordinator/proof/rules/evidence.ts';
 import { readState, type JobState } from '../state.ts';
+import { latestViewNumber } from '../../../coordinator/members/rules/view.ts';
 import { groupIn } from '../status-record.ts';
 
 const READS = 9;
@@ -215,6 +216,7 @@ export const gatherFacts = async (
   const directory = openCoordinationForReading(dirs.dir);
   const readMs = measureReadMs(directory);
   const spaces = spacesOf(dirs);
+  const hasViews = latestViewNumber(directory.listFresh(layout.views) ?? []) > 0;
   const reader = await findJobOver({ ...portsOf(directory), isMissing: isGoneHere }, { onStep });
   if (reader !== null) onJob?.(reader);
   const view = reader?.view ?? null;
@@ -226,6 +228,6 @@ export const gatherFacts = async (
     dir: dirs.dir,
     run: view?.run ?? null,
     epoch: view?.epoch ?? null,
-    facts: { readMs, spaces, arrived, job },
+    facts: { readMs, spaces, arrived, job, isRetired: hasViews && job === null },
   };
 };

@@ -130,15 +130,17 @@ export const masterFacts = (
   });
 };
 
-/** Live masters that are waiting to join a view. */
+/** Live masters that are waiting to join a view. Registers older than `ageMsMax` are not read. */
 export const arrivedMasters = async (
   directory: RealDirectory,
   view: View | null,
+  ageMsMax = Infinity,
 ): Promise<WhyFacts['arrived']> => {
   const clock = new RealClock();
   const members = new Set((view?.members ?? []).map(({ incarnation }) => incarnation));
   const registers = incarnationsIn(directory, layout.registers)
     .filter((incarnation) => !members.has(incarnation))
+    .filter((each) => silenceOfFile(directory.hostPath(layout.register(each))) <= ageMsMax)
     .slice(0, ARRIVED_MAX)
     .map((incarnation) => new PeerRegister(directory, clock, incarnation));
   for (const register of registers) pollQuietly(register);

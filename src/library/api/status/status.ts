@@ -18,12 +18,36 @@ import { statusWithQueued } from './queued-status.ts';
 import { readEarlierSteps } from '../../../jobs/pipelines/overview.ts';
 import { statusWithSteps } from '../../../display/text/steps.ts';
 import { readCommand } from './command-line.ts';
+import { arrivedMasters } from '../../../jobs/reader/why/masters.ts';
+import { FlockstepError } from '../../../base/errors/errors.ts';
+
+/** Watching the register of a dead master takes time. An NFS client may cache a file's time this long. */
+const REGISTER_AGE_MS_MAX = 60_000;
+
+/** Null unless masters wait to begin a new run. */
+const joiningText = async (
+  directory: RealDirectory,
+  job: JobReader | null,
+): Promise<string | null> => {
+  const arrived = await arrivedMasters(directory, job?.view ?? null, REGISTER_AGE_MS_MAX);
+  const size = arrived[0]?.size;
+  if (size === undefined) return null;
+  return arrived.length < size
+    ? `a new run waits for masters: ${arrived.length} of ${size} have come`
+    : 'a new run waits to begin: all its masters have come';
+};
 
 /** Null if a job was submitted and has not begun. Throws E_DIRECTORY if there is no job at all. */
 export const openUnlessQueued = async (directory: RealDirectory): Promise<JobReader | null> => {
   const job = await findJob(directory);
   const isQueued = job?.hasLedger() !== true && lastSubmissionNumber(directory) > 0;
-  return isQueued ? null : requireJob(job, directory.root, 'status');
+  if (isQueued) return null;
+  const joining = job?.hasLedger() === true ? null : await joiningText(directory, job);
+  if (joining !== null)
+    throw new FlockstepError('E_DIRECTORY', `${directory.root}: ${joining}`, {
+      details: { remedy: 'It has a status once it has begun.' },
+    });
+  return requireJob(job, directory.root, 'status');
 };
 
 /** `status` must stay quick, and a comparison reads the whole ledger and looks at every item's files. */
@@ -55,8 +79,15 @@ export const readStatus = async ({ dir, output }: JobDirs): Promise<Status> => {
   const status = statusWithAllocations(withFuzzers, allocations);
   const command = await readCommand(directory, status.epoch, submission);
   const outdated = job === null ? [] : await outdatedIn(job, status, output);
+  const isIdle = status.state !== 'running' && status.state !== 'queued';
+  const joining = isIdle ? await joiningText(directory, job) : null;
   return statusWithSteps(
-    { ...status, ...command, ...(outdated.length > 0 && { outdated }) },
+    {
+      ...status,
+      ...command,
+      ...(outdated.length > 0 && { outdated }),
+      ...(joining !== null && { joining }),
+    },
     await readEarlierSteps(directory),
   );
 };
