@@ -255,6 +255,31 @@ test('an aborted map rejects on that member alone, and the others finish it', as
   assert.equal(calls, 20);
 });
 
+test('a call that is claimed while its map is aborted goes to another member', async (t) => {
+  for (const delayMs of range(12)) {
+    const cluster = await start(t, { masters: 2 });
+    const stop = new AbortController();
+    const [first, second] = cluster.members.map((member, rank) =>
+      member.map(
+        range(6),
+        async (value) => {
+          await cluster.sleep(rank === 0 ? 100 : 500);
+          if (rank === 0) void cluster.sleep(delayMs).then(() => stop.abort(new Error('enough')));
+          return value;
+        },
+        rank === 0 ? { signal: stop.signal } : {},
+      ),
+    );
+    await assert.rejects(first!, /enough/);
+    assert.deepEqual(
+      await Promise.race([second, cluster.sleep(20_000)]),
+      range(6),
+      `${delayMs} ms`,
+    );
+    await cluster.close();
+  }
+});
+
 test('an aborted map leaves calls that no later map or claim gets, and the job ends', async (t) => {
   const cluster = await start(t, { masters: 2 });
   let calls = 0;

@@ -420,7 +420,9 @@ export class Work {
   private releaseSurplus(): void {
     const { prefetch, queue } = this;
     const { ledger } = this.context;
-    if (queue.length === 0 || !this.areAllWorkersBusy) return;
+    // A program may withdraw its request while the lease is claimed, and never ask again.
+    const isUnrequested = this.slots.areOnRequest && this.slots.freeCount === 0;
+    if (queue.length === 0 || !(this.areAllWorkersBusy || isUnrequested)) return;
     if (prefetch.isStuck) {
       prefetch.reset();
       this.track(this.queue.releaseAll());
