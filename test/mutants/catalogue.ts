@@ -3053,4 +3053,12 @@ export const MUTANTS: readonly Mutant[] = [
     tests: ['process/frontends/submit'],
     pattern: /programs of the setup/,
   },
+  {
+    name: 'a-job-is-changed-through-a-copied-output',
+    file: 'jobs/reader/locate.ts',
+    text: 'if (original !== undefined)',
+    replacement: 'if (false)',
+    tests: ['unit/jobs/job-dirs'],
+    pattern: /through a copy/,
+  },
 ];

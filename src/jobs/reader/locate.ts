@@ -85,6 +85,7 @@ const locateFromDir = (typed: string): JobDirs => {
 
 const locateFromOutput = (output: string, dir: string): JobDirs => {
   const dirs = { dir, output, isDirNamed: false };
+  if (dir === join(output, WITHIN_OUTPUT)) return dirs;
   const original = outputOf(dir);
   if (original === null || original === output || isSame(original, output)) return dirs;
   // After a move, nothing at the former path leads to `dir`.
