@@ -85,7 +85,7 @@ export interface CallOptions {
   readonly signal?: AbortSignal | undefined;
   /**
    * A timeout in milliseconds, after which the call ends as if aborted. Default: it waits until the
-   * called master is gone, and under `runMaster` at most until the view ends.
+   * called master is gone, and under `runMaster` at most until the membership changes.
    */
   readonly deadlineMs?: number | undefined;
   /**
@@ -97,7 +97,7 @@ export interface CallOptions {
 
 /** How a call has ended. `Result` is what its procedure returns. */
 export type CallResult<Result = object> =
-  /** The procedure was executed exactly once, and succeeded. */
+  /** The procedure has succeeded. Its effect has happened exactly once, unless the call is `guarded`. */
   | { readonly kind: 'replied'; readonly ok: true; readonly result: Result }
   /**
    * The callee processed the call, and it failed. docs/reference/calls.md lists the values of `status`.

@@ -61,7 +61,7 @@ class Master(Messages):
     A method that carries a value can also raise `E_BUDGET` if the value is too large, or `E_RECORD`
     if its file is damaged. See docs/reference/groups.md#large-values.
 
-    An option that is a time takes seconds, or a text such as `"10m"`.
+    An option of the constructor that is a time takes seconds, or a text such as `"10m"`.
 
     Example:
         >>> import flockstep
