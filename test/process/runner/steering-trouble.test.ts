@@ -185,6 +185,8 @@ test(
     await terminal.until(new RegExp(name));
     terminal.keys('p');
     await terminal.until(/: paused/);
+    // The outcome of the request may come after the new state, and would replace the next notice.
+    await terminal.until(/the job is paused/);
     terminal.keys('c');
     await terminal.until(/choose a host first/);
     terminal.keys('Down', 'c');
