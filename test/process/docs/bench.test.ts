@@ -37,8 +37,13 @@ test('the shortest benchmark of items has a figure in every cell, or names what 
     for (const [what, count] of Object.entries(counted))
       assert.ok(count === null ? isSkipped(what) : count >= 0, `${runBy}: ${what} ${count}`);
   }
-  const ours = rows.at(-1);
-  assert.ok((ours?.files ?? 0) >= 1, 'each item leaves its result');
+  // The figure is the difference between two short runs, and their numbers of ledger files depend on
+  // the load. So it can be below 1, although each item leaves its result.
+  assert.deepEqual(
+    rows.filter(({ files }) => files !== 0).map(({ runBy }) => runBy),
+    ['flockstep, 1 × 2'],
+    'only flockstep leaves files',
+  );
   assert.equal(stdout.split('\n').filter((line) => /^\| .* \d/.test(line)).length, rows.length + 1);
 });
 
