@@ -26,8 +26,8 @@ const OF_COMMAND_LINE = [
 const EXECUTOR_MEANINGS: Meanings = {
   results: `${FLAGS.results.help} (default: table)`,
   'retry-on':
-    'the failures that get another attempt, where exit stands for an exception ' +
-    '(default: all but an exception of the call)',
+    'the kinds of failure that get another attempt, where the kind exit means ' +
+    'that the call has raised an exception (default: every other kind)',
 };
 
 const keywordOf = (flag: string): string => flag.replaceAll('-', '_');

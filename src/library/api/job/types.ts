@@ -87,8 +87,9 @@ export interface Abortable {
 /** The options of `job.follow`. */
 export interface FollowOptions extends Abortable {
   /**
-   * If false, only the items that have ended so far are yielded. While `status()` has `incomplete`,
-   * results of an earlier run may be missing among them. Default: true.
+   * If false, only the items that have ended so far are yielded. Results of an earlier run may be
+   * missing until all inputs are listed, which is when `status()` no longer has `incomplete`.
+   * Default: true.
    */
   readonly wait?: boolean;
   /** Gives each result its `fields`. Default: false. */
