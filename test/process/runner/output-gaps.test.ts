@@ -105,6 +105,14 @@ test(
     const places = Array.from({ length: 30 }, (_, index) => index + 1);
     writeFileSync(join(fixture.path, 'values'), places.map((place) => `${place}\n`).join(''));
     mkdirSync(join(fixture.output, '.flockstep'), { recursive: true });
+    // One item of the second master outlasts the first master. A master that has left still writes
+    // its last lines, and a job that ended meanwhile would rightly warn that they may be missing.
+    const script = `
+      echo "$1" >>"by-$WHO"
+      gate=go
+      if [ "$WHO" = second ] && mkdir held 2>/dev/null; then gate=left; fi
+      while [ ! -e $gate ]; do sleep 0.2; done
+      sleep 0.1`;
     const joiner = (name: string): Running =>
       flockstep(
         t,
@@ -121,7 +129,7 @@ test(
             'log',
           ],
           ...['--each-line', 'values', '--', 'sh', '-c'],
-          'echo "$1" >>"by-$WHO"; while [ ! -e go ]; do sleep 0.2; done; sleep 0.1',
+          script,
           ...['sh', '{}'],
         ],
         { cwd: fixture.path, environment: { ...shim.environment, WHO: name } },
@@ -134,6 +142,8 @@ test(
     fixture.allow();
     await waitUntil(() => logged(fixture).length >= 10, 'some lines');
     masters[0]?.child.kill('SIGTERM');
+    await masters[0]?.ended;
+    writeFileSync(join(fixture.path, 'left'), '');
     const ends = await Promise.all(masters.map(({ ended }) => ended));
     for (const { status, stderr } of ends.slice(1)) assert.deepEqual([status, stderr], [0, '']);
     const numbers = logged(fixture).map(([place]) => Number(place));
