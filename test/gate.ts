@@ -84,6 +84,7 @@ const MECHANISMS: Readonly<Record<string, Entry>> = {
   'windows and files': ['process/python/mpi-windows-files'],
   'a pickled state': ['process/python/python-executor', /checkpoints/],
   'the interface to jobs': ['process/library/job-interface', /the programs of the how-to/],
+  'a delay of the fault shim': ['fault/shim-delay'],
 
   // The job runner
   'stop signals': ['process/frontends/cli-signals', /whole process group/, /INT twice/],

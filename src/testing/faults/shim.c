@@ -251,7 +251,8 @@ static struct verdict judgeDescriptor(const char *call, int fd) {
 
 static void pauseFor(long milliseconds) {
   struct timespec time = {milliseconds / 1000, (milliseconds % 1000) * 1000000};
-  nanosleep(&time, NULL);
+  /* A handled signal, such as SIGCHLD, interrupts nanosleep even under SA_RESTART. */
+  while (nanosleep(&time, &time) != 0 && errno == EINTR) continue;
 }
 
 /* Applies the faults that precede the real call. True if `*result` replaces that call. */
