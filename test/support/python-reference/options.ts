@@ -26,8 +26,8 @@ const OF_COMMAND_LINE = [
 const EXECUTOR_MEANINGS: Meanings = {
   results: `${FLAGS.results.help} (default: table)`,
   'retry-on':
-    'the kinds of failure that get another attempt, where the kind exit means ' +
-    'that the call has raised an exception (default: every other kind)',
+    'the kinds of failure that get another attempt: exit (the call has raised an exception), ' +
+    'signal, timeout or memory (default: every failure except an exception)',
 };
 
 const keywordOf = (flag: string): string => flag.replaceAll('-', '_');
