@@ -3061,4 +3061,11 @@ export const MUTANTS: readonly Mutant[] = [
     tests: ['unit/jobs/job-dirs'],
     pattern: /through a copy/,
   },
+  {
+    name: 'a-kept-copy-counts-as-a-file-that-a-script-may-read',
+    file: 'host/workers/command/neighbours.ts',
+    text: ' || isYours(base)',
+    replacement: '',
+    tests: ['unit/host/beside-scripts'],
+  },
 ];

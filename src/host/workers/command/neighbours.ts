@@ -5,6 +5,7 @@ import { listEntries } from '../../fs/listing.ts';
 import type { Neighbour } from '../../../base/ports/inputs.ts';
 import { DIRECTORY_NAMES_MAX } from '../../../base/records/limits.ts';
 import { bytesOfText, textOfBytes } from '../../../base/strings/bytes.ts';
+import { isYours } from '../../../base/strings/yours.ts';
 import { SCRIPT_EXTENSION } from './programs.ts';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
 
@@ -24,7 +25,7 @@ export const besideScripts = async (
     const look = async (base: string): Promise<void> => {
       const [name, isSource] = [join(directory, base), SCRIPT_EXTENSION.test(base)];
       const isWanted = isSource || listed.length <= DIRECTORY_NAMES_MAX;
-      if (!isWanted || /^[.#]|~$/.test(base) || known.has(resolve(name))) return;
+      if (!isWanted || /^[.#]|~$/.test(base) || isYours(base) || known.has(resolve(name))) return;
       const status = await cachedStatusAsync(bytesOfText(name));
       if (status?.isFile() === true && !streams.some((each) => isSameFile(each, status)))
         found.push({ name, script, isSource, modifiedMs: Number(status.mtimeMs) });
