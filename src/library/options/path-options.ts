@@ -43,9 +43,7 @@ const checkCleaned = (makes: readonly string[], placeholder: string | undefined)
     (text) => slotsIn(parseMakes({ placeholder, makes: [text] })).length === 0,
   );
   if (common !== undefined)
-    refuseUsage(
-      `--clean does not fit --makes ${common}, which has no placeholder and so is no item's own`,
-    );
+    refuseUsage(`--clean does not fit --makes ${common}, which has no placeholder`);
 };
 
 /** The path relative to `here` if it lies below it, and otherwise absolute, as `{}` is in --makes. */
