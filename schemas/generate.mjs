@@ -104,8 +104,8 @@ ${types.trim()}
 
 const validator = /* @__PURE__ */ lazyValidator(${JSON.stringify(validatorOf(name, schema))});
 
-/** True when \`value\` is exactly a ${typeName}. */
-export const is${typeName}: (value: unknown) => value is ${typeName} = (value): value is ${typeName} =>
+/** Whether \`value\` matches the schema of ${typeName}. */
+export const is${typeName} = (value: unknown): value is ${typeName} =>
   validator()(value) as boolean;
 
 /** Why the last call of is${typeName} said no: JSON path and reason, or "". */

@@ -324,10 +324,12 @@ export type ErrorDetails = DeclaredDetails & Readonly<Record<string, unknown>>;
  * @example
  * ```ts
  * try {
- *   await openJob('out');
+ *   const cluster = await join({ dir: 'job', output: 'out' });
+ *   await cluster.leave();
  * } catch (error) {
  *   if (!isFlockstepError(error) || error.code !== 'E_DIRECTORY') throw error;
- *   console.error(error.message, ERRORS[error.code].remedy);
+ *   console.error(error.message);
+ *   console.error(ERRORS[error.code].remedy);
  * }
  * ```
  */

@@ -260,9 +260,11 @@ export class Cluster<P = any> {
   }
 
   /**
-   * Yields items until the job is over (docs/reference/groups.md#items). If `break` or an exception
-   * leaves the loop, you have 5 s to end the last item, and then its attempt fails. To keep an item for
-   * longer, take it with `claim`.
+   * Yields items until the job is over (docs/reference/groups.md#items). The end of the job ends this
+   * member too, so use collectives before then.
+   *
+   * If `break` or an exception leaves the loop, you have 5 s to end the last item, and then its attempt
+   * fails. To keep an item for longer, take it with `claim`.
    *
    * @example
    * for await (const item of cluster.work()) {
@@ -364,8 +366,8 @@ export class Cluster<P = any> {
 
   /**
    * Controls when a job without open items may end. True keeps the job open, so that you can publish
-   * more items later. False lets it end at any time. Null, the initial setting, lets it end only while
-   * this member waits for an item.
+   * more items later. Null, the initial setting, lets the job end only while this member waits for an
+   * item. False lets the job end even while this member does something else.
    */
   hold(on: boolean | null): void {
     this.lines.send({ type: 'hold', on });
@@ -376,13 +378,14 @@ export class Cluster<P = any> {
    * reject, but resolves to an outcome (docs/reference/calls.md#outcomes), such as `unknown` if this
    * member fails meanwhile. Other members may join or leave during the call.
    *
-   * @throws `E_USAGE` if the name is invalid, or the arguments cannot be sent.
+   * @throws `E_USAGE` if there is no such rank, the name is invalid, or the arguments cannot be sent.
    *
    * @example
    * const procedures = { square: { effect: 'none', run: ({ x }: { x: number }) => x * x } } as const;
    * const cluster = await join({ dir: 'job', output: 'out', create: true, procedures });
    * const answer = await cluster.call(0, 'square', { x: 7 }, { deadlineMs: 5_000 });
    * if (answer.kind === 'replied' && answer.ok) console.log(answer.result + 1);
+   * await cluster.leave();
    */
   call<Name extends (keyof P & string) | (string & {})>(
     peer: number | string,
@@ -441,7 +444,7 @@ export class Cluster<P = any> {
    * `values` are ignored.
    *
    * @throws `E_EXCHANGE` if the round fails.
-   * @throws `E_USAGE` if the root gives no array.
+   * @throws `E_USAGE` on the root, unless it gives an array with one value for each member.
    *
    * @example
    * const starts = cluster.rank === 0 ? cluster.members.map((_, rank) => rank * 100) : null;

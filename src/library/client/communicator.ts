@@ -81,8 +81,8 @@ export class Communicator {
   }
 
   /**
-   * Sends `data` to the member with this rank or id. The tag is a whole number from 0. It resolves when
-   * the message is in the receiver's inbox, and waits while that is full.
+   * Sends `data` to the member with this rank or id. The tag is a whole number from 0 to 2³¹ − 1. The
+   * promise resolves when the message is in the receiver's inbox, and waits while that is full.
    *
    * Messages that wait for the same receiver travel together, so `Promise.all` over many sends is far
    * quicker than awaiting each in turn. A value above 32 KiB is written only while the event loop runs,

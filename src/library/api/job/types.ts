@@ -98,7 +98,10 @@ export interface FollowOptions extends Abortable {
 
 /** How a job has ended. `job.wait` resolves to it. */
 export interface JobEnd {
-  /** The exit status of `flockstep wait`: 0 if all items are done, 1 if some have failed. */
+  /**
+   * The exit status of `flockstep wait`: 0 if all items are done, 1 if some have failed, and usually 75
+   * if work is left.
+   */
   readonly exitCode: number;
   /** Why the job has ended with work left, or null. */
   readonly error: FlockstepError | null;
@@ -146,7 +149,8 @@ export interface Job {
   /** Resolves when no master is alive and no batch job will bring one. */
   wait(options?: Abortable & { readonly onStatus?: (status: Status) => void }): Promise<JobEnd>;
   /**
-   * Adds items to the job. A submitted job gets a node for them, even if it had ended.
+   * Adds items to the job. A submitted job gets a node for them, even if it had ended. If any other job
+   * has ended, the items wait for its next run.
    *
    * @throws `E_USAGE` if neither inputs nor `retryFailed` are given.
    */

@@ -72,7 +72,8 @@ class Master(Messages):
     Args:
         dir: The coordination directory, which all members must see.
         output: The directory for the results of items.
-        command: The words that start flockstep. By default, the package finds its own command.
+        command: The words that start flockstep. The default is the command that pip has installed
+            with the package, or else `flockstep` in `PATH`.
         serve: The procedures that members may `call` here, by name. Each is a `Journal`, a
             `Marked`, or a function that gets the call's arguments and its source, such as
             `"rank-0"`. Each call runs in a thread of its own.
@@ -118,7 +119,8 @@ class Master(Messages):
     Raises:
         FlockstepError: The usual codes are `E_USAGE` for a wrong option, `E_DIRECTORY` for a
             directory that cannot be used, `E_IN_USE` if another run uses it, `E_RENDEZVOUS` if the
-            members do not meet in time, and `E_NOT_QUALIFIED` if the lock does not work.
+            members do not meet in time, `E_NOT_QUALIFIED` if the lock does not work, and
+            `E_COMMAND` if the command `flockstep` is not found.
     """
 
     # What the greeting tells the agent about this client.
@@ -325,9 +327,10 @@ class Master(Messages):
         """Says whether the job may end when no item remains.
 
         Args:
-            on: True keeps the job open, so that you can publish more items later. False lets it end
-                at any time. None restores the default: it may end while this member waits for an
-                item. Any other value only gives a `RuntimeWarning`.
+            on: True keeps the job open, so that you can publish more items later. None restores the
+                default: the job may end only while this member waits for an item. False lets the
+                job end even while this member does something else. Any other value only gives a
+                `RuntimeWarning`.
         """
         if on is not None and not isinstance(on, bool):
             _warn_of_ignored("hold", on, "True, False or None")
