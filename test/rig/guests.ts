@@ -13,6 +13,10 @@ import { isForced, sleep, waitFor, type Client, type Ended, type Running } from 
 const repository = resolve(import.meta.dirname, '../../..');
 const sources = join(repository, 'test', 'rig');
 const MEMORY = '512M';
+/** A program that runs for this long may hang, and the guests' state is lost when the rig ends. */
+const REPORT_AFTER_MS = 300_000;
+const ANSWER_MS = 30_000;
+const STATE = 'ps -eLo pid,tid,stat,time,wchan:24,args | cut -c-140; ss -tn; ip -s link show vec0';
 
 export interface GuestOptions {
   readonly directory: string;
@@ -33,6 +37,18 @@ export interface Guest {
 }
 
 const quoted = (word: string): string => `'${word.replaceAll("'", String.raw`'\''`)}'`;
+
+/** The guests that have not been reported yet. */
+const guests: Guest[] = [];
+
+/** Prints the kernel's messages, the threads and the connections of every guest. */
+const reportGuests = async (): Promise<void> => {
+  for (const { daemon, shell } of guests.splice(0)) {
+    const silence = sleep(ANSWER_MS).then(() => 'it does not answer');
+    const state = await Promise.race([shell(STATE).catch(String), silence]);
+    console.error(`${daemon.name}:\n${daemon.words()}\n${state}`);
+  }
+};
 
 const callsOf = (directory: string, guest: Daemon): Guest['start'] => {
   let last = 0;
@@ -68,7 +84,15 @@ const callsOf = (directory: string, guest: Daemon): Guest['start'] => {
       // The shell's word for SIGKILL.
       return { status: status > 128 ? null : status, stdout, stderr, endedAtMs };
     };
-    const ended = end().finally(() => (over = true));
+    const report = setTimeout(() => {
+      const stderr = existsSync(call.err) ? readFileSync(call.err, 'utf8') : 'it has not started';
+      console.error(`${guest.name} has not finished ${argv.join(' ')}: ${stderr}`);
+      void reportGuests();
+    }, REPORT_AFTER_MS);
+    const ended = end().finally(() => {
+      over = true;
+      clearTimeout(report);
+    });
     ended.catch(() => undefined);
     return {
       ended,
@@ -112,7 +136,9 @@ export const bootGuest = async (options: GuestOptions): Promise<Guest> => {
     if (status !== 0) throw new Error(`${command} in guest ${name}: ${status}: ${stderr}`);
     return stdout;
   };
-  return { daemon, kernel: ready()?.[1] ?? '', shell, start };
+  const guest = { daemon, kernel: ready()?.[1] ?? '', shell, start };
+  guests.push(guest);
+  return guest;
 };
 
 export const guestClient = (
