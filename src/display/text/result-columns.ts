@@ -203,7 +203,7 @@ export const BUILT_IN_COLUMNS: readonly BuiltInColumn[] = [
   },
   {
     name: 'state',
-    help: 'whether a done item is up-to-date, outdated, lost or freed',
+    help: 'whether a done item is up-to-date, outdated, lost (missing or edited) or freed',
     value: ({ status, state }) => state ?? (status === 'done' ? 'up-to-date' : null),
     inTable: ifNotUpToDate,
     inData: ifNotUpToDate,

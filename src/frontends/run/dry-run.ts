@@ -14,7 +14,7 @@ import { DRY_RUN, type DryRun } from '../../base/records/generated/dry-run.ts';
 import { problemOf } from '../../host/fs/open.ts';
 import { printData, printJson, printMessage, printWarning } from '../terminal/output.ts';
 import type { Settings } from '../../library/options/settings.ts';
-import { withLostRemedy } from '../../runner/changes/lost-items.ts';
+import { withLossRemedy } from '../../runner/changes/lost-items.ts';
 import { NEVER_RUN } from '../../library/api/preview-reasons.ts';
 import { doubtsTexts } from '../../runner/changes/rules/doubts.ts';
 import {
@@ -38,7 +38,7 @@ const namesLines = (title: string, { count, first }: Names): string[] => [
 const noticesOf = ({ job }: RunPreview): string[] => [
   ...(job?.changes ?? []).map((change) => eventLine({ kind: 'command-changed', ...change }) ?? ''),
   ...(job === undefined ? [] : doubtsTexts(job.doubts)),
-  ...(typeof job?.lost === 'string' ? [withLostRemedy(job.lost)] : []),
+  ...(job?.losses ?? []).map(withLossRemedy),
 ];
 
 const summaryLines = ({ items, first, job }: RunPreview, notices: readonly string[]): string[] => {

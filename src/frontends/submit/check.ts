@@ -18,7 +18,7 @@ import { eventLine } from '../../display/text/progress.ts';
 import type { Settings } from '../../library/options/settings.ts';
 import type { Order } from './order.ts';
 import { awaitedJobs } from './step.ts';
-import { withLostRemedy } from '../../runner/changes/lost-items.ts';
+import { withLossRemedy } from '../../runner/changes/lost-items.ts';
 import { notComparedTexts } from '../../runner/changes/rules/path-classes.ts';
 
 const REFUSALS_SHOWN = 10;
@@ -100,7 +100,7 @@ export const checkOrder = async ({
   for (const change of job.changes) warn(eventLine({ kind: 'command-changed', ...change }) ?? '');
   const skipsSetup = settings.equipment?.setup !== undefined && !settings.master.rerun;
   for (const text of notComparedTexts([], { skipsSetup })) say(text);
-  if (job.lost !== null) warn(withLostRemedy(job.lost));
+  for (const notice of job.losses) warn(withLossRemedy(notice));
   const { pending, leased, committing, failed } = job.counts;
   return { ...common, open: pending + leased + committing, failed };
 };

@@ -89,8 +89,7 @@ const outdatedIn = async (earlier: NamedJob, checksInputs: boolean): Promise<Not
     const reason = edited.length === 0 ? 'the command has changed' : editText(edited);
     return `${reason} since ${plural(finished, 'item')} ran`;
   });
-  const lost = states.lostText();
-  if (lost !== null) reasons.push(lost);
+  reasons.push(...states.lossNotices().map(({ text }) => text));
   // The files of a step's items are those of the step before it.
   const hasFiles = checksInputs && itemSourcesOf(await readStep(job.directory)).length === 0;
   const input = hasFiles ? await editedInput(job) : null;

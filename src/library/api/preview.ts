@@ -59,7 +59,7 @@ import { programsOf, setupAsProgram } from '../../host/workers/command/programs.
 import { identityRuleOf } from '../../base/records/legacy/identity-rule.ts';
 import { commandIdentity } from '../../base/template/template.ts';
 import { rerunVerdicts } from '../../runner/changes/rules/finished.ts';
-import { lostText } from '../../runner/changes/lost-items.ts';
+import { lossNotices, type LossNotice } from '../../runner/changes/lost-items.ts';
 import { realStore } from '../../jobs/store/store-port.ts';
 import { RunReasons } from './preview-reasons.ts';
 import { declarationsOf } from '../../base/template/declared-paths.ts';
@@ -97,8 +97,8 @@ export interface RunPreview extends Preview {
     readonly paths: JobPaths;
     /** Null while a command may have written after the last line of its log. */
     readonly timeMarks: TimeMarks | null;
-    /** Names the lost results that the run would not remake. */
-    readonly lost: string | null;
+    /** Names the lost and edited results that the run would not remake. */
+    readonly losses: readonly LossNotice[];
     /** The run would select exactly the items that the last one has selected. */
     readonly isSameSelection: boolean;
     /** The run would begin by restoring the results that an interrupted rerun has retained. */
@@ -285,10 +285,10 @@ const noticesOf = (
   ports: LedgerPorts,
   states: readonly ShardState[],
   judgement: Judgement,
-): Pick<NonNullable<RunPreview['job']>, 'changes' | 'doubts' | 'paths' | 'lost'> => {
+): Pick<NonNullable<RunPreview['job']>, 'changes' | 'doubts' | 'paths' | 'losses'> => {
   const { verdicts, losses, paths } = judgement;
   const [changes, doubts] = [changesIn(states, judgement), doubtsIn(states, verdicts)];
-  return { changes, doubts, paths, lost: lostText(ports, states, losses) };
+  return { changes, doubts, paths, losses: lossNotices(ports, states, losses) };
 };
 
 const warnOfAbandonedRerun = async (

@@ -179,7 +179,7 @@ const PARAMETERS = {
   makes: flag(
     path('PATH'),
     'the command writes this file or directory, as in thumbs/{rel.}.jpg; its parent is made, an ' +
-      'attempt that does not make it fails, and the item is lost if it is removed or changed; may be repeated',
+      'attempt that does not make it fails, and --rerun changed remakes it if it is removed or edited; may be repeated',
     { many: true, notForAgent, notFromEnvironment: true },
   ),
   clean: toggle(

@@ -1,4 +1,4 @@
-/** Chooses the items whose stored results are checked, and names those that are lost. */
+/** Chooses the items whose stored results are checked, and names those that are lost or edited. */
 import type { FinishedItems, ItemEntries, LostAttempts } from '../../base/ports/store.ts';
 import { plural, printable } from '../../base/strings/words.ts';
 import { searchEnded } from '../ledger/ended-items.ts';
@@ -22,34 +22,60 @@ export const finishedItems = (states: readonly ShardState[]): FinishedItems => (
   digest: () => attemptsDigest(states),
 });
 
-/** Such as "2 results are lost: ann (its file calls is missing), …". Null if the selection has none. */
-export const lostText = (
+/** The state `lost` also covers declared output that still exists but differs. Messages call it edited. */
+export type LossKind = 'lost' | 'edited';
+
+/** Takes the reason, because a row of `results` has nothing else. */
+export const lossKindOf = (reason: string): LossKind =>
+  reason.endsWith(' has changed') ? 'edited' : 'lost';
+
+/** Such as "2 results are lost" or "1 result was edited". */
+export const countedResults = (count: number, state: LossKind | 'outdated'): string => {
+  const [one, many] = state === 'edited' ? ['was', 'were'] : ['is', 'are'];
+  return `${plural(count, 'result')} ${count === 1 ? one : many} ${state}`;
+};
+
+export interface LossNotice {
+  readonly kind: LossKind;
+  /** Such as "2 results are lost: ann (its file calls is missing), …". */
+  readonly text: string;
+}
+
+/** One notice for each kind of loss in the selection. */
+export const lossNotices = (
   ports: Pick<LedgerPorts, 'directory'>,
   states: readonly ShardState[],
   losses: LostAttempts,
-): string | null => {
+): LossNotice[] => {
   const shardWith = (item: string): ShardState =>
     states[shardOf(item, states.length)] as ShardState;
-  const lost = [...losses].filter(([item, { token, loss }]) => {
+  const selected = [...losses].filter(([item, { token, loss }]) => {
     const { items, selection } = shardWith(item);
     const state = loss.state === 'lost' ? items.get(item) : undefined;
     return state?.phase === 'done' && state.grants === token && isSelected(state, selection);
   });
-  if (lost.length === 0) return null;
   const nameInLedger = (item: string): string => {
     const query = { mentioning: [item], onDamage: (): void => undefined };
     for (const { ending } of searchEnded(ports.directory, shardWith(item), query))
       if (ending.item === item && ending.result.name !== undefined) return ending.result.name;
     return item.slice(0, 12);
   };
-  const named = lost
-    .slice(0, NAMES_SHOWN)
-    .map(([item, { name, loss }]) => `${name ?? nameInLedger(item)} (${loss.reason})`)
-    .toSorted();
-  const more = lost.length > NAMES_SHOWN ? ` and ${lost.length - NAMES_SHOWN} more` : '';
-  const verb = lost.length === 1 ? 'is' : 'are';
-  return `${plural(lost.length, 'result')} ${verb} lost: ${printable(named.join(', '))}${more}`;
+  return (['lost', 'edited'] as const).flatMap((kind) => {
+    const found = selected.filter(([, { loss }]) => lossKindOf(loss.reason) === kind);
+    if (found.length === 0) return [];
+    const named = found
+      .slice(0, NAMES_SHOWN)
+      .map(([item, { name, loss }]) => `${name ?? nameInLedger(item)} (${loss.reason})`)
+      .toSorted();
+    const more = found.length > NAMES_SHOWN ? ` and ${found.length - NAMES_SHOWN} more` : '';
+    const text = `${countedResults(found.length, kind)}: ${printable(named.join(', '))}${more}`;
+    return [{ kind, text }];
+  });
 };
 
-export const withLostRemedy = (text: string): string =>
-  `${text}; --rerun changed remakes what is lost`;
+const REMEDIES: Readonly<Record<LossKind, string>> = {
+  lost: '--rerun changed remakes what is lost',
+  edited: '--rerun changed replaces edited output',
+};
+
+export const withLossRemedy = ({ kind, text }: LossNotice): string => `${text}; ${REMEDIES[kind]}`;

@@ -15,7 +15,7 @@ import { presentPrograms, type DependenciesContext } from '../changes/attempt-de
 import type { Membership } from './membership.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
 import { rerunVerdicts, type FinishedFacts } from '../changes/rules/finished.ts';
-import { lostText, withLostRemedy } from '../changes/lost-items.ts';
+import { lossNotices, withLossRemedy } from '../changes/lost-items.ts';
 import { declaredByAttempts } from '../../base/template/declared-paths.ts';
 import { isResident } from '../../base/template/resident.ts';
 import type { ConflictOf, ListedValues, OutputChanges } from '../../base/ports/inputs.ts';
@@ -227,10 +227,10 @@ export class Changes {
     const { ports } = this.firstMembership;
     if (judgement === null || judgement.losses.size === 0) return;
     await ledger.catchUp(ledger.owners.knownPositions());
-    const text = await withRetry(ports.directory, () =>
-      lostText(ports, ledger.states(), judgement.losses),
+    const notices = await withRetry(ports.directory, () =>
+      lossNotices(ports, ledger.states(), judgement.losses),
     );
-    if (text !== null) ports.log.warn(DESPITE_QUIET, withLostRemedy(text));
+    for (const notice of notices) ports.log.warn(DESPITE_QUIET, withLossRemedy(notice));
   }
 
   /** Names the paths that were not compared for the kept results. `reportDoubts` names the large directories. */

@@ -43,8 +43,11 @@ test('a mirror tree stays right after a source is added, edited or restored, and
   shell.remove('thumbs/day one');
   shell.write('thumbs/a.jpg', 'OWN');
   const lost =
-    /2 results are lost: a.png \(thumbs\/a.jpg has changed\), day one\/a.png \(.* is missing\)/;
+    /1 result is lost: day one\/a.png \(.* is missing\).*1 result was edited: a.png \(thumbs\/a.jpg has changed\)/;
   assert.match((await shell.expect(0, 'why')).stdout.replaceAll('\n', ' '), lost);
+  const listed = await shell.expect(0, 'results --csv --columns state');
+  assert.match(listed.stdout, /^lost\s+lost\s/m);
+  assert.match(listed.stderr, /1 result is lost: day one.*\n.*1 result was edited: a.png/);
   assert.match((await shell.expect(0, `${MIRROR} --dry-run`, CONVERT)).stderr, /2 would run/);
   const withCopy = { ...both, 'a.jpg.yours': 'OWN' };
   await expect(['a.png', 'day one/a.png'], withCopy);

@@ -1,12 +1,13 @@
 /** `results`: lists the outcome of each input as a table or as data, or prints or exports the outputs. */
 import { doubtsTexts } from '../../../runner/changes/rules/doubts.ts';
+import { countedResults, type LossKind } from '../../../runner/changes/lost-items.ts';
 import type { Doubts } from '../../../runner/ledger/rules/rerun-verdict.ts';
 import { refuseUsage } from '../../../base/errors/errors.ts';
 import { wantsColour } from '../../../display/text/format.ts';
 import { openResults, type QueuedJob } from '../../../jobs/batch/queued-job.ts';
 import type { ItemResult } from '../../../jobs/reader/results/item-result.ts';
 import { statusesOf, type Listing } from '../../../jobs/reader/results/listing.ts';
-import { samplesOf } from '../../../jobs/reader/results/samples.ts';
+import { samplesOf, stateInWords } from '../../../jobs/reader/results/samples.ts';
 import { withProgress } from '../../../base/async/reading-progress.ts';
 import { plural, printable } from '../../../base/strings/words.ts';
 import { NOT_BEGUN } from '../../../library/api/steering/queued.ts';
@@ -104,10 +105,10 @@ const withStates = async (
 /** `--rerun changed` runs only the items that the line names, so the others are left out. */
 const noteState = async (
   chosen: Chosen,
-  state: 'outdated' | 'lost',
+  state: 'outdated' | LossKind,
   job: JobReader | null,
 ): Promise<void> => {
-  const hasState = (row: ItemResult): boolean => row.state === state && row.current;
+  const hasState = (row: ItemResult): boolean => stateInWords(row) === state && row.current;
   const first = chosen.samples.find(hasState);
   if (first === undefined) return;
   const count = countOf(chosen, hasState);
@@ -115,7 +116,7 @@ const noteState = async (
   const isWaiting = retainedStateOf(first) !== undefined;
   const rerun = isWaiting ? 'the line of the last run' : 'a run with --rerun changed';
   const run = job === null ? 'only a run of all items' : rerun;
-  const which = count === 1 ? `1 result is ${state}:` : `${count} results are ${state}, such as`;
+  const which = countedResults(count, state) + (count === 1 ? ':' : ', such as');
   await printMessage(
     `flockstep: ${which} ${example}; ${run} remakes ${count === 1 ? 'it' : 'them'}\n`,
   );
@@ -227,7 +228,7 @@ const printStored = async (parsed: Parsed): Promise<number> => {
   const marked = await withStates(chosen, job, { output, listing });
   const isWhole = await printOutputs(chosen.rows, { output, dir, job }, values);
   await noteOutside(marked);
-  await noteState(marked, 'outdated', job);
+  for (const state of ['outdated', 'edited'] as const) await noteState(marked, state, job);
   await warnOfUndone(listing, job, values);
   if (queued !== null) printWarning(NOT_BEGUN);
   return isWhole && !hasGap ? 0 : 1;
@@ -259,7 +260,7 @@ export const results = async (parsed: Parsed): Promise<number> => {
       output,
       listing,
     });
-    await noteState(ended, 'outdated', job);
+    for (const state of ['outdated', 'edited'] as const) await noteState(ended, state, job);
     await noteOutside(ended);
     await noteUnfinished(listing);
     const epoch = job?.view.epoch ?? null;
@@ -299,7 +300,7 @@ export const results = async (parsed: Parsed): Promise<number> => {
   const readsRecords = columns.some(({ reads }) => reads === 'record');
   await printRows(readsRecords ? { rows: found.rows } : found, columns, values);
   await noteOutside(found);
-  for (const state of ['outdated', 'lost'] as const) await noteState(found, state, job);
+  for (const state of ['outdated', 'lost', 'edited'] as const) await noteState(found, state, job);
   if (queued !== null) await noteQueued(queued, values.all === true ? found : null);
   return 0;
 };

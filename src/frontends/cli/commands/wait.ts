@@ -3,9 +3,9 @@ import { awaitEnd } from '../../../library/api/status/wait.ts';
 import { locateJob, type JobDirs } from '../../../jobs/reader/locate.ts';
 import { findJob } from '../../../jobs/reader/open.ts';
 import { hasCalls } from '../../../jobs/reader/states/python-files.ts';
-import { readLostText } from '../../../jobs/reader/states/item-states.ts';
+import { readLossNotices } from '../../../jobs/reader/states/item-states.ts';
 import { remakeAdvice } from '../../../jobs/reader/states/remake-line.ts';
-import { withLostRemedy } from '../../../runner/changes/lost-items.ts';
+import { withLossRemedy } from '../../../runner/changes/lost-items.ts';
 import { isExpectedFailure } from '../../../base/errors/expected-failures.ts';
 import { campaignLines, findingsHint } from '../../../display/text/campaign.ts';
 import { printable, shellWords } from '../../../base/strings/words.ts';
@@ -20,10 +20,11 @@ import { outdatedBefore, withRemedy } from '../../../jobs/pipelines/outdated.ts'
 const warnOfLosses = async ({ dir, output }: JobDirs): Promise<void> => {
   try {
     const job = await findJob(dir);
-    const text = job?.hasLedger() === true ? await readLostText(job, output) : null;
-    if (text === null) return;
+    const notices = job?.hasLedger() === true ? await readLossNotices(job, output) : [];
+    if (notices.length === 0) return;
     const advice = output !== null && hasCalls(output) && remakeAdvice(job, 'the job', 'lost');
-    printWarning(advice ? `${text}; ${advice}` : withLostRemedy(text));
+    for (const notice of notices)
+      printWarning(advice ? `${notice.text}; ${advice}` : withLossRemedy(notice));
   } catch (error) {
     if (!isExpectedFailure(error)) throw error;
     printWarning(`the results could not be checked for losses: ${error.message}`);

@@ -4,16 +4,22 @@
  * not ASCII. Samples are taken separately for each status, and for current and earlier rows, so that
  * after a filter by these two the samples still have all traits of the rows.
  */
+import { lossKindOf } from '../../../runner/changes/lost-items.ts';
 import { hasUnreadFields } from './fields.ts';
 import type { ItemResult } from './item-result.ts';
 
 export const NOT_ASCII = /[\u0080-\uffff]/;
 
+/** The state of a row as messages call it. */
+export const stateInWords = ({ state, stateReason = '' }: ItemResult): string | undefined =>
+  state === 'lost' ? lossKindOf(stateReason) : state;
+
 const traitsOf = (row: ItemResult): string[] => {
   const traits = [hasUnreadFields(row) ? 'unread fields' : 'row'];
   const noteText = (column: string, text: string): void =>
     void traits.push(NOT_ASCII.test(text) ? `wide ${column}` : column);
-  if (row.state !== undefined) traits.push(row.state);
+  const state = stateInWords(row);
+  if (state !== undefined) traits.push(state);
   for (const key in row) {
     const value = row[key as keyof ItemResult];
     if (typeof value === 'string' && NOT_ASCII.test(value)) traits.push(`wide ${key}`);

@@ -10,7 +10,7 @@ import { changesIn, doubtsIn, type Change } from '../../../runner/changes/rules/
 import { finishedState, type FinishedState } from '../../../runner/changes/rules/finished.ts';
 import { shardOf } from '../../../runner/ledger/rules/ledger.ts';
 import { hasResult, isSelected } from '../../../runner/ledger/rules/selection.ts';
-import { lostText } from '../../../runner/changes/lost-items.ts';
+import { lossNotices, type LossNotice } from '../../../runner/changes/lost-items.ts';
 import { readAllRevisions } from '../../../runner/ledger/selection/revisions.ts';
 import { findLosses, judgeResults, type LossSearch } from '../../../runner/changes/judgement.ts';
 import type { JobReader } from '../open.ts';
@@ -35,8 +35,8 @@ export interface ItemStates {
   /** The outdated items of the selection, by kind of change. */
   readonly changes: () => Change[];
   readonly doubts: () => Doubts;
-  /** Names the lost items of the selection, if it has any. */
-  readonly lostText: () => string | null;
+  /** Names the lost and edited results of the selection. */
+  readonly lossNotices: () => LossNotice[];
 }
 
 const lossSearchOf = (
@@ -61,15 +61,15 @@ const lossSearchOf = (
   };
 };
 
-/** The `lostText` of `readItemStates`, without its look at each file that the items have read. */
-export const readLostText = async (
+/** The `lossNotices` of `readItemStates`, without its look at each file that the items have read. */
+export const readLossNotices = async (
   job: JobReader,
   output: string | null,
-): Promise<string | null> => {
+): Promise<LossNotice[]> => {
   const { states } = await job.ledger();
   const revisions = await readAllRevisions(job.ports, job.view.epoch);
   const search = lossSearchOf(job, output, { revisions, pathOf: pathsOf(job) });
-  return lostText(job.ports, states, await findLosses(job.ports, states, search));
+  return lossNotices(job.ports, states, await findLosses(job.ports, states, search));
 };
 
 /**
@@ -106,7 +106,7 @@ export const readItemStates = async (
     losses,
     changes: () => changesIn(states, facts),
     doubts: () => doubtsIn(states, verdicts),
-    lostText: () => lostText(ports, states, losses),
+    lossNotices: () => lossNotices(ports, states, losses),
   };
 };
 

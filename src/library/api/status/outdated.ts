@@ -1,44 +1,46 @@
-/** What `why`, `status` and the report say of results that are outdated or lost. */
+/** What `why`, `status` and the report say of results that are outdated, lost or edited. */
 import type { JobReader } from '../../../jobs/reader/open.ts';
 import { readItemStates } from '../../../jobs/reader/states/item-states.ts';
 import type { Why } from '../../../base/records/generated/why.ts';
 import { changeText } from '../../../display/text/progress.ts';
 import { outdatedBefore } from '../../../jobs/pipelines/outdated.ts';
 import { printable } from '../../../base/strings/words.ts';
+import type { LossKind } from '../../../runner/changes/lost-items.ts';
 
-const causeOf = (
-  cause: 'outdated-results' | 'lost-results',
+interface Notice {
+  readonly kind: LossKind | 'outdated';
+  readonly text: string;
+  readonly remedy: string;
+}
+
+const noticeOf = (
+  kind: Notice['kind'],
   text: string,
-): Why['causes'][number] => ({
-  cause,
-  text: `${text.replace(/^t(he|his) /, 'T$1 ')}.`,
-  remedy: '--rerun changed runs them again.',
-  master: null,
-  item: null,
-});
+  remedy = '--rerun changed runs them again.',
+): Notice => ({ kind, text: `${text.replace(/^t(he|his) /, 'T$1 ')}.`, remedy });
 
-/** One cause for the losses, and one for each kind of change. */
-export const readOutdated = async (
-  job: JobReader,
-  output: string | null,
-): Promise<Why['causes']> => {
+/** One notice for each kind of loss, and one for each kind of change. */
+const readNotices = async (job: JobReader, output: string | null): Promise<Notice[]> => {
   if (!job.hasLedger()) return [];
   const states = await readItemStates(job, output);
-  const lost = states.lostText();
   const earlier = (await outdatedBefore(job.directory)).filter(({ isDoubt }) => isDoubt !== true);
+  const inOrder = 'Run the steps again in their order, with --rerun changed.';
   return [
-    ...(lost === null ? [] : [causeOf('lost-results', lost)]),
-    ...states.changes().map((change) => causeOf('outdated-results', changeText(change))),
-    ...earlier.map(({ text }) => ({
-      ...causeOf('outdated-results', printable(text)),
-      remedy: 'Run the steps again in their order, with --rerun changed.',
-    })),
+    ...states.lossNotices().map(({ kind, text }) => noticeOf(kind, text)),
+    ...states.changes().map((change) => noticeOf('outdated', changeText(change))),
+    ...earlier.map(({ text }) => noticeOf('outdated', printable(text), inOrder)),
   ];
 };
 
+export const readOutdated = async (job: JobReader, output: string | null): Promise<Why['causes']> =>
+  (await readNotices(job, output)).map(({ kind, text, remedy }) => ({
+    cause: kind === 'outdated' ? 'outdated-results' : 'lost-results',
+    text,
+    remedy,
+    master: null,
+    item: null,
+  }));
+
 /** The same as whole sentences, each with its remedy. */
 export const readOutdatedTexts = async (job: JobReader, output: string | null): Promise<string[]> =>
-  (await readOutdated(job, output)).map(
-    ({ cause, text, remedy }) =>
-      `${cause === 'lost-results' ? 'lost' : 'outdated'}: ${text} ${remedy}`,
-  );
+  (await readNotices(job, output)).map(({ kind, text, remedy }) => `${kind}: ${text} ${remedy}`);
