@@ -26,7 +26,7 @@ const SIGNALLED = `LAUNCHER_PID=$$ exec ${TWO_RANKS} signalled`;
 /** The status and the number of files show that a line has not failed on both sides alike. */
 const ALIKE: Record<string, readonly [line: string, status: number, files: number]> = {
   'variables, arguments, input and exit handlers': [
-    `echo typed | mpirun -np 2 -x GIVEN=1 --bind-to none ${PROGRAM} surroundings -n 'a b' ''`,
+    `echo typed | mpirun -np 2 --mca mca_base_env_list GIVEN=1 --bind-to none ${PROGRAM} surroundings -n 'a b' ''`,
     0,
     10,
   ],
@@ -34,6 +34,11 @@ const ALIKE: Record<string, readonly [line: string, status: number, files: numbe
     `mkdir in && mpiexec -n 2 -wdir in sh -c '${PROGRAM} surroundings; true' </dev/null`,
     0,
     11,
+  ],
+  'several programs, each with its own variables and directory': [
+    `mkdir in && mpirun -c 1 -x GIVEN=1 -wdir in ${PROGRAM} surroundings a : -c 2 ${PROGRAM} surroundings b </dev/null`,
+    0,
+    16,
   ],
   'a program without a launcher': [`${PROGRAM} surroundings </dev/null`, 0, 5],
   'a failing command without MPI': [
@@ -76,11 +81,6 @@ const DIFFERENT: Record<string, Difference> = {
     line: `mpiexec -n 1 sh -c 'test -t 1 && touch terminal || touch pipe'`,
     openMpi: ends(0, { terminal: '' }),
     ours: ends(0, { pipe: '' }),
-  },
-  'Several programs, separated by `:`': {
-    line: 'mpiexec -n 1 touch first : -n 1 touch second',
-    openMpi: ends(0, { first: '', second: '' }),
-    ours: ends(2),
   },
   'An exception, without `-m mpi4py`': {
     line: `${TWO_RANKS} fails '1 / 0'`,

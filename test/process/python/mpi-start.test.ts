@@ -67,7 +67,7 @@ describe('the start of flockstep.mpi', { concurrency: 2 }, () => {
       if (value === '1') assert.equal(last[name], name === 'GOMAXPROCS' ? '5' : '1', name);
     const step = Object.fromEntries(STEP.split(' ').map((each) => each.split('='))) as Texts;
     assert.deepEqual(placementOf(last), placementOf(step));
-    const underMpirun = outsideRank({ ...last, OMPI_COMM_WORLD_NODE_RANK: '2' });
+    const underMpirun = outsideRank({ ...last, OMPI_NUM_APP_CTX: '1' });
     assert.equal(underMpirun['OMPI_COMM_WORLD_RANK'], '2');
     assert.equal(underMpirun['PMI_RANK'], undefined);
   });
@@ -86,6 +86,34 @@ print(*map(tuple, processors.assignments_of(2, blocks, sites)))`;
       '[0, 1, 1, 1, 2, 2]',
       '(4, 6, 1, 3, 4) (5, 6, 2, 3, 4)',
     ]);
+  });
+
+  test('mpiexec counts slots as Open MPI and MPICH do', async (context) => {
+    const program = `from flockstep.mpi._master import host_lists, mpiexec_options
+host_lists.processors_here = lambda: 8
+def slots(*words, lines=""):
+    with open("hosts", "w") as file: file.write(lines.replace("H", "localhost"))
+    print(mpiexec_options.parse_mpiexec([*words, "true"]).local_slots, end=" ")
+for lines in "H # all", "H\\nH", "H:3", "H max_slots=4", "H max-slots=9 slots = 5":
+    slots("-hostfile", "hosts", lines=lines)
+slots("-f", "hosts", lines="H")
+slots("-H", "localhost", "-host", "localhost:2,localhost:*")`;
+    const lines = await printed(context, 'mpi rules.py', { 'rules.py': program });
+    assert.deepEqual(lines, ['8 2 3 4 5 1 11']);
+  });
+
+  test("the agent's advice names what flockstep.mpi accepts", async (context) => {
+    const script = `mpi -c 'from flockstep.mpi._master.options import in_own_terms
+print(in_own_terms("try --lock names. Use --size 2, as in \`qualify --size 2 --lock fcntl\`"))'`;
+    assert.deepEqual(await printed(context, script), [
+      'try FLOCKSTEP_LOCK=names. Use --masters 2, as in `qualify --size 2 --lock fcntl`',
+    ]);
+  });
+
+  test('-genv reaches all programs of a run, and mpi4py has package metadata', async (context) => {
+    const script = `mpiexec -env A own -n 1 sh -c 'echo $A' : -genv A all -n 1 sh -c 'echo $A' | sort
+      "$PY" -c 'import importlib.metadata as m, mpi4py; print(m.version("mpi4py") == mpi4py.__version__)'`;
+    assert.deepEqual(await printed(context, script), ['all', 'own', 'True']);
   });
 
   test('the step asks for the GPUs of its nodes, and keeps variables of the job for the ranks', async (context) => {
@@ -154,7 +182,11 @@ exec(sys.argv[1])`;
 
   test('what cannot work is refused in one line', async (context) => {
     const refusals = [
-      ['mpiexec -n 1 sum.py : -n 1 sum.py', 2, /":"/],
+      ['mpiexec -n 1 sum.py : sum.py', 2, /":" separates needs its own -n/],
+      ['mpirun -c 0 "$PY" sum.py', 2, /-c needs a whole number/],
+      ['mpirun --map-by PPR:1:socket sum.py', 2, /use ppr:RANKS:node/],
+      ['mpirun --map-by slot:PE=2 sum.py', 2, /pass -n/],
+      ['mpi --lock names sum.py', 2, /set FLOCKSTEP_LOCK instead/],
       ['mpiexec -host localhost,other.invalid sum.py', 2, /-host with the host other/],
       ['mpirun -n 2 "$PY" -m flockstep.mpi sum.py', 2, /is flockstep.mpi already/],
       ['mpi --master 2 sum.py', 2, /did you mean --masters\?/],
@@ -216,5 +248,25 @@ for _ in range(600):
     const script = `eval "$(XDG_CACHE_HOME=$PWD PYTHONPATH="${copy}" "$PY" -m flockstep.mpi --env)"
       mpirun -n 1 -c 'import flockstep; print(flockstep.__file__)'`;
     assert.deepEqual(await printed(context, script), [join(copy, 'flockstep/__init__.py')]);
+  });
+
+  test('--env puts no directory into PATH that others can change', async (context) => {
+    const script = `mkdir cache temporary; export XDG_CACHE_HOME=$PWD/cache TMPDIR=$PWD/temporary
+      mpi -c 'import glob, os
+from flockstep.mpi import _shell
+_shell._COMMANDS = os.getcwd()
+def show(): print(os.path.relpath(_shell._command_folder()).partition("/")[0])
+show()
+for path in "cache", "cache/*", "cache/*/*", "cache/*/*/mpirun":
+    os.chmod(glob.glob(path)[0], 0o720)
+    show()
+    os.chmod(glob.glob(path)[0], 0o700)
+os.chmod("cache", 0o1777)
+show()
+os.chmod(".", 0o777)
+show()'`;
+    const { stdout, stderr } = await shell(context, `umask 077; ${script}`);
+    assert.equal(stdout, `cache\n${'temporary\n'.repeat(4)}cache\n`, stderr);
+    assert.match(stderr, /another user can change it\); set XDG_CACHE_HOME/);
   });
 });

@@ -5,6 +5,7 @@ import hashlib
 import os
 import shlex
 import shutil
+import stat
 import sys
 import tempfile
 
@@ -50,21 +51,52 @@ def _runtime_beside_package() -> str | None:
 
 
 def _command_folder() -> str:
-    """Every host that sees the package sees its own folder, but a copy may lose execute bits."""
-    if all(os.access(os.path.join(_COMMANDS, name), os.X_OK) for name in _NAMES):
+    """Every host that sees the package sees its own folder, but a copy may have lost its modes."""
+    is_executable = all(os.access(os.path.join(_COMMANDS, name), os.X_OK) for name in _NAMES)
+    if is_executable and not os.stat(_COMMANDS).st_mode & stat.S_IWOTH:
         return _COMMANDS
     cache = os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache")
+    temporary = os.path.join(os.environ.get("TMPDIR") or "/tmp", f"flockstep-{os.geteuid()}")
     digest = hashlib.sha256(os.fsencode(_COMMANDS)).hexdigest()[:12]
-    folder = os.path.abspath(os.path.join(cache, "flockstep", f"mpi-{digest}"))
-    try:
-        os.makedirs(folder, mode=0o700, exist_ok=True)
-        for name in _NAMES:
-            _write_command(os.path.join(folder, name), os.path.join(_COMMANDS, name))
-    except OSError as error:
-        cause = f"{_COMMANDS}/mpiexec is not executable, and {folder} cannot hold a substitute"
-        hint = "set XDG_CACHE_HOME to another directory"
-        raise FlockstepError("E_COMMAND", f"{cause}: {error.strerror}; {hint}") from error
-    return folder
+    causes = []
+    for parent in (os.path.join(cache, "flockstep"), temporary):
+        folder = os.path.realpath(os.path.join(parent, f"mpi-{digest}"))
+        try:
+            _write_substitutes(folder)
+            return folder
+        except OSError as error:
+            causes.append(f"{error.filename or folder}: {error.strerror}")
+    problem = "others can write it" if is_executable else "its commands are not executable"
+    raise FlockstepError(
+        "E_COMMAND",
+        f"PATH cannot use {_COMMANDS}, because {problem}, and there is no place for substitutes "
+        f"({'; '.join(causes)}); set XDG_CACHE_HOME to a private directory",
+    )
+
+
+def _write_substitutes(folder: str) -> None:
+    _create_private(folder, may_be_sticky=False)
+    for name in _NAMES:
+        path = os.path.join(folder, name)
+        _write_command(path, os.path.join(_COMMANDS, name))
+        _require_private(path, may_be_sticky=False)
+
+
+def _create_private(directory: str, may_be_sticky: bool) -> None:
+    """Whoever can change a directory in PATH, or one above it, can run code as this user."""
+    if directory != os.sep:
+        _create_private(os.path.dirname(directory), may_be_sticky=True)
+    os.makedirs(directory, mode=0o700, exist_ok=True)
+    _require_private(directory, may_be_sticky)
+
+
+def _require_private(path: str, may_be_sticky: bool) -> None:
+    """In a sticky directory such as /tmp, others cannot replace this user's entries."""
+    status = os.lstat(path)
+    is_sticky = may_be_sticky and status.st_mode & stat.S_ISVTX
+    is_shared = status.st_mode & (stat.S_IWGRP | stat.S_IWOTH) and not is_sticky
+    if is_shared or status.st_uid not in (0, os.geteuid()):
+        raise PermissionError(0, "another user can change it", path)
 
 
 def _write_command(path: str, original: str) -> None:

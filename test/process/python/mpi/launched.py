@@ -24,8 +24,9 @@ def compute():
 
 
 def surroundings(*arguments):
-    names = [f"OMPI_COMM_WORLD_{name}" for name in ("RANK", "SIZE", "LOCAL_RANK", "LOCAL_SIZE")]
-    leave("variables", comm.size, *map(os.getenv, [*names, "GIVEN"]))
+    numbers = ("RANK", "SIZE", "LOCAL_RANK", "LOCAL_SIZE", "NODE_RANK")
+    names = [f"OMPI_COMM_WORLD_{name}" for name in numbers]
+    leave("variables", comm.size, comm.Get_attr(MPI.APPNUM), *map(os.getenv, [*names, "GIVEN"]))
     leave("arguments", arguments)
     leave("input", sys.stdin.read())
     leave("child", subprocess.getoutput("echo $OMPI_COMM_WORLD_RANK"))

@@ -31,6 +31,12 @@ _MASTERS_MAX = 1024
 
 _COUNTS = {"-n": "ranks", "-np": "ranks", "--masters": "masters"}
 _TEXTS = {"--dir": "directory", "--join-timeout": "join_timeout", "--member-ttl": "member_ttl"}
+# The agent's messages mention these options, which a master takes only from the environment.
+_VARIABLES = {
+    "--lock": "FLOCKSTEP_LOCK",
+    "--cluster-timeout": "FLOCKSTEP_CLUSTER_TIMEOUT",
+    "--cluster-key": "FLOCKSTEP_CLUSTER_KEY",
+}
 
 
 @dataclass
@@ -44,9 +50,12 @@ class Options:
     member_ttl: str | None = None
     # The rest is only for `mpiexec`.
     is_mpiexec: bool = False
+    # The parts between colons. Each has its own words, ranks, exports and working directory.
+    programs: list[Options] = field(default_factory=list)
     exports: dict[str, str] = field(default_factory=dict)
     working_directory: str | None = None
     ranks_per_host: int | None = None
+    binds_several_cores: bool = False
     # The slots in a list of hosts that names only this one.
     local_slots: int | None = None
     # In a step of Slurm: `Blocks.ends`, and the variables of the job that srun has not seen.
@@ -63,11 +72,24 @@ def suggestion_for(flag: str, known: Iterable[str]) -> str:
     # Only an error needs this module.
     import difflib
 
+    if flag in _VARIABLES:
+        return f"set {_VARIABLES[flag]} instead"
     if joined := re.fullmatch(r"(-np?)(\d+)", flag):
         return f"did you mean {joined[1]} {joined[2]}?"
     by_name = {each.lstrip("-"): each for each in known}
     similar = difflib.get_close_matches(flag.lstrip("-"), list(by_name), 1, 0.8)
     return f"did you mean {by_name[similar[0]]}?" if similar else ""
+
+
+def in_own_terms(message: str) -> str:
+    """Replaces the agent's options in a message, except within a command in backquotes."""
+    def replace(found: re.Match[str]) -> str:
+        flag, value = found.groups()
+        if flag in _VARIABLES:
+            return _VARIABLES[flag] + (f"={value}" if value else "")
+        return found[0].replace("--size", "--masters") if flag == "--size" else found[0]
+
+    return re.sub(r"`[^`]*`|(--[a-z-]+)(?: (names|fcntl|flock|\d+))?", replace, message)
 
 
 def count_of(flag: str, value: str) -> int:

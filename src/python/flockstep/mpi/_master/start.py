@@ -8,7 +8,7 @@ from collections.abc import Sequence
 
 from ..._flockstep_error import FlockstepError
 from .._blocks import Blocks
-from .._rank.start import import_for_forks, run_rank
+from .._rank.start import Part, import_for_forks, run_rank
 from .._rank.variables import restore_inherited
 from .allocation import host_count, slurm_slots
 from .children import WARNING_SIGNALS, Child, Pipes, fork_ranks
@@ -16,7 +16,7 @@ from .command import launch_of
 from .endpoint import Endpoint
 from .meeting import AgentEnded, Meeting
 from .mpiexec_options import parse_mpiexec
-from .options import Options, parse, usage_error
+from .options import Options, in_own_terms, parse, usage_error
 from .placement import Placement, is_part_of_other_work, placement_of
 from .processors import own_site, assignments_of, processors_here
 from .slurm_step import needs_step, run_step, take_step
@@ -47,28 +47,33 @@ def main(arguments: Sequence[str], is_mpiexec: bool = False) -> int:
         if needs_step(options):
             return run_step(options, arguments)
         placement = placement_of(options)
-        _enter_working_directory(options)
-        launch = launch_of(options)
+        parts = [_part_of(each, options.withheld) for each in options.programs or [options]]
         blocks = _blocks_of(options, placement)
         _note_unused_hosts(options, placement)
-        if launch.program is not None:
+        if any(part.launch.program is not None for part in parts):
             import_for_forks()
         # The share of this master is known only in the group, whose threads forbid a later fork.
         forked = fork_ranks(max(len(blocks.ranks_of(each)) for each in range(blocks.masters)))
     except FlockstepError as error:
         return _refuse(error)
     if isinstance(forked, Pipes):
-        return run_rank(launch, {**options.withheld, **options.exports}, blocks, forked)
+        return run_rank(parts, blocks, forked)
     return _run_master(options, placement, blocks, forked)
 
 
-def _enter_working_directory(options: Options) -> None:
-    if options.working_directory is not None:
-        try:
-            os.chdir(options.working_directory)
-        except OSError as error:
-            raise usage_error(f"-wdir {options.working_directory}: {error.strerror}") from error
-        os.environ["PWD"] = os.getcwd()
+def _part_of(program: Options, withheld: dict[str, str]) -> Part:
+    """A relative command is looked up in the program's working directory."""
+    exports = {**withheld, **program.exports}
+    if program.working_directory is None:
+        return Part(launch_of(program), program.ranks, exports, None)
+    try:
+        former = os.getcwd()
+        os.chdir(program.working_directory)
+    except OSError as error:
+        raise usage_error(f"-wdir {program.working_directory}: {error.strerror}") from error
+    part = Part(launch_of(program), program.ranks, {"PWD": os.getcwd(), **exports}, os.getcwd())
+    os.chdir(former)
+    return part
 
 
 def _blocks_of(options: Options, placement: Placement) -> Blocks:
@@ -108,8 +113,7 @@ def _run_master(
         return _refuse(error)
     except AgentEnded as ended:
         if ended.cause is not None:
-            cause = str(ended.cause).replace(" --size ", " --masters ")
-            print(f"flockstep: {cause}", file=sys.stderr)
+            print(f"flockstep: {in_own_terms(str(ended.cause))}", file=sys.stderr)
         return ended.status
     except _Stopped as stopped:
         failure = stopped_by(stopped.args[0])

@@ -25,6 +25,7 @@ from .decisions import Decisions
 from .endpoint import Endpoint
 from .link import Link
 from .meeting import Meeting
+from .options import in_own_terms
 from .real_mpi import has_real_mpi4py
 from .router import Router
 from .signals import PendingSignals
@@ -343,7 +344,7 @@ class Supervisor:
         if self._stage_of_all == ENDED:
             return
         gone = self._link.gone if error.reason == "view" else []
-        summary = str(error)
+        summary = in_own_terms(str(error))
         if gone:
             ranks = ranks_text([rank for each in gone for rank in self._blocks.ranks_of(each)])
             hosts = ", ".join(dict.fromkeys(self._meeting.hosts[each] for each in gone))

@@ -20,6 +20,7 @@ from .object_collectives import ObjectCollectives
 from .refused import ERRORS_RETURN, Errhandler
 from .requests import Request, request_for
 from .rounds import Round, run
+from .variables import APPNUM_VARIABLE
 from .world import world
 
 
@@ -106,7 +107,7 @@ class Comm(Messages, ObjectCollectives, BufferCollectives, Attributes):
             constants.HOST: constants.PROC_NULL,
             constants.IO: constants.ANY_SOURCE,
             constants.WTIME_IS_GLOBAL: 0,
-            constants.APPNUM: 0,
+            constants.APPNUM: int(os.environ.get(APPNUM_VARIABLE, 0)),
             constants.LASTUSEDCODE: constants.ERR_LASTCODE,
             constants.UNIVERSE_SIZE: world.blocks.ranks,
         }

@@ -75,7 +75,11 @@ def Get_version() -> tuple[int, int]:
 
 
 def Get_library_version() -> str:
-    return f"{_VENDOR}.mpi, which needs no MPI library"
+    """mpi-pytest chooses its mpiexec options by this text.
+
+    It avoids the spelling "Open MPI", by which programs decide to use that library's features.
+    """
+    return f"{_VENDOR}.mpi, which needs no MPI library (mpiexec syntax: openmpi)"
 
 
 def get_vendor() -> tuple[str, tuple[int, int, int]]:

@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import contextlib
+import errno
 import fcntl
 import json
 import os
@@ -35,6 +36,10 @@ def take() -> Pipe | None:
         fcntl.lockf(outgoing, fcntl.LOCK_EX | fcntl.LOCK_NB)
     except (BlockingIOError, PermissionError):
         return None
+    except OSError as error:
+        # Where there are no locks, the master still refuses a second process.
+        if error.errno not in (errno.ENOSYS, errno.ENOLCK):
+            raise
     # A wrapper such as `timeout` leaves the process group that the master ends.
     if os.getpgrp() != leader:
         with contextlib.suppress(OSError):

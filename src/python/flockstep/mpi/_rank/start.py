@@ -2,11 +2,13 @@
 from __future__ import annotations
 
 import importlib
+import itertools
 import os
 import select
 import signal
 import sys
-from typing import NoReturn
+from collections.abc import Sequence
+from typing import NamedTuple, NoReturn
 
 from ..._standard_first import restore_path
 from .._blocks import Blocks
@@ -17,8 +19,18 @@ from . import program as programs
 from .joining import join
 from .pipe import Pipe
 from .program import Launch, Program
-from .variables import Assignment, rank_variables
+from .variables import APPNUM_VARIABLE, Assignment, rank_variables
 from .world import world
+
+
+class Part(NamedTuple):
+    """One program of the run. `mpiexec A : B` has several, which get consecutive ranks."""
+
+    launch: Launch
+    # None if it has all ranks.
+    ranks: int | None
+    exports: dict[str, str]
+    directory: str | None
 
 
 def import_for_forks() -> None:
@@ -27,12 +39,17 @@ def import_for_forks() -> None:
         importlib.import_module(f"{__package__}.{name}")
 
 
-def run_rank(launch: Launch, exports: dict[str, str], blocks: Blocks, pipes: Pipes) -> int:
+def run_rank(parts: Sequence[Part], blocks: Blocks, pipes: Pipes) -> int:
     assignment = _wait_for_assignment(pipes.to_rank)
+    ends = itertools.accumulate(part.ranks or blocks.ranks for part in parts)
+    appnum = sum(end <= assignment.rank for end in ends)
+    launch, _, exports, directory = parts[appnum]
+    if directory is not None:
+        os.chdir(directory)
     for number in WARNING_SIGNALS:
         if signal.getsignal(number) != signal.SIG_IGN:
             signal.signal(number, signal.SIG_DFL)
-    os.environ.update(exports)
+    os.environ.update({**exports, APPNUM_VARIABLE: str(appnum)})
     os.environ.update(rank_variables(assignment, os.environ))
     # Nothing else makes a Fortran library write its lines before the rank is killed.
     os.environ.setdefault("GFORTRAN_UNBUFFERED_PRECONNECTED", "y")

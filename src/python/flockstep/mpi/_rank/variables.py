@@ -8,6 +8,7 @@ from typing import NamedTuple, Optional
 
 RANK_VARIABLE = "FLOCKSTEP_MPI_RANK"
 SIZE_VARIABLE = "FLOCKSTEP_MPI_SIZE"
+APPNUM_VARIABLE = "FLOCKSTEP_MPI_APPNUM"
 # What the rank was given, and what its master had. host/process/rank-variables.ts reads it too.
 _REPLACED_VARIABLE = "FLOCKSTEP_MPI_REPLACED"
 
@@ -90,9 +91,11 @@ def _launcher_groups(assignment: Assignment, inherited: Mapping[str, str]) -> It
         "OMPI_COMM_WORLD_SIZE": str(size),
         "OMPI_COMM_WORLD_LOCAL_RANK": str(local_rank),
         "OMPI_COMM_WORLD_LOCAL_SIZE": str(local_size),
+        "OMPI_COMM_WORLD_NODE_RANK": str(local_rank),
+        # A real mpirun refuses to start if OMPI_UNIVERSE_SIZE is set.
         **if_inherited(
-            "OMPI_FILE_LOCATION", "OMPI_MCA_ess_base_jobid", "OMPI_COMM_WORLD_NODE_RANK",
-            OMPI_COMM_WORLD_NODE_RANK=local_rank, OMPI_UNIVERSE_SIZE=size, OMPI_WORLD_SIZE=size,
+            "OMPI_FILE_LOCATION", "OMPI_MCA_ess_base_jobid", "OMPI_NUM_APP_CTX",
+            OMPI_UNIVERSE_SIZE=size, OMPI_WORLD_SIZE=size,
             OMPI_WORLD_LOCAL_SIZE=local_size, PRTE_COMM_WORLD_SIZE=size,
         ),
     }
