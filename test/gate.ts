@@ -80,6 +80,7 @@ const MECHANISMS: Readonly<Record<string, Entry>> = {
   'ranks beside those of Open MPI': ['process/python/mpi-mpiexec'],
   'mpiexec under Slurm': ['process/host/mpi-commands', /mpiexec of --env/],
   "an executor's own workers": ['process/python/mpi-executor', /starts its own/],
+  'the checks of flockstep.mpi': ['process/python/mpi-check', /accepts|_ring|both sides|--env/],
   'grids and datatypes': ['process/python/mpi-interface'],
   'windows and files': ['process/python/mpi-windows-files'],
   'a pickled state': ['process/python/python-executor', /checkpoints/],

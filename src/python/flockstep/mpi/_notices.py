@@ -24,6 +24,9 @@ RUNNING, ENDED = 0, 2**31
 # It precedes `Start`, so that a program can skip what an earlier one has left in the pipe.
 START_MARK = bytes.fromhex("9d1c7be2f04a86d3518ec7a93b60f52e")
 
+# In the text of `Waiting`, it marks a wait that would be over without `--check`.
+CHECK_MARK = "[--check]"
+
 
 # --- From a master to a rank ---
 

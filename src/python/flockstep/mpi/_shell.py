@@ -11,6 +11,7 @@ import tempfile
 
 from .._flockstep_error import FlockstepError
 from .._runtime_command import find_command
+from ._rank.variables import CHECK_VARIABLE
 
 _PACKAGE = os.path.dirname(os.path.abspath(__file__))
 _COMMANDS = os.path.join(_PACKAGE, "_commands")
@@ -21,12 +22,14 @@ PROVIDED = os.path.join(_PACKAGE, "_provided")
 MPIEXEC = os.path.join(_COMMANDS, "start_master.py")
 
 
-def shell_lines() -> str:
+def shell_lines(checks: bool) -> str:
     lines = [
         _prepend("PATH", _command_folder()),
         _prepend("PYTHONPATH", PROVIDED),
         f"export FLOCKSTEP_MPI_PYTHON={shlex.quote(sys.executable)}",
     ]
+    if checks:
+        lines.append(f"export {CHECK_VARIABLE}=1")
     try:
         find_command()
     except FlockstepError:

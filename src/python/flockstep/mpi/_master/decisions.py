@@ -4,10 +4,16 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from .._notices import (
-    ENDED, RUNNING, AllReached, Decision, Exited, Failure, GivesUp, Notice, PeerExited, Reached,
-    Running, Signalled, Stuck,
+    CHECK_MARK, ENDED, RUNNING, AllReached, Decision, Exited, Failure, GivesUp, Notice, PeerExited,
+    Reached, Running, Signalled, Stuck,
 )
 from .waits import activity_lines, ranks_text
+
+_CHECK_EXPLANATION = f"""\
+  The calls marked {CHECK_MARK} block only because of --check: the program relies on buffering.
+  Why: MPI may block a send until it is received, and a collective until all ranks have called it.
+  Fix: use Sendrecv or Isend, receive every message, and call collectives in one order on all ranks.
+"""
 
 
 class Decisions:
@@ -102,6 +108,8 @@ class Decisions:
             return self._fail(self._exit)
         activities = [(rank, text) for each in stuck.values() for rank, text in each.activities]
         lines = "".join(f"  {line}\n" for line in activity_lines(activities))
+        if any(CHECK_MARK in text for _, text in activities):
+            lines += _CHECK_EXPLANATION
         if all(each.is_certain for each in stuck.values()):
             details = f"flockstep: all ranks wait or have ended\n{lines}"
             return self._fail(self._stop or Failure(1, "deadlock: no rank can go on", details))

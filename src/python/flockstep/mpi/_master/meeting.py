@@ -16,6 +16,7 @@ from ..._member.master import RelayMaster
 from .._blocks import Blocks
 from .._frames import Json
 from .._notices import PROTOCOL
+from .._rank.variables import is_checking
 from .options import Options, usage_error
 from .placement import Placement
 from .processors import Site, own_site
@@ -88,6 +89,7 @@ class Meeting:
         own = {
             "protocol": PROTOCOL,
             "ranks": blocks.ranks,
+            "check": is_checking(),
             "line": shlex.join(words)[:_LINE_CHARACTERS_SHOWN].encode(errors="replace").decode(),
             "program": _digest_of(words),
             **own_site()._asdict(),
@@ -101,6 +103,8 @@ class Meeting:
                     f"the master on {each['host']} has -n {each['ranks']}, and this one has "
                     f"-n {blocks.ranks}; give each the number of all ranks"
                 )
+            if each.get("check", False) != own["check"]:
+                raise usage_error("pass --check to all masters or to none")
             if each["program"] != own["program"] and not self.placement.is_named:
                 differs = f"runs {each['line']!r}, and this one {own['line']!r}"
                 if each["line"] == own["line"]:

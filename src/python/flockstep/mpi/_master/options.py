@@ -12,7 +12,7 @@ _USAGE = """\
 usage: python -m flockstep.mpi [OPTION ...] PROGRAM [ARG ...]
        python -m flockstep.mpi [OPTION ...] -m MODULE [ARG ...]
        python -m flockstep.mpi [OPTION ...] -c CODE [ARG ...]
-       eval "$(python -m flockstep.mpi --env)"
+       eval "$(python -m flockstep.mpi --env [--check])"
 
 Runs an mpi4py program without MPI. Under srun or mpirun, each task is a master.
 PROGRAM is a Python file, or any command that ends up running Python.
@@ -22,6 +22,7 @@ PROGRAM is a Python file, or any command that ends up running Python.
   --dir DIR            where the masters meet (default under a launcher: a new directory here)
   --join-timeout TIME  how long a master waits for the others, as in 10m (default: 60s)
   --member-ttl TIME    after how much silence a host counts as lost (default: 30s)
+  --check              fail at mistakes that may hang or corrupt data under a real MPI
   --env                print the lines that give this shell mpiexec, mpirun and mpi4py
 """
 
@@ -48,6 +49,7 @@ class Options:
     directory: str | None = None
     join_timeout: str | None = None
     member_ttl: str | None = None
+    checks: bool = False
     # The rest is only for `mpiexec`.
     is_mpiexec: bool = False
     # The parts between colons. Each has its own words, ranks, exports and working directory.
@@ -111,11 +113,17 @@ def parse(arguments: Sequence[str]) -> Options | str:
         if flag in ("-h", "--help"):
             return _USAGE
         if flag == "--env":
-            if list(arguments) != [flag]:
-                raise usage_error('--env stands alone: eval "$(python -m flockstep.mpi --env)"')
-            return shell_lines()
+            if not set(arguments) <= {"--env", "--check"}:
+                example = 'eval "$(python -m flockstep.mpi --env)"'
+                raise usage_error(f"--env takes no other argument than --check: {example}")
+            return shell_lines(checks="--check" in arguments)
+        if flag == "--check":
+            if equals:
+                raise usage_error("--check takes no value")
+            values["checks"] = True
+            continue
         if flag not in _COUNTS and flag not in _TEXTS:
-            hint = suggestion_for(flag, (*_COUNTS, *_TEXTS, "--env")) or (
+            hint = suggestion_for(flag, (*_COUNTS, *_TEXTS, "--check", "--env")) or (
                 "give the options of Python before -m flockstep.mpi, and see --help for ours"
             )
             raise usage_error(f"there is no option {flag}; {hint}")

@@ -9,7 +9,7 @@ from collections.abc import Sequence
 from ..._flockstep_error import FlockstepError
 from .._blocks import Blocks
 from .._rank.start import Part, import_for_forks, run_rank
-from .._rank.variables import restore_inherited
+from .._rank.variables import CHECK_VARIABLE, restore_inherited
 from .allocation import host_count, slurm_slots
 from .children import WARNING_SIGNALS, Child, Pipes, fork_ranks
 from .command import launch_of
@@ -43,6 +43,8 @@ def main(arguments: Sequence[str], is_mpiexec: bool = False) -> int:
             sys.stdout.buffer.write(os.fsencode(options))
             return 0
         restore_inherited()
+        if options.checks:
+            os.environ[CHECK_VARIABLE] = "1"
         take_step(options)
         if needs_step(options):
             return run_step(options, arguments)

@@ -40,13 +40,14 @@ class Buffer:
     """Some elements of a datatype in the program's memory. A message holds them without gaps."""
 
     def __init__(
-        self, exporter: object, memory: memoryview, origin: int, count: int, datatype: Datatype
+        self, exporter: object, memory: memoryview, origin: int, count: int, datatype: Datatype,
+        is_written: bool = False,
     ) -> None:
         """`origin` is the byte of the first element. An empty buffer may lie anywhere."""
         if count < 0:
             raise ValueError(f"message: negative count {count}")
         self._definition = definition = definition_of(datatype)
-        self._start = exporter, memory, origin
+        self._start, self.is_written = (exporter, memory, origin), is_written
         self.count, self.size = count, count * definition.size
         # The program's own memory, if the elements are contiguous.
         self.view: memoryview | None = None
@@ -116,13 +117,14 @@ class _Form:
         view = _view_of(self.exporter)
         self.memory = _flattened(self.exporter, view, is_written)
         self.datatype = _inferred(view) if named is None else _datatype_of(named)
-        self.extent = self.datatype.extent
+        self.extent, self._is_written = self.datatype.extent, is_written
 
     def part(self, displacement: int, count: int) -> Buffer:
         """Both are in units of the datatype's extent."""
         if displacement < 0:
             raise ValueError(f"message: negative displacement {displacement}")
-        return Buffer(self.exporter, self.memory, displacement * self.extent, count, self.datatype)
+        origin = displacement * self.extent
+        return Buffer(self.exporter, self.memory, origin, count, self.datatype, self._is_written)
 
     def first_of(self, blocks: int) -> tuple[int, int]:
         """The displacement and the count of the first of so many equal parts."""
@@ -199,8 +201,8 @@ def typed_vector_of(given: Any, blocks: int, is_written: bool = False) -> list[B
         raise ValueError(f"expecting {blocks} items, got {len(datatypes)}")
     memory = bytes_of(exporter, is_written)
     return [
-        Buffer(exporter, memory, origin, count, _datatype_of(datatype) if count else BYTE)
-        for origin, count, datatype in zip(origins, counts, datatypes)
+        Buffer(exporter, memory, origin, count, _datatype_of(named) if count else BYTE, is_written)
+        for origin, count, named in zip(origins, counts, datatypes)
     ]
 
 

@@ -115,7 +115,7 @@ def _own_handle(member: Definition) -> Datatype:
 
 
 def _rebuilt(old: Datatype, combiner: str, arguments: dict[str, Any]) -> Any:
-    return getattr(old, f"Create_{combiner.lower()}")(**arguments)
+    return getattr(old, f"Create_{combiner.lower()}")(**arguments).Commit()
 
 
 envelope, contents = property(Get_envelope), property(Get_contents)

@@ -61,6 +61,7 @@ class Definition:
     is_dense: bool
     # The one predefined datatype that it consists of, if there is one.
     basic: Definition | None
+    is_committed = True
 
     def __init__(self, name: str) -> None:
         self.name = name
@@ -133,8 +134,8 @@ class Datatype(Attributes):
         return f"MPI.{symbol}" if symbol else f"<derived MPI.Datatype of {self.size} bytes>"
 
     def Commit(self) -> Datatype:
-        """A datatype is usable from its creation."""
-        definition_of(self)
+        """Only `--check` requires this call."""
+        definition_of(self).is_committed = True
         return self
 
     def Free(self) -> None:

@@ -27,6 +27,7 @@ class Derived(Definition):
         self._layout = layout = layout.padded()
         self.size, self.extent = layout.size, layout.extent
         self.is_dense = layout.is_contiguous and layout.true_lb == 0 and self.size == self.extent
+        self.is_committed = combiner == "DUP" and members[0][1].is_committed
         basics = {member.basic for _, member in members}
         self.basic = basics.pop() if len(basics) == 1 else None
 

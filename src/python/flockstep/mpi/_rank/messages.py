@@ -1,6 +1,6 @@
 """The methods of a communicator that pass a message from one rank to another.
 
-Every send but a synchronous one is buffered, so the modes "buffered" and "ready" are the same.
+Without `--check`, every send but a synchronous one is buffered, so the other modes are the same.
 """
 from __future__ import annotations
 

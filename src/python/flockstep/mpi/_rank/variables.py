@@ -9,6 +9,7 @@ from typing import NamedTuple, Optional
 RANK_VARIABLE = "FLOCKSTEP_MPI_RANK"
 SIZE_VARIABLE = "FLOCKSTEP_MPI_SIZE"
 APPNUM_VARIABLE = "FLOCKSTEP_MPI_APPNUM"
+CHECK_VARIABLE = "FLOCKSTEP_MPI_CHECK"
 # What the rank was given, and what its master had. host/process/rank-variables.ts reads it too.
 _REPLACED_VARIABLE = "FLOCKSTEP_MPI_REPLACED"
 
@@ -42,6 +43,10 @@ class Assignment(NamedTuple):
     local_rank: int
     local_size: int
     processors: int
+
+
+def is_checking() -> bool:
+    return os.environ.get(CHECK_VARIABLE, "") not in ("", "0")
 
 
 def rank_variables(assignment: Assignment, inherited: Mapping[str, str]) -> dict[str, str]:

@@ -10,10 +10,11 @@ import types
 import weakref
 from collections.abc import Iterable, Sequence
 
-from .._notices import IN_VAIN_SECONDS, GivesUp, Running, Waiting
+from .._notices import CHECK_MARK, IN_VAIN_SECONDS, GivesUp, Running, Waiting
 from .matching import Operation
 from .pipe import Pipe
 from .polls import Polls
+from .variables import is_checking
 
 SAMPLE_MS = 1000
 # A thread that was just woken still looks as if it waited, so one sample proves nothing.
@@ -45,6 +46,7 @@ class Waits:
         self._samples = 0
         self._used_seconds = 0.0
         self._is_reported = False
+        self._is_checking = is_checking()
 
     def begin(self, thread: int, operations: Sequence[Operation]) -> Sequence[Operation] | None:
         """In a signal handler, returns what the interrupted call waits for."""
@@ -94,8 +96,11 @@ class Waits:
             self.end_polls()
 
     def note_failed_poll(self, operations: Sequence[Operation]) -> None:
-        """A rank that polls counts as computing, until another has exited."""
-        if not self.exited:
+        """A rank that polls counts as computing, until another has exited or `--check` holds it."""
+        is_held = self._is_checking and any(
+            CHECK_MARK in each.describe() for each in operations if not each.is_done
+        )
+        if not self.exited and not is_held:
             return
         polls = self._polls = self._polls or Polls()
         if not polls.add(self._is_hopeless(operations)):
@@ -107,7 +112,8 @@ class Waits:
             self._pipe.tell(GivesUp())
         else:
             valid_seconds = 2 * polls.last_interval_seconds
-            self._pipe.tell(Waiting("polling", False, self._pipe.bytes_read, valid_seconds))
+            text = f"polling {_describe(sys._getframe(), operations)}" if is_held else "polling"
+            self._pipe.tell(Waiting(text, False, self._pipe.bytes_read, valid_seconds))
 
     def end_polls(self) -> None:
         self._polls = None

@@ -19,6 +19,7 @@ from flockstep.mpi._rank import pickling as _pickling
 from flockstep.mpi._rank import refused as _refused
 from flockstep.mpi._rank import requests as _requests
 from flockstep.mpi._rank import status as _status
+from flockstep.mpi._rank import variables as _variables
 
 _EXPORTED = {
     _buffers: "BOTTOM IN_PLACE",
@@ -86,6 +87,8 @@ def _initialize(rc: _Any) -> None:
     off = ("0", "false", "n", "no", "off")
     if setting("errors") in ("abort", "fatal"):
         raise _errors.Unsupported(f"mpi4py.rc.errors = {setting('errors')!r}")
+    if _variables.is_checking():
+        _deferred.load("checks", "install")(setting("irecv_bufsz"))
     if setting("initialize") not in off:
         level = "single" if setting("threads") in off else setting("thread_level")
         _environment.Init_thread(_NAMES[f"THREAD_{level.upper()}"])

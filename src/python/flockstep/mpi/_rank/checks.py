@@ -1,0 +1,650 @@
+"""`--check`: fails the run at the first mistake that a real MPI need not tolerate.
+
+`install` wraps the public methods, so that each call of the program has a `_Call`. The import
+itself hooks the steps that these methods share, so only `--check` imports this module.
+"""
+from __future__ import annotations
+
+import contextlib
+import copy
+import functools
+import itertools
+import json
+import os
+import re
+import sys
+import threading
+import traceback
+import weakref
+import zlib
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from typing import Any, NamedTuple, NoReturn
+
+from .._frames import Bytes
+from .._notices import CHECK_MARK, Waiting
+from . import neighbors
+from .addresses import address_of
+from .buffer_collectives import BufferCollectives
+from .buffers import Buffer, buffer_of
+from .cartesian import Cartcomm
+from .communicators import Comm, Intracomm
+from .constants import PROC_NULL
+from .context import Context
+from .datatypes import BYTE, Datatype, Definition, code_of, definition_of, handle_of
+from .derived_datatypes import Derived
+from .engine import Engine, Task
+from .errors import MpiError
+from .files.transfers import Transfers as FileTransfers
+from .files.views import View
+from .matching import Message, Operation, Receive
+from .messages import Message as MatchedMessage
+from .messages import Messages
+from .object_collectives import ObjectCollectives
+from .pipe import Pipe
+from .requests import Request
+from .rounds import Round
+from .waits import is_own
+from .windows.origin import Origin
+from .windows.transfers import Transfers as WindowTransfers
+from .windows.transfers import _Access
+from .world import world
+
+# The context of the note that precedes each message with its sender's line and element types.
+_NOTE_CONTEXT = 8
+_CALLERS_SHOWN = 5
+
+
+# --- Reports ---
+
+class _Mistake(NamedTuple):
+    what: str
+    why: str
+    fix: str
+
+
+_CHANGED = _Mistake(
+    "a buffer changes while a nonblocking operation uses it",
+    "MPI may read the buffer at any time until the operation completes, and send the new values",
+    "complete the operation first (Wait, or Flush for a window), or use a separate buffer",
+)
+_OVERLAP = _Mistake(
+    "pending receives overlap in memory",
+    "MPI may write them in any order, so the result is undefined",
+    "give each receive its own part of the array, or wait for the first one",
+)
+_TOO_LARGE = _Mistake(
+    "an object is too large for its receive",
+    "mpi4py reserves the space before the message arrives, and fails with MPI_ERR_TRUNCATE",
+    "use recv() without a buffer, or pass a larger one, as in irecv(bytearray(size))",
+)
+_UNCOMMITTED = _Mistake(
+    "a datatype is used without Commit",
+    "MPI rejects it with MPI_ERR_TYPE",
+    "call Commit() on the datatype before its first use",
+)
+_TYPES_DIFFER = _Mistake(
+    "sender and receiver disagree on the element type",
+    "MPI copies the bytes without converting them, so the values are garbage",
+    "use the same dtype on both sides, or MPI.BYTE for raw bytes",
+)
+
+
+def _program_lines() -> Iterator[tuple[str, str]]:
+    """Each "file.py:line" on the program's stack, innermost first, with the method it called."""
+    name = ""
+    for frame, line in traceback.walk_stack(sys._getframe()):
+        if not is_own(frame) and frame.f_globals.get("__name__") not in ("runpy", "weakref"):
+            yield name, f"{os.path.basename(frame.f_code.co_filename)}:{line}"
+        name = frame.f_code.co_name
+
+
+def _site() -> str:
+    """For example "Isend at halo.py:12"."""
+    return next((f"{name} at {line}" for name, line in _program_lines()), "a call at exit")
+
+
+def _side(text: str) -> str:
+    return f"rank {world.rank}: {text}"
+
+
+def _fail(mistake: _Mistake, *sides: str) -> NoReturn:
+    """Exits instead of raising, because the program may catch exceptions."""
+    lines = [*sides, f"Why: {mistake.why}.", f"Fix: {mistake.fix}."]
+    stack = [line for _, line in itertools.islice(_program_lines(), _CALLERS_SHOWN)]
+    if len(stack) > 1:
+        lines.append(f"Stack of rank {world.rank}: {', from '.join(stack)}")
+    details = f"flockstep: {mistake.what}\n" + "".join(f"  {line}\n" for line in lines)
+    world.report_failure(1, f"failed --check: {mistake.what}", details)
+    os._exit(1)
+
+
+# --- Datatypes ---
+
+# A predefined type's name, its representation ("" matches anything), and a length in bytes.
+_Run = tuple[str, str, int]
+
+
+def _require_commit(datatype: Datatype) -> None:
+    if not definition_of(datatype).is_committed:
+        _fail(_UNCOMMITTED, _side(_site() if _current.call is None else _current.call.site))
+
+
+def _pattern_of(definition: Definition) -> list[_Run]:
+    """The type signature is a repetition of these runs."""
+    if not isinstance(definition, Derived):
+        name, codes = definition.symbol, code_of(handle_of(definition))
+        if name in ("BYTE", "PACKED"):
+            return [(name, "", 1)]
+        return [(name, code, Datatype.fromcode(code).size) for code in codes]
+    members = [(count, member) for count, member in definition.members if count * member.size]
+    if len(members) == 1:
+        return _pattern_of(members[0][1])
+    runs: list[_Run] = []
+    for count, member in members:
+        pattern, size = _pattern_of(member), count * member.size
+        if len(pattern) == 1:
+            runs.append((*pattern[0][:2], size))
+        else:
+            runs += pattern * (size // _length_of(pattern))
+    return runs
+
+
+def _length_of(pattern: Sequence[_Run]) -> int:
+    return sum(length for _, _, length in pattern)
+
+
+class _Signature(NamedTuple):
+    """One side of a transfer. It travels as JSON."""
+
+    side: str
+    size: int = 0
+    pattern: Sequence[_Run] = ()
+
+
+def _compare(sent: _Signature, wanted: _Signature) -> None:
+    # Two periodic sequences that agree over the sum of their periods agree everywhere.
+    size = min(sent.size, wanted.size, _length_of(sent.pattern) + _length_of(wanted.pattern))
+    sent_runs, wanted_runs = itertools.cycle(sent.pattern), itertools.cycle(wanted.pattern)
+    sent_end = wanted_end = 0
+    while (position := min(sent_end, wanted_end)) < size:
+        if sent_end == position:
+            sent_name, sent_code, length = next(sent_runs)
+            sent_end += length
+        if wanted_end == position:
+            wanted_name, wanted_code, length = next(wanted_runs)
+            wanted_end += length
+        if sent_code and wanted_code and sent_code != wanted_code:
+            sender = f"{sent.side} sends MPI.{sent_name}"
+            _fail(_TYPES_DIFFER, sender, f"{wanted.side} expects MPI.{wanted_name}")
+
+
+# --- Buffers ---
+
+class _Region:
+    """The memory of one buffer of a call."""
+
+    def __init__(self, buffer: Buffer, site: str, is_used: bool = True) -> None:
+        self.buffer, self.site = buffer, site
+        self.low = self.high = 0
+        if not is_used or buffer.size == 0:
+            return
+        if buffer.view is not None:
+            self.low = address_of(buffer.view)
+            self.high = self.low + buffer.size
+        else:
+            memory, layout, origin = buffer.location()
+            self.low = address_of(memory) + origin + layout.true_lb
+            self.high = self.low + layout.true_ub - layout.true_lb
+
+    @functools.cached_property
+    def _runs(self) -> list[tuple[int, int]]:
+        if self.buffer.view is not None:
+            return [(self.low, self.high)]
+        layout = self.buffer.location()[1]
+        base = self.low - layout.true_lb
+        return sorted((base + start, base + start + length) for start, length in layout.runs())
+
+    def first_overlap(self, others: Iterable[_Region]) -> _Region | None:
+        low, high = self.low, self.high
+        near = [other for other in list(others) if other.low < high and low < other.high]
+        return next((other for other in near if self._shares_bytes_with(other)), None)
+
+    def _shares_bytes_with(self, other: _Region) -> bool:
+        runs, index = other._runs, 0
+        for start, end in self._runs:
+            while index < len(runs) and runs[index][1] <= start:
+                index += 1
+            if index < len(runs) and runs[index][0] < end:
+                return True
+        return False
+
+    def checksum(self) -> int:
+        return zlib.crc32(self.buffer.read()) if self.high else 0
+
+    def signature(self) -> _Signature:
+        datatype = self.buffer.datatype
+        # mpi4py infers UNSIGNED_CHAR for raw bytes, although the program named no element type.
+        is_raw = isinstance(self.buffer._start[0], (bytes, bytearray, memoryview))
+        if is_raw and definition_of(datatype).symbol == "UNSIGNED_CHAR":
+            datatype = BYTE
+        return _Signature(_side(self.site), self.buffer.size, _pattern_of(definition_of(datatype)))
+
+
+# The regions that nonblocking operations read and write, until the program completes these.
+_being_read: set[_Region] = set()
+_being_written: set[_Region] = set()
+
+
+class _Call:
+    """One call of the program, or one start of a persistent request."""
+
+    def __init__(self, name: str, site: str, is_collective: bool, peers: Sequence[int]) -> None:
+        """`peers` are the neighbors, in a collective among neighbors."""
+        self.name, self.site, self.is_collective, self.peers = name, site, is_collective, peers
+        self.is_nonblocking = name[0] in "Ii" or name.endswith("_init")
+        self.sources: list[_Region] = []
+        self.targets: list[_Region] = []
+        # The bytes that mpi4py would reserve for an object.
+        self.room: int | None = None
+        # What the call must also wait for: the match of its send, or the ranks of its collective.
+        self.held: Operation | None = None
+        self._checksums: dict[_Region, int] = {}
+        self._staged: list[tuple[Buffer, Buffer]] = []
+
+    def add(self, buffer: Buffer) -> None:
+        if not buffer.is_written:
+            self._add_source(_Region(buffer, self.site))
+            return
+        is_used = not self.peers or self.peers[len(self.targets)] != PROC_NULL
+        region = _Region(copy.copy(buffer), self.site, is_used)
+        self._add_target(region)
+        if self.is_collective and self.is_nonblocking and is_used:
+            # The collective works on a copy, so any change of an IN_PLACE buffer is the program's.
+            buffer.view = memoryview(bytearray(buffer.read()))
+            self._staged.append((buffer, region.buffer))
+
+    def _add_source(self, region: _Region) -> None:
+        own = self.targets if self.name == "Sendrecv" else []
+        if writer := region.first_overlap(_being_written) or region.first_overlap(own):
+            _fail(_CHANGED, _side(f"{writer.site} writes it"), _side(f"{self.site} reads it"))
+        self.sources.append(region)
+
+    def _add_target(self, region: _Region) -> None:
+        if writer := region.first_overlap(_being_written) or region.first_overlap(self.targets):
+            _fail(_OVERLAP, _side(writer.site), _side(self.site))
+        if reader := region.first_overlap(_being_read):
+            _fail(_CHANGED, _side(f"{reader.site} reads it"), _side(f"{self.site} writes it"))
+        self.targets.append(region)
+
+    def watch(self) -> None:
+        """From now until `release`, the buffers belong to MPI."""
+        watched = self.sources + self.targets if self.is_collective else self.sources
+        self._checksums = {region: region.checksum() for region in watched}
+        _being_read.update(self.sources)
+        _being_written.update(self.targets)
+
+    def deliver(self) -> None:
+        """Copies the results of a nonblocking collective to the program's buffers."""
+        self._verify()
+        while self._staged:
+            private, buffer = self._staged.pop()
+            buffer.write(private.read())
+        self._checksums = {region: region.checksum() for region in self._checksums}
+
+    def release(self) -> None:
+        self._verify()
+        _being_read.difference_update(self.sources)
+        _being_written.difference_update(self.targets)
+        self.sources, self.targets, self._checksums = [], [], {}
+
+    def _verify(self) -> None:
+        if not world.is_rank or world.has_failed:
+            return
+        if any(region.checksum() != checksum for region, checksum in self._checksums.items()):
+            now = next((line for _, line in _program_lines()), "the end of the program")
+            _fail(_CHANGED, _side(f"{self.site} uses it"), _side(f"it changed before {now}"))
+
+
+class _Current(threading.local):
+    call: _Call | None = None
+
+
+_current = _Current()
+# The call that started each receive and each nonblocking operation.
+_calls: weakref.WeakKeyDictionary[Operation, _Call] = weakref.WeakKeyDictionary()
+# The transfers to each rank of a window since its last flush.
+_unflushed: dict[tuple[Origin, int], list[_Call]] = {}
+_irecv_bytes = 32768
+
+
+@contextlib.contextmanager
+def _within(call: _Call | None) -> Iterator[None]:
+    outer, _current.call = _current.call, call
+    try:
+        yield
+    finally:
+        _current.call = outer
+
+
+# --- The public methods ---
+
+def _checked(name: str, method: Callable[..., Any], is_collective: bool) -> Callable[..., Any]:
+    def checked(self: Any, *arguments: Any, **named: Any) -> Any:
+        caller = sys._getframe().f_back
+        if not world.is_rank or (caller is not None and is_own(caller)):
+            return method(self, *arguments, **named)
+        call = _Call(name, _site(), is_collective, self.inedges if "eighbor" in name else ())
+        if name.endswith("_init"):
+            return _persistent(call, functools.partial(method, self, *arguments, **named))
+        with _within(call):
+            if isinstance(self, Comm) and name in ("recv", "irecv", "sendrecv"):
+                _reserve_room(call, arguments, named)
+            try:
+                result = method(self, *arguments, **named)
+            except MpiError:
+                # A truncation may come from different types, which make the better report.
+                if is_collective and call.held is not None:
+                    world.engine().wait(call.held)
+                raise
+            _conclude(call, self, result)
+        return result
+
+    # Reports show the name of the code.
+    checked.__code__ = checked.__code__.replace(co_name=name)
+    return functools.wraps(method)(checked)
+
+
+def _conclude(call: _Call, handle: Any, result: Any) -> None:
+    if isinstance(result, Request):
+        _track(call, result._operation)
+    elif call.name.endswith("_begin"):
+        _track(call, handle._require().split)
+    elif call.is_collective and call.held is None:
+        # A new communicator needs no message here, but it does in a real MPI.
+        among = result if call.name == "Create_group" else handle
+        if among:
+            world.engine().wait(_agree(call, among._context))
+    elif call.held is not None:
+        world.engine().wait(call.held)
+
+
+def _track(call: _Call, operation: Operation | None) -> None:
+    """If the program drops the request, the buffers are checked when the operation ends."""
+    assert operation is not None
+    if not call.is_collective:
+        call.watch()
+    _calls[operation] = call
+    weakref.finalize(operation, call.release)
+
+
+def _persistent(initial: _Call, create: Callable[[], Request]) -> Request:
+    """The buffers of an inactive request belong to the program."""
+    buffers: list[Buffer] = []
+    setattr(initial, "add", buffers.append)
+    with _within(initial):
+        request = create()
+    start = request._start
+
+    def restart() -> Operation:
+        assert start is not None
+        site = f"{initial.site} ({_site()})"
+        call = _Call(initial.name, site, initial.is_collective, initial.peers)
+        for buffer in buffers:
+            call.add(buffer)
+        with _within(call):
+            operation = start()
+        _track(call, operation)
+        return operation
+
+    request._start = restart
+    return request
+
+
+def _reserve_room(call: _Call, arguments: Sequence[Any], named: dict[str, Any]) -> None:
+    index, keyword = (3, "recvbuf") if call.name == "sendrecv" else (0, "buf")
+    given = arguments[index] if index < len(arguments) else named.get(keyword)
+    if given is None:
+        call.room = _irecv_bytes if call.name == "irecv" else None
+    elif hasattr(given, "__index__") and not hasattr(given, "__len__"):
+        call.room = int(given)
+    else:
+        call.room = buffer_of([given, BYTE], is_written=True).size
+
+
+def _agree(call: _Call, context: Context, root: int = 0) -> Operation:
+    """Starts an exchange of signatures, which ends only after all ranks have begun the call."""
+    kind, sources, targets = call.name.lower(), call.sources, call.targets
+    if not sources and targets:
+        sources = [targets[context.rank]] if "gather" in kind else targets
+    if re.match("i?(bcast|scatter)", kind) and context.rank != root:
+        sources = []
+    # For each receiver, the index of its target and the signature of what it gets.
+    offers: list[list[tuple[int, _Signature]]] = [[] for _ in context.members]
+    for index, rank in enumerate(call.peers or range(context.size)):
+        if sources and rank != PROC_NULL:
+            slot = index ^ 1 if call.peers else context.rank
+            offers[rank].append((slot, sources[index % len(sources)].signature()))
+    wanted = [target.signature() for target in targets]
+
+    def steps(exchange: Round) -> Iterator[Receive]:
+        for piece in (yield from exchange.alltoall([json.dumps(each).encode() for each in offers])):
+            for slot, sent in json.loads(bytes(piece)) if wanted else ():
+                _compare(_Signature(*sent), wanted[slot % len(wanted)])
+
+    with _within(None):
+        task = world.engine().start(steps(Round(context, "check", root)))
+    started = f" {call.site}" if call.is_nonblocking else " it"
+    task._awaited = f"all ranks to call{started} {CHECK_MARK}"
+    return task
+
+
+# --- Hooks. Each gets the function that it replaces, and then that function's arguments. ---
+
+def _hook(owner: object, *names: str) -> Callable[[Callable[..., Any]], None]:
+    def replace(hook: Callable[..., Any]) -> None:
+        original = getattr(owner, names[0])
+        for name in names:
+            setattr(owner, name, lambda *arguments, **named: hook(original, *arguments, **named))
+
+    return replace
+
+
+@_hook(View, "__init__")
+def _set_view(create: Any, view: View, *arguments: Any) -> None:
+    create(view, *arguments)
+    for datatype in arguments[1:3]:
+        _require_commit(datatype)
+
+
+@_hook(Buffer, "__init__")
+def _take_buffer(create: Any, buffer: Buffer, *arguments: Any) -> None:
+    create(buffer, *arguments)
+    _require_commit(buffer.datatype)
+    call = _current.call
+    # A buffer that appears after a collective has begun is that of a user-defined operation.
+    if call is not None and not (call.is_collective and call.held is not None):
+        call.add(buffer)
+
+
+@_hook(Context, "send")
+def _send(
+    send: Any, context: Context, data: Bytes, dest: int, tag: int, is_synchronous: bool = False
+) -> Any:
+    call = _current.call
+    if call is None or call.is_collective:
+        return send(context, data, dest, tag, is_synchronous)
+    operation = send(context, data, dest, tag, is_synchronous=True)
+    if "bsend" in call.name.lower():
+        return Operation(is_done=True)
+    if not is_synchronous:
+        started = f" from {call.site}" if call.is_nonblocking else ""
+        operation._awaited += f"{started} {CHECK_MARK}"
+        call.held = None if call.is_nonblocking else operation
+    return operation
+
+
+@_hook(Engine, "send")
+def _send_with_note(
+    send: Any, engine: Engine, ranks: Sequence[int], context: int, source: int, tag: int,
+    data: Bytes, token: int = 0,
+) -> None:
+    """The token of a synchronous send identifies its note. In context 0, it confirms a match."""
+    call = _current.call
+    if call is not None and token != 0 and context != 0:
+        signature = call.sources[0].signature() if call.sources else _Signature(_side(call.site))
+        send(engine, ranks, _NOTE_CONTEXT, world.rank, token, json.dumps(signature).encode())
+    send(engine, ranks, context, source, tag, data, token)
+
+
+@_hook(Receive, "__init__")
+def _note_receive(create: Any, receive: Receive, *arguments: Any) -> None:
+    create(receive, *arguments)
+    if _current.call is not None and not _current.call.is_collective:
+        _calls[receive] = _current.call
+
+
+@_hook(Engine, "match")
+def _match(match: Any, engine: Engine, receive: Receive, message: Message) -> None:
+    note = None
+    if message.token != 0:
+        with _within(None), engine._lock:
+            wanted = Receive(_NOTE_CONTEXT, message.origin, message.token, message.origin)
+            note = engine._matcher.find(wanted, takes=True)
+    call = _calls.get(receive)
+    if call is not None and note is not None:
+        sent = _Signature(*json.loads(bytes(note.data)))
+        if call.room is not None and message.size > call.room:
+            room = _side(f"{call.site} has room for {call.room}")
+            _fail(_TOO_LARGE, f"{sent.side} sends {message.size} bytes", room)
+        if call.targets:
+            _compare(sent, call.targets[0].signature())
+    match(engine, receive, message)
+
+
+@_hook(Round, "__init__")
+def _begin_round(create: Any, this: Round, *arguments: Any) -> None:
+    create(this, *arguments)
+    call = _current.call
+    if call is not None and call.is_collective and call.held is None:
+        call.held = _agree(call, this._context, this._root)
+
+
+@_hook(neighbors, "_exchange")
+def _begin_exchange(exchange: Any, context: Context, pieces: Sequence[Bytes]) -> Any:
+    steps = exchange(context, pieces)
+    if _current.call is not None:
+        _current.call.held = _agree(_current.call, context)
+    return steps
+
+
+@_hook(Engine, "start")
+def _start_collective(start: Any, engine: Engine, steps: Iterator[Operation]) -> Any:
+    def checked_steps(call: _Call) -> Iterator[Operation]:
+        call.watch()
+        yield from steps
+        call.deliver()
+        assert call.held is not None
+        yield call.held
+
+    return start(engine, steps if _current.call is None else checked_steps(_current.call))
+
+
+@_hook(Task, "advance")
+def _advance(advance: Any, task: Task) -> None:
+    """A collective advances within unrelated calls."""
+    with _within(None):
+        advance(task)
+    if isinstance(task._needed, Task):
+        task._awaited = task._needed.describe()
+
+
+@_hook(Request, "_finish")
+def _finish(finish: Any, request: Request, status: object) -> Any:
+    _release(request._operation)
+    return finish(request, status)
+
+
+@_hook(Request, "Get_status", "get_status")
+def _get_status(get_status: Any, request: Request, status: object = None) -> Any:
+    is_done = get_status(request, status)
+    if is_done:
+        _release(request._operation)
+    return is_done
+
+
+@_hook(Request, "Cancel", "cancel")
+def _cancel(cancel: Any, request: Request) -> None:
+    """A wait for a cancelled send must return, so that send counts as buffered."""
+    cancel(request)
+    operation = request._operation
+    if operation is not None and not isinstance(operation, Task):
+        operation.is_done |= CHECK_MARK in operation.describe()
+        if operation.is_done:
+            _release(operation)
+
+
+@_hook(Request, "free")
+def _free(free: Any, request: Request) -> None:
+    """The program may learn from any later message that a freed send is complete."""
+    if not isinstance(request._operation, (Receive, Task)):
+        _release(request._operation)
+    free(request)
+
+
+def _release(operation: Operation | None) -> None:
+    if operation is not None and operation in _calls:
+        _calls.pop(operation).release()
+
+
+@_hook(_Access, "__init__")
+def _access_window(
+    create: Any, access: _Access, window: Any, rank: int, target: object, buffer: Buffer
+) -> None:
+    create(access, window, rank, target, buffer)
+    _require_commit(access._datatype)
+    pattern = _pattern_of(definition_of(access._datatype))
+    remote = _Signature(f"rank {window.context.members[rank]}: the window", access._size, pattern)
+    local = _Region(buffer, _site()).signature()
+    _compare(*((remote, local) if buffer.is_written else (local, remote)))
+    if _current.call is not None:
+        _current.call.watch()
+        _unflushed.setdefault((window.origin, rank), []).append(_current.call)
+
+
+@_hook(Origin, "flush_local")
+def _flush(flush: Any, origin: Origin, ranks: Sequence[int]) -> None:
+    for rank in ranks:
+        for call in _unflushed.pop((origin, rank), ()):
+            call.release()
+    flush(origin, ranks)
+
+
+@_hook(Pipe, "tell")
+def _tell(tell: Any, pipe: Pipe, notice: object) -> None:
+    """A world of one has no master that would report its deadlock."""
+    if isinstance(notice, Waiting) and notice.is_certain and not world.has_master:
+        world.report_failure(1, f"failed --check: deadlock, {notice.text}")
+        os._exit(1)
+    tell(pipe, notice)
+
+
+def install(irecv_bytes: str) -> None:
+    """`irecv_bytes` is the setting `irecv_bufsz`, which mpi4py ignores unless it is a number."""
+    global _irecv_bytes
+    if irecv_bytes.isdecimal():
+        _irecv_bytes = int(irecv_bytes)
+    for kind, pattern, is_collective in (
+        (Messages, r"(?i)i?[brs]?(send|recv).*", False),
+        (MatchedMessage, r"(?i)i?recv", False),
+        (Comm, r".*_init", False),
+        (WindowTransfers, r"Put|Rput|Accumulate|Raccumulate", False),
+        (FileTransfers, r"I(read|write).*|[RW].*_begin", False),
+        (BufferCollectives, r"(?!Barrier|Ibarrier)[A-Z].*", True),
+        (ObjectCollectives, r"bcast|gather|scatter|reduce|scan|exscan", True),
+        (neighbors.Topocomm, r"(?i)i?neighbor_.*", True),
+        (Comm, r"Dup.*|Clone|Create|Create_group", True),
+        (Intracomm, r"Create_cart", True),
+        (Cartcomm, r"Sub", True),
+    ):
+        for name in filter(re.compile(pattern).fullmatch, list(vars(kind))):
+            setattr(kind, name, _checked(name, getattr(kind, name), is_collective))

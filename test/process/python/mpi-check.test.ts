@@ -1,0 +1,98 @@
+/** `flockstep.mpi --check`, with the programs of python/mpi/checked.py. */
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { describe, test, type TestContext } from 'node:test';
+import { temporaryDirectory } from '../../support/fs.ts';
+import { missingNumpy, PYTHON } from '../../support/python.ts';
+import { inDirectory, launch, MPI, programNamed } from '../mpi-helpers.ts';
+import { start } from '../targets/support.ts';
+
+const PROGRAMS = programNamed('checked.py');
+
+/** By the first word of a program's name. */
+const REPORTS = new Map([
+  ['buffering', /block only because of --check/],
+  ['changed', /a buffer changes while a nonblocking operation uses it/],
+  ['overlap', /pending receives overlap in memory/],
+  ['large', /an object is too large for its receive/],
+  ['uncommitted', /a datatype is used without Commit/],
+  ['types', /sender and receiver disagree on the element type/],
+]);
+
+/** The numbers of the marked lines of each function that has any. */
+const markedLines = (): Map<string, number[]> => {
+  const marked = new Map<string, number[]>();
+  let name = '';
+  for (const [index, line] of readFileSync(PROGRAMS, 'utf8').split('\n').entries()) {
+    name = /^def (\w+)/.exec(line)?.[1] ?? name;
+    if (line.endsWith('# here')) marked.set(name, [...(marked.get(name) ?? []), index + 1]);
+  }
+  return marked;
+};
+
+const check = (context: TestContext, masters: number, ...words: string[]) =>
+  launch(context, masters, ['--check', '-n', '3', ...words]).ended;
+
+const inCheckedShell = (context: TestContext, command: string) => {
+  const script = `eval "$(${MPI.join(' ')} --env --check)"; ${command}`;
+  return start(context, [...inDirectory(temporaryDirectory(context)), 'sh', '-c', script]).ended;
+};
+
+describe('flockstep.mpi --check', { skip: missingNumpy(), concurrency: 2 }, () => {
+  for (const masters of [1, 2])
+    test(`accepts what the standard allows, with ${masters} masters`, async (context) => {
+      const { statuses, stderr } = await check(context, masters, PROGRAMS, 'correct');
+      assert.deepEqual({ statuses, stderr }, { statuses: Array(masters).fill(0), stderr: '' });
+    });
+
+  for (const [name, lines] of markedLines())
+    test(`reports ${name}`, async (context) => {
+      const { statuses, stderr } = await check(context, 1, PROGRAMS, name);
+      assert.deepEqual(statuses, [1], stderr);
+      assert.match(stderr, REPORTS.get(name.split('_')[0] ?? '') ?? assert.fail(name));
+      assert.match(stderr, /Why: .*\n {2}Fix: /);
+      for (const line of lines) assert.match(stderr, new RegExp(`checked\\.py:${line}\\b`));
+    });
+
+  test('names both sides across masters', async (context) => {
+    const { statuses, stderr } = await check(context, 2, PROGRAMS, 'types_in_broadcast');
+    assert.deepEqual(statuses, [1, 1]);
+    assert.match(stderr, /rank 0: Bcast at \S+ sends MPI.DOUBLE\n {2}rank 2: .* expects MPI.FLOAT/);
+  });
+
+  test('is not blamed for a deadlock that it did not cause', async (context) => {
+    const code = 'from mpi4py.MPI import COMM_WORLD as c; c.bcast(c.rank or c.ssend(0, 1))';
+    const { statuses, stderr } = await check(context, 1, '-c', code);
+    assert.deepEqual(statuses, [1]);
+    assert.match(stderr, /deadlock/);
+    assert.doesNotMatch(stderr, /--check/);
+  });
+
+  test('is off by default', async (context) => {
+    const { ended } = launch(context, 1, ['-n', '3', PROGRAMS, 'changed_column']);
+    assert.deepEqual(await ended, { statuses: [0], stdout: '', stderr: '' });
+  });
+
+  test('applies to mpiexec after --env --check', async (context) => {
+    const command = `mpiexec -n 3 ${PYTHON} ${PROGRAMS} large_object`;
+    const { status, stderr } = await inCheckedShell(context, command);
+    assert.equal(status, 1);
+    assert.match(stderr, /failed --check: an object is too large/);
+  });
+
+  test('ends the deadlock of a program without a master', async (context) => {
+    const command = `${PYTHON} ${PROGRAMS} buffering_ring`;
+    const { status, stderr } = await inCheckedShell(context, command);
+    assert.equal(status, 1);
+    assert.match(stderr, /failed --check: deadlock, waiting in Send /);
+  });
+
+  test('refuses masters that disagree on it', async (context) => {
+    const line = [...inDirectory(temporaryDirectory(context)), ...MPI, '--masters=2', '--dir=d'];
+    const masters = [['--check'], []].map((flag) => start(context, [...line, ...flag, '-c', '0']));
+    for (const { status, stderr } of await Promise.all(masters.map(({ ended }) => ended))) {
+      assert.equal(status, 2);
+      assert.match(stderr, /pass --check to all masters or to none/);
+    }
+  });
+});

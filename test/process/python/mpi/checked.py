@@ -1,0 +1,298 @@
+"""The programs of mpi-check.test.ts, for three ranks. The first argument names one.
+
+The report of a mistake must name each line of its function that is marked `# here`.
+"""
+import pickle
+import sys
+
+import numpy as np
+from mpi4py import MPI
+from mpi4py.futures import MPICommExecutor
+from mpi4py.util import dtlib, pkl5
+
+comm = MPI.COMM_WORLD
+rank, size = comm.rank, comm.size
+left, right = (rank - 1) % size, (rank + 1) % size
+data = np.zeros(6)
+
+
+def column(width=3):
+    return MPI.DOUBLE.Create_vector(2, 1, width)
+
+
+def record(*types):
+    return MPI.Datatype.Create_struct([1, 1], [0, 8], types).Commit()
+
+
+def buffering_ring():
+    comm.Dup().Send(data, right)  # here
+
+
+def buffering_persistent_send():
+    request = comm.Send_init(data, right)  # here
+    request.Start()
+    request.Wait()  # here
+
+
+def buffering_reduce():
+    if rank == 0:
+        comm.recv(source=1)  # here
+    comm.reduce(1)  # here
+    if rank == 1:
+        comm.send(1, 0)
+
+
+def buffering_nonblocking_broadcast():
+    if rank == 1:
+        comm.recv(source=0)
+    comm.Ibcast(data).Wait()  # here
+
+
+def buffering_duplicate():
+    if rank == 1:
+        comm.recv(source=0)
+    comm.Dup()  # here
+
+
+def changed_column():
+    request = comm.Isend([data, 1, column().Commit()], right)  # here
+    data[3] = 1
+    comm.Recv(np.empty(2), left)
+    request.Wait()  # here
+
+
+def changed_without_wait():
+    comm.Isend(data, right)  # here
+    data[0] = 1
+    comm.Recv(np.empty(6), left)
+
+
+def changed_after_second_start():
+    request = comm.Send_init(data, right)  # here
+    for value in (0, 1):
+        request.Start()  # here
+        data[0] = value
+        comm.Recv(np.empty(6), left)
+        request.Wait()
+
+
+def changed_in_place():
+    request = comm.Iallreduce(MPI.IN_PLACE, data)  # here
+    data[0] = 1
+    request.Wait()
+
+
+def changed_by_receive():
+    request = comm.Isend(data, right)  # here
+    comm.Recv(data, left)  # here
+    request.Wait()
+
+
+def changed_by_own_receive():
+    comm.Sendrecv(data[:4], right, recvbuf=data[2:], source=left)  # here
+
+
+def changed_before_fence():
+    window = MPI.Win.Allocate(48, comm=comm)
+    window.Fence()
+    window.Put(data, right)  # here
+    data[0] = 1
+    window.Fence()  # here
+
+
+def changed_during_write():
+    file = MPI.File.Open(comm, "file", MPI.MODE_CREATE | MPI.MODE_WRONLY)
+    request = file.Iwrite_at(48 * rank, data)  # here
+    data[0] = 1
+    request.Wait()  # here
+
+
+def overlap_of_column_and_row():
+    comm.Irecv([data, 1, column().Commit()], left)  # here
+    comm.Recv(data[3:], right)  # here
+
+
+def overlap_of_persistent_receives():
+    first = comm.Recv_init(data, left)  # here
+    second = comm.Recv_init(data, right)  # here
+    MPI.Prequest.Startall([first, second])
+
+
+def overlap_of_objects():
+    room = bytearray(100)
+    return [comm.irecv(room, source) for source in (left, right)]  # here
+
+
+def overlap_in_gather():
+    comm.Gatherv(np.ones(2), [data, [2, 2, 2], [0, 1, 4], MPI.DOUBLE])  # here
+
+
+def large_object():
+    request = comm.isend(bytes(32768), right)  # here
+    try:
+        comm.irecv().wait()  # here
+    except BaseException:
+        request.wait()
+
+
+def large_for_given_buffer():
+    request = comm.irecv(bytearray(50))  # here
+    comm.bsend(bytes(50), right)  # here
+    request.wait()
+
+
+def uncommitted_copy():
+    comm.Bcast([data, 1, column().Commit().Create_resized(0, 8).Dup()])  # here
+
+
+def uncommitted_view():
+    file = MPI.File.Open(comm, "file", MPI.MODE_CREATE | MPI.MODE_WRONLY)
+    file.Set_view(0, MPI.DOUBLE, column())  # here
+
+
+def uncommitted_target():
+    window = MPI.Win.Allocate(48, comm=comm)
+    window.Fence()
+    window.Get(data[:2], right, [0, 1, column()])  # here
+
+
+def types_in_record():
+    comm.Isend([data, 2, record(MPI.DOUBLE, MPI.LONG)], right)  # here
+    comm.Mprobe(left).Recv(np.empty(4))  # here
+
+
+def types_in_broadcast():
+    comm.Bcast(data.astype("f4" if rank == 2 else "f8"))  # here
+
+
+def types_in_reduction():
+    comm.Iallreduce(MPI.IN_PLACE, data.astype("i8" if rank == 2 else "f8")).Wait()  # here
+
+
+def types_among_neighbors():
+    comm.Create_cart([size]).Neighbor_alltoall(data, np.empty(6, "i8"))  # here
+
+
+def types_in_window():
+    window = MPI.Win.Allocate(48, comm=comm)
+    window.Fence()
+    window.Put(data, right, [0, 6, MPI.LONG])  # here
+
+
+def shared_and_interleaved_buffers():
+    sent, strided = np.full(2, float(rank)), column().Commit()
+    requests = [comm.Isend(sent, right, tag) for tag in range(3)]
+    requests += [comm.Irecv([data[tag:], 1, strided], left, tag) for tag in range(2)]
+    comm.Recv([data[2:], 1, strided.Dup()], left, 2)
+    MPI.Request.Waitall(requests)
+    assert (data == left).all()
+    request = comm.Isend([data, 1, pickle.loads(pickle.dumps(strided))], right)
+    data[1] = -1
+    comm.Recv(sent, left)
+    request.Wait()
+    comm.Sendrecv_replace(data, right, source=left)
+
+
+def buffers_after_completion():
+    sends = [comm.Send_init(data, right), comm.Bsend_init(data, right)]
+    MPI.Attach_buffer(bytearray(10_000))
+    for request in sends * 2:
+        data[:] = rank
+        request.Start()
+        comm.Recv(np.empty(6), left)
+        while not request.Get_status():
+            pass
+        data[:] = -1
+        request.Wait()
+    cancelled = comm.Irecv(data, left, 9)
+    cancelled.Cancel()
+    cancelled.Wait()
+    comm.Isend(data, right).Free()
+    comm.Recv(np.empty(6), left)
+    comm.Barrier()
+    data[:] = rank
+    grown = bytearray(8)
+    comm.Ibcast(grown).Wait()
+    grown += b"more"
+    window = MPI.Win.Allocate(48, comm=comm)
+    window.Lock(right)
+    window.Put(data, right)
+    window.Flush_local(right)
+    data[:] = 0
+    window.Unlock(right)
+    window.Free()
+
+
+def buffered_and_cancelled_sends():
+    comm.bsend(rank, right)
+    comm.ibsend(rank, right).wait()
+    assert [comm.recv(source=left), comm.recv(source=left)] == [left, left]
+    request = comm.Dup().isend(rank, right)
+    request.Cancel()
+    request.wait()
+    request = comm.issend(rank, rank)
+    request.Cancel()
+    assert not request.Test() and comm.recv(source=rank) == rank
+    request.wait()
+
+
+def large_objects_with_room():
+    large = bytes(300_000)
+    requests = [comm.isend(large, right) for _ in range(3)]
+    assert comm.irecv(400_000, left).wait() == large
+    assert comm.irecv(bytearray(400_000), left).wait() == large
+    assert comm.mprobe(left).irecv().wait() == large
+    MPI.Request.waitall(requests)
+    assert pkl5.Intracomm(comm).sendrecv(large, right, source=left) == large
+
+
+def equal_signatures():
+    pairs = dtlib.from_numpy_dtype("f8,i8").Commit()
+    for sent, wanted in (
+        ([data, 3, pairs], [np.empty(6), 3, record(MPI.DOUBLE, MPI.INT64_T)]),
+        (data[:1], [np.empty(6), 3, pairs]),
+        (data[:0], np.empty(1, "i4")),
+        (data, bytearray(48)),
+        ([data, MPI.PACKED], np.empty(6, "i8")),
+        ([data, MPI.TWOINT], np.empty(12, "i4")),
+    ):
+        comm.Sendrecv(sent, right, recvbuf=wanted, source=left)
+    types = [MPI.DOUBLE, MPI.LONG, MPI.UNSIGNED_LONG]
+    places = ([1] * size, [0, 8, 16])
+    comm.Alltoallw([data, places, types], [np.empty(3), places, [types[rank]] * size])
+
+
+def collectives():
+    data[:] = rank
+    parts = np.empty((size, 6))
+    requests = [comm.Iallgather(data, parts), comm.Iallreduce(data, total := np.empty(6))]
+    MPI.Request.Waitall(requests)
+    assert (total == 3).all() and (parts.T == range(size)).all()
+    request = comm.Allreduce_init(MPI.IN_PLACE, [data, 3, MPI.DOUBLE])
+    for value in (1, 2):
+        data[:] = value
+        request.Start()
+        data[3:] = 0
+        request.Wait()
+        assert list(data) == [3 * value] * 3 + [0] * 3
+    line = comm.Create_cart([size])
+    line.Ineighbor_allgather(np.full(3, float(rank)), data).Wait()
+    assert line.neighbor_allgather(rank)[0] == (rank - 1 if rank else None)
+    if rank > 0:
+        comm.Create_group(comm.group.Excl([0])).barrier()
+    copy, request = comm.Idup()
+    request.Wait()
+    with MPICommExecutor(copy) as executor:
+        assert executor is None or list(executor.map(abs, [-1, -2, -3])) == [1, 2, 3]
+
+
+def correct():
+    shared_and_interleaved_buffers()
+    buffers_after_completion()
+    buffered_and_cancelled_sends()
+    large_objects_with_room()
+    equal_signatures()
+    collectives()
+
+
+globals()[sys.argv[1]]()
