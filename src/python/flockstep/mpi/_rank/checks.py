@@ -5,6 +5,7 @@ itself hooks the steps that these methods share, so only `--check` imports this 
 """
 from __future__ import annotations
 
+import bisect
 import contextlib
 import copy
 import functools
@@ -205,8 +206,7 @@ class _Region:
         return sorted((base + start, base + start + length) for start, length in layout.runs())
 
     def first_overlap(self, others: Iterable[_Region]) -> _Region | None:
-        low, high = self.low, self.high
-        near = [other for other in list(others) if other.low < high and low < other.high]
+        near = (other for other in others if other.low < self.high and self.low < other.high)
         return next((other for other in near if self._shares_bytes_with(other)), None)
 
     def _shares_bytes_with(self, other: _Region) -> bool:
@@ -230,9 +230,30 @@ class _Region:
         return _Signature(_side(self.site), self.buffer.size, _pattern_of(definition_of(datatype)))
 
 
-# The regions that nonblocking operations read and write, until the program completes these.
-_being_read: set[_Region] = set()
-_being_written: set[_Region] = set()
+class _Pending:
+    """Regions sorted by address, because a program may have thousands of requests."""
+
+    def __init__(self) -> None:
+        self._entries: list[tuple[int, int, _Region]] = []
+        self._longest = 0
+
+    def add(self, regions: Iterable[_Region]) -> None:
+        for region in regions:
+            self._longest = max(self._longest, region.high - region.low)
+            bisect.insort(self._entries, (region.low, id(region), region))
+
+    def remove(self, regions: Iterable[_Region]) -> None:
+        for region in regions:
+            self._entries.remove((region.low, id(region), region))
+
+    def overlap_with(self, region: _Region) -> _Region | None:
+        start = bisect.bisect(self._entries, (region.low - self._longest,))
+        end = bisect.bisect(self._entries, (region.high,))
+        return region.first_overlap(other for _, _, other in self._entries[start:end])
+
+
+# What nonblocking operations read and write, until the program completes them.
+_being_read, _being_written = _Pending(), _Pending()
 
 
 class _Call:
@@ -248,10 +269,14 @@ class _Call:
         self.room: int | None = None
         # What the call must also wait for: the match of its send, or the ranks of its collective.
         self.held: Operation | None = None
+        self._is_watched = False
         self._checksums: dict[_Region, int] = {}
         self._staged: list[tuple[Buffer, Buffer]] = []
 
     def add(self, buffer: Buffer) -> None:
+        # Once the operation has begun, a buffer is no argument of the call, but one of an `Op`.
+        if self._is_watched or (self.is_collective and self.held is not None):
+            return
         if not buffer.is_written:
             self._add_source(_Region(buffer, self.site))
             return
@@ -265,23 +290,26 @@ class _Call:
 
     def _add_source(self, region: _Region) -> None:
         own = self.targets if self.name == "Sendrecv" else []
-        if writer := region.first_overlap(_being_written) or region.first_overlap(own):
+        if writer := _being_written.overlap_with(region) or region.first_overlap(own):
             _fail(_CHANGED, _side(f"{writer.site} writes it"), _side(f"{self.site} reads it"))
         self.sources.append(region)
 
     def _add_target(self, region: _Region) -> None:
-        if writer := region.first_overlap(_being_written) or region.first_overlap(self.targets):
+        if writer := _being_written.overlap_with(region) or region.first_overlap(self.targets):
             _fail(_OVERLAP, _side(writer.site), _side(self.site))
-        if reader := region.first_overlap(_being_read):
+        if reader := _being_read.overlap_with(region):
             _fail(_CHANGED, _side(f"{reader.site} reads it"), _side(f"{self.site} writes it"))
         self.targets.append(region)
 
     def watch(self) -> None:
         """From now until `release`, the buffers belong to MPI."""
+        if self._is_watched:
+            return
+        self._is_watched = True
         watched = self.sources + self.targets if self.is_collective else self.sources
         self._checksums = {region: region.checksum() for region in watched}
-        _being_read.update(self.sources)
-        _being_written.update(self.targets)
+        _being_read.add(self.sources)
+        _being_written.add(self.targets)
 
     def deliver(self) -> None:
         """Copies the results of a nonblocking collective to the program's buffers."""
@@ -292,10 +320,12 @@ class _Call:
         self._checksums = {region: region.checksum() for region in self._checksums}
 
     def release(self) -> None:
-        self._verify()
-        _being_read.difference_update(self.sources)
-        _being_written.difference_update(self.targets)
-        self.sources, self.targets, self._checksums = [], [], {}
+        if self._is_watched:
+            self._verify()
+            sources, targets = self.sources, self.targets
+            self.sources, self.targets, self._checksums = [], [], {}
+            _being_read.remove(sources)
+            _being_written.remove(targets)
 
     def _verify(self) -> None:
         if not world.is_rank or world.has_failed:
@@ -371,8 +401,7 @@ def _conclude(call: _Call, handle: Any, result: Any) -> None:
 def _track(call: _Call, operation: Operation | None) -> None:
     """If the program drops the request, the buffers are checked when the operation ends."""
     assert operation is not None
-    if not call.is_collective:
-        call.watch()
+    call.watch()
     _calls[operation] = call
     weakref.finalize(operation, call.release)
 
@@ -460,10 +489,8 @@ def _set_view(create: Any, view: View, *arguments: Any) -> None:
 def _take_buffer(create: Any, buffer: Buffer, *arguments: Any) -> None:
     create(buffer, *arguments)
     _require_commit(buffer.datatype)
-    call = _current.call
-    # A buffer that appears after a collective has begun is that of a user-defined operation.
-    if call is not None and not (call.is_collective and call.held is not None):
-        call.add(buffer)
+    if _current.call is not None:
+        _current.call.add(buffer)
 
 
 @_hook(Context, "send")
@@ -592,8 +619,9 @@ def _free(free: Any, request: Request) -> None:
 
 
 def _release(operation: Operation | None) -> None:
-    if operation is not None and operation in _calls:
-        _calls.pop(operation).release()
+    """One thread may cancel a request while another waits for it."""
+    if operation is not None and (call := _calls.pop(operation, None)):
+        call.release()
 
 
 @_hook(_Access, "__init__")
