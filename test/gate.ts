@@ -96,6 +96,7 @@ const MECHANISMS: Readonly<Record<string, Entry>> = {
   'memory limits and retries': ['process/runner/retries', /items that need 50 MB/],
   'declared paths': ['process/runner/declared-paths', /a mirror tree stays right/],
   'paths that are not compared': ['process/runner/path-class-property'],
+  'edited inputs and functions': ['process/jobs/edited-inputs'],
   'watched inputs': ['process/runner/watch', /new files become items/],
   'revoked leases': ['process/runner/leases', /a lease of a running job/],
   'a full disk': ['fault/run-no-space', /row 24/],
@@ -105,6 +106,7 @@ const MECHANISMS: Readonly<Record<string, Entry>> = {
 
   // Readers
   '--print': ['process/display/outputs', /passes each output on whole/],
+  'incomplete results': ['process/jobs/incomplete-results'],
   'logs --follow': ['process/jobs/logs-follow', /an item is followed/],
   inspect: ['process/frontends/inspect', /every file that a job leaves/],
   top: ['process/display/terminal-sizes', /draws a job and takes keys/],

@@ -36,6 +36,8 @@ export interface StorePort {
  * The ledger stores only the reason, so this text and the next two are part of the stored format.
  */
 export const NOT_RUN = 'not run: ';
+/** Begins the reason of an attempt whose program could not be executed. */
+export const NOT_STARTED = 'could not be started: ';
 /** Begins the reason of an item whose command has read a cut file, or one that changed meanwhile. */
 export const NOT_COUNTED = 'not counted: ';
 /** Stands in such a reason before the advice, which a report must not shorten. */

@@ -75,6 +75,8 @@ export const layout = {
     `epochs/${epoch}/selections/${selection}.refused`,
   /** The positions of the inputs in the last selections. */
   orders: (epoch: string): SharedPath => `epochs/${epoch}/orders`,
+  /** See host/inputs/stored-lists.ts. */
+  inputLists: (epoch: string): SharedPath => `epochs/${epoch}/input-lists.json`,
   /** The list of items of each `add`. */
   additions: (epoch: string): SharedPath => `epochs/${epoch}/additions`,
   addition: (epoch: string, digest: string): SharedPath =>

@@ -3,6 +3,7 @@
  * the results are. Details about the masters are shown only with `isVerbose`.
  */
 import type { FailureMessage } from '../../jobs/reader/logs/last-lines.ts';
+import { isFailureOfCommand } from '../../jobs/reader/failed-logs.ts';
 import { FailureCauses } from './causes.ts';
 import { ERRORS, remedyOf, type ErrorCode } from '../../base/errors/errors.ts';
 import { campaignHints, campaignLines, findingsHint } from './campaign.ts';
@@ -105,10 +106,17 @@ const limitEndsText = ({ limitEnds }: TextContext): string => {
   return parts.length === 0 ? '' : `, ${parts.join(' and ')}`;
 };
 
+/** Empty unless the run has resumed a job, and every master has reported its counts. */
+const ranText = ({ resumed, attempts, error, campaign, perMaster, masters }: Report): string => {
+  if (!resumed || attempts === 0 || error !== null || campaign !== undefined) return '';
+  const ran = perMaster.reduce((sum, { published, failed }) => sum + published + failed, 0);
+  return perMaster.length < masters ? '' : `; ${ran} ran this time`;
+};
+
 const headline = (report: Report, context: TextContext): string => {
   const { colour } = context;
   const [how, verdict, more = ''] = headlineOf(report);
-  const counts = more + limitEndsText(context);
+  const counts = more + limitEndsText(context) + ranText(report);
   return `${paint('flockstep', 'bold', colour)}: ${paint(verdict, how, colour)}${counts} ${timeOf(report)}`;
 };
 
@@ -155,11 +163,13 @@ const failedRows = (report: Report, context: TextContext): string[] => {
   const shown = failureGroups(report, context).slice(0, FAILURES_SHOWN);
   if (shown.length === 0) return [];
   const reasons = report.failedItems.map(({ reason }) => reason);
+  const hasLogs = reasons.length < report.failed || report.failedItems.some(isFailureOfCommand);
+  const logs = shellWords(['flockstep', 'logs', '--failed', ...context.logsOptions]);
   const remedies = new Set(reasons.flatMap((reason) => reason.split(TO_REMAKE).slice(1)));
   return [
     ...shown.map((group) => failureRow(group, context)),
     ...moreRow(report.failed - shown.flatMap(({ names }) => names).length),
-    `what they wrote:  ${shellWords(['flockstep', 'logs', '--failed', ...context.logsOptions])}`,
+    ...(hasLogs ? [`what they wrote:  ${logs}`] : []),
     ...[...remedies].map((advice) => `to remake their inputs first, ${printable(advice)}`),
     'run them again:   the same command with --retry-failed',
   ];
@@ -235,6 +245,13 @@ const campaignRows = ({ campaign, published }: Report, { output }: TextContext):
   ];
 };
 
+/** The run that leaves a result behind reports it (runner/master/changes.ts). Later runs do not. */
+const outsideRows = (report: Report, { isVerbose }: TextContext): string[] => {
+  const { incomplete, setAside = 0 } = report;
+  const counts = incomplete === true || isVerbose === true ? report : { setAside };
+  return outsideLines(counts, incomplete).map((line) => `  ${line}`);
+};
+
 /** A single line, for a master that leaves the full report to another one. */
 export const textLine = (report: Report, context: TextContext): string => {
   const { colour } = context;
@@ -261,7 +278,7 @@ export const textReport = (report: Report, context: TextContext): string => {
   return [
     headline(report, context),
     ...errorRows(report, context),
-    ...outsideLines(report, report.incomplete).map((line) => `  ${line}`),
+    ...outsideRows(report, context),
     ...refusedRows(report),
     ...campaignRows(report, context),
     ...failedRows(report, context),

@@ -3,6 +3,7 @@
  * `--columns` accepts and the list in the help all follow from it. docs/internals/hacking.md says how
  * to add a column.
  */
+import { callOf, valueTextIn } from '../../base/records/items/python-call.ts';
 import type { Result } from '../../base/records/result.ts';
 import { timeText } from '../../base/strings/error-text.ts';
 import { duration, sizeText } from '../../base/strings/words.ts';
@@ -86,6 +87,10 @@ export const LAST_BEFORE_PARAMETERS = 'input';
 /** `--fields` puts the fields after this column and those before it. */
 export const LAST_BEFORE_FIELDS = 'origin';
 
+/** The last line of a Python call also has its pickle and the stamps of its files. */
+const lastOf = (row: ItemResult): string =>
+  row.status === 'done' && callOf(row) !== null ? valueTextIn(row.lastLine) : row.lastLine;
+
 /** In the order of the output. A new column goes last, so that no other column moves. */
 export const BUILT_IN_COLUMNS: readonly BuiltInColumn[] = [
   {
@@ -139,9 +144,9 @@ export const BUILT_IN_COLUMNS: readonly BuiltInColumn[] = [
   },
   {
     name: 'last',
-    help: 'last line of output; of standard error after a failure',
-    value: ({ lastLine }) => lastLine,
-    shown: ({ lastLine, reason }) => (lastLine === '' ? reason : lastLine),
+    help: 'last line of output; of standard error after a failure; the value of a Python call',
+    value: lastOf,
+    shown: (row) => lastOf(row) || row.reason,
     keepsName: true,
     inTable: 'always',
     inData: 'always',

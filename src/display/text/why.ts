@@ -206,12 +206,12 @@ const SENTENCES: {
     text: `${interruptionText(group)} ${goneText(gone)}`.trimEnd(),
     remedy: 'See the output of the programs or of their batch job, and start them again.',
   }),
-  finished: ({ done, failed }, { typed }) => ({
+  finished: ({ done, failed, lacksLogs }, { typed }) => ({
     text: `The job is finished: ${done} done, ${failed} failed.`,
     remedy:
       failed === 0
         ? ''
-        : `${command('logs', '--failed', ...typed)} says why; --retry-failed runs them again.`,
+        : `${command(lacksLogs ? 'results' : 'logs', '--failed', ...typed)} says why; --retry-failed runs them again.`,
   }),
   'disk-full': ({ path, said }) => ({
     text: [

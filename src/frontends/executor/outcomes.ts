@@ -34,6 +34,8 @@ export interface Outcome {
   readonly line: string;
   /** The call has ended during this run. */
   readonly isNew?: true;
+  /** For a done call that wrote to standard error: its warnings, or null if that is too long to count. */
+  readonly warnings?: number | null;
   /** Why the value is gone. */
   readonly loss?: string;
   readonly doubt?: Doubt;
@@ -66,9 +68,18 @@ const NO_DIFFERENCES: Differences = { inputs: [], outputs: [] };
 const hasAnswer = (record: Result | null): boolean =>
   [0, RAISED, HOST_FAILED].includes(record?.exitStatus ?? -1);
 
+/** The first line of a warning from the module `warnings`, or from `logging` with the level's name. */
+const WARNING = /^.*(?::\d+: [A-Z]\w*: |\bWARNING\b)/gm;
+
+const warningsIn = ({ stderr }: Result): number | null =>
+  stderr.file !== undefined || stderr.truncated === true
+    ? null
+    : (inlineBytesOf(stderr).toString().match(WARNING)?.length ?? 0);
+
 const answerIn = (ended: EndedItem, record: Result | null, lines: readonly string[]): Outcome => {
   const line = hasAnswer(record) ? (lines.at(-1) ?? '') : '';
-  if (ended.status === 'done') return { line };
+  if (ended.status === 'done')
+    return record?.stderr.bytes ? { line, warnings: warningsIn(record) } : { line };
   const { item, state, ending } = ended;
   const failure = {
     item: item.slice(0, ID_DIGITS),

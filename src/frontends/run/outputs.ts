@@ -46,12 +46,11 @@ const WAITING_BYTES_MAX = 16 * 1024 * 1024;
 
 /** Null if neither --print nor --joblog is given. Throws E_USAGE. */
 export const requestedOutput = (values: FlagValues, isOnePlace: boolean): OutputWishes | null => {
-  const { print = false, tag = false, joblog = null } = values;
-  const keepOrder = values['keep-order'] ?? false;
+  const { tag = false, 'keep-order': keepOrder = false, joblog = null } = values;
+  const print = values.print === true || keepOrder;
   if (print && values.json === true)
     refuseUsage('--print and --json exclude each other: both write to standard output');
-  for (const [flag, isGiven] of Object.entries({ 'keep-order': keepOrder, tag }))
-    if (isGiven && !print) refuseUsage(`--${flag} says how --print prints; give --print too`);
+  if (tag && !print) refuseUsage('--tag says how --print prints; give --print too');
   if (keepOrder && !isOnePlace)
     refuseUsage('--keep-order needs `run` on one host: elsewhere each master prints its own');
   return print || joblog !== null ? { print, keepOrder, tag, joblog } : null;

@@ -11,7 +11,7 @@ import {
 } from '../../jobs/batch/stored-inputs.ts';
 import { checkPaths } from '../../library/api/host.ts';
 import { inputSources } from '../../host/inputs/files/source.ts';
-import { filesOf, type ValuesSpec } from '../../host/inputs/values/load.ts';
+import { filesOf, withFiles } from '../../host/inputs/values/load.ts';
 import { isRegular, shownAs } from '../../host/inputs/values/text.ts';
 import { messageOf, refuseUsage, storeError } from '../../base/errors/errors.ts';
 import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
@@ -58,15 +58,6 @@ const readFile = async (path: string): Promise<Buffer> => {
   return bytes ?? refuseUsage(`${path}: exceeds ${STORED_INPUT_BYTES_MAX} bytes`);
 };
 
-const valuesFrom = (values: ValuesSpec, replace: (path: string) => string): ValuesSpec => {
-  if (values.kind !== 'combinations') return { ...values, file: replace(values.file) };
-  const sources = values.sources.map((source) =>
-    'file' in source.from ? { ...source, from: { file: replace(source.from.file) } } : source,
-  );
-  const { table } = values;
-  return { ...values, sources, ...(table && { table: { ...table, file: replace(table.file) } }) };
-};
-
 /** The masters know every pipe as standard input. */
 const withoutPipes = (settings: Settings): Settings => {
   const replace = (path: string): string => (isStream(path) ? '-' : path);
@@ -74,7 +65,7 @@ const withoutPipes = (settings: Settings): Settings => {
   return {
     ...settings,
     input: typeof input === 'string' ? replace(input) : (input?.map(replace) ?? null),
-    values: values === null ? null : valuesFrom(values, replace),
+    values: values === null ? null : withFiles(values, replace),
   };
 };
 

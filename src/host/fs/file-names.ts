@@ -25,6 +25,13 @@ export const fileName = (bytes: Buffer): FileName => {
   return { text: escapeRawBytes(text.replaceAll('\\', '\\x5c')), isExact: false };
 };
 
+/** The bytes of a name that `fileName` has converted. */
+export const unescapeName = (text: string): Buffer => {
+  const byteOf = (escape: string): string => String.fromCharCode(parseInt(escape.slice(2), 16));
+  const latin1 = Buffer.from(text).toString('latin1');
+  return Buffer.from(latin1.replaceAll(new RegExp(LOOKS_ESCAPED, 'g'), byteOf), 'latin1');
+};
+
 /** Joins a directory and a name. Returns bytes if either of them is bytes. */
 export const pathBelow = (parent: string | Buffer, leaf: string | Buffer): string | Buffer =>
   typeof parent === 'string' && typeof leaf === 'string'

@@ -35,6 +35,7 @@ import type {
 import { catalogInMemory, type SourceCatalog } from '../../base/ports/sources.ts';
 import { outputLayout } from '../../base/records/output-layout.ts';
 import type { InputSource } from './files/source.ts';
+import { storeLists, type Lists } from './stored-lists.ts';
 import { storingOrder } from './stored-order.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { InputStore, openStored } from './files/store.ts';
@@ -88,6 +89,8 @@ export interface CorpusOptions extends Partial<Omit<InputsOptions, 'bytesMax' | 
   readonly inputOptions?: string;
   /** The coordination directory, if scans are to store the order of the inputs there. */
   readonly storesOrderIn?: SharedDirectory;
+  /** The lists and tables among the inputs. They are stored if the order is. */
+  readonly lists?: Lists | undefined;
   /** See `RootsOptions.isAddition`. */
   readonly isAddition?: boolean;
 }
@@ -104,7 +107,10 @@ export class RealCorpus extends ResultStore implements CorpusPort {
   private readonly kept: KeptContents;
   private readonly optionsDigest: string | undefined;
   private readonly skipsPipes: boolean;
-  private readonly stepOptions: Pick<CorpusOptions, 'step' | 'epoch' | 'isPreview'>;
+  private readonly stepOptions: Pick<
+    CorpusOptions,
+    'step' | 'epoch' | 'isPreview' | 'directory' | 'lists'
+  >;
   private readonly storesOrderIn: SharedDirectory | undefined;
   private selection = 0;
   private step: EnteredStep | undefined;
@@ -189,6 +195,9 @@ export class RealCorpus extends ResultStore implements CorpusPort {
       this.step?.scan(part, (own) => this.scanOwn(own)) ?? this.scanOwn(part);
     const entries = this.owners?.scan(share, scanAll) ?? scanAll(share);
     const { storesOrderIn: directory, selection } = this;
+    const { lists } = this.stepOptions;
+    if (directory !== undefined && lists !== undefined && share.rank === 0)
+      storeLists(this.stepOptions, selection, lists);
     // A filtered scan cannot count positions.
     if (directory === undefined || selection <= 1 || share.only !== undefined) return entries;
     return storingOrder(entries, share, { directory, epoch: this.stepOptions.epoch, selection });

@@ -2,29 +2,31 @@
  * Finds the files and commands that have changed since the steps before a job ran. Only a new run of
  * such a step can mend that, so these are notices, and change no exit status.
  */
-import { realpathSync } from 'node:fs';
-import { join, normalize, resolve } from 'node:path';
-import { withText } from '../../base/records/shared-names.ts';
 import type { RealDirectory } from '../../host/fs/directory.ts';
-import { existsNow } from '../../host/fs/file-stamp.ts';
-import { locateJob } from '../reader/locate.ts';
 import type { JobReader } from '../reader/open.ts';
-import { mayBeStep, readStep, type Problem } from '../reader/step-record.ts';
-import { readItemStates } from '../reader/states/item-states.ts';
+import { mayBeStep, type Problem } from '../reader/step-record.ts';
 import { editText } from '../../runner/changes/rules/finished.ts';
-import { isExpectedFailure } from '../../base/errors/expected-failures.ts';
+import { isExpectedFailure, onFailure } from '../../base/errors/expected-failures.ts';
 import { doubtsTexts } from '../../runner/changes/rules/doubts.ts';
-import { escapeRawBytes } from '../../base/strings/bytes.ts';
+import { countsOf } from '../../runner/ledger/rules/counts.ts';
+import { HASHED_BYTES_MAX } from '../../base/records/limits.ts';
 import { plural, printable } from '../../base/strings/words.ts';
-import { goesOn, readActivity } from './activity.ts';
-import { editedInput } from './edited-inputs.ts';
-import { readList } from './lists.ts';
-import { outdatedSteps, problemsBefore } from './problems.ts';
-import { firstAdded, firstChanged, type SharedFile } from './shared/files.ts';
-import { ancestorsOf, itemSourcesOf, type EarlierJob } from './step.ts';
-import { sha256OfFile } from '../../host/fs/content.ts';
+import type { WhyAffected } from './affected-items.ts';
+import {
+  changedShared,
+  earlierStates,
+  endedJobIn,
+  isOutdatedText,
+  type NamedJob,
+} from './earlier-states.ts';
+import { outdatedSteps, problemsBefore, THIS_STEP } from './problems.ts';
+import { ancestorsOf } from './step.ts';
 
-type NamedJob = Pick<EarlierJob, 'name' | 'directory'>;
+/** A run compares the input files of an earlier step up to this many items. Each costs a request. */
+const COMPARED_BY_RUN_MAX = 1000;
+
+/** For each earlier job, how much of its input files may be read. */
+type InputLimit = (job: JobReader) => Promise<number | undefined> | number | undefined;
 
 /**
  * `isDoubt` marks a notice about a path that is in doubt or gone. Such a path makes no result
@@ -38,51 +40,10 @@ interface Notice {
 export const withRemedy = ({ text, isDoubt }: Notice): string =>
   printable(isDoubt ? text : `${text}; run the steps again in their order, with --rerun changed`);
 
-/** Null while the job goes on, because that run may bring it up to date. */
-const endedJobIn = async (directory: RealDirectory): Promise<JobReader | null> => {
-  const activity = await readActivity(directory);
-  return !goesOn(activity) && activity.job?.hasLedger() === true ? activity.job : null;
-};
-
-/** A path that is gone does not count, because the items could only fail without it. */
-const changedShared = async ({ directory, view }: JobReader): Promise<string[]> => {
-  const reasons: string[] = [];
-  for (const { name, given, isJob, version, ...link } of (await readStep(directory))?.with ?? []) {
-    const path = [resolve(realpathSync(directory.root), link.relative), link.path].find(existsNow);
-    if (isJob || path === undefined || version?.list === undefined) continue;
-    const files = [
-      ...((await readList<SharedFile>({ directory, epoch: view.epoch }, version.list)) ?? []),
-    ];
-    const changed = await firstChanged(path, files);
-    const file = changed ?? (await firstAdded(path, files));
-    const what = changed === null ? 'was added' : 'has changed';
-    if (file !== null)
-      reasons.push(`${escapeRawBytes(join(given, file))} (${withText(name)}) ${what}`);
-  }
-  return reasons;
-};
-
-const changedTables = async ({ directory }: JobReader): Promise<string[]> => {
-  const reasons: string[] = [];
-  for (const { given, relative, sha256 } of (await readStep(directory))?.tables ?? []) {
-    const path = resolve(realpathSync(directory.root), relative);
-    const now = await sha256OfFile(path);
-    if (now !== null && now !== sha256) reasons.push(`${given} has changed`);
-  }
-  return reasons;
-};
-
-/** The directory from which the user has named the job, and so most likely has run it too. */
-const workingDirectoryOf = ({ name, directory }: NamedJob): string => {
-  const ending = `/${normalize(name).replace(/\/$/, '')}`;
-  const { output } = locateJob(directory.root);
-  return output?.endsWith(ending) === true ? output.slice(0, 1 - ending.length) : '.';
-};
-
-const outdatedIn = async (earlier: NamedJob, checksInputs: boolean): Promise<Notice[]> => {
+const outdatedIn = async (earlier: NamedJob, limit: InputLimit): Promise<Notice[]> => {
   const job = await endedJobIn(earlier.directory);
   if (job === null) return [];
-  const states = await readItemStates(job, null, { workingDirectory: workingDirectoryOf(earlier) });
+  const states = await earlierStates(earlier, job, await limit(job));
   const reasons = states.changes().map(({ edited, finished, misfits }) => {
     if (misfits !== undefined)
       return `${plural(finished, 'item')} ran under other limits (${misfits.join('; ')})`;
@@ -90,11 +51,8 @@ const outdatedIn = async (earlier: NamedJob, checksInputs: boolean): Promise<Not
     return `${reason} since ${plural(finished, 'item')} ran`;
   });
   reasons.push(...states.lossNotices().map(({ text }) => text));
-  // The files of a step's items are those of the step before it.
-  const hasFiles = checksInputs && itemSourcesOf(await readStep(job.directory)).length === 0;
-  const input = hasFiles ? await editedInput(job) : null;
-  if (input !== null) reasons.push(`${input} has changed`);
-  const outdated = [...(await changedTables(job)), ...(await changedShared(job)), ...reasons];
+  reasons.push(...states.otherLists.map((name) => `${name} has changed`));
+  const outdated = [...(await changedShared(earlier.directory)), ...reasons];
   const { doubted, gone } = states.doubts();
   const [step, line] = [`the earlier step ${earlier.name}`, `the line that ran ${earlier.name}`];
   const doubts = [
@@ -104,7 +62,7 @@ const outdatedIn = async (earlier: NamedJob, checksInputs: boolean): Promise<Not
     ),
   ];
   return [
-    ...outdated.map((reason) => ({ text: `${step} is outdated: ${reason}` })),
+    ...outdated.map((reason) => ({ text: isOutdatedText(earlier.name, reason) })),
     ...doubts.map((text) => ({ text, isDoubt: true as const })),
   ];
 };
@@ -121,61 +79,66 @@ const jobsBefore = async (later: RealDirectory): Promise<NamedJob[]> =>
     directory === null ? [] : [{ name: names.at(-1) ?? path, directory }],
   );
 
-const outdatedOfEach = async (
-  jobs: readonly NamedJob[],
-  { checksInputs }: { readonly checksInputs: boolean },
-): Promise<Notice[]> => {
+const outdatedOfEach = async (jobs: readonly NamedJob[], limit: InputLimit): Promise<Notice[]> => {
   const texts: Notice[] = [];
   for (const job of new Map(jobs.map((each) => [each.directory.root, each])).values())
-    texts.unshift(...(await orUnreadable(outdatedIn(job, checksInputs))));
+    texts.unshift(...(await orUnreadable(outdatedIn(job, limit))));
   return texts;
 };
 
-/**
- * The notices for a step that is about to read these jobs. Their input files are not checked, because
- * that would cost every step one request for each file.
- */
+/** The notices for a step that is about to read these jobs. */
 export const outdatedAmong = async (jobs: readonly NamedJob[]): Promise<Notice[]> => {
   const before = await Promise.all(jobs.map(({ directory }) => jobsBefore(directory)));
-  return outdatedOfEach([...jobs, ...before.flat()], { checksInputs: false });
+  return outdatedOfEach([...jobs, ...before.flat()], async (job) =>
+    countsOf((await job.ledger()).states).items > COMPARED_BY_RUN_MAX ? 0 : HASHED_BYTES_MAX,
+  );
 };
 
 /**
  * The notices for a command that shows the job, such as `results`. They cover the input files of the
  * earlier steps, and the job's own `--with`.
  */
-export const outdatedBefore = async (directory: RealDirectory): Promise<Notice[]> => {
+export const outdatedBefore = async (
+  directory: RealDirectory,
+  inputBytesMax?: number,
+): Promise<Notice[]> => {
   if (!mayBeStep(directory)) return [];
-  const job = await endedJobIn(directory);
-  const own = job === null ? [] : await changedShared(job);
+  const own = await changedShared(directory);
   const earlier = await orUnreadable(
-    jobsBefore(directory).then((jobs) => outdatedOfEach(jobs, { checksInputs: true })),
+    jobsBefore(directory).then((jobs) => outdatedOfEach(jobs, () => inputBytesMax)),
   );
-  return [...earlier, ...own.map((reason) => ({ text: `this step is outdated: ${reason}` }))];
+  return [...earlier, ...own.map((reason) => ({ text: isOutdatedText(THIS_STEP, reason) }))];
 };
 
 const textsOf = async (problems: Promise<readonly Problem[]>): Promise<string[]> => [
   ...new Set((await orUnreadable(problems.then((all) => [...all]))).map(({ text }) => text)),
 ];
 
+/** If the earlier steps cannot be read, `reason` applies to every result. */
+const affectedItems = async (directory: RealDirectory, reason: string): Promise<WhyAffected> => {
+  const { whyAffected } = await import('./affected-items.ts');
+  const why = await whyAffected(directory).catch(onFailure(null));
+  return why ?? (() => printable(reason));
+};
+
 interface EarlierNotices {
   readonly notices: readonly string[];
-  /** Why the current results count as outdated. Which of them rest on the change is not known. */
-  readonly reason: string | undefined;
+  /** Undefined if no result is affected. */
+  readonly whyAffected: WhyAffected | undefined;
 }
 
 /**
  * All that is wrong with the earlier steps, for a command such as `results` that can only warn of it.
  */
 export const noticesBefore = async (job: JobReader | null): Promise<EarlierNotices> => {
-  if (job === null || !mayBeStep(job.directory)) return { notices: [], reason: undefined };
+  if (job === null || !mayBeStep(job.directory)) return { notices: [], whyAffected: undefined };
   const unread = await textsOf(outdatedSteps(job.directory));
   const problems = unread.length > 0 ? unread : await textsOf(problemsBefore(job.directory));
   const outdated = await outdatedBefore(job.directory);
-  const first = outdated.find(({ isDoubt }) => isDoubt !== true);
+  const reason = outdated.find(({ isDoubt }) => isDoubt !== true)?.text ?? unread[0];
   const incomplete = problems.map((text) => `these results are outdated or incomplete: ${text}`);
   return {
     notices: [...incomplete, ...outdated.map(withRemedy)],
-    reason: first === undefined ? unread[0] : printable(first.text),
+    whyAffected: reason === undefined ? undefined : await affectedItems(job.directory, reason),
   };
 };

@@ -6,7 +6,14 @@ import { hash } from 'node:crypto';
 import type { RealDirectory } from '../../host/fs/directory.ts';
 import { yieldIfDue } from '../../host/fs/listing.ts';
 import { digestOfCorrected } from '../reader/corrected-values.ts';
-import { followLink, readStep, type Problem, type StepEnd } from '../reader/step-record.ts';
+import {
+  followLink,
+  readStep,
+  type Link,
+  type Problem,
+  type StepEnd,
+  type StepRecord,
+} from '../reader/step-record.ts';
 import type { ShardState } from '../../runner/ledger/rules/ledger.ts';
 import { isSelected } from '../../runner/ledger/rules/selection.ts';
 import { readRefusal } from '../../runner/ledger/selection/selections.ts';
@@ -92,29 +99,47 @@ const hasChanged = async (
   return (await endingsDigest(activity, states)) !== read?.endings;
 };
 
+/** What messages call the step that the user has asked about. */
+export const THIS_STEP = 'this step';
+
+export const unreadText = (name: string, link: Link): string =>
+  `${name} has not read the latest run of ${link.name}`;
+
 /** A job that was removed after it had been read is no problem: users free space that way. */
-export const outdatedSteps = async (
+export const unreadLinks = async (
   directory: RealDirectory,
-  name = 'this step',
-  seen = new Set<string>(),
-): Promise<Problem[]> => {
-  const { from = [], end } = (seen.has(directory.root) ? null : await readStep(directory)) ?? {};
-  seen.add(directory.root);
-  const problems: Problem[] = [];
+  { from, end }: StepRecord,
+): Promise<Link[]> => {
+  const links: Link[] = [];
   for (const [at, link] of from.entries()) {
     const earlier = followLink(directory, link);
-    if (earlier === null || end === undefined) continue;
-    problems.push(...(await outdatedSteps(earlier, link.name, seen)));
-    if (await hasChanged(earlier, end.read[at]))
-      problems.push(problem('unfinished', `${name} has not read the latest run of ${link.name}`));
+    if (earlier !== null && end !== undefined && (await hasChanged(earlier, end.read[at])))
+      links.push(link);
   }
-  return problems;
+  return links;
+};
+
+export const outdatedSteps = async (
+  directory: RealDirectory,
+  name = THIS_STEP,
+  seen = new Set<string>(),
+): Promise<Problem[]> => {
+  const record = seen.has(directory.root) ? null : await readStep(directory);
+  seen.add(directory.root);
+  if (record?.end === undefined) return [];
+  const problems: Problem[] = [];
+  for (const link of record.from) {
+    const earlier = followLink(directory, link);
+    if (earlier !== null) problems.push(...(await outdatedSteps(earlier, link.name, seen)));
+  }
+  const unread = await unreadLinks(directory, record);
+  return [...problems, ...unread.map((link) => problem('unfinished', unreadText(name, link)))];
 };
 
 /** Empty for a job that is no step. */
 export const problemsBefore = async (
   directory: RealDirectory,
-  name = 'this step',
+  name = THIS_STEP,
 ): Promise<Problem[]> => {
   const outdated = await outdatedSteps(directory, name);
   if (outdated.length > 0) return distinct(outdated);

@@ -34,6 +34,7 @@ import {
   withTag,
   type SharedVersions,
 } from './shared/versions.ts';
+import { allEntries } from './step-inputs.ts';
 import type { Step } from './step.ts';
 import { findUsedColumns, type StepCommand } from './used-columns.ts';
 import { valuesOf } from '../../base/records/items/values.ts';
@@ -65,12 +66,6 @@ const valuesChecker = (
     for (const word of unknown)
       log.warn({}, `no column is called ${word}: {${word}} stays as it is`);
   };
-};
-
-export const allEntries = async (scan: AsyncIterable<ScanEntry>): Promise<ScanEntry[]> => {
-  const entries: ScanEntry[] = [];
-  for await (const entry of scan) entries.push(entry);
-  return entries;
 };
 
 const NOTHING_SHARED: LaidOut = { findDamage: () => Promise.resolve(null) };

@@ -40,6 +40,12 @@ export interface Findings extends Omit<Conclusion, 'read'> {
   readonly read: StepEnd['read'];
 }
 
+export const allEntries = async (scan: AsyncIterable<ScanEntry>): Promise<ScanEntry[]> => {
+  const entries: ScanEntry[] = [];
+  for await (const entry of scan) entries.push(entry);
+  return entries;
+};
+
 export const inputsAmong = (entries: readonly ScanEntry[]): FoundInput[] =>
   entries.flatMap((entry) => (entry.kind === 'input' ? [entry.input] : []));
 

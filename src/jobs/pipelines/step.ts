@@ -233,19 +233,9 @@ export const openStep = async (options: StepOptions, own: OwnDirectories): Promi
   return { ...options, from, shared };
 };
 
-/** For a run without input options. Null unless the last run in `dir` was a step. */
-export const continuedStep = async (dir: string): Promise<Step | null> => {
-  if (!isCoordination(dir)) return null;
-  const directory = openCoordinationForReading(realpathSync(dir));
-  const record = (await presentStep(directory)) ?? (await readStep(directory));
-  if (record === null) return null;
-  if ((record.with ?? record.multiplies) !== undefined)
-    refuseUsage(
-      'which inputs? They cannot be left out, because the last run had --with, or values beside --from: ' +
-        'give the input options of that run',
-    );
-  if (record.from.length === 0) return null;
-  const from = record.from.map((link) => {
+/** The step without its `--with` and its own values. Throws E_EARLIER_GONE. */
+export const stepOfRecord = (directory: RealDirectory, record: StepRecord): Step => {
+  const from = itemSourcesOf(record).map((link) => {
     const earlier = followLink(directory, link);
     if (earlier === null) throw goneError(link.name);
     return earlierJobAt(link.name, earlier.root);
@@ -259,6 +249,20 @@ export const continuedStep = async (dir: string): Promise<Step | null> => {
     ...(groupBy === undefined ? {} : { groupBy }),
     ...(nameTemplate === undefined ? {} : { nameTemplate }),
   };
+};
+
+/** For a run without input options. Null unless the last run in `dir` was a step. */
+export const continuedStep = async (dir: string): Promise<Step | null> => {
+  if (!isCoordination(dir)) return null;
+  const directory = openCoordinationForReading(realpathSync(dir));
+  const record = (await presentStep(directory)) ?? (await readStep(directory));
+  if (record === null) return null;
+  if ((record.with ?? record.multiplies) !== undefined)
+    refuseUsage(
+      'which inputs? They cannot be left out, because the last run had --with, or values beside --from: ' +
+        'give the input options of that run',
+    );
+  return record.from.length === 0 ? null : stepOfRecord(directory, record);
 };
 
 export const recordOf = (

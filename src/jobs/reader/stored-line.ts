@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
 import type { RealDirectory } from '../../host/fs/directory.ts';
 import { readRegularFile } from '../../host/fs/read.ts';
-import { openRecord } from '../../base/records/envelope.ts';
+import { openRecord, type RecordKind } from '../../base/records/envelope.ts';
 import { COMMAND_LINE, type CommandLine } from '../../base/records/generated/command-line.ts';
 import { layout } from '../../base/records/layout.ts';
 import { highestNumber } from '../../base/records/segment.ts';
@@ -13,12 +13,19 @@ import { unlessFailing } from '../../base/errors/expected-failures.ts';
 /** Linux allows 6 MiB of arguments, and quoting adds to them. */
 const BYTES_MAX = 64 * 2 ** 20;
 
-const readIn = (directory: RealDirectory, folder: string): CommandLine | null => {
-  const path = directory.hostPath(layout.commandLine(folder));
-  const bytes = unlessFailing(() => readRegularFile(path, BYTES_MAX));
-  const opened = bytes === null ? null : openRecord(bytes, COMMAND_LINE);
+/** Reads a record that is written unsynced. Null if it is missing or damaged. */
+export const readHint = <T extends { digest: string }>(
+  directory: RealDirectory,
+  path: string,
+  kind: RecordKind<T>,
+): T | null => {
+  const bytes = unlessFailing(() => readRegularFile(directory.hostPath(path), BYTES_MAX));
+  const opened = bytes === null ? null : openRecord(bytes, kind);
   return opened?.ok === true ? opened.value : null;
 };
+
+const readIn = (directory: RealDirectory, folder: string): CommandLine | null =>
+  readHint(directory, layout.commandLine(folder), COMMAND_LINE);
 
 /** `submission` is the number of the last one, or 0. */
 export const readStoredLine = (

@@ -9,7 +9,7 @@ import type { MasterPorts } from '../../base/ports/master.ts';
 import { checkCommand } from '../../host/workers/command/check.ts';
 import { SpareHost } from '../../host/workers/host-process.ts';
 import { isFromSetup } from '../../runner/ledger/rules/programs.ts';
-import { programFiles, setupAsProgram } from '../../host/workers/command/programs.ts';
+import { programFiles, textsAsPrograms } from '../../host/workers/command/programs.ts';
 import { realDependencies } from '../../host/inputs/paths/dependencies.ts';
 import { presentPrograms } from '../../runner/changes/attempt-dependencies.ts';
 import { HostedWorkerPool, type PoolOptions } from '../../host/workers/pool.ts';
@@ -50,7 +50,7 @@ const dependencyPorts = (
   const findPrograms = (): Promise<Map<string, string>> =>
     programFiles(options.command, changed, options.workdir);
   const found = realDependencies(findPrograms, {
-    constants: setupAsProgram(setup),
+    constants: textsAsPrograms(options.command, setup),
     fileWords: (isPath) =>
       fileWordsOf(
         options,

@@ -37,7 +37,7 @@ import { namesFile } from '../../host/inputs/named-files.ts';
 import { stepSource } from '../../jobs/pipelines/source.ts';
 import { awaitStartingRuns } from '../../jobs/pipelines/starting-runs.ts';
 import { continuedStep, openStep, type Step } from '../../jobs/pipelines/step.ts';
-import { checkedValues, tablesOf } from './values.ts';
+import { checkedValues, listsOf, tablesOf } from './values.ts';
 import { cachedStatus } from '../../host/fs/file-stamp.ts';
 
 /** Null without --from, --with and --name. A run without input options reads the jobs of the last one. */
@@ -73,6 +73,7 @@ export const corpusOptions = async (
   const files = await fileCorpusOptions(host, options);
   const { log = silentLog } = host;
   const step = await stepOf(host, options);
+  const lists = await listsOf(host, options, { step, directory: files.directory });
   const values = await checkedValues(host, options, step);
   return {
     ...files,
@@ -81,6 +82,7 @@ export const corpusOptions = async (
       outputs: declaredOutputsOf(host, options, files, earlierResultFinder(step)),
     }),
     values,
+    lists,
   };
 };
 

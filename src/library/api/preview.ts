@@ -55,7 +55,7 @@ import {
 } from '../../runner/ledger/selection/selections.ts';
 import { readSources } from '../../runner/ledger/selection/source-catalog.ts';
 import { checkCommand } from '../../host/workers/command/check.ts';
-import { programsOf, setupAsProgram } from '../../host/workers/command/programs.ts';
+import { programsOf, textsAsPrograms } from '../../host/workers/command/programs.ts';
 import { identityRuleOf } from '../../base/records/legacy/identity-rule.ts';
 import { commandIdentity } from '../../base/template/template.ts';
 import { rerunVerdicts } from '../../runner/changes/rules/finished.ts';
@@ -250,7 +250,10 @@ const findChanges = async (
   { inputs, options, setup }: PreviewedRun,
 ): Promise<Judgement> => {
   const { command, rerun = null } = options;
-  const programs = [...(await programsOf(command, options.workdir)), ...setupAsProgram(setup)];
+  const programs = [
+    ...(await programsOf(command, options.workdir)),
+    ...textsAsPrograms(command, setup),
+  ];
   const request = revisionRequest(
     commandIdentity(options),
     programs,

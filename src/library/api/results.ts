@@ -26,7 +26,7 @@ export async function* readResults(options: ResultsOptions): AsyncGenerator<Item
   const wanted = { ...options, ...dirs, ignoresStored: options.lastLines === false };
   const { job, list } = await openResults(dirs);
   const listing = await list(wanted);
-  const mark = await stateMarker(job, { ...dirs, listing }, (await noticesBefore(job)).reason);
+  const mark = await stateMarker(job, { ...dirs, listing }, (await noticesBefore(job)).whyAffected);
   for (const row of listing.rows(statusesOf(options))) yield mark?.(row) ?? row;
   // Several jobs, each with a --dir of its own, may share this output directory. Its link leads only to
   // the last of them, so the results of the others are read from the files.

@@ -1,15 +1,17 @@
 /** Opens the values of a job, and checks them and the columns of a step before anything is stored. */
 import { isResident } from '../../base/template/resident.ts';
-import { resolve } from 'node:path';
+import { relative, resolve } from 'node:path';
 import { namesUsedBy } from '../../base/template/column-names.ts';
 import { shellSyntaxWarner } from '../../base/template/expansion.ts';
 import { textsWithColumns } from '../../base/template/template.ts';
 import { noticeOfUnnamed } from '../../base/template/unnamed-values.ts';
 import { hashFile } from '../../host/fs/content.ts';
 import { cachedStatus } from '../../host/fs/file-stamp.ts';
-import { copyOf } from '../../host/inputs/copies.ts';
+import { copyOf, type Copies } from '../../host/inputs/copies.ts';
+import { realPathOf } from '../../host/inputs/files/roots.ts';
+import type { Lists, ValuesReading } from '../../host/inputs/stored-lists.ts';
 import { namesFile } from '../../host/inputs/named-files.ts';
-import { filesOf } from '../../host/inputs/values/load.ts';
+import { filesOf, type Placeholders } from '../../host/inputs/values/load.ts';
 import type { Loaded } from '../../host/inputs/values/loaded.ts';
 import { Values } from '../../host/inputs/values/value-inputs.ts';
 import type { MasterOptions } from '../../runner/master/options.ts';
@@ -17,9 +19,14 @@ import type { HostOptions } from '../options/host-options.ts';
 import { silentLog, FOR_PEOPLE, DESPITE_QUIET } from '../../base/ports/log.ts';
 import { refuseUsage } from '../../base/errors/errors.ts';
 import { checkColumns } from '../../jobs/pipelines/columns.ts';
-import { allEntries } from '../../jobs/pipelines/source.ts';
-import { inputsAmong } from '../../jobs/pipelines/step-inputs.ts';
+import { allEntries, inputsAmong } from '../../jobs/pipelines/step-inputs.ts';
 import type { Step, Table } from '../../jobs/pipelines/step.ts';
+
+const placeholdersOf = (options: MasterOptions, step: Step | null): Required<Placeholders> => ({
+  command: textsWithColumns(options),
+  shared: Object.keys(options.shared ?? {}),
+  hasOtherColumns: isResident(options.command) || (step?.from.length ?? 0) > 0,
+});
 
 /** Null if the job has no values. Throws E_USAGE. */
 export const checkedValues = async (
@@ -30,11 +37,9 @@ export const checkedValues = async (
   const used = namesUsedBy(options);
   const common = {
     used,
-    command: textsWithColumns(options),
-    shared: Object.keys(options.shared ?? {}),
+    ...placeholdersOf(options, step),
     remark: (text: string) => log.info(FOR_PEOPLE, text),
     copies,
-    hasOtherColumns: isResident(options.command),
   };
   const hasFiles = spec?.kind === 'combinations' && spec.multiplies === 'files';
   const hasResults = step !== null && step.from.length > 0;
@@ -65,21 +70,20 @@ export const checkedValues = async (
     return values;
   }
   // The rows are only a part of the items, which the step names and checks.
-  const ofRows = { ...common, hasOtherColumns: true };
-  const trial = spec && new Values(spec, { ...ofRows, remark: () => undefined });
+  const trial = spec && new Values(spec, { ...common, remark: () => undefined });
   if (trial === null) await checkColumns(step, null, used);
   else if (checks && (await trial.check()))
     await checkColumns(step, inputsAmong(await allEntries(trial.scan({ rank: 0, size: 1 }))), used);
-  return spec && new Values(spec, { ...ofRows, onColumns });
+  return spec && new Values(spec, { ...common, onColumns });
 };
 
 /** The limit of the schema. */
 const TABLES_MAX = 256;
 
-/** The regular files that the values come from, with the content that this run reads. */
-export const tablesOf = async ({ values, copies }: HostOptions): Promise<Table[]> => {
+/** The regular files among `files`, with the content that this run reads. */
+const digestsOf = async (files: readonly string[], copies?: Copies): Promise<Table[]> => {
   const tables: Table[] = [];
-  for (const given of values ? filesOf(values).slice(0, TABLES_MAX) : []) {
+  for (const given of files.slice(0, TABLES_MAX)) {
     if (given === '-' || cachedStatus(given)?.isFile() !== true) continue;
     const found =
       copyOf(copies, given) ??
@@ -87,4 +91,26 @@ export const tablesOf = async ({ values, copies }: HostOptions): Promise<Table[]
     if ('sha256' in found) tables.push({ given, path: resolve(given), sha256: found.sha256 });
   }
   return tables;
+};
+
+/** The regular files that the values come from. */
+export const tablesOf = ({ values, copies }: HostOptions): Promise<Table[]> =>
+  digestsOf(values ? filesOf(values) : [], copies);
+
+/** Call this before the values are read, so that an edit in between counts as a later one. */
+export const listsOf = async (
+  { input, values: spec, copies }: HostOptions,
+  options: MasterOptions,
+  { step, directory }: { readonly step: Step | null; readonly directory: string },
+): Promise<Lists | undefined> => {
+  const ofPaths = [input ?? []]
+    .flat()
+    .map((path) => (path === '-' ? path : relative('.', path) || '.'));
+  const found = await digestsOf([...(spec ? filesOf(spec) : []), ...ofPaths], copies);
+  if (found.length === 0) return undefined;
+  const root = realPathOf(directory);
+  const files = found.map(({ path, ...file }) => ({ ...file, relative: relative(root, path) }));
+  if (!spec) return { files };
+  const reading: ValuesReading = { spec, placeholders: placeholdersOf(options, step) };
+  return { files, values: JSON.stringify(reading) };
 };

@@ -575,7 +575,10 @@ const FILE_SYSTEM = {
 
 const OUTPUT = {
   print: toggle('print the whole output of each command when it has ended', { notForAgent }),
-  'keep-order': toggle('with --print: in the order of the inputs', { short: 'k', notForAgent }),
+  'keep-order': toggle('print the outputs in the order of the inputs; implies --print', {
+    short: 'k',
+    notForAgent,
+  }),
   tag: toggle('with --print: the name of the input before each line', {
     notForAgent,
     notForwarded,

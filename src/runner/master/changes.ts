@@ -30,6 +30,8 @@ import { WrittenPaths, restoredText } from '../changes/undeclared-outputs.ts';
 import { FOR_PEOPLE, DESPITE_QUIET } from '../../base/ports/log.ts';
 import { usesNumber } from '../../base/template/expansion.ts';
 import type { RerunRule } from '../ledger/rules/selection.ts';
+import { lastListedSelection } from '../ledger/selection/selections.ts';
+import { plural } from '../../base/strings/words.ts';
 import { readNumbersInto } from '../ledger/selection/earlier-numbers.ts';
 
 const LISTING_POLL_MS = 250;
@@ -163,6 +165,7 @@ export class Changes {
     if (options.rerun === undefined)
       await this.reportLosses(ledger, await this.judge(ledger, listed));
     await this.reportUndeclared(ledger);
+    await this.reportLeftBehind(ledger);
     if (options.rerun === undefined) await this.tellKept(ledger, this.earlier);
     await this.reportNotCompared(ledger, listed);
     if (options.rerun !== undefined) return;
@@ -211,6 +214,22 @@ export class Changes {
     const restored = options.feedback ? null : await restoredText(ports, states);
     for (const text of [this.written.missingText(states), restored])
       if (text !== null) ports.log.warn(DESPITE_QUIET, text);
+  }
+
+  /** Counts the results that the previous run selected and this one does not. */
+  private async reportLeftBehind(ledger: Ledger): Promise<void> {
+    const { ports, view } = this.firstMembership;
+    if ((ledger.counts().earlier ?? 0) === 0) return;
+    await ledger.catchUp(ledger.owners.knownPositions());
+    const previous = await lastListedSelection(ports.directory, view.epoch, view.view);
+    let count = 0;
+    for (const { items, selection } of ledger.states()) {
+      const isLeft = (entry: number): boolean =>
+        items.done.selection(entry) >= previous && items.done.selection(entry) < selection;
+      for (const _ of items.doneWhere(isLeft)) count += 1;
+    }
+    if (count > 0)
+      ports.log.info(FOR_PEOPLE, `kept: ${plural(count, 'result')} of earlier inputs or contents`);
   }
 
   private async reportNeighbours(ledger: Ledger): Promise<void> {

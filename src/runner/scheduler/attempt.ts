@@ -1,4 +1,5 @@
 /** Classifies the result of one command, and converts it to the form that the ledger stores. */
+import { NOT_STARTED } from '../../base/ports/store.ts';
 import type { CommandResult, StreamDigest } from '../../base/ports/workers.ts';
 import { contentDigest } from '../../base/records/content.ts';
 import { lastLineOfTail } from '../../base/records/output-cut.ts';
@@ -106,7 +107,7 @@ export const failureOf = (
 ): string | null => {
   const { acceptExit } = options;
   if (result.failed !== undefined) return result.failed;
-  if (result.startError !== null) return `could not be started: ${result.startError}`;
+  if (result.startError !== null) return NOT_STARTED + result.startError;
   const endsWell = (limit: LimitName): boolean =>
     accepts(acceptExit, limit) && !raisable.includes(limit);
   const isOutOfTime = isEndedSearch(result, options);

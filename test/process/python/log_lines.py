@@ -6,7 +6,7 @@ import unittest
 
 from flockstep._inference.logging_objects import ScriptFilter
 from flockstep._runtime_command import find_command
-from support import lines, python, write
+from support import lines, python, run, write
 
 SCRIPT = """
     import logging, sys, flockstep
@@ -30,6 +30,17 @@ SCRIPT = """
         pool.submit(work, 1).result()
         logging.disable(logging.INFO)
         pool.submit(work, 2).result()
+"""
+
+WARNING = """
+    import logging, warnings, flockstep
+    def fit(n):
+        if n > 0:
+            warnings.warn(f"model {n} did not converge")
+            logging.warning("slow")
+        return open("script.py").read(0), {n}
+    with flockstep.Executor("job", 1) as pool:
+        list(pool.map(fit, range(3)))
 """
 
 OWN_SETUP = """
@@ -106,6 +117,16 @@ class LogLines(unittest.TestCase):
         self.assertEqual(lines("run.log"), [])
         self.assertEqual(python(SCRIPT, "DEBUG").stderr, "")
         self.assertEqual(lines("ran"), ["1", "2"])
+
+    def test_the_script_reports_the_warnings_of_its_calls_in_one_line(self) -> None:
+        (line,) = python(WARNING).stderr.splitlines()
+        self.assertIn("2 calls wrote 4 warnings", line)
+        advice = line.partition("run: flockstep")[2]
+        shown = run("sh", "-c", f'"$0"{advice}', find_command()).stderr
+        self.assertIn("model 2 did not converge", shown)
+        self.assertEqual(python(WARNING).stderr, "")
+        last = run(find_command(), "results", "job", "--columns", "last").stdout
+        self.assertEqual(last.splitlines(), [f"('', {{{n}}})" for n in range(3)])
 
     def test_what_a_module_or_the_initializer_sets_up_stays_and_no_line_is_doubled(self) -> None:
         write("helper.py", HELPER)

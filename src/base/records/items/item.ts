@@ -49,6 +49,9 @@ export const ABSENT_PROGRAM = 'f'.repeat(64);
 /** The name under which the digest of the text of `--setup` stands among the programs. */
 export const SETUP_PROGRAM = '--setup';
 
+/** Begins the name under which an exported Bash function stands among the programs. */
+export const FUNCTION_PREFIX = 'function ';
+
 /** Ends the name of a program that only the environment of the setup finds. */
 export const FROM_SETUP = ' (from --setup)';
 

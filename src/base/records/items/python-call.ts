@@ -88,3 +88,24 @@ export const OUTCOME_BYTES_MAX = 256 * 1024;
 /** Null if the line was cut. */
 export const outcomeFieldsIn = (line: string): OutcomeFields | null =>
   (parseJson(line) ?? null) as OutcomeFields | null;
+
+const RESULT_KEY = '{"result": ';
+/** A string, whose end may be cut off, or a character that structures JSON. */
+const JSON_TOKEN = /"(?:[^"\\]|\\.)*"?|[[\]{},]/g;
+
+/** The returned value in the beginning of a call's last line: a string as text, and otherwise JSON. */
+export const valueTextIn = (line: string): string => {
+  if (!line.startsWith(RESULT_KEY)) return '';
+  const rest = line.slice(RESULT_KEY.length);
+  let depth = 0;
+  for (const { 0: token, index } of rest.matchAll(JSON_TOKEN)) {
+    if (depth === 0 && (token === ',' || token === '}')) {
+      const json = rest.slice(0, index);
+      const value = parseJson(json);
+      return typeof value === 'string' ? value : json;
+    }
+    if (token === '[' || token === '{') depth += 1;
+    if (token === ']' || token === '}') depth -= 1;
+  }
+  return `${rest.replace(/^"/, '')}…`;
+};

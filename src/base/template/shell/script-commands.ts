@@ -12,6 +12,12 @@ export const INTERPRETER =
 /** A shell looks for such a program in PATH. */
 export const PROGRAM_NAME = /^\w[\w.+-]*$/;
 
+/** These name no program in PATH. */
+export const OF_SHELL: ReadonlySet<string> = new Set([
+  ...'cd exit export set unset shift read eval exec for case esac trap wait source'.split(' '),
+  ...'return local break continue command umask ulimit pushd popd module'.split(' '),
+]);
+
 export interface ScriptCommand {
   readonly words: readonly string[];
   /** The targets of its redirections. */
@@ -104,3 +110,9 @@ export function* scriptCommands(
     }
   }
 }
+
+/** The names that the scripts look up as programs or functions. */
+export const commandNames = (words: readonly string[], environment: Environment): string[] =>
+  Array.from(scriptCommands(words, environment), ({ words: [name = ''] }) => name).filter(
+    (name) => PROGRAM_NAME.test(name) && !OF_SHELL.has(name),
+  );

@@ -75,6 +75,7 @@ import {
   describeResult,
   describeRoster,
   describeCommandLine,
+  describeInputLists,
   describeRetiredResults,
   describeRevision,
   describeSources,
@@ -115,6 +116,7 @@ import { STORED_LISTING } from '../../../base/records/generated/stored-listing.t
 import { COVERAGE } from '../../../base/records/generated/coverage.ts';
 import { parseJson } from '../../../base/strings/json.ts';
 import { PIPELINE_STEP } from '../../../base/records/generated/pipeline-step.ts';
+import { INPUT_LISTS } from '../../../base/records/generated/input-lists.ts';
 import { COMMAND_LINE } from '../../../base/records/generated/command-line.ts';
 import { RETIRED_RESULTS } from '../../../base/records/generated/retired-results.ts';
 
@@ -196,6 +198,7 @@ const ROWS: ReadonlyMap<string, Row> = new Map<string, Row>([
   ...sealed('queue', QUEUE, describeQueue),
   ...sealed('job', JOB, describeJob),
   ...sealed('retired results', RETIRED_RESULTS, describeRetiredResults, INSPECT_BYTES_MAX),
+  ...sealed('input lists', INPUT_LISTS, describeInputLists, INSPECT_BYTES_MAX),
   ...sealed('command line', COMMAND_LINE, describeCommandLine, INSPECT_BYTES_MAX),
   ...sealed('round of a job', REVISION, describeRevision),
   ...sealed('sources of a job', SOURCES, describeSources, SOURCES_BYTES_MAX),

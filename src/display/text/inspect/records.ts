@@ -48,6 +48,7 @@ import {
 } from '../../../base/records/inspection.ts';
 import { duration, plural } from '../../../base/strings/words.ts';
 import { withKind } from '../../../base/records/lock-kinds.ts';
+import type { InputLists } from '../../../base/records/generated/input-lists.ts';
 import type { CommandLine } from '../../../base/records/generated/command-line.ts';
 import type { RetiredResults } from '../../../base/records/generated/retired-results.ts';
 
@@ -145,6 +146,12 @@ export const describeSources = ({ number, roots, tables }: Sources): Description
 
 export const describeCommandLine = ({ line }: CommandLine): Description =>
   description('for `status`', [fact('line', line.text), fact('directory', line.directory)]);
+
+export const describeInputLists = ({ selection, files }: InputLists): Description =>
+  description(
+    `of selection ${selection}`,
+    files.map(({ given, sha256 }) => fact('file', `${given} ${sha256}`)),
+  );
 
 export const describeRetiredResults = ({ epoch, current }: RetiredResults): Description =>
   description(plural(current, 'current result'), [fact('job', epoch)]);

@@ -1,7 +1,6 @@
 /** `results`: lists the outcome of each input as a table or as data, or prints or exports the outputs. */
 import { doubtsTexts } from '../../../runner/changes/rules/doubts.ts';
 import { countedResults, type LossKind } from '../../../runner/changes/lost-items.ts';
-import type { Doubts } from '../../../runner/ledger/rules/rerun-verdict.ts';
 import { refuseUsage } from '../../../base/errors/errors.ts';
 import { wantsColour } from '../../../display/text/format.ts';
 import { openResults, type QueuedJob } from '../../../jobs/batch/queued-job.ts';
@@ -40,7 +39,13 @@ import { ResultRecords } from '../../../jobs/store/records.ts';
 import { csvText, jsonLines, linesText, tableText, type TableRow } from './results-text.ts';
 import { streams } from '../../terminal/streams.ts';
 import { noticesBefore } from '../../../jobs/pipelines/outdated.ts';
-import { stateMarker } from '../../../jobs/reader/states/item-states.ts';
+import {
+  editedListText,
+  stateMarker,
+  type ItemStates,
+} from '../../../jobs/reader/states/item-states.ts';
+import { countsOf } from '../../../runner/ledger/rules/counts.ts';
+import { lastSelection } from '../../../runner/ledger/selection/selections.ts';
 import { retainedStateOf } from '../../../jobs/reader/results/retained.ts';
 
 const COLUMNS_UNKNOWN = 80;
@@ -92,9 +97,12 @@ const withStates = async (
 ): Promise<Chosen> => {
   const earlier = await noticesBefore(job);
   for (const text of earlier.notices) printWarning(text);
-  const warn = (doubts: Doubts): void => doubtsTexts(doubts).forEach((text) => printWarning(text));
+  const warn = ({ doubts, otherLists }: ItemStates): void => {
+    for (const text of [...doubtsTexts(doubts()), ...otherLists.map(editedListText)])
+      printWarning(text);
+  };
   const hasDone = chosen.samples.some(({ status }) => status === 'done');
-  const mark = hasDone ? await stateMarker(job, source, earlier.reason, warn) : null;
+  const mark = hasDone ? await stateMarker(job, source, earlier.whyAffected, warn) : null;
   if (mark === null) return chosen;
   function* rows(): Generator<ItemResult> {
     for (const row of chosen.rows) yield mark?.(row) ?? row;
@@ -139,14 +147,20 @@ const warnOfUnrecorded = (
   return gap !== null;
 };
 
-/** The listing of an export has each open item that has ever run, but not every new one. */
-const noteUnfinished = async (listing: Listing): Promise<void> => {
-  const isOpen = ({ status, current }: ItemResult): boolean => status === 'waiting' && current;
-  const count = countOf({ rows: listing.latest(['waiting']), samples: listing.samples() }, isOpen);
-  if (count > 0)
-    await printMessage(
-      `flockstep: the job is unfinished: at least ${plural(count, 'item')} cannot be exported yet\n`,
-    );
+/** Only `--all` lists the items that wait or run. */
+const noteUnfinished = async (listing: Listing, job: JobReader | null): Promise<void> => {
+  if (job === null) return;
+  const isOpen = ({ status }: ItemResult): boolean => status === 'waiting' || status === 'running';
+  const mayHaveOpen = listing.parts.lacksOpen === true || listing.samples().some(isOpen);
+  const { pending, leased } = countsOf(mayHaveOpen ? (await job.ledger()).states : []);
+  const { isIncomplete } = await lastSelection(job.directory, job.view.epoch);
+  const left = pending + leased;
+  if (left === 0 && !isIncomplete) return;
+  const why =
+    left === 0
+      ? 'it has not listed all its inputs'
+      : `${isIncomplete ? 'at least ' : ''}${plural(left, 'item')} left, which results --all lists`;
+  await printMessage(`flockstep: the job is unfinished: ${why}\n`);
 };
 
 const mayPrune = async (job: JobReader | null): Promise<boolean> => {
@@ -262,7 +276,7 @@ export const results = async (parsed: Parsed): Promise<number> => {
     });
     for (const state of ['outdated', 'edited'] as const) await noteState(ended, state, job);
     await noteOutside(ended);
-    await noteUnfinished(listing);
+    if (!isPartial) await noteUnfinished(listing, job);
     const epoch = job?.view.epoch ?? null;
     const source = {
       ...dirs,
@@ -302,5 +316,6 @@ export const results = async (parsed: Parsed): Promise<number> => {
   await noteOutside(found);
   for (const state of ['outdated', 'lost', 'edited'] as const) await noteState(found, state, job);
   if (queued !== null) await noteQueued(queued, values.all === true ? found : null);
+  else if (values.all !== true && !isPartial) await noteUnfinished(listing, job);
   return 0;
 };

@@ -17,6 +17,7 @@ import type { Parsed } from '../../../library/options/parse.ts';
 import { namedDirs } from '../job-dirs.ts';
 import { printMessage, printRecord } from '../../terminal/output.ts';
 import { auditContents, auditRetired } from '../../../jobs/reader/states/content-audit.ts';
+import { auditInputs } from '../../../jobs/reader/states/input-audit.ts';
 import { auditIterations } from '../../../jobs/reader/states/iteration-audit.ts';
 import { ContentIndex } from '../../../jobs/store/content-index.ts';
 import { judgeLosses } from './verify-losses.ts';
@@ -123,11 +124,15 @@ export const verify = async (parsed: Parsed): Promise<number> => {
     : [];
   const { findings, advice } = await judgeLosses(checked, job, output);
   const states = await auditIterations(directory, audit.epoch, contents);
-  const ofStates = states.findings.map((finding) => ({ root: 'dir' as const, ...finding }));
+  const ofInputs = job?.hasLedger() === true ? await auditInputs(job) : [];
+  const inDir = [...ofInputs, ...states.findings].map((each) => ({
+    root: 'dir' as const,
+    ...each,
+  }));
   const record = recordOf({
     ...checked,
     ...(checked.contents !== undefined && { contents: checked.contents + states.files }),
-    findings: [...findings, ...inOutput(ofKept), ...ofStates],
+    findings: [...findings, ...inOutput(ofKept), ...inDir],
   });
   const roots = { dir: directory.root, output: output?.root ?? '' };
   const status = await printRecord(record, parsed.values, () => textOf(record, roots));

@@ -1,12 +1,13 @@
 /** `wait`: shows the progress of a job, and ends with its exit status. */
 import { awaitEnd } from '../../../library/api/status/wait.ts';
 import { locateJob, type JobDirs } from '../../../jobs/reader/locate.ts';
+import { hasFailedCommand } from '../../../jobs/reader/failed-logs.ts';
 import { findJob } from '../../../jobs/reader/open.ts';
 import { hasCalls } from '../../../jobs/reader/states/python-files.ts';
 import { readLossNotices } from '../../../jobs/reader/states/item-states.ts';
 import { remakeAdvice } from '../../../jobs/reader/states/remake-line.ts';
 import { withLossRemedy } from '../../../runner/changes/lost-items.ts';
-import { isExpectedFailure } from '../../../base/errors/expected-failures.ts';
+import { isExpectedFailure, onFailure } from '../../../base/errors/expected-failures.ts';
 import { campaignLines, findingsHint } from '../../../display/text/campaign.ts';
 import { printable, shellWords } from '../../../base/strings/words.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
@@ -31,6 +32,14 @@ const warnOfLosses = async ({ dir, output }: JobDirs): Promise<void> => {
   }
 };
 
+const failureHint = async (dir: string, parsed: Parsed): Promise<string> => {
+  const ledger = await findJob(dir)
+    .then((job) => job?.ledger())
+    .catch(onFailure(undefined));
+  const reader = ledger === undefined || hasFailedCommand(ledger.states) ? 'logs' : 'results';
+  return `; \`${shellWords(['flockstep', reader, '--failed', ...typedDirs(parsed)])}\` says why`;
+};
+
 export const wait = async (parsed: Parsed): Promise<number> => {
   const { quiet = false, json = false, progress: mode = 'auto' } = parsed.values;
   const dirs = locateJob(parsed.operands[0], namedDirs(parsed));
@@ -45,8 +54,7 @@ export const wait = async (parsed: Parsed): Promise<number> => {
   if (refusal !== undefined) printWarning(printable(`the job ${refusal}`));
   if (json) await printJson({ ...status, exitCode });
   if (status.epoch !== null && (!quiet || exitCode !== 0)) {
-    const logs = shellWords(['flockstep', 'logs', '--failed', ...typedDirs(parsed)]);
-    const hint = status.items.failed > 0 ? `; \`${logs}\` says why` : '';
+    const hint = status.items.failed > 0 ? await failureHint(dir, parsed) : '';
     await printMessage(`flockstep: ${printable(countsText(status) + hint)} (exit ${exitCode})\n`);
     for (const line of status.campaign ? campaignLines(status.campaign) : [])
       await printMessage(`  ${line}\n`);

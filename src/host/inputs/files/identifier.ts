@@ -66,7 +66,7 @@ const stampOf = ({ changedNs, inode }: FileStatus): Stamp => ({
 });
 
 /** A file of one block is always read, which costs no more than recording and comparing its time. */
-const BLOCK_BYTES = 4096;
+export const BLOCK_BYTES = 4096;
 /** Files of this size are read one at a time, unless a read stalls, so that the first is known early. */
 export const SLOW_READ_BYTES = 1024 * 1024;
 /** For a file of this size it pays to avoid that two masters read it. */

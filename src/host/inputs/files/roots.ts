@@ -32,7 +32,7 @@ const textOf = (path: string | Buffer): string =>
   typeof path === 'string' ? path : fileName(path).text;
 
 /** Also resolves a directory that does not exist yet, such as the output directory of a dry run. */
-const realPathOf = (path: string): string => {
+export const realPathOf = (path: string): string => {
   try {
     return realpathSync.native(path);
   } catch (error) {

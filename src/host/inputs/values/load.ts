@@ -41,6 +41,16 @@ export const filesOf = (spec: ValuesSpec): string[] =>
       ]
     : [spec.file];
 
+/** Replaces each file that a spec names. */
+export const withFiles = (values: ValuesSpec, replace: (path: string) => string): ValuesSpec => {
+  if (values.kind !== 'combinations') return { ...values, file: replace(values.file) };
+  const sources = values.sources.map((source) =>
+    'file' in source.from ? { ...source, from: { file: replace(source.from.file) } } : source,
+  );
+  const { table } = values;
+  return { ...values, sources, ...(table && { table: { ...table, file: replace(table.file) } }) };
+};
+
 /** The command whose placeholders are checked against the columns. */
 export interface Placeholders {
   readonly command: readonly string[];

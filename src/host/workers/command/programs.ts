@@ -18,22 +18,19 @@ import { locateProgram, ELF_MAGIC } from '../../process/locate-program.ts';
 import { bytesOfText, escapeRawBytes } from '../../../base/strings/bytes.ts';
 import { exactEnvironment } from '../../process/raw-bytes.ts';
 import {
+  commandNames,
   INTERPRETER,
-  PROGRAM_NAME,
   scriptCommands,
 } from '../../../base/template/shell/script-commands.ts';
 import { freshStatusAsync } from '../../fs/file-stamp.ts';
 import { renewName } from '../../fs/name-cache.ts';
+import { functionsOf } from './shell-functions.ts';
 import { ignoreFailure, unlessFailing } from '../../../base/errors/expected-failures.ts';
 
 const PROGRAMS_MAX = 64;
 const WORDS_MAX = 1024;
 const WORD_BYTES_MAX = 4095;
 const SEPARATORS = /[\s;&|()<>'"`=]+/;
-const OF_SHELL: ReadonlySet<string> = new Set([
-  ...'cd exit export set unset shift read eval exec for case esac trap wait source'.split(' '),
-  ...'return local break continue command umask ulimit pushd popd module'.split(' '),
-]);
 export const SCRIPT_EXTENSION =
   /\.(?:sh|bash|zsh|py|r|pl|rb|[cm]?[jt]s|jl|lua|awk|tcl|php|jar|m)$/i;
 
@@ -106,14 +103,8 @@ const filesIn = async (
   for (const { words } of commands) await add(words, false);
   // A missing program is recorded too, because `missing | sort` succeeds, and must run again once
   // the program is installed.
-  for (const [word = ''] of commands.map(({ words }) => words))
-    if (
-      PROGRAM_NAME.test(word) &&
-      !OF_SHELL.has(word) &&
-      !files.has(word) &&
-      files.size < PROGRAMS_MAX
-    )
-      files.set(word, '');
+  for (const word of commandNames(command, environment))
+    if (!files.has(word) && files.size < PROGRAMS_MAX) files.set(word, '');
   return files;
 };
 
@@ -137,9 +128,11 @@ export const programFiles = async (
   );
 };
 
-/** Only a digest, because the text may hold secrets. */
-export const setupAsProgram = (setup: string | undefined): Program[] =>
-  setup === undefined ? [] : [{ name: SETUP_PROGRAM, sha256: hash('sha256', setup) }];
+/** The setup and the exported functions, which have no file. Only digests, because they may hold secrets. */
+export const textsAsPrograms = (command: readonly string[], setup?: string): Program[] => [
+  ...(setup === undefined ? [] : [{ name: SETUP_PROGRAM, sha256: hash('sha256', setup) }]),
+  ...functionsOf(command, exactEnvironment()),
+];
 
 /** Omits programs that cannot be read. */
 export const programsOf = async (

@@ -256,7 +256,11 @@ export const listingOfJob = async (job: JobReader, options: ListOptions): Promis
   const { builder, rows, states } = reading;
   const digests = reading.digests.length === 0 ? null : ledgerDigests(reading.digests);
   const { parts } = builder.finish(fields, roots, republished, listsRetained(options));
-  const listing = new Listing({ ...parts, ...(digests && { digests }) });
+  const listing = new Listing({
+    ...parts,
+    ...(digests && { digests }),
+    lacksOpen: !unfinished && states.length > 0,
+  });
   const isWhole = !skipsDone && digests !== null && !rows.omitted.has('lastLines');
   // Without a new transaction, a record can still be published, and a running item can lose its master.
   const isFinal =

@@ -25,6 +25,8 @@ export interface ListingParts {
   readonly samples?: readonly ItemResult[];
   /** Of the ledger that the rows were read from. Absent unless they include every ended item. */
   readonly digests?: LedgerDigests;
+  /** The job may have waiting or running items that have no row. */
+  readonly lacksOpen?: boolean;
   /** The items whose rows are retained results. */
   readonly retained?: ReadonlyMap<string, RetainedState>;
   /** Present if the rows were read without a ledger. */

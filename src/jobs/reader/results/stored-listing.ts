@@ -167,7 +167,14 @@ const read = async (job: JobReader, needed: Scope): Promise<Listing | null> => {
   const contents = JSON.parse(inflateRawSync(take(contentsBytes)).toString()) as Contents;
   const runs = contents.runs.map(({ status, sizes }) => ({ status, blocks: sizes.map(take) }));
   const samples = contents.samples.map((row) => (needed.fields ? row : { ...row, fields: [] }));
-  return new Listing({ marks: contents.marks, runs, samples, hasFields: needed.fields, digests });
+  return new Listing({
+    marks: contents.marks,
+    runs,
+    samples,
+    hasFields: needed.fields,
+    digests,
+    lacksOpen: !unfinished,
+  });
 };
 
 /** Null unless a listing is stored that is whole, up to date and has what is needed. */

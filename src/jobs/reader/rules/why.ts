@@ -108,6 +108,8 @@ export interface JobDiagnosis {
   readonly masters: readonly MasterFacts[];
   /** Present if the masters are the members of a group. */
   readonly group?: Group;
+  /** Items have failed, but no command has. */
+  readonly lacksLogs?: true;
   /** The last stored round of a computation that has not finished. */
   readonly storedRound?: number;
   /** Says which member has ended that computation, and with which exception. */
@@ -173,7 +175,12 @@ export type Cause =
       readonly group: Group;
       readonly gone: readonly MasterFacts[];
     }
-  | { readonly kind: 'finished'; readonly done: number; readonly failed: number }
+  | {
+      readonly kind: 'finished';
+      readonly done: number;
+      readonly failed: number;
+      readonly lacksLogs?: true;
+    }
   | { readonly kind: 'disk-full'; readonly path: string; readonly said: string }
   | {
       readonly kind: 'nobody-works';
@@ -506,7 +513,14 @@ export const causesOf = (facts: WhyFacts): readonly Cause[] => {
   const isInterrupted =
     job.group?.interrupted === true || (job.storedRound ?? job.exception) !== undefined;
   if (isOver && !isInterrupted && arrivals(facts).length === 0)
-    return [{ kind: 'finished', done: items.done - (items.earlier ?? 0), failed: items.failed }];
+    return [
+      {
+        kind: 'finished',
+        done: items.done - (items.earlier ?? 0),
+        failed: items.failed,
+        ...(job.lacksLogs && { lacksLogs: true }),
+      },
+    ];
   const asleep = silentMasters(job).filter(({ kind }) => kind !== 'dead-master');
   if (first.length > 0) return [...first, ...asleep];
   // A master whose process is still there can go on, so a new run is not the remedy.

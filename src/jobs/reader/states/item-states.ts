@@ -19,11 +19,15 @@ import type { Listing } from '../results/listing.ts';
 import { workingDirectoryOfJob } from '../stored-line.ts';
 import { ContentIndex, isMarkedWhole } from '../../store/content-index.ts';
 import { REPLACED } from '../../store/lost-results.ts';
+import { EditedInputs } from './edited-inputs.ts';
+import { editedLists, editedRows } from './edited-lists.ts';
+import type { Environment } from '../../../base/records/environment.ts';
 import { mayBeOutdated, pathsOf, revisionsNow, type PathOf } from './present-line.ts';
 import { hasCalls, readCallVerdicts } from './python-files.ts';
 import { listStore } from '../../store/store-names.ts';
 import { realStore } from '../../store/store-port.ts';
 import { restoreRetained } from '../../../runner/ledger/rules/retained.ts';
+import { printable } from '../../../base/strings/words.ts';
 import { hasSetup } from '../../../runner/ledger/rules/programs.ts';
 
 export interface ItemStates {
@@ -35,9 +39,18 @@ export interface ItemStates {
   /** The outdated items of the selection, by kind of change. */
   readonly changes: () => Change[];
   readonly doubts: () => Doubts;
+  /** The lists and tables that were edited since the last run. */
+  readonly lists: readonly string[];
+  /** Those of `lists` that make no finished item outdated, as after a new line. */
+  readonly otherLists: readonly string[];
+  /** False if `inputBytesMax` has kept an input file from being compared. */
+  readonly isComplete: boolean;
   /** Names the lost and edited results of the selection. */
   readonly lossNotices: () => LossNotice[];
 }
+
+export const editedListText = (name: string): string =>
+  `${printable(name)} has changed since the last run, so items may be missing or no longer wanted`;
 
 const lossSearchOf = (
   job: JobReader,
@@ -72,18 +85,25 @@ export const readLossNotices = async (
   return lossNotices(job.ports, states, await findLosses(job.ports, states, search));
 };
 
-/**
- * The job must have a ledger. Without `output`, only a declared path can be lost. `workingDirectory`
- * counts if the job has not stored its own.
- */
+export interface StateOptions {
+  /** Counts if the job has not stored its own. */
+  readonly workingDirectory?: string;
+  readonly extendsIndex?: boolean;
+  /** The most that is read of input files that were touched. With 0, no input file is compared. */
+  readonly inputBytesMax?: number | undefined;
+  /** Where exported functions are looked up. Default: this process. */
+  readonly shell?: Environment;
+}
+
+/** The job must have a ledger. Without `output`, only a declared path can be lost. */
 export const readItemStates = async (
   job: JobReader,
   output: string | null,
-  { workingDirectory = '.', extendsIndex = false } = {},
+  { workingDirectory = '.', extendsIndex = false, inputBytesMax, shell }: StateOptions = {},
 ): Promise<ItemStates> => {
   const { ports } = job;
   const pathOf = pathsOf(job, workingDirectory);
-  const revisions = await revisionsNow(job, pathOf);
+  const revisions = await revisionsNow(job, pathOf, shell);
   const { states, shards } = await job.ledger();
   const facts = await judgeResults(ports, states, {
     ...lossSearchOf(job, output, { revisions, pathOf, extendsIndex }),
@@ -92,6 +112,17 @@ export const readItemStates = async (
   });
   const { changes, verdicts, losses, misfits } = facts;
   for (const call of await readCallVerdicts(output, states)) verdicts.set(...call);
+  const inputs = new EditedInputs(job, inputBytesMax);
+  const lists = await editedLists(job);
+  const rows = await editedRows(job, lists);
+  for (const { item, token, name } of [
+    ...(inputBytesMax === 0 ? [] : await inputs.find()),
+    ...rows,
+  ]) {
+    const known = verdicts.get(item);
+    const verdict = known?.token === token ? known : { token, edited: [] };
+    verdicts.set(item, { ...verdict, edited: [...new Set([...verdict.edited, name])] });
+  }
   return {
     of: (item) => {
       const { items, selection = 0 } = states[shardOf(item, shards)] ?? {};
@@ -106,6 +137,9 @@ export const readItemStates = async (
     losses,
     changes: () => changesIn(states, facts),
     doubts: () => doubtsIn(states, verdicts),
+    lists: lists.names,
+    otherLists: rows.length === 0 ? lists.names : [],
+    isComplete: inputs.isComplete,
     lossNotices: () => lossNotices(ports, states, losses),
   };
 };
@@ -146,9 +180,9 @@ const mayBeUndone = async (job: JobReader): Promise<boolean> => {
 export const stateMarker = async (
   job: JobReader | null,
   { output, listing }: { readonly output: string; readonly listing: Listing },
-  /** Why the steps before the job make its current results outdated. */
-  earlier?: string,
-  onDoubts?: (doubts: Doubts) => void,
+  /** Why the steps before the job make a current result outdated. */
+  earlier?: (row: ItemResult) => string | undefined,
+  onStates?: (states: ItemStates) => void,
 ): Promise<((row: ItemResult) => ItemResult) | null> => {
   if (job === null) return null;
   const { digests, retained } = listing.parts;
@@ -162,12 +196,12 @@ export const stateMarker = async (
   const isLarge = countsOf(shards).done >= INDEXED_ITEMS_MIN;
   const extendsIndex = isLarge && statSync(job.directory.root).uid === process.geteuid?.();
   const states = await readItemStates(judged, output, { extendsIndex });
-  onDoubts?.(states.doubts());
+  onStates?.(states);
   if (!states.mayDiffer && earlier === undefined && !acceptsUndo) return null;
   return (row) => {
     const found = row.status === 'done' ? states.of(row.item) : null;
-    if (found?.state === 'up-to-date' && row.current && earlier !== undefined)
-      return { ...row, state: 'outdated', stateReason: earlier };
+    const stateReason = found?.state === 'up-to-date' && row.current ? earlier?.(row) : undefined;
+    if (stateReason !== undefined) return { ...row, state: 'outdated', stateReason };
     if (found?.state === 'up-to-date' && acceptsUndo && restored.has(row.item)) {
       const { state: _state, stateReason: _reason, ...upToDate } = row;
       return upToDate;

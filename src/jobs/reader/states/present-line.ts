@@ -1,7 +1,7 @@
 /**
  * A job's last line as it is today, for a reader outside the job. It looks for files from the directory
  * in which the job ran. Programs in PATH count as unchanged, because this host or shell may have other
- * ones than the job.
+ * ones than the job. So do functions that this shell does not export.
  */
 import { ABSENT_PROGRAM } from '../../../base/records/items/item.ts';
 import { isWorkerCommand } from '../../../base/records/items/python-call.ts';
@@ -15,12 +15,18 @@ import { readAllRevisions } from '../../../runner/ledger/selection/revisions.ts'
 import { isMarked } from '../../../runner/changes/verdicts.ts';
 import type { JobReader } from '../open.ts';
 import { workingDirectoryOfJob } from '../stored-line.ts';
+import type { Environment } from '../../../base/records/environment.ts';
+import { functionDigest } from '../../../host/workers/command/shell-functions.ts';
+import { readSources } from '../../../runner/ledger/selection/source-catalog.ts';
+import { editedLists } from './edited-lists.ts';
 import { sha256OfFile } from '../../../host/fs/content.ts';
 
 export type PathOf = (name: string) => string;
 
-const programNow = async (program: Program, path: string): Promise<Program> => {
+const programNow = async (program: Program, path: string, shell: Environment): Promise<Program> => {
   const { name } = program;
+  const ofFunction = functionDigest(name, shell);
+  if (ofFunction !== null) return { name, sha256: ofFunction };
   const sha256 = program.sha256 === ABSENT_PROGRAM ? null : await sha256OfFile(path);
   if (sha256 === null || sha256 === program.sha256) return program;
   // A word such as `test` may name both a program in PATH and a file, which is then compared as a path.
@@ -36,14 +42,18 @@ export const pathsOf = (job: JobReader, workingDirectory = '.'): PathOf => {
   return (name) => (name.startsWith('/') ? name : `${base}/${name}`);
 };
 
-/** The revisions of the job, and a last one with the programs as they are now. */
-export const revisionsNow = async (job: JobReader, pathOf: PathOf): Promise<RevisionRequest[]> => {
+/** The revisions of the job, and a last one with the programs and the functions of `shell` as they are now. */
+export const revisionsNow = async (
+  job: JobReader,
+  pathOf: PathOf,
+  shell: Environment = exactEnvironment(),
+): Promise<RevisionRequest[]> => {
   const recorded = await readAllRevisions(job.ports, job.view.epoch);
   // A call does not depend on its worker's command, which changes with a move or an upgrade.
   const stored = isWorkerCommand(recorded.at(-1)?.command ?? '') ? [] : recorded;
   const last = stored.at(-1);
   const programs = await Promise.all(
-    (last?.programs ?? []).map((each) => programNow(each, pathOf(each.name))),
+    (last?.programs ?? []).map((each) => programNow(each, pathOf(each.name), shell)),
   );
   return last === undefined ? [] : [...stored, { ...last, programs, rerun: null }];
 };
@@ -52,6 +62,8 @@ export const revisionsNow = async (job: JobReader, pathOf: PathOf): Promise<Revi
 export const mayBeOutdated = async (job: JobReader): Promise<boolean> => {
   const { ports, view } = job;
   if (await isMarked(ports, view.epoch)) return true;
+  if ((await readSources(ports, view.epoch)).roots.length > 0) return true;
+  if ((await editedLists(job)).names.length > 0) return true;
   const revisions = await revisionsNow(job, pathsOf(job));
   if (jobRevisionOf(revisions).changes.size > 0 || revisions.at(-1)?.declared !== undefined)
     return true;

@@ -30,6 +30,7 @@ import { commandsOf, notesOf, type RecentCommands } from './logs.ts';
 import { arrivedMasters, isGoneHere, masterFacts, watchMembers } from './masters.ts';
 import { recentDelays } from '../../../coordinator/proof/delays.ts';
 import { evidenceName } from '../../../coordinator/proof/rules/evidence.ts';
+import { hasFailedCommand } from '../failed-logs.ts';
 import { readState, type JobState } from '../state.ts';
 import { latestViewNumber } from '../../../coordinator/members/rules/view.ts';
 import { groupIn } from '../status-record.ts';
@@ -184,6 +185,7 @@ const jobFacts = async (job: JobReader, onStep: OnStep): Promise<JobDiagnosis> =
       said: printable(it.said),
     })),
     items: ledger === null ? null : state.items,
+    ...(state.items.failed > 0 && !hasFailedCommand(ledger?.states ?? []) && { lacksLogs: true }),
     isImporting: !(work?.all?.imported ?? work?.imported ?? false),
     isWatching: begun.some(({ isWatching }) => isWatching === true),
     isPaused: state.isPaused === true,

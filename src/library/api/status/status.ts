@@ -52,6 +52,7 @@ export const openUnlessQueued = async (directory: RealDirectory): Promise<JobRea
 
 /** `status` must stay quick, and a comparison reads the whole ledger and looks at every item's files. */
 const COMPARED_ITEMS_MAX = 10_000;
+const COMPARED_BYTES_MAX = 256 * 2 ** 20;
 
 const outdatedIn = async (
   job: JobReader,
@@ -63,7 +64,7 @@ const outdatedIn = async (
   if (items.items > COMPARED_ITEMS_MAX)
     return ['not compared: The job is large. `flockstep why` says whether results are outdated.'];
   const { readOutdatedTexts } = await import('./outdated.ts');
-  return readOutdatedTexts(job, output);
+  return readOutdatedTexts(job, output, COMPARED_BYTES_MAX);
 };
 
 export const readStatus = async ({ dir, output }: JobDirs): Promise<Status> => {

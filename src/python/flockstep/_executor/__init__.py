@@ -31,6 +31,7 @@ from .functions import Functions
 from .job import job_path
 from .outcome import error_in, parse, result_in
 from .starts import Starts
+from .worker_output import report_warnings
 
 keep_stored_names(job, outcome)
 
@@ -159,6 +160,7 @@ class Executor(concurrent.futures.Executor):
         self._occurrences: collections.Counter[str] = collections.Counter()
         self._notices = Notices()
         self._warned: set[str] = set()
+        self._warning_counts: list[int | None] = []
         self._is_shut_down = self._is_leaving = False
         self._cause: tuple[str, str] | None = None
         self._ready, self._ended = threading.Event(), threading.Event()
@@ -401,6 +403,7 @@ class Executor(concurrent.futures.Executor):
                 self._starts.clear()
         finally:
             self._notices.flush()
+            report_warnings(self._output, self._warning_counts)
             atexit.unregister(self._at_exit)
             self._ready.set()
             self._ended.set()
@@ -424,6 +427,9 @@ class Executor(concurrent.futures.Executor):
 
     def _report_doubts(self, ended: dict[str, Any], outcome: dict[str, Any]) -> None:
         function = ended["name"].partition("(")[0]
+        # With nodes, a call may have run while no script was there to report it.
+        if "warnings" in ended and ("isNew" in ended or self._has_nodes):
+            self._warning_counts.append(ended["warnings"])
         if "unwatched" in outcome:
             self._notices.say(
                 f"a call of {function} uses more files than are watched (at most {FILES_MAX}); "

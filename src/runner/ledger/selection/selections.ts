@@ -30,13 +30,16 @@ export const lastSelection = async (
   return { selection, isIncomplete: selection > 0 && !names.includes(`${selection}.listed`) };
 };
 
-/** 0 if no run has listed all its inputs. */
+/** 0 if no run before the view `before` has listed all its inputs. */
 export const lastListedSelection = async (
   directory: Pick<SharedDirectory, 'listFresh'>,
   epoch: string,
+  before = Infinity,
 ): Promise<number> =>
   highestNumber(
-    (await listInJob(directory, epoch, layout.selections(epoch))) ?? [],
+    ((await listInJob(directory, epoch, layout.selections(epoch))) ?? []).filter(
+      (name) => parseInt(name, 10) < before,
+    ),
     /^[1-9][0-9]{0,9}\.listed$/,
   );
 

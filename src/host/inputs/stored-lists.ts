@@ -1,0 +1,27 @@
+/**
+ * Records the lists and tables from which a selection was read, so that readers notice an edit of them.
+ * No run depends on the record, so it is not synced.
+ */
+import { sealRecord } from '../../base/records/envelope.ts';
+import { INPUT_LISTS, type InputLists } from '../../base/records/generated/input-lists.ts';
+import { layout } from '../../base/records/layout.ts';
+import { writeHint } from '../fs/job-links.ts';
+import type { Placeholders, ValuesSpec } from './values/load.ts';
+
+export type Lists = Pick<InputLists, 'files' | 'values'>;
+
+/** The content of `values`: what `load` needs to read the values again. */
+export interface ValuesReading {
+  readonly spec: ValuesSpec;
+  readonly placeholders: Placeholders;
+}
+
+/** `directory` is the coordination directory. */
+export const storeLists = (
+  { directory, epoch }: { readonly directory: string; readonly epoch: string },
+  selection: number,
+  lists: Lists,
+): void => {
+  const record = sealRecord({ schema: INPUT_LISTS.schema, selection, ...lists });
+  writeHint(`${directory}/${layout.inputLists(epoch)}`, Buffer.from(record).toString());
+};

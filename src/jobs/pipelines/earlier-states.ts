@@ -1,0 +1,67 @@
+/** Compares the results of an earlier step, and the files of `--with`, with what is there now. */
+import { realpathSync } from 'node:fs';
+import { join, normalize, resolve } from 'node:path';
+import { withText } from '../../base/records/shared-names.ts';
+import { escapeRawBytes } from '../../base/strings/bytes.ts';
+import { printable } from '../../base/strings/words.ts';
+import type { RealDirectory } from '../../host/fs/directory.ts';
+import { existsNow } from '../../host/fs/file-stamp.ts';
+import { locateJob } from '../reader/locate.ts';
+import type { JobReader } from '../reader/open.ts';
+import { readItemStates, type ItemStates } from '../reader/states/item-states.ts';
+import { readStep } from '../reader/step-record.ts';
+import { goesOn, readActivity } from './activity.ts';
+import { readList } from './lists.ts';
+import { THIS_STEP } from './problems.ts';
+import { firstAdded, firstChanged, type SharedFile } from './shared/files.ts';
+import type { EarlierJob } from './step.ts';
+
+export type NamedJob = Pick<EarlierJob, 'name' | 'directory'>;
+
+export const isOutdatedText = (name: string, reason: string): string =>
+  printable(`${name === THIS_STEP ? name : `the earlier step ${name}`} is outdated: ${reason}`);
+
+/** Null while the job goes on, because that run may bring it up to date. */
+export const endedJobIn = async (directory: RealDirectory): Promise<JobReader | null> => {
+  const activity = await readActivity(directory);
+  return !goesOn(activity) && activity.job?.hasLedger() === true ? activity.job : null;
+};
+
+/** A path that is gone does not count, because the items could only fail without it. */
+export const changedShared = async (directory: RealDirectory): Promise<string[]> => {
+  const view = (await endedJobIn(directory))?.view;
+  if (view === undefined) return [];
+  const reasons: string[] = [];
+  for (const { name, given, isJob, version, ...link } of (await readStep(directory))?.with ?? []) {
+    const path = [resolve(realpathSync(directory.root), link.relative), link.path].find(existsNow);
+    if (isJob || path === undefined || version?.list === undefined) continue;
+    const files = [
+      ...((await readList<SharedFile>({ directory, epoch: view.epoch }, version.list)) ?? []),
+    ];
+    const changed = await firstChanged(path, files);
+    const file = changed ?? (await firstAdded(path, files));
+    const what = changed === null ? 'was added' : 'has changed';
+    if (file !== null)
+      reasons.push(`${escapeRawBytes(join(given, file))} (${withText(name)}) ${what}`);
+  }
+  return reasons;
+};
+
+/** The directory from which the user has named the job, and so most likely has run it too. */
+const workingDirectoryOf = ({ name, directory }: NamedJob): string => {
+  const ending = `/${normalize(name).replace(/\/$/, '')}`;
+  const { output } = locateJob(directory.root);
+  return output?.endsWith(ending) === true ? output.slice(0, 1 - ending.length) : '.';
+};
+
+/** Functions are not compared, because a script may define one name differently for each step. */
+export const earlierStates = (
+  earlier: NamedJob,
+  job: JobReader,
+  inputBytesMax?: number,
+): Promise<ItemStates> =>
+  readItemStates(job, null, {
+    workingDirectory: workingDirectoryOf(earlier),
+    inputBytesMax,
+    shell: {},
+  });

@@ -1,0 +1,80 @@
+/** What readers report after an input file, a table, a list or a shell function was edited. */
+import assert from 'node:assert/strict';
+import { renameSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { command } from '../../support/command.ts';
+import { Shell } from '../pipeline-helpers.ts';
+
+const outdatedIn = async (shell: Shell, job: string): Promise<string[]> => {
+  const { stdout } = await shell.expect(0, `results ${job} --columns state,input`);
+  return Array.from(stdout.matchAll(/^outdated\t(.*)$/gm), ([, name]) => name as string).toSorted();
+};
+
+test('an edited input file outdates its result, and only those of later steps that read it', async (context) => {
+  const shell = new Shell(context);
+  const large = 'x'.repeat(5000);
+  const files = { ann: '1', bob: large, cy: '3' };
+  for (const [name, text] of Object.entries(files)) shell.write(`in/${name}`, text);
+  const first = ['run --input in --output a', 'cat {}'] as const;
+  const second = ['run --from a --output b', 'cat {}/stdout'] as const;
+  await shell.expect(0, ...first);
+  await shell.expect(0, ...second);
+  shell.write('in/bob', large);
+  assert.deepEqual(await outdatedIn(shell, 'a'), []);
+  shell.write('in/bob', large.toUpperCase());
+  for (const job of ['a', 'b']) assert.deepEqual(await outdatedIn(shell, job), ['bob']);
+  for (const reader of ['status a', 'why a', 'results a --export e', 'results a --print']) {
+    const { stdout, stderr } = await shell.expect(0, reader);
+    assert.match(stdout + stderr, /in\/bob has changed/, reader);
+  }
+  assert.match((await shell.expect(0, ...second)).stderr, /step a is outdated: in\/bob has/);
+  await shell.expect(0, ...first);
+  assert.deepEqual([await outdatedIn(shell, 'a'), await outdatedIn(shell, 'b')], [[], ['bob']]);
+});
+
+test('a listed file is compared although it is older than its result', async (context) => {
+  const shell = new Shell(context);
+  for (const folder of ['new', 'in']) shell.write(`${folder}/ann`, folder);
+  shell.write('list', 'in/ann\n');
+  await shell.expect(0, 'run --input list --output a', 'cat {}');
+  shell.write('list', 'in/ann\nin/bob\n');
+  assert.match((await shell.expect(0, 'results a')).stderr, /list has changed since the last run/);
+  assert.deepEqual(await outdatedIn(shell, 'a'), []);
+  shell.remove('in');
+  renameSync(join(shell.path, 'new'), join(shell.path, 'in'));
+  assert.deepEqual(await outdatedIn(shell, 'a'), ['in/ann']);
+});
+
+test('an edited table outdates the results of the rows that it no longer has', async (context) => {
+  const shell = new Shell(context);
+  shell.write('sheet', 'sample,value\nann,1\nbob,2\n');
+  const line = ['run --table sheet --output a', 'echo {value}'] as const;
+  await shell.expect(0, ...line);
+  shell.write('sheet', 'value,sample\n1,ann\n3,bob\n');
+  assert.deepEqual(await outdatedIn(shell, 'a'), ['bob 2']);
+  const { stderr } = await shell.expect(0, ...line);
+  assert.match(stderr, /kept: 1 result .*all 2 items done; 1 ran this time/s);
+  assert.deepEqual(await outdatedIn(shell, 'a'), []);
+  assert.doesNotMatch((await shell.expect(0, ...line)).stderr, /kept|this time/);
+});
+
+test('an exported function is compared like a script', async (context) => {
+  const shell = new Shell(context);
+  const withHelper = async (text: string, line: string): Promise<string> => {
+    const environment = {
+      'BASH_FUNC_work%%': '() {  helper\n}',
+      'BASH_FUNC_helper%%': `() {  ${text}\n}`,
+    };
+    const ended = await command(line.split(' '), { cwd: shell.path, environment });
+    assert.equal(ended.status, 0, ended.stderr);
+    return ended.stdout;
+  };
+  const run = 'run --rerun changed -k -- bash -c work ::: a';
+  assert.equal(await withHelper('echo old', run), 'old\n');
+  assert.equal(await withHelper('echo old', run), '');
+  assert.deepEqual(await outdatedIn(shell, 'flockstep-out'), []);
+  const reason = await withHelper('echo new', 'results --columns state-reason');
+  assert.equal(reason, 'function helper has changed\n');
+  assert.equal(await withHelper('echo new', run), 'new\n');
+});
