@@ -1498,6 +1498,14 @@ export const MUTANTS: readonly Mutant[] = [
     pattern: /with 1 masters/,
   },
   {
+    name: 'mpi-file-opens-a-cached-name',
+    file: 'python/flockstep/mpi/_rank/files/storage.py',
+    text: '        refresh(path)\n',
+    replacement: '',
+    tests: ['process/python/mpi-windows-files'],
+    pattern: /through views and pointers/,
+  },
+  {
     name: 'mpi-messages-stay-in-memory',
     file: 'python/flockstep/mpi/_store.py',
     text: 'cost > self._free_bytes and',

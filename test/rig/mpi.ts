@@ -8,7 +8,7 @@ import { waitFor, type Client, type Ended, type Rig, type RigSpec } from './rig.
 
 const TIMEOUT_MS = 600_000;
 const PROGRAM = ['-n', '4', programNamed('random_program.py'), '1', '1'];
-const WRITER = ['-n', '4', programNamed('files.py'), 'interleaved', 'shared_pointer'];
+const WRITER = ['-n', '4', programNamed('files.py'), 'interleaved', 'shared_pointer', 'rotated'];
 
 const endsOf = async (
   clients: readonly Client[],

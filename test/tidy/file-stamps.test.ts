@@ -18,6 +18,8 @@ const ALLOWED = [
   // Looks a file up in /proc/locks, and lies below `fs`.
   'src/host/process/process-facts.ts',
   'src/python/flockstep/_file_stamp.py',
+  // Compares the files that the clients of one NFS server have opened.
+  'src/python/flockstep/mpi/_rank/files/mounts.py',
   // Recognizes an inherited pipe, which lies on no shared file system.
   'src/python/flockstep/mpi/_rank/handover.py',
 ];

@@ -71,6 +71,30 @@ describe('the end of ranks', { concurrency: true, timeout: 240_000 }, () => {
       assert.deepEqual(statuses, Array(masters).fill(3), stderr);
     });
 
+  for (const runner of ['unittest', 'pytest'])
+    test(
+      `the log shows the assertions that put the ranks of ${runner} out of step`,
+      { skip: spawnSync(PYTHON, ['-c', `import ${runner}`]).status !== 0 && `needs ${runner}` },
+      async (context) => {
+        const words = ['-n', '4', 'env', '-C', programNamed(''), PYTHON, '-m', runner];
+        const options = runner === 'pytest' ? ['-p', 'no:cacheprovider'] : [];
+        const ended = await launch(context, 1, [...words, ...options, 'uneven_tests.py']).ended;
+        assert.deepEqual(ended.statuses, [1]);
+        const reports = ended.stderr.split('flockstep: ');
+        for (const [index, when] of [
+          'in an earlier test',
+          'before tearDown',
+          'before finally',
+        ].entries()) {
+          const expected = new RegExp(`^rank ${index + 1} .*AssertionError: ${when}`, 's');
+          assert.ok(
+            reports.some((report) => expected.test(report)),
+            ended.stderr,
+          );
+        }
+      },
+    );
+
   test('no message stays in the directory after its receiver was killed', async (context) => {
     const { directory, ended } = launch(context, 2, [ENDINGS, 'loses_receiver']);
     assert.match((await ended).stderr, /is gone/);

@@ -1,5 +1,7 @@
 /** MPI.Win and MPI.File on one host. mpi/windows.py and mpi/files.py have the ranks' checks. */
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, test, type TestContext } from 'node:test';
 import { missingCloudpickle } from '../../support/python.ts';
 import { launch, programNamed } from '../mpi-helpers.ts';
@@ -23,6 +25,18 @@ describe('windows and files of flockstep.mpi', { skip: missingCloudpickle, concu
     assert.deepEqual(ended, { statuses: [0, 0], stdout: '42\n', stderr: '' });
   });
 
+  for (const globals of ['released', 'held'])
+    test(`exit handlers and finalizers communicate, with the globals ${globals}`, async (context) => {
+      const program = ['-n', '3', programNamed('cleanup.py'), globals];
+      const { directory, ended } = launch(context, 1, program);
+      assert.deepEqual(await ended, { statuses: [0], stdout: '41\n', stderr: '' });
+      assert.deepEqual(readFileSync(join(directory, 'log'), 'utf8').trim().split('\n').toSorted(), [
+        ...['finalizer', 'handler'].flatMap((when) => [0, 1, 2].map((rank) => `${when} ${rank}`)),
+        'late 1',
+        'window 40 read by 2',
+      ]);
+    });
+
   test('a deadlock is reported although the ranks serve a window', async (context) => {
     const { statuses, stderr } = await run(context, 1, 'windows.py', ['stuck']);
     assert.deepEqual(statuses, [1]);
@@ -39,6 +53,8 @@ describe('windows and files of flockstep.mpi', { skip: missingCloudpickle, concu
       'interleaved_pages',
       'merged',
       'shared_pointer',
+      'rotated',
+      'refreshes_before_open',
       'random_views',
       'bounded_memory',
       'errors',

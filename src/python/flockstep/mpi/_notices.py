@@ -12,7 +12,7 @@ from typing import Any, NamedTuple, Union, get_args
 from ._frames import NOTICE, head_of
 
 # It changes with the frames and the notices, so that different releases refuse each other.
-PROTOCOL = 2
+PROTOCOL = 3
 
 # How long a rank may wait in vain after another has exited with a status other than 0.
 IN_VAIN_SECONDS = 10
@@ -82,6 +82,12 @@ class Running(NamedTuple):
     """Withdraws `Waiting`. A master sends it to master 0 to withdraw `Stuck`."""
 
 
+class TestFailed(NamedTuple):
+    """The rank waits, and its test runner has not printed this failure yet."""
+
+    text: str
+
+
 class GivesUp(NamedTuple):
     """The rank has waited too long for one that has exited. Its master tells master 0."""
 
@@ -108,7 +114,7 @@ class Exits(NamedTuple):
 
 
 class Collectives(NamedTuple):
-    """The last notice of an interpreter that ends in order."""
+    """The interpreter ends in order. It repeats this after the program's finalizers."""
 
     # It covers the kinds and roots of the rank's collectives on COMM_WORLD.
     checksum: int
@@ -177,7 +183,9 @@ class RoundWanted(NamedTuple):
 
 
 ToRank = Union[Start, Proceed, PeerExited]
-FromRank = Union[Attached, Fetch, Waiting, Running, GivesUp, Finalizes, Fails, Exits, Collectives]
+FromRank = Union[
+    Attached, Fetch, Waiting, Running, TestFailed, GivesUp, Finalizes, Fails, Exits, Collectives
+]
 Report = Union[Failure, Exited, Signalled, GivesUp, Stuck, Running, Reached]
 Decision = Union[Failure, PeerExited, Signalled, AllReached]
 Notice = Union[ToRank, FromRank, Report, Decision, RoundWanted]

@@ -156,12 +156,45 @@ def bounded_memory():
     file.Close()
 
 
+def rotated():
+    """An NFS client remembers which file a name led to, also behind a symbolic link."""
+    if rank == 0:
+        os.mkdir("checkpoints")
+        os.symlink("checkpoints/state", "latest")
+    for step, name in enumerate(["checkpoints/state", "latest"] * 2):
+        file = MPI.File.Open(comm, name, CREATE)
+        file.Write_at_all(rank, bytes([step]))
+        file.Close()
+        comm.Barrier()
+        if rank == step % comm.size:
+            os.rename("checkpoints/state", f"checkpoints/{step}")
+        comm.Barrier()
+    for step in range(4):
+        file, seen = MPI.File.Open(comm, f"checkpoints/{step}"), bytearray(comm.size)
+        file.Read_at_all(0, seen)
+        assert (file.size, seen) == (comm.size, bytes([step]) * comm.size), (step, seen)
+        file.Close()
+
+
+def refreshes_before_open():
+    """Only a real NFS client lets `rotated` fail, so this checks the calls that it relies on."""
+    os.makedirs(f"far-{rank}/away")
+    os.symlink(f"far-{rank}/away/state", f"link-{rank}")
+    with mock.patch("os.open", wraps=os.open) as opens:
+        file = MPI.File.Open(MPI.COMM_SELF, f"link-{rank}", CREATE)
+    file.Close()
+    before = {os.path.relpath(call.args[0]) for call in opens.call_args_list[:-1]}
+    assert before >= {"..", ".", f"far-{rank}", f"far-{rank}/away"}, before
+
+
 def errors():
     assert error_of(MPI.File.Open, comm, "missing") == MPI.ERR_NO_SUCH_FILE
     assert error_of(MPI.File.Open, comm, "new", MPI.MODE_CREATE) == MPI.ERR_AMODE
     MPI.File.Open(comm, "new", CREATE | MPI.MODE_EXCL).Close()
     assert error_of(MPI.File.Open, comm, "new", CREATE | MPI.MODE_EXCL) == MPI.ERR_FILE_EXISTS
     assert error_of(MPI.File.Open, comm, "missing" if rank == 2 else "new") == MPI.ERR_NO_SUCH_FILE
+    with mock.patch("flockstep.mpi._rank.files.storage.nfs_file_id", lambda _: rank // 3):
+        assert error_of(MPI.File.Open, comm, "new", MPI.MODE_WRONLY) == MPI.ERR_IO
     file = MPI.File.Open(comm, "new")
     assert error_of(file.Write, b"x") == MPI.ERR_READ_ONLY
     assert error_of(file.Read_at_all, -rank, bytearray(1)) == MPI.ERR_ARG

@@ -176,6 +176,30 @@ class Others(unittest.TestCase):
         self.assertEqual(memoryview(memory).cast("h")[:2].tolist(), [7, 257])
         self.assertEqual(memory.address, numbers.ctypes.data)
 
+    def test_a_datatype_reaches_beyond_a_buffer_from_an_address(self):
+        matrix = np.arange(6.0) * (1 - rank)
+        column = MPI.DOUBLE.Create_vector(3, 1, 2).Commit()
+        comm.Bcast([MPI.buffer.fromaddress(matrix.ctypes.data + 8, 24), 1, column])
+        self.assertEqual(matrix[1::2].tolist(), [1, 3, 5])
+        self.assertRaises(ValueError, comm.Bcast, [MPI.buffer(bytearray(24)), 1, column])
+
+    def test_a_reduction_function_gets_buffers_with_addresses(self):
+        def add(given, total, _):
+            np.frombuffer(total)[0] += np.frombuffer(MPI.buffer.fromaddress(given.address, 8))[0]
+
+        for datatype in (MPI.DOUBLE, MPI.DOUBLE.Create_resized(0, 16).Commit()):
+            values = np.array([rank + 1.0, 0])
+            comm.Allreduce(MPI.IN_PLACE, [values, 1, datatype], MPI.Op.Create(add))
+            self.assertEqual(values[0], 3)
+
+    def test_operations_and_datatypes_have_distinct_handles(self):
+        made = [MPI.Op.Create(max), MPI.Op.Create(max), MPI.INT.Dup(), MPI.INT.Dup()]
+        distinct = [MPI.SUM, MPI.MAX, MPI.OP_NULL, MPI.INT, MPI.INT32_T, *made]
+        self.assertEqual(len({each.handle for each in distinct}), len(distinct))
+        self.assertEqual(len(set(map(MPI._addressof, distinct))), len(distinct))
+        self.assertEqual(MPI.Op(MPI.SUM).handle, MPI.SUM.handle)
+        self.assertFalse(hasattr(comm, "handle"))
+
     def test_the_memory_of_a_window_outlives_its_handle(self):
         address = MPI.Win.Allocate(8).Get_attr(MPI.WIN_BASE)
         gc.collect()

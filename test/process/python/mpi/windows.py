@@ -97,7 +97,12 @@ def shared():
 
 def dynamic():
     window, cells = MPI.Win.Create_dynamic(comm=comm), numbers(0, 0)
-    window.Attach(cells)
+    others = [numbers(0) for _ in range(20)]
+    for each in (*others, cells):
+        window.Attach(each)
+    for each in others[::2]:
+        window.Detach(each)
+    assert error_of(window.Detach, others[0]) == MPI.ERR_BASE
     address = comm.bcast(MPI.Get_address(cells), 2)
     window.Fence()
     window.Accumulate(numbers(rank), 2, address + cells.itemsize)

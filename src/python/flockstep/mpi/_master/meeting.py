@@ -15,6 +15,7 @@ from ..._flockstep_error import FlockstepError
 from ..._member.master import RelayMaster
 from .._blocks import Blocks
 from .._frames import Json
+from .._name_cache import refresh_path
 from .._notices import PROTOCOL
 from .._rank.variables import is_checking
 from .options import Options, usage_error
@@ -52,6 +53,7 @@ class Meeting:
     def _make_private_directory(self) -> None:
         """Messages are pickles, so whoever can write there can run code in the ranks."""
         directory = self.placement.directory
+        refresh_path(self._coordination)
         # The agent reports a directory that cannot be made.
         with contextlib.suppress(OSError):
             os.makedirs(directory, mode=0o700, exist_ok=True)
@@ -142,7 +144,9 @@ class Meeting:
         """A receiver removes the file of a message, unless it was killed."""
         for rank, member in enumerate(self._members):
             if rank != self._rank and member in self.master.members:
-                with open(os.path.join(self._coordination, "mpi", f"{rank}.json"), "rb") as file:
+                path = os.path.join(self._coordination, "mpi", f"{rank}.json")
+                refresh_path(path)
+                with open(path, "rb") as file:
                     # That master still reads, and comes here later.
                     if not json.load(file)["hasFailed"]:
                         return

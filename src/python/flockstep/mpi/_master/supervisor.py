@@ -16,7 +16,7 @@ from .._frames import NOTICE, Frame
 from .._notices import (
     ENDED, RUNNING, AllReached, Attached, Collectives, Exited, Exits, Fails, Failure, Finalizes,
     GivesUp, Notice, PeerExited, Proceed, Reached, Report, RoundWanted, Running, Signalled, Stuck,
-    notice_in,
+    TestFailed, notice_in,
 )
 from .._rank.variables import RANK_VARIABLE
 from .._store import STORE_FAILED_STATUS, Store
@@ -183,6 +183,8 @@ class Supervisor:
                 self._fail(failure, spared=endpoint)
             else:
                 self._note_exit(endpoint, failure)
+        elif isinstance(notice, TestFailed):
+            self._say(f"flockstep: {endpoint.name} is waiting after this failure:\n{notice.text}")
         elif isinstance(notice, GivesUp):
             self._report(notice)
         elif isinstance(notice, Collectives):

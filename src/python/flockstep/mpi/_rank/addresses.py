@@ -2,8 +2,9 @@
 from __future__ import annotations
 
 import bisect
+import contextlib
 import ctypes
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from typing import Any
 
 from .buffers import bytes_of
@@ -64,7 +65,8 @@ def locate(exporter: object, origin: int, layout: Layout) -> tuple[memoryview, i
         if start + layout.true_lb >= 0 and start + layout.true_ub <= len(whole):
             return whole, start
     bounds = (block.bounds() for block in layout.blocks)
-    if not _are_addressed((origin + low, origin + high) for low, high in bounds):
+    is_unbounded = any(getattr(each, "_is_unbounded", False) for each in _owners_of(exporter))
+    if not (is_unbounded or _are_addressed((origin + low, origin + high) for low, high in bounds)):
         return None
     return memory_at(origin + layout.true_lb, layout.true_ub - layout.true_lb), -layout.true_lb
 
@@ -87,12 +89,15 @@ def _are_addressed(ranges: Iterable[tuple[int, int]]) -> bool:
 def _allocation_of(exporter: Any) -> memoryview:
     """All of the array of which this object is a view."""
     whole = bytes_of(exporter)
-    while True:
+    for owner in _owners_of(exporter):
+        # A view in between may have gaps, or be no buffer.
+        with contextlib.suppress(TypeError, ValueError):
+            whole = bytes_of(owner)
+    return whole
+
+
+def _owners_of(exporter: Any) -> Iterator[Any]:
+    """The object, the one of which it is a view, and so on."""
+    while exporter is not None:
+        yield exporter
         exporter = getattr(exporter, "base", getattr(exporter, "obj", None))
-        if exporter is None:
-            return whole
-        try:
-            whole = bytes_of(exporter)
-        except (TypeError, ValueError):
-            # A view in between may have gaps, or be no buffer.
-            continue

@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import functools
+import itertools
 import struct
 from typing import TYPE_CHECKING, Any
 
@@ -48,6 +49,8 @@ _NAMES_BY_CODE = {
 _NULL_NAMES = "DATATYPE_NULL INTEGER16 LOGICAL16 REAL2 REAL16 COMPLEX4 COMPLEX32"
 # `long` and `long long` are the same where they have the same size.
 _SAME_CODES = str.maketrans("lL", "qQ" if struct.calcsize("l") == 8 else "lL")
+# Programs use the handles of datatypes and operations as keys. A null object has the handle 0.
+HANDLES = itertools.count(1)
 
 
 class Definition:
@@ -64,7 +67,7 @@ class Definition:
     is_committed = True
 
     def __init__(self, name: str) -> None:
-        self.name = name
+        self.name, self.handle = name, next(HANDLES)
         self.attributes: dict[int, Any] = {}
 
     def layout(self) -> Layout:
@@ -168,6 +171,7 @@ class Datatype(Attributes):
         return definition_of(self).extent
 
     size, name = property(Get_size), property(Get_name, Set_name)
+    handle = property(lambda self: definition_of(self).handle if self else 0)
     lb = property(lambda self: layout_of(self).lb)
     ub = property(lambda self: layout_of(self).ub)
     true_lb = property(lambda self: layout_of(self).true_lb)

@@ -101,6 +101,12 @@ class Engine:
         """The calling thread only answers other ranks, so its wait is not the program's."""
         self._waits.servers.add(threading.current_thread())
 
+    def exclude_other_threads(self) -> None:
+        """At its exit, the interpreter freezes daemon threads, which must then hold no lock."""
+        self._lock.acquire()
+        self.pipe.writing.acquire()
+        self._sleeper = None
+
     def post(self, receive: Receive) -> Receive:
         with self._lock:
             message = self._find(receive, takes=True)

@@ -58,6 +58,9 @@ Exporter: Any = _exporting_class()
 class buffer(Exporter):  # type: ignore[misc]
     """It also has the methods and properties of a memoryview of bytes."""
 
+    # With `fromaddress`, the program vouches for the memory that its datatypes reach.
+    _is_unbounded = False
+
     def __init__(self, *buf: object) -> None:
         (self.obj,) = buf or (None,)
         if buf and self.obj is None:
@@ -80,7 +83,7 @@ class buffer(Exporter):  # type: ignore[misc]
         if nbytes < 0 or (nbytes > 0 and address == 0):
             raise ValueError(f"there is no buffer of {nbytes} bytes at the address {address}")
         made = buffer.frombuffer(memory_at(address, nbytes), readonly)
-        made.obj, made.address = None, address
+        made.obj, made.address, made._is_unbounded = None, address, address != 0
         return made
 
     def tomemory(self) -> buffer:
@@ -89,10 +92,11 @@ class buffer(Exporter):  # type: ignore[misc]
     def toreadonly(self) -> buffer:
         made = buffer(self._view.toreadonly())
         made.obj, made.address, made._view = self.obj, self.address, made._view.toreadonly()
+        made._is_unbounded = self._is_unbounded
         return made
 
     def release(self) -> None:
-        self.obj, self.address, self._view = None, 0, bytes_of(None)
+        self.obj, self.address, self._view, self._is_unbounded = None, 0, bytes_of(None), False
 
     def __getattr__(self, name: str) -> Any:
         if name.startswith("_"):
@@ -106,8 +110,11 @@ class buffer(Exporter):  # type: ignore[misc]
         return self._view == other
 
     def __getitem__(self, item: Any) -> Any:
-        part = self._view[item]
-        return buffer(part) if isinstance(part, memoryview) and part.contiguous else part
+        part: Any = self._view[item]
+        if isinstance(part, memoryview) and part.contiguous:
+            part = buffer(part)
+            part._is_unbounded = self._is_unbounded and len(part) > 0
+        return part
 
     def __setitem__(self, item: Any, value: Any) -> None:
         """A number fills a whole slice."""

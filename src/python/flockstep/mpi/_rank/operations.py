@@ -13,7 +13,8 @@ from typing import Any, NamedTuple
 from .._frames import Bytes
 from .buffers import operands_of
 from .constants import ERR_OP, ERR_TRUNCATE
-from .datatypes import Datatype, code_of, definition_of, layout_of
+from .datatypes import HANDLES, Datatype, code_of, definition_of, layout_of
+from .deferred import load
 from .errors import MpiError, Refusing, Unsupported
 
 _INTEGERS = "bBhHiIlLqQ"
@@ -58,21 +59,24 @@ _KINDS = {
 
 
 class Op(Refusing):
+    handle = 0
+
     def __init__(self, op: Op | None = None) -> None:
         # The name of a predefined operation, a program's function, or None.
         self._what: Any = None if op is None else op._what
         self.is_commutative: bool = op is None or op.is_commutative
+        self.handle = 0 if op is None else op.handle
 
     @classmethod
     def Create(cls, function: Callable[..., Any], commute: bool = False) -> Op:
         op = cls()
-        op._what, op.is_commutative = function, bool(commute)
+        op._what, op.is_commutative, op.handle = function, bool(commute), next(HANDLES)
         return op
 
     def Free(self) -> None:
         if self.is_predefined:
             raise MpiError(ERR_OP, "a predefined operation cannot be freed")
-        self._what = None
+        self._what, self.handle = None, 0
 
     def free(self) -> None:
         if not self.is_predefined:
@@ -139,17 +143,22 @@ def _fold(combine: Callable[[Sequence[Bytes]], Bytes], values: Sequence[Bytes]) 
 
 
 def _by_program(function: Callable[..., Any], datatype: Datatype, values: Sequence[Bytes]) -> Bytes:
+    buffer = load("memory", "buffer")
+
+    def combine(left: Bytes, total: Bytes) -> None:
+        function(buffer(left), buffer(total), datatype)
+
     if not definition_of(datatype).is_dense:
-        return _by_program_with_gaps(function, datatype, values)
+        return _by_program_with_gaps(combine, datatype, values)
     total = bytearray(values[0])
     for value in values[1:]:
         left, total = total, bytearray(value)
-        function(memoryview(left), memoryview(total), datatype)
+        combine(left, total)
     return total
 
 
 def _by_program_with_gaps(
-    function: Callable[..., Any], datatype: Datatype, values: Sequence[Bytes]
+    combine: Callable[[Bytes, Bytes], None], datatype: Datatype, values: Sequence[Bytes]
 ) -> Bytes:
     """The function gets the elements as they lie in the program's memory, a whole extent each."""
     count = len(values[0]) // datatype.size
@@ -164,7 +173,7 @@ def _by_program_with_gaps(
     total = unpacked(values[0])
     for value in values[1:]:
         left, total = total, unpacked(value)
-        function(left[origin:], total[origin:], datatype)
+        combine(left[origin:], total[origin:])
     return layout.pack(total, origin)
 
 
@@ -200,6 +209,7 @@ def _without_numpy(kind: _Kind, code: str, values: Sequence[Bytes]) -> Bytes:
 def _predefined(name: str) -> Op:
     op = Op()
     op._what, op.is_commutative = name, name not in ("REPLACE", "NO_OP")
+    op.handle = next(HANDLES)
     return op
 
 

@@ -23,7 +23,7 @@ class Pipe:
         # As in `Start`.
         self.program = 0
         self._parser = Parser(is_eager=True)
-        self._writing = threading.RLock()
+        self.writing = threading.RLock()
         self._early: list[Frame] = []
 
     def attach(self) -> Start | None:
@@ -104,7 +104,7 @@ class Pipe:
 
     def _write(self, head: bytes, data: Bytes = b"") -> None:
         """A signal handler that sends or raises must not do so within a frame."""
-        with self._writing:
+        with self.writing:
             if len(head) + len(data) <= select.PIPE_BUF:
                 os.write(self._outgoing, head + data)
                 return

@@ -10,7 +10,8 @@ import types
 import weakref
 from collections.abc import Iterable, Sequence
 
-from .._notices import CHECK_MARK, IN_VAIN_SECONDS, GivesUp, Running, Waiting
+from .._notices import CHECK_MARK, IN_VAIN_SECONDS, GivesUp, Running, TestFailed, Waiting
+from .failed_tests import recent_failures
 from .matching import Operation
 from .pipe import Pipe
 from .polls import Polls
@@ -47,6 +48,7 @@ class Waits:
         self._used_seconds = 0.0
         self._is_reported = False
         self._is_checking = is_checking()
+        self._told_failures: set[str] = set()
 
     def begin(self, thread: int, operations: Sequence[Operation]) -> Sequence[Operation] | None:
         """In a signal handler, returns what the interrupted call waits for."""
@@ -70,10 +72,20 @@ class Waits:
         self._samples += 1
         if notice is None:
             return
+        if self._samples == 1:
+            self._tell_failures()
         needed = _SAMPLES_IF_CERTAIN if notice.is_certain else _SAMPLES_IF_UNCERTAIN
         if self._samples == needed:
             self._is_reported = True
             self._pipe.tell(notice)
+
+    def _tell_failures(self) -> None:
+        for text in recent_failures():
+            if text not in self._told_failures:
+                self._told_failures.add(text)
+                self._pipe.tell(TestFailed(text))
+        # The next sample must not take this work for that of another thread.
+        self._used_seconds = time.process_time()
 
     def give_up_if_in_vain(self, thread: int) -> None:
         """Messages that the thread does not wait for may keep arriving, and change nothing."""

@@ -1,19 +1,24 @@
 """This process's place among the ranks."""
 from __future__ import annotations
 
-import atexit
 import os
 import sys
-from collections.abc import Callable
+from typing import Protocol
 
 from .._blocks import Blocks
 from .._notices import Collectives, Exits, Fails
-from . import streams
+from . import streams, teardown
 from .constants import ERR_OTHER
 from .engine import Engine
 from .errors import MpiError
 from .pipe import Pipe
 from .variables import RANK_VARIABLE, SIZE_VARIABLE
+
+
+class WindowServer(Protocol):
+    def leave_thread(self) -> None: ...
+
+    def serve_until_all_end(self) -> None: ...
 
 
 class World:
@@ -26,8 +31,10 @@ class World:
         self.is_fork_of_rank = False
         # A checksum of the kinds and roots of this rank's collectives on COMM_WORLD.
         self.collectives = 0
-        # It runs after the program's exit handlers, unless the rank has failed.
-        self.before_exit: Callable[[], None] | None = None
+        # It is set while the rank serves a window.
+        self.window_server: WindowServer | None = None
+        # Whether the interpreter is past its exit handlers, so that no other thread can run.
+        self.is_exiting = False
         # Set by `mpi4py.run.set_abort_status`.
         self.abort_status = 0
         self._engine: Engine | None = None
@@ -81,15 +88,30 @@ class World:
         if self._to_master is not None:
             self._to_master.tell(Exits(status, f"has ended with status {status}", details))
 
-    def end(self) -> None:
-        if not self.is_rank:
+    def prepare_end(self) -> None:
+        """The program's `__del__` methods have yet to run, and may communicate."""
+        if self._engine is None:
             return
         if self.abort_status != 0:
             status = self.abort_status % 256 or 1
             self.report_failure(status, f"has set the abort status {self.abort_status}")
             os._exit(status)
-        if self.before_exit is not None and not self.has_failed:
-            self.before_exit()
+        # A crash or `os._exit` in a finalizer must not look like one in the program.
+        self._report_collectives()
+        if not self.has_failed:
+            self.is_exiting = True
+            if self.window_server is not None:
+                self.window_server.leave_thread()
+                teardown.ignore_handled_signals()
+            self._engine.exclude_other_threads()
+            teardown.after_finalizers(self.end)
+
+    def end(self) -> None:
+        if self.window_server is not None and not (self.is_finalized or self.has_failed):
+            self.window_server.serve_until_all_end()
+        self._report_collectives()
+
+    def _report_collectives(self) -> None:
         if self._to_master is not None:
             self._to_master.tell(Collectives(self.collectives))
 
@@ -97,12 +119,11 @@ class World:
         """After a fork. The child of a process without a master is a world of one too."""
         self.is_fork_of_rank |= self.has_master
         was_alone = self.is_rank and not self.has_master
-        self._engine = self._to_master = self.before_exit = None
+        self._engine = self._to_master = self.window_server = None
         if was_alone:
             self.begin_alone()
 
 
 world = World()
-# The first handler runs last.
-atexit.register(world.end)
+teardown.after_exit_handlers(world.prepare_end)
 os.register_at_fork(after_in_child=world.leave_to_parent)

@@ -60,12 +60,22 @@ _NAMES: dict[str, _Any] = {
     "Exception": _errors.MpiError,
     "REQUEST_NULL": _requests.Request(),
 }
-_C_NAMES = ("__pyx_capi__", "_addressof", "_handleof", "_sizeof")
+_C_NAMES = ("__pyx_capi__", "_sizeof")
 
 __all__ = sorted([*_NAMES, *_MODULE_OF])
 globals().update(_NAMES)
 # It is not documented, but many programs find the datatype of an array with it.
 _typedict = _datatypes.BY_CODE
+
+
+def _handleof(arg: object) -> int:
+    """The number serves as a key. Compiled code would also need a communicator's."""
+    if not isinstance(arg, (_datatypes.Datatype, _operations.Op)):
+        raise _errors.UnsupportedName(_errors.refusal_text(*_refused.C_INTERFACE))
+    return int(arg.handle)
+
+
+_addressof = _handleof
 
 
 def __dir__() -> list[str]:

@@ -3,12 +3,14 @@ from __future__ import annotations
 
 import os
 import threading
+from collections.abc import Iterable
 
 from ..agreement import on_all, on_first
 from ..constants import (
     ERR_ACCESS,
     ERR_AMODE,
     ERR_FILE,
+    ERR_IO,
     ERR_READ_ONLY,
     MODE_APPEND,
     MODE_CREATE,
@@ -93,17 +95,28 @@ def _open_together(context: Context, path: str, flags: int) -> Storage:
     """Only rank 0 creates its path, so a directory that the hosts do not share gives an error."""
     opened: list[Storage] = []
 
-    def open_once(own_flags: int) -> str:
+    def open_once(own_flags: int) -> tuple[str, int | None]:
         if not opened:
             opened.append(Storage(path, own_flags))
-        return path
+        return path, opened[0].nfs_id
 
     try:
-        first_path = on_first(context, "Open", lambda: open_once(flags))
+        first_path, _ = on_first(context, "Open", lambda: open_once(flags))
         dropped = os.O_EXCL | (os.O_CREAT if path == first_path else 0)
-        on_all(context, "Open", lambda: open_once(flags & ~dropped))
+        found = on_all(context, "Open", lambda: open_once(flags & ~dropped))
+        if flags & (os.O_WRONLY | os.O_RDWR):
+            _require_same_files(found)
     except MpiError:
         for storage in opened:
             storage.close()
         raise
     return opened[0]
+
+
+def _require_same_files(found: Iterable[tuple[str, int | None]]) -> None:
+    """Despite a refresh, an NFS 3 client misses a rename within one tick of the server's clock."""
+    ids: dict[str, int] = {}
+    for path, nfs_id in found:
+        if nfs_id is not None and ids.setdefault(path, nfs_id) != nfs_id:
+            text = f"{path!r} is not the same file on all hosts; an NFS client's cache may be stale"
+            raise MpiError(ERR_IO, text)

@@ -11,15 +11,15 @@ import errno
 import fcntl
 import functools
 import os
-import pathlib
 import threading
 import time
 from collections.abc import Iterator
 
 from ..._frames import Bytes
+from ..._name_cache import refresh_path
 from .. import constants
 from ..errors import MpiError, Unsupported
-from .mounts import has_global_locks
+from .mounts import has_global_locks, nfs_file_id
 
 _ERROR_CLASSES = {
     errno.EACCES: constants.ERR_ACCESS,
@@ -50,10 +50,8 @@ def _reported(verb: str, path: str) -> Iterator[None]:
 
 
 def refresh(path: str) -> None:
-    """Makes an NFS client ask again about the path, even if it remembers that it is missing."""
-    for each in [*reversed(pathlib.PurePath(path).parents), pathlib.PurePath(path)]:
-        with _accessing, contextlib.suppress(OSError):
-            os.close(os.open(each, os.O_RDONLY | os.O_NONBLOCK))
+    with _accessing:
+        refresh_path(path)
 
 
 def delete(path: str) -> None:
@@ -65,12 +63,10 @@ def delete(path: str) -> None:
 class Storage:
     def __init__(self, path: str, flags: int) -> None:
         self._path, self._is_readable = path, True
+        refresh(path)
         with _reported("open", path):
-            try:
-                self._descriptor = self._open(flags)
-            except FileNotFoundError:
-                refresh(path)
-                self._descriptor = self._open(flags)
+            self._descriptor = self._open(flags)
+            self.nfs_id = nfs_file_id(self._descriptor)
 
     def _open(self, flags: int) -> int:
         if flags & os.O_WRONLY:

@@ -1,12 +1,13 @@
 """The thread that executes other ranks' calls on this rank's windows, while it has any."""
 from __future__ import annotations
 
+import contextlib
 import os
 import pickle
 import signal
 import struct
 import threading
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 
 from ..._notices import Finalizes
 from ..constants import ANY_SOURCE, ANY_TAG
@@ -28,6 +29,15 @@ def send_call(
     world.engine().send([context.members[rank]], _SERVER_CONTEXT, call.origin, call.tag, body)
 
 
+@contextlib.contextmanager
+def _ending_run_on_error() -> Iterator[None]:
+    try:
+        yield
+    except Exception as error:
+        world.report_failure(1, f"has failed to serve a window: {str(error) or repr(error)}")
+        os._exit(1)
+
+
 class _Server:
     def __init__(self) -> None:
         self._targets: dict[int, Target] = {}
@@ -37,17 +47,20 @@ class _Server:
     def add(self, target: Target) -> None:
         with self._changing:
             self._targets[target.context.number] = target
-            if self._thread is None:
+            if world.window_server is None:
                 self._start()
 
     def remove(self, target: Target) -> None:
         with self._changing:
             self._targets.pop(target.context.number, None)
-            if not self._targets:
+            if not self._targets and world.window_server is not None:
                 self._stop()
+                world.window_server = None
 
     def _start(self) -> None:
-        self._engine = world.engine()
+        self._engine, world.window_server = world.engine(), self
+        if world.is_exiting:
+            return self.leave_thread()
         self._thread = threading.Thread(target=self._serve, name="MPI windows", daemon=True)
         # The thread inherits this mask, so signals still interrupt the program's own calls.
         blocked = signal.pthread_sigmask(signal.SIG_BLOCK, signal.valid_signals())
@@ -55,40 +68,42 @@ class _Server:
             self._thread.start()
         finally:
             signal.pthread_sigmask(signal.SIG_SETMASK, blocked)
-        world.before_exit = self._serve_until_all_end
 
     def _stop(self) -> None:
+        self._engine.send([world.rank], _SERVER_CONTEXT, 0, 0, b"")
         thread, self._thread = self._thread, None
         if thread is not None:
-            world.before_exit = None
-            self._engine.send([world.rank], _SERVER_CONTEXT, 0, 0, b"")
             thread.join()
 
-    def _serve_until_all_end(self) -> None:
+    def leave_thread(self) -> None:
+        """From now on, the windows are served whenever the program waits in MPI."""
+        if self._thread is not None:
+            self._stop()
+        self._engine.start(self._steps())
+
+    def serve_until_all_end(self) -> None:
         """The program has ended without freeing a window, which other ranks may still use."""
-        if not world.is_finalized:
-            self._engine.pipe.tell(Finalizes())
-            awaited = Operation(awaited="the other ranks, because a window or file is still open")
-            self._engine.wait_until(lambda: self._engine.finalization.is_done, [awaited])
-        self._stop()
+        self._engine.pipe.tell(Finalizes())
+        awaited = Operation(awaited="the other ranks, because a window or file is still open")
+        self._engine.wait_until(lambda: self._engine.finalization.is_done, [awaited])
 
     def _serve(self) -> None:
         self._engine.mark_server_thread()
-        try:
-            while self._execute(self._receive()):
-                pass
-        except Exception as error:
-            world.report_failure(1, f"has failed to serve a window: {str(error) or repr(error)}")
-            os._exit(1)
+        with _ending_run_on_error():
+            for receive in self._steps():
+                self._engine.wait(receive)
 
-    def _receive(self) -> Message:
-        receive = Receive(_SERVER_CONTEXT, ANY_SOURCE, ANY_TAG, ANY_SOURCE)
-        self._engine.wait(self._engine.post(receive))
-        assert receive.message is not None
-        return receive.message
+    def _steps(self) -> Iterator[Receive]:
+        while True:
+            receive = Receive(_SERVER_CONTEXT, ANY_SOURCE, ANY_TAG, ANY_SOURCE)
+            yield self._engine.post(receive)
+            assert receive.message is not None
+            with _ending_run_on_error():
+                if not self._execute(receive.message):
+                    return
 
     def _execute(self, message: Message) -> bool:
-        """Returns False for the empty message that stops the thread."""
+        """Returns False for the empty message that stops the server."""
         body = message.data
         if not body:
             return False

@@ -1,12 +1,13 @@
 """One rank's memory in a window, and the calls that origins make on it."""
 from __future__ import annotations
 
+import bisect
 import threading
 from collections.abc import Sequence
 from typing import Any, NamedTuple
 
 from ..._frames import Bytes
-from ..constants import ERR_RMA_RANGE
+from ..constants import ERR_BASE, ERR_RMA_RANGE
 from ..context import Context
 from ..datatypes import Datatype
 from ..errors import MpiError
@@ -40,11 +41,24 @@ class Target:
     def __init__(self, context: Context, memory: memoryview) -> None:
         self.context = context
         # By their offsets. Only a dynamic window has more than one.
-        self.attached = {0: memory}
+        self._attached = {0: memory}
+        self._starts = [0]
         self._engine = world.engine()
         self._locks = LockQueue()
         # The program's threads execute the rank's calls on itself, beside the server's thread.
         self._executing = threading.RLock()
+
+    def attach(self, start: int, memory: memoryview) -> None:
+        with self._executing:
+            if start not in self._attached:
+                bisect.insort(self._starts, start)
+            self._attached[start] = memory
+
+    def detach(self, start: int) -> None:
+        with self._executing:
+            if self._attached.pop(start, None) is None:
+                raise MpiError(ERR_BASE, "this memory is not attached to the window")
+            del self._starts[bisect.bisect_left(self._starts, start)]
 
     def execute(self, method: str, call: Call, arguments: Sequence[Any]) -> None:
         with self._executing:
@@ -91,7 +105,11 @@ class Target:
         region.layout.unpack(memory, data, offset)
 
     def _locate(self, region: Region) -> tuple[memoryview, int]:
-        for start, memory in list(self.attached.items()):
+        """The nearest start is the right one, unless attached regions overlap."""
+        below = bisect.bisect(self._starts, region.offset + region.layout.true_lb)
+        for index in reversed(range(below)):
+            start = self._starts[index]
+            memory = self._attached[start]
             if region.lies_within(start, len(memory)):
                 return memory, region.offset - start
         text = f"{region.layout.size} bytes at {region.offset:#x} are not attached to the window"

@@ -10,7 +10,6 @@ from ..attributes import Attributes
 from ..buffers import bytes_of
 from ..communicators import COMM_SELF, Comm
 from ..constants import (
-    ERR_BASE,
     ERR_DISP,
     ERR_RMA_FLAVOR,
     ERR_SIZE,
@@ -67,12 +66,12 @@ class Win(Epochs, Transfers, Attributes, Exporter):  # type: ignore[misc]
         window = self._require_flavor(WIN_FLAVOR_DYNAMIC, "Create_dynamic")
         view = bytes_of(memory, is_written=True)
         if view:
-            window.target.attached[address_of(view)] = view
+            window.target.attach(address_of(view), view)
 
     def Detach(self, memory: object) -> None:
         window, view = self._require_flavor(WIN_FLAVOR_DYNAMIC, "Create_dynamic"), bytes_of(memory)
-        if view and window.target.attached.pop(address_of(view), None) is None:
-            raise MpiError(ERR_BASE, "this memory is not attached to the window")
+        if view:
+            window.target.detach(address_of(view))
 
     def Shared_query(self, rank: int) -> tuple[buffer, int]:
         """PROC_NULL stands for the first rank that has memory."""
