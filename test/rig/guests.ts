@@ -16,6 +16,8 @@ const MEMORY = '512M';
 /** A program that runs for this long may hang, and the guests' state is lost when the rig ends. */
 const REPORT_AFTER_MS = 300_000;
 const ANSWER_MS = 30_000;
+/** Under load, a guest can lose its timer for good. One SIGALRM to its first process restarts that. */
+const TIMER_NUDGE_MS = 2_000;
 const STATE = 'ps -eLo pid,tid,stat,time,wchan:24,args | cut -c-140; ss -tn; ip -s link show vec0';
 
 export interface GuestOptions {
@@ -130,6 +132,9 @@ export const bootGuest = async (options: GuestOptions): Promise<Guest> => {
   const daemon = startDaemon(`guest ${name}`, argv, { log });
   const ready = (): RegExpExecArray | null => /^READY \S+ (\S+)/m.exec(readFileSync(log, 'utf8'));
   await untilReady(daemon, () => ready() !== null, `guest ${name} to boot`);
+  setInterval(() => {
+    if (daemon.isRunning()) process.kill(daemon.pid, 'SIGALRM');
+  }, TIMER_NUDGE_MS).unref();
   const start = callsOf(calls, daemon);
   const shell = async (command: string): Promise<string> => {
     const { status, stdout, stderr } = await (await start(['bash', '-c', command])).ended;
