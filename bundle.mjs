@@ -52,6 +52,9 @@ const makePrograms = async () => {
   await makeCommonJs('main', {
     entryPoints: ['src/frontends/cli/cli-main.ts'],
     banner: { js: COMMAND_HEADER },
+    // An old Node must get as far as require-node.ts.
+    target: 'node12',
+    supported: { 'dynamic-import': true },
   });
   await chmod(packageFile('main'), 0o755);
   await makeCommonJs('guardThread', { entryPoints: ['src/frontends/run/guard-main.ts'] });

@@ -227,15 +227,16 @@ export const ERRORS = {
   },
   E_PLATFORM: {
     exitCode: 69,
-    cause: 'The operating system is not Linux.',
-    remedy: 'Use a Linux host, container or virtual machine; on Windows, WSL 2.',
+    cause: 'The operating system is not Linux, or Node is too old.',
+    remedy:
+      'Use a Linux host, container or virtual machine; on Windows, WSL 2. Use Node 20.19 or newer.',
   },
   E_NATIVE: {
     exitCode: 69,
     cause: 'The native flock addon (fs-ext) is not built.',
     remedy:
-      'Run `npm install -g --allow-scripts=fs-ext flockstep`; in a project, `npm install-scripts ' +
-      'approve fs-ext`, then `npm rebuild fs-ext`.',
+      'Run `npm rebuild -g --allow-scripts=fs-ext fs-ext`, with the --prefix of the installation if it ' +
+      'had one; in a project, `npm install-scripts approve fs-ext`, then `npm rebuild fs-ext`.',
   },
   E_INVARIANT: {
     exitCode: 70,

@@ -2,6 +2,7 @@
  * The entry point of `flockstep`. It is bundled as CommonJS, so it runs before the thread pool exists,
  * and an agent can size its own pool, whoever has started it.
  */
+import './require-node.ts';
 import { join } from 'node:path';
 import { loadBundle } from '../../host/loader/load-bundle.ts';
 import { startPool } from '../../host/process/thread-pool.ts';

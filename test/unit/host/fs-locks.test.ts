@@ -35,7 +35,7 @@ describe('the native addon', () => {
       goldenError(test, 'E_NATIVE'),
     );
     const { remedy } = ERRORS.E_NATIVE;
-    assert.match(remedy, /`npm install -g --allow-scripts=fs-ext flockstep`/, 'installed globally');
+    assert.match(remedy, /`npm rebuild -g --allow-scripts=fs-ext fs-ext`/, 'installed globally');
     assert.match(remedy, /`npm install-scripts approve fs-ext`, then `npm rebuild fs-ext`/);
   });
 });
