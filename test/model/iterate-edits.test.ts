@@ -86,7 +86,7 @@ test('other arguments and an edited main file give one warning, until a state is
       await rerun(trial, addA, rounds, changed);
       assert.match(
         warningsOf(trial).join('\n'),
-        /^warning: .* is `--rate=2` here, and was empty .*; the main file has changed .*$/,
+        /^warning: the list of arguments has changed .*; the main file has changed .*$/,
       );
     }
     await rerun(trial, addA, 3, changed);
@@ -100,7 +100,7 @@ test('running members with other arguments compute together, with a warning', ()
     trial.assertWhole(await Promise.all([early, trial.run(late)]));
     assert.match(
       warningsOf(trial).toSorted().join('\n'),
-      /^.*empty on member 0.*\n.*2` on member 1.*$/,
+      /^.*arguments differs on member 0.*\n.*arguments differs on member 1.*$/,
     );
   }));
 
@@ -120,20 +120,24 @@ test('a member that joins clients of 0.2.0 is refused, and they go on', () =>
     assert.match(await running, /^a+$/);
   }));
 
-test('used values are stored without secrets, and one beyond the limit still counts', () => {
+test('only numbers and booleans are stored as text, and a value beyond the limit still counts', () => {
   const said: string[] = [];
   const many = Array.from({ length: 900 }, (_, at) => ({ name: `v${at}`, digest: '0' }));
   const secrets = [
     { name: '`API_KEY`', digest: '0', text: 'hunter2' },
-    { name: '`DB_PASS`', digest: '0', text: 'hunter2' },
-    { name: '`hub`', digest: '0', text: 'hf_hunter2Qx81LmZp04Ty' },
+    { name: '`words`', digest: '0', text: "['-phunter2']" },
+    { name: '`hook`', digest: '0', text: "'https://example.org/hunter2'" },
   ];
+  const shown = ['-1.5e-07', '100', 'True'].map((text) => ({ name: text, digest: '0', text }));
   const checkOf = (digest: string) =>
-    new UsedValueCheck(undefined, [...secrets, ...many, { name: 'last', digest }], (text) =>
-      said.push(text),
+    new UsedValueCheck(
+      undefined,
+      [...shown, ...secrets, ...many, { name: 'last', digest }],
+      (text) => said.push(text),
     );
   const { values } = checkOf('1');
   assert.doesNotMatch(JSON.stringify(values), /hunter2/);
+  assert.deepEqual(values.slice(0, shown.length), shown);
   checkOf('2').compareWithMember('member 1', values);
   assert.match(said.join(), /a further value .* differs on member 1/);
 });

@@ -1,4 +1,5 @@
 """A pickled state of `iterate` with a real agent, and the commands that read it."""
+import os
 import pathlib
 import subprocess
 import sys
@@ -22,6 +23,21 @@ SCRIPT = """
             {"counts": collections.Counter(), "padding": bytes(40_000)}, step, compare_code=True,
             until=lambda state: state["counts"]["rounds"] == 5, store_interval=interval,
         )
+"""
+
+WITH_LIBRARY = """
+    import sys, flockstep
+    sys.path.append("site-packages")
+    import dice
+
+    def step(state, rank, size):
+        print(state["round"], end=" ")
+        return {**state, "round": state["round"] + 1}
+
+    seed, last = map(int, sys.argv[1:])
+    with flockstep.Master("job", "out", create=True, quiet=True) as master:
+        first = {"round": 0, "dice": dice.Dice(seed)}
+        master.iterate(first, step, until=lambda now: now["round"] == last, version=dice.Dice(0))
 """
 
 
@@ -48,6 +64,18 @@ class Checkpoints(unittest.TestCase):
         verified = command("verify", "out", "--contents")
         self.assertEqual((verified.returncode, verified.stdout.count("is damaged")), (1, 2))
         self.assertRaisesRegex(flockstep.FlockstepError, "damaged", job.state)
+
+    def test_the_rounds_survive_the_upgrade_of_a_library_but_not_another_seed(self):
+        os.makedirs("site-packages/dice")
+        write("site-packages/dice/__init__.py", "from .core import Dice")
+        write("site-packages/dice/core.py", "class Dice:\n  def __init__(s, seed): s.seed = seed")
+        self.assertEqual(python(WITH_LIBRARY, "1", "2").stdout, "0 1 ")
+        os.rename("site-packages/dice/core.py", "site-packages/dice/_core.py")
+        write("site-packages/dice/core.py", "from ._core import Dice")
+        self.assertEqual(python(WITH_LIBRARY, "1", "3").stdout, "2 ")
+        other = python(WITH_LIBRARY, "2", "1")
+        self.assertEqual(other.stdout, "0 ")
+        self.assertIn("(`dice` differs)", other.stderr)
 
     def test_inspect_shows_the_ranks_of_an_mpi_program(self):
         fields = '"masters": 2, "hasFailed": false, "lines": ["rank 0 computes"]'

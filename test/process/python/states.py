@@ -3,10 +3,13 @@ import array
 import collections
 import dataclasses
 import enum
+import fractions
 import io
+import json
 import linecache
 import pickle
 import random
+import pathlib
 import re
 import sys
 import threading
@@ -186,6 +189,18 @@ class Programs(unittest.TestCase):
         one, other = (describe_program(Point(0, y), print, 0)["firstParts"] for y in (1, 2))
         same = [part["name"] for part in one if part in other]
         self.assertEqual(same, ["the class `states.Point`", "`x`"])
+
+    def test_a_digest_of_the_first_state_ignores_private_modules_but_no_content(self):
+        def lasting(value):
+            parts = describe_program(Box(value), print, 0)["firstParts"]
+            return next(part["digest"] for part in parts if part["name"] == "=first")
+
+        before = lasting(json.JSONDecoder)
+        with unittest.mock.patch.object(json.JSONDecoder, "__module__", "json._moved"):
+            self.assertEqual(lasting(json.JSONDecoder), before)
+        texts = "1/2", "1/3"
+        values = [*Mode, *texts, *map(pathlib.Path, texts), *map(fractions.Fraction, texts)]
+        self.assertEqual(len(set(map(lasting, values))), len(values))
 
     def test_exactly_what_the_step_uses_is_compared(self):
         for text, expected in PROGRAMS.items():

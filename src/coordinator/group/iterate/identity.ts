@@ -17,7 +17,15 @@ const PART_NAMES = {
 } as const;
 type Part = keyof typeof PART_NAMES;
 
+/** Starts the name of an entry of `firstParts` that holds a digest which survives library upgrades. */
+export const LASTING_MARK = '=';
+
+const lastingDigest = (part: Part, caller: Identity['caller']): string | undefined =>
+  caller?.firstParts?.find(({ name }) => name === `${LASTING_MARK}${part}`)?.digest;
+
 const hasSame = (part: Part, { program, caller }: Identity, other: Identity): boolean => {
+  const lasting = lastingDigest(part, caller);
+  if (lasting !== undefined && lasting === lastingDigest(part, other.caller)) return true;
   if (caller === undefined || (part !== 'first' && part !== 'step'))
     return program[part] === other.program[part];
   if (part === 'step' && !caller.compareCode) return true;

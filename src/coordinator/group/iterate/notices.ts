@@ -1,6 +1,6 @@
 /** The lines that tell a user which stored computation goes on, or why none does. */
 import { printable } from '../../../base/strings/words.ts';
-import { differenceOf, differingParts, type Identity } from './identity.ts';
+import { differenceOf, differingParts, LASTING_MARK, type Identity } from './identity.ts';
 import { keyOf, type Iteration, type Program } from './records.ts';
 
 const OPTION = 'compareCode: false (in Python, compare_code=False)';
@@ -13,9 +13,15 @@ export const finishedNotice = (round: number): string =>
 export const resumedNotice = (round: number): string =>
   `the computation goes on from the stored state of round ${round}`;
 
+/** Undefined if the program has not described the fields of its first state. */
+const fieldsOfFirst = ({ caller }: Identity): NonNullable<Identity['caller']>['firstParts'] => {
+  const fields = caller?.firstParts?.filter(({ name }) => !name.startsWith(LASTING_MARK));
+  return fields?.length === 0 && caller?.firstParts?.length !== 0 ? undefined : fields;
+};
+
 /** For example " (`best` is new)". Empty unless both programs have described their first state. */
 const changesOfFirst = (own: Identity, stored: Identity): string => {
-  const [now, before] = [own, stored].map(({ caller }) => caller?.firstParts);
+  const [now, before] = [own, stored].map(fieldsOfFirst);
   if (now === undefined || before === undefined) return '';
   const changes = [...new Set([...now, ...before].map(({ name }) => name))].flatMap((name) => {
     const [here, there] = [now, before].map((parts) => parts.find((part) => part.name === name));

@@ -11,16 +11,11 @@ const LIST_BYTES_MAX = 16 * 1024;
 /** Leaves room for the advice within the length of a notice. */
 const CLAUSES_CHARACTERS_MAX = 380;
 const STEP = 'the step function';
-/** Names and texts that suggest a credential. The `@` stands for a URL with a password. */
-const SECRET =
-  /secret|pass(w|phrase)|pwd|credential|auth|bearer|cookie|(keys?|token|pass|pw)(?![a-z])|@/i;
-/** A generated key has a longer run of letters and digits than a word or a file name. */
-const GENERATED_KEY = /[a-z][a-z0-9]{15}/i;
+const NUMBER_OR_BOOLEAN = /^(true|false|nan|[-+]?(inf(inity)?|[\d.]+(e[-+]?\d+)?))$/i;
 
-const withoutSecret = (value: UsedValue): UsedValue =>
-  SECRET.test(`${value.name} ${value.text ?? ''}`) || GENERATED_KEY.test(value.text ?? '')
-    ? { name: value.name, digest: value.digest }
-    : value;
+/** Any other text may be a secret, and stored states are as readable as the job. */
+const withSafeText = ({ text, ...value }: UsedValue): UsedValue =>
+  text !== undefined && NUMBER_OR_BOOLEAN.test(text) ? { ...value, text } : value;
 
 /** The values beyond the limit are compared as one. */
 const bounded = (values: UsedValues): UsedValues => {
@@ -60,7 +55,7 @@ export class UsedValueCheck {
   constructor(caller: Iteration['caller'], values: UsedValues, notify: (text: string) => void) {
     // A program that compares its code may meet rounds of an edited one, which does not.
     const step = caller === undefined ? [] : [{ name: STEP, digest: caller.step }];
-    this.values = bounded([...step, ...values.map(withoutSecret)]);
+    this.values = bounded([...step, ...values.map(withSafeText)]);
     this.notify = notify;
     this.mayStepDiffer = caller?.compareCode === false;
   }

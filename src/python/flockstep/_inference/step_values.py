@@ -28,7 +28,7 @@ _SHOWN_CHARACTERS_MAX = 40
 
 class UsedValue(NamedTuple):
     digest: bytes
-    # None unless the value is short enough for a warning.
+    # None unless the value is a number or a boolean, because other text may be a secret.
     text: str | None
 
 
@@ -42,12 +42,10 @@ class _Owner(NamedTuple):
 
 
 def _short_text(value: Any) -> str | None:
-    elements = value if type(value) in (list, tuple) else [value]
-    kinds = (type(None), numbers.Number, str, os.PathLike)
-    if len(elements) > _SHOWN_CHARACTERS_MAX or not all(isinstance(it, kinds) for it in elements):
+    if not isinstance(value, numbers.Real):
         return None
     with contextlib.suppress(ValueError):  # Python refuses the digits of a very long integer.
-        if len(text := repr(value)) <= _SHOWN_CHARACTERS_MAX:
+        if len(text := str(value)) <= _SHOWN_CHARACTERS_MAX:
             return text
     return None
 
@@ -208,7 +206,7 @@ class StepValues:
 
     def _add_process_values(self) -> None:
         if "argv" in self._mentioned:
-            self._record("`sys.argv[1:]`", sys.argv[1:], _short_text(sys.argv[1:]))
+            self._record("`sys.argv[1:]`", sys.argv[1:])
         if not ENVIRONMENT_NAMES.isdisjoint(self._mentioned):
             for name in sorted(self._mentioned):
                 if name.isupper() or name in os.environ:

@@ -11,6 +11,7 @@ from .._flockstep_error import FlockstepError, without_middle
 from .._inference.fingerprint import captured, sharing_in
 from .._inference.portable_fingerprint import PortableFingerprint
 from .._inference.step_values import StepValues, UsedValue
+from .._inference.upgrade_fingerprint import UpgradeFingerprint
 from .pack import Json
 from .states import exact_parts, parts_unless_refused
 
@@ -18,7 +19,8 @@ _LITERALS = int, float, complex, str, bytes, slice
 # The limits of a request.
 _NAME_CHARACTERS_MAX = 128
 _USED_VALUES_MAX = 1024
-_FIRST_PARTS_MAX = 64
+# Two further parts hold the digests that survive upgrades.
+_FIRST_PARTS_MAX = 62
 _PART_NAME = re.compile(r"[ -~]{1,56}")
 
 _CodeFields = Callable[[types.CodeType], object]
@@ -28,27 +30,41 @@ def describe_program(first: object, step: object, version: object) -> Json:
     """The fields of the first request."""
     functions = _functions_of(step)
     definitions = []
+    lasting = {}
     if (parts := exact_parts(first)) is not None:
         of_first = legacy_first = _digest(parts.packed())
     else:
-        fingerprint = PortableFingerprint((first, sharing_in(first)))
+        compared = first, sharing_in(first)
+        arrays: dict[int, Any] = {}
+        fingerprint = PortableFingerprint(compared, arrays)
+        lasting["=first"] = UpgradeFingerprint(compared, arrays).digest
         definitions = list(fingerprint.definitions.values())
         of_first = _digest_of_fingerprint("the first state", fingerprint)
         parts = parts_unless_refused(first)
         legacy_first = of_first if parts is None else _digest(parts.packed())
+    if (parts := parts_unless_refused(version)) is not None:
+        of_version = _digest(parts.packed())
+    else:
+        of_version = _digest_of_version(version, PortableFingerprint)
+        lasting["=version"] = _digest_of_version(version, UpgradeFingerprint).encode()
+    first_parts = _describe_first(first, definitions)
+    described = (first_parts or []) + [
+        {"name": name, "digest": _digest([digest])[:16]}
+        for name, digest in lasting.items() if digest
+    ]
     return {
         "program": {
             "first": of_first,
             "step": _digest_of_code(functions, _code_fingerprint),
-            "version": _digest_of_version(version),
+            "version": of_version,
         },
         "legacy": {"first": legacy_first, "step": _digest_of_code(functions, _legacy_fields)},
         "used": _used_fields(StepValues(step, functions, definitions).values),
-        **_describe_first(first, definitions),
+        "firstParts": described or first_parts,
     }
 
 
-def _describe_first(first: Any, definitions: list[Any]) -> Json:
+def _describe_first(first: Any, definitions: list[Any]) -> list[Json] | None:
     """Lets the agent name the fields and classes in which two first states differ."""
     fields = first if isinstance(first, dict) else getattr(first, "__dict__", {})
     listing = "_fields" if isinstance(first, tuple) else "__dataclass_fields__"
@@ -56,14 +72,13 @@ def _describe_first(first: Any, definitions: list[Any]) -> Json:
         fields = {name: getattr(first, name, None) for name in names}
     classes = [each for each in definitions if isinstance(each, type)]
     if len(fields) + len(classes) > _FIRST_PARTS_MAX:
-        return {}
+        return None
     parts = {f"the class `{each.__module__}.{each.__qualname__}`": None for each in classes}
     parts.update({f"`{key}`": value for key, value in fields.items() if isinstance(key, str)})
-    described = [
+    return [
         {"name": name, "digest": _digest([PortableFingerprint(value).digest or b""])[:16]}
         for name, value in parts.items() if _PART_NAME.fullmatch(name)
     ]
-    return {"firstParts": described}
 
 
 def _used_fields(values: dict[str, UsedValue]) -> list[Json]:
@@ -95,13 +110,11 @@ def _digest_of_fingerprint(name: str, fingerprint: PortableFingerprint) -> str:
     return _digest([fingerprint.digest])
 
 
-def _digest_of_version(version: object) -> str:
+def _digest_of_version(version: object, kind: type[PortableFingerprint]) -> str:
     """A function counts with its code here, because the warning advises to put it there."""
-    if (parts := parts_unless_refused(version)) is not None:
-        return _digest(parts.packed())
-    fingerprint = PortableFingerprint(version)
+    fingerprint = kind(version)
     bodies = [
-        PortableFingerprint((each.__code__, captured(each)))
+        kind((each.__code__, captured(each)))
         for each in fingerprint.definitions.values() if isinstance(each, types.FunctionType)
     ]
     digests = [_digest_of_fingerprint("`version`", each) for each in [fingerprint, *bodies]]
