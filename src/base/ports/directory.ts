@@ -108,11 +108,20 @@ export interface SharedDirectory {
    *
    * Where links are refused, a file whose sync fails is removed. `staysIfWhole` keeps it, because
    * readers may have acted on it.
+   *
+   * `mayBeRetired` says that a peer may rename the file's directory and then empty it. A client can still
+   * reach that directory by its cached name, so the call then fails with ENOENT even if it has linked.
    */
   createOnce(
     path: SharedPath,
     bytes: Uint8Array,
-    options?: { durable?: boolean; maxBytes?: number; alone?: boolean; staysIfWhole?: boolean },
+    options?: {
+      durable?: boolean;
+      maxBytes?: number;
+      alone?: boolean;
+      staysIfWhole?: boolean;
+      mayBeRetired?: boolean;
+    },
   ): Promise<CreateOnceOutcome>;
   /**
    * Renames a complete file over `path`, without syncing. Used only to measure visibility: the

@@ -103,6 +103,8 @@ export interface OutputFiles {
    * again as `source`. Unless its attributes `stored` show a recent time, it gets the time of `source`.
    */
   renewTime?(path: string, stored: Attributes, source: FilePath): Promise<void>;
+  /** Makes this client notice the names in `directory` that other hosts have moved or replaced. */
+  renewNames?(directory: string): Promise<void>;
   /** Writes a new file and syncs its data. False when the name is taken. */
   create(path: string, bytes: Uint8Array): Promise<boolean>;
   /** Writes a file under a new hidden name in `directory`, syncs its data, and returns its path. */

@@ -34,6 +34,7 @@ import { existsNow } from './file-stamp.ts';
 import { HeldFolder } from './registers/held-folder.ts';
 import { hasServerTime, keepsOwnTime, mountOf } from './mount/mount.ts';
 import { Medium, type SyncMode } from './mount/medium.ts';
+import { renewNamesNow } from './name-cache.ts';
 import { hostPathOf } from './paths.ts';
 import { createOnceAt, type CreateOnceRequest } from './publish.ts';
 import { examineFile, readFilePart, readRegularFile, listNames } from './read.ts';
@@ -171,7 +172,26 @@ export class RealDirectory implements SharedDirectory {
     bytes: Uint8Array,
     options: Parameters<SharedDirectory['createOnce']>[2] = {},
   ): Promise<CreateOnceOutcome> {
-    return this.#change((overlaps) => this.#createOnce(path, bytes, { ...options, overlaps }));
+    return this.#change(async (overlaps) => {
+      const outcome = await this.#createOnce(path, bytes, { ...options, overlaps });
+      if (options.mayBeRetired === true) await this.#requireInPlace(dirname(this.hostPath(path)));
+      return outcome;
+    });
+  }
+
+  /** A retired name never returns, so a directory that has its name now had it during the link. */
+  async #requireInPlace(directory: string): Promise<void> {
+    const calls = callsFor(directory);
+    await renewNamesNow(calls, dirname(directory));
+    const status = await calls.lstat(directory).catch((error: unknown) => {
+      throw storeError('look at', directory, error);
+    });
+    if (status?.isDirectory() === true) return;
+    throw storeError(
+      'publish in',
+      directory,
+      Object.assign(new Error('retired'), { code: 'ENOENT' }),
+    );
   }
 
   /**

@@ -15,6 +15,7 @@
  */
 import { constants, readlinkSync } from 'node:fs';
 import { textOfBytes } from '../../base/strings/bytes.ts';
+import type { FileCalls } from './file-calls.ts';
 import { directoryOf, pathBelow } from './file-names.ts';
 import { callsInDirectory } from './input-calls.ts';
 import { closeQuietly, closeWith, openFresh, openWith } from './read.ts';
@@ -76,6 +77,16 @@ export const renewName = (path: Path, links = 0): void => {
   renewDirectory(directoryOf(path), links);
   const target = links < LINKS_MAX ? targetOf(path) : null;
   if (target !== null) renewName(target, links + 1);
+};
+
+/**
+ * Renews the names in one directory each time, for names that peers replace during a run. It costs a
+ * request to a file server, and nothing on a local disk. The call that follows reports any error.
+ */
+export const renewNamesNow = async (calls: FileCalls, directory: Path): Promise<void> => {
+  if (calls.isQuick) return;
+  const descriptor = await openWith(calls, directory, FLAGS).catch(onFailure(null));
+  if (descriptor !== null) await closeWith(calls, descriptor);
 };
 
 const openDirectoryAsync = async (directory: Path, links: number): Promise<void> => {

@@ -36,6 +36,7 @@ import { secondsOf } from './user-files.ts';
 import { yieldIfDue, yieldToEventLoop } from './listing.ts';
 import { LINK_REFUSED } from './publish.ts';
 import { closeWith, isAbsent, openWith, READ_FLAGS, readWholeFile } from './read.ts';
+import { renewNamesNow } from './name-cache.ts';
 import { makeAccessible, removeGradually } from './remove-gradually.ts';
 import { limitTo } from '../../base/async/queues.ts';
 import { withSyncSlot } from './sync-slots.ts';
@@ -297,6 +298,10 @@ export class RealOutputFiles implements OutputFiles {
       if (isOfFileSystem(errnoOf(error) ?? '')) throw storeError('write', target, error);
       if (errnoOf(error) === undefined) throw error;
     }
+  }
+
+  renewNames(directory: string): Promise<void> {
+    return renewNamesNow(this.#calls, this.hostPath(directory));
   }
 
   async create(path: string, bytes: Uint8Array): Promise<boolean> {

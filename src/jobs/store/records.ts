@@ -15,6 +15,7 @@ import {
 } from '../../base/records/result.ts';
 import { TableIndex, type TableFiles, type TableLine } from './table-index.ts';
 import { TableReader } from './table-reader.ts';
+import { renewName } from '../../host/fs/name-cache.ts';
 import { latestOf, readResultFile, resultIn } from './published.ts';
 
 type Output = TableFiles & Pick<SharedDirectory, 'examine' | 'hostPath'>;
@@ -44,7 +45,10 @@ export class ResultRecords {
   /** Null if the item has left nothing, or while its record is being replaced. */
   of({ path, item }: { readonly path: string | null; readonly item: string }): Result | null {
     if (path === null) return null;
-    if (!path.endsWith('.jsonl')) return readResultFile(this.#output, path);
+    if (!path.endsWith('.jsonl')) {
+      renewName(this.#output.hostPath(path));
+      return readResultFile(this.#output, path);
+    }
     const tables = this.#tables[dirname(path) === outputLayout.failures ? 'failed' : 'done'];
     const found = tables.linesOf(item).flatMap((line) => {
       const result = line.read();

@@ -69,8 +69,14 @@ def sync_directory(path: str) -> None:
 
 
 def refresh_directory(path: str) -> None:
-    """Opening a directory makes an NFS client forget that a name in it was absent."""
+    """Opening a directory makes an NFS client notice its new, moved and replaced names."""
     os.close(os.open(path, os.O_RDONLY))
+
+
+def open_present(path: str) -> BinaryIO:
+    """A cached name may lead to a file that another host has set aside."""
+    refresh_directory(os.path.dirname(path))
+    return open(path, "rb")
 
 
 def replace_file(path: str, content: bytes | memoryview) -> None:
@@ -119,7 +125,7 @@ class Store:
 
     @staticmethod
     def holds(path: str, content: bytes | memoryview) -> bool:
-        with contextlib.suppress(FileNotFoundError), open(path, "rb") as file:
+        with contextlib.suppress(FileNotFoundError), open_present(path) as file:
             return all(
                 file.read(BLOCK_BYTES) == bytes(content[start:start + BLOCK_BYTES])
                 for start in range(0, len(content) + 1, BLOCK_BYTES)
@@ -150,10 +156,8 @@ class Store:
         path = os.path.join(self.folder, os.path.basename(name))
         for pause in VISIBILITY_PAUSES_SECONDS:
             time.sleep(pause)
-            try:
-                return open(path, "rb")
-            except FileNotFoundError:
-                refresh_directory(self.folder)
+            with contextlib.suppress(FileNotFoundError):
+                return open_present(path)
         raise FlockstepError("E_RECORD", f"{path} is missing; {REMEDY}")
 
     @staticmethod

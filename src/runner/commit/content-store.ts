@@ -76,6 +76,8 @@ export class ContentStore {
     content: ContentName,
     timeoutMs: number,
   ): Promise<Found> {
+    // A cached name may lead to a file that `gc` has removed, and that an export still holds.
+    await this.#files.renewNames?.(parentOf(target));
     let stored: Attributes | undefined;
     const found = await this.#verify(target, content, timeoutMs, (seen) => (stored = seen));
     if (found !== 'durable') return found;

@@ -52,7 +52,7 @@ export class ResultFiles {
       // An identical file is rewritten too, because its writer's fsync may have failed.
       const temporary = await this.#files.writeTemporary(parentOf(path), record);
       try {
-        const visible = await this.#files.read(path, RESULT_BYTES_MAX);
+        const visible = await this.#readPresent(path);
         const isSame = visible !== null && Buffer.compare(visible, record) === 0;
         const before = isSame ? null : this.#open(path, item, visible);
         if (before !== null && !this.#isEarlier(before, token)) return 'duplicate';
@@ -68,7 +68,13 @@ export class ResultFiles {
 
   /** Returns the bytes of an item's result file, or null if there is none. */
   read(item: string): Promise<Uint8Array | null> {
-    return this.#files.read(outputLayout.result(item), RESULT_BYTES_MAX);
+    return this.#readPresent(outputLayout.result(item));
+  }
+
+  /** A cached name may lead to a record that another master has moved to `history/`. */
+  async #readPresent(path: string): Promise<Uint8Array | null> {
+    await this.#files.renewNames?.(parentOf(path));
+    return this.#files.read(path, RESULT_BYTES_MAX);
   }
 
   /**
@@ -79,7 +85,9 @@ export class ResultFiles {
     // Saves a file system request in the common case.
     if (token === 1 && !(await this.#existed[folder])) return false;
     const path = pathOf(folder, item);
-    const visible = await this.#files.read(path, RESULT_BYTES_MAX);
+    const visible = await (token === 1
+      ? this.#files.read(path, RESULT_BYTES_MAX)
+      : this.#readPresent(path));
     // With a later token the directory is synced anyway: an earlier attempt may have removed the
     // name and died before its sync.
     if (visible === null && token === 1) return false;

@@ -27,6 +27,19 @@ const CAPACITY = 4096;
 const openFresh = async (test: TestContext): Promise<RealDirectory> =>
   openCoordinationDirectory(join(temporaryDirectory(test), 'd'), { create: true });
 
+it('a file does not count as created in a directory that was retired', async (test) => {
+  const directory = await openFresh(test);
+  await directory.makeDirectory('shard/segment');
+  const create = (name: string) =>
+    directory.createOnce(`shard/segment/${name}`, bytesOf(name), { mayBeRetired: true });
+  assert.equal((await create('1')).outcome, 'created');
+  await directory.retire('shard/segment', 'shard/retired');
+  await directory.remove('shard/retired/1');
+  // Like a name in the cache of an NFS client, the link still leads to the directory.
+  symlinkSync('retired', directory.hostPath('shard/segment'));
+  await assert.rejects(create('1'), /ENOENT/);
+});
+
 describe('changes that are made at once', () => {
   it('leave the thread free where a call may wait for a server', async (test) => {
     // A directory that is not a job's counts as one on a server.

@@ -49,6 +49,7 @@ export const createTransaction = async (
     try {
       return await directory.createOnce(path, bytes, {
         durable: true,
+        mayBeRetired: true,
         maxBytes: TRANSACTION_BYTES_MAX,
       });
     } catch (error) {
