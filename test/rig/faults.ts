@@ -6,7 +6,7 @@
  * counts as detected at the first new view or the first master that fails.
  */
 import assert from 'node:assert/strict';
-import { silenceMsOf } from '../../src/frontends/run/guard.ts';
+import { callDeadlineMs } from '../../src/host/fs/hangs/deadline.ts';
 import { MEMBERSHIP_DEFAULTS } from '../../src/coordinator/members/options.ts';
 import { lastWords, slowJob, startMasters, viewsOf, witnessed, type Job } from './jobs.ts';
 import { resume, untilUnderWay } from './scenarios.ts';
@@ -32,7 +32,7 @@ const timesOf = (ttlSeconds: number, renewSeconds: number): Times => {
   // The next renewal is due, does not come about within a third of the TTL, and all leave.
   const lockSeconds = renewSeconds * 1.1 + ttlSeconds / 3 + 4;
   const boundSeconds = Math.round(Math.max(memberSeconds, lockSeconds) * 10) / 10;
-  const forcedBoundSeconds = silenceMsOf(ttlSeconds * 1_000) / 1_000 + GUARD_MARGIN_SECONDS;
+  const forcedBoundSeconds = callDeadlineMs(ttlSeconds * 1_000) / 1_000 + GUARD_MARGIN_SECONDS;
   return { ttlSeconds, renewSeconds, boundSeconds, forcedBoundSeconds };
 };
 

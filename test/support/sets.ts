@@ -79,6 +79,7 @@ export const WAITING: readonly string[] = [
   'process/python/mpi-mpiexec',
   'process/python/mpi-ending',
   'fault/renewal-files',
+  'fault/hung-calls',
   'process/jobs/scenarios-grid-engine',
   'process/host/afl-campaign',
   'process/library/join',

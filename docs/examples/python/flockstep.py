@@ -36,6 +36,7 @@ import math
 import numbers
 import operator
 import os
+import pathlib
 import pickle
 import queue
 import random
@@ -571,6 +572,24 @@ def _line_of(request: Json) -> bytes:
         raise FlockstepError("E_USAGE", f"{request['type']}: {error}") from None
 
 
+# --- Records the file calls in progress, so that a master of `flockstep.mpi` can find a hung one.
+
+calls_in_progress: set[FileCall] = set()
+
+
+class FileCall:
+    """A block that makes one call on `path`, or that reads or writes `size` bytes there."""
+
+    def __init__(self, name: str, path: str, size: int = 0) -> None:
+        self.name, self.path, self.size = name, path, size
+
+    def __enter__(self) -> None:
+        calls_in_progress.add(self)
+
+    def __exit__(self, *_: object) -> None:
+        calls_in_progress.discard(self)
+
+
 # --- Rebuilds a value from its packed form. Each array is read into the memory that it keeps.
 
 def unpack(stream: io.BufferedIOBase, size: int, sha256: str | None = None) -> Any:
@@ -833,6 +852,7 @@ class Transfer:
 
     def _write(self, chunks: Sequence[bytes | memoryview], copies: Copies | None) -> Json:
         path, digest = f"{self.prefix}{next(self._numbers)}.value", hashlib.sha256()
+        size = sum(map(len, chunks))
 
         def append(chunk: bytes | memoryview) -> None:
             digest.update(chunk)
@@ -840,7 +860,7 @@ class Transfer:
 
         try:
             with contextlib.ExitStack() as undo:
-                with open(path, "xb") as file:
+                with FileCall("write", path, size), open(path, "xb") as file:
                     undo.callback(_remove_file, path)
                     if copies is None:
                         for chunk in chunks:
@@ -851,7 +871,7 @@ class Transfer:
         except OSError as error:
             code = "E_NO_SPACE" if error.errno in _NO_SPACE else "E_STORE"
             raise FlockstepError(code, f"cannot write {path}: {error.strerror}") from error
-        return {"path": path, "bytes": sum(map(len, chunks)), "sha256": digest.hexdigest()}
+        return {"path": path, "bytes": size, "sha256": digest.hexdigest()}
 
 
 def value_of(inline: object, packed: Json | None) -> Any:
@@ -862,7 +882,7 @@ def value_of(inline: object, packed: Json | None) -> Any:
         data = base64.b64decode(packed["base64"])
         return unpack(io.BytesIO(data), len(data))
     try:
-        with open(packed["path"], "rb") as file:
+        with FileCall("read", packed["path"], packed["bytes"]), open(packed["path"], "rb") as file:
             return unpack(file, packed["bytes"], packed["sha256"])
     except OSError as error:
         text = f"cannot read the value {packed['path']}: {error.strerror}"
@@ -876,7 +896,7 @@ def _remove_files(carriers: Sequence[Json]) -> None:
 
 
 def _remove_file(path: str) -> None:
-    with contextlib.suppress(OSError):
+    with contextlib.suppress(OSError), FileCall("remove", path):
         os.remove(path)
 
 
@@ -2279,7 +2299,7 @@ _SHOWN_CHARACTERS_MAX = 40
 
 class UsedValue(NamedTuple):
     digest: bytes
-    # None unless the value is short enough for a warning.
+    # None unless the value is a number or a boolean, because other text may be a secret.
     text: str | None
 
 
@@ -2293,12 +2313,10 @@ class _Owner(NamedTuple):
 
 
 def _short_text(value: Any) -> str | None:
-    elements = value if type(value) in (list, tuple) else [value]
-    kinds = (type(None), numbers.Number, str, os.PathLike)
-    if len(elements) > _SHOWN_CHARACTERS_MAX or not all(isinstance(it, kinds) for it in elements):
+    if not isinstance(value, numbers.Real):
         return None
     with contextlib.suppress(ValueError):  # Python refuses the digits of a very long integer.
-        if len(text := repr(value)) <= _SHOWN_CHARACTERS_MAX:
+        if len(text := str(value)) <= _SHOWN_CHARACTERS_MAX:
             return text
     return None
 
@@ -2459,11 +2477,73 @@ class StepValues:
 
     def _add_process_values(self) -> None:
         if "argv" in self._mentioned:
-            self._record("`sys.argv[1:]`", sys.argv[1:], _short_text(sys.argv[1:]))
+            self._record("`sys.argv[1:]`", sys.argv[1:])
         if not ENVIRONMENT_NAMES.isdisjoint(self._mentioned):
             for name in sorted(self._mentioned):
                 if name.isupper() or name in os.environ:
                     self._record(f"`${name}`", os.environ.get(name))
+
+
+# --- A fingerprint that survives an upgrade of Python or of a library, as far as that is safe.
+
+def _public_module(module: str, name: str, definition: object) -> str:
+    """The outermost package that exports the definition."""
+    words = module.split(".")
+    for count in range(1, len(words)):
+        package = ".".join(words[:count])
+        if getattr(sys.modules.get(package), "__dict__", {}).get(name) is definition:
+            return package
+    return ".".join(word.lstrip("_") for word in words)
+
+
+def _is_instance(value: object, module: str, name: str) -> bool:
+    return isinstance(value, getattr(sys.modules.get(module), name, ()))
+
+
+def _public_content(value: Any) -> object:
+    """None for an object that counts by its pickled form."""
+    if isinstance(value, enum.Enum):
+        return None if isinstance(value, enum.Flag) else value.name, value.value
+    # A subclass of the user may hold more.
+    if is_users(type(value)):
+        return None
+    if isinstance(value, pathlib.PurePath) or _is_instance(value, "fractions", "Fraction"):
+        return str(value)
+    if _is_instance(value, "numpy", "dtype") and value.metadata is None:
+        return str(value)
+    if _is_instance(value, "numpy", "ufunc"):
+        return value.__name__ if vars(sys.modules["numpy"]).get(value.__name__) is value else None
+    if _is_instance(value, "numpy.random", "Generator"):
+        return value.bit_generator
+    if _is_instance(value, "numpy.random", "RandomState"):
+        return value.get_state(legacy=False)
+    if any(_is_instance(value, "numpy.random", name) for name in ("BitGenerator", "SeedSequence")):
+        return value.state
+    return None
+
+
+def _without_release(state: object) -> object:
+    """scikit-learn adds its release to the pickled state of each estimator."""
+    if type(state) is not dict or "_sklearn_version" not in state:
+        return state
+    return {name: part for name, part in state.items() if name != "_sklearn_version"}
+
+
+class UpgradeFingerprint(PortableFingerprint):
+    def _name(self, value: Any) -> tuple[object, ...]:
+        module, *rest = super()._name(value)
+        if not is_users(value):
+            module = _public_module(str(module), value.__qualname__, value)
+        return module, *rest
+
+    def _parts(self, value: Any) -> tuple[object, ...]:
+        if (content := _public_content(value)) is not None:
+            # The classes of NumPy's dtypes have had several names.
+            return "dtype" if _is_instance(value, "numpy", "dtype") else type(value), content
+        parts: Any = super()._parts(value)
+        if len(parts) == 4 and type(parts[0]) is str and parts[0] == "global":
+            return _public_module(parts[1], parts[2], value), *parts[2:]
+        return tuple(map(_without_release, parts))
 
 
 # --- Turns a state of `iterate` into a value that can be packed, and back.
@@ -2599,7 +2679,8 @@ _LITERALS = int, float, complex, str, bytes, slice
 # The limits of a request.
 _NAME_CHARACTERS_MAX = 128
 _USED_VALUES_MAX = 1024
-_FIRST_PARTS_MAX = 64
+# Two further parts hold the digests that survive upgrades.
+_FIRST_PARTS_MAX = 62
 _PART_NAME = re.compile(r"[ -~]{1,56}")
 
 _CodeFields = Callable[[types.CodeType], object]
@@ -2609,27 +2690,41 @@ def describe_program(first: object, step: object, version: object) -> Json:
     """The fields of the first request."""
     functions = _functions_of(step)
     definitions = []
+    lasting = {}
     if (parts := exact_parts(first)) is not None:
         of_first = legacy_first = _digest(parts.packed())
     else:
-        fingerprint = PortableFingerprint((first, sharing_in(first)))
+        compared = first, sharing_in(first)
+        arrays: dict[int, Any] = {}
+        fingerprint = PortableFingerprint(compared, arrays)
+        lasting["=first"] = UpgradeFingerprint(compared, arrays).digest
         definitions = list(fingerprint.definitions.values())
         of_first = _digest_of_fingerprint("the first state", fingerprint)
         parts = parts_unless_refused(first)
         legacy_first = of_first if parts is None else _digest(parts.packed())
+    if (parts := parts_unless_refused(version)) is not None:
+        of_version = _digest(parts.packed())
+    else:
+        of_version = _digest_of_version(version, PortableFingerprint)
+        lasting["=version"] = _digest_of_version(version, UpgradeFingerprint).encode()
+    first_parts = _describe_first(first, definitions)
+    described = (first_parts or []) + [
+        {"name": name, "digest": _digest([digest])[:16]}
+        for name, digest in lasting.items() if digest
+    ]
     return {
         "program": {
             "first": of_first,
             "step": _digest_of_code(functions, _code_fingerprint),
-            "version": _digest_of_version(version),
+            "version": of_version,
         },
         "legacy": {"first": legacy_first, "step": _digest_of_code(functions, _legacy_fields)},
         "used": _used_fields(StepValues(step, functions, definitions).values),
-        **_describe_first(first, definitions),
+        "firstParts": described or first_parts,
     }
 
 
-def _describe_first(first: Any, definitions: list[Any]) -> Json:
+def _describe_first(first: Any, definitions: list[Any]) -> list[Json] | None:
     """Lets the agent name the fields and classes in which two first states differ."""
     fields = first if isinstance(first, dict) else getattr(first, "__dict__", {})
     listing = "_fields" if isinstance(first, tuple) else "__dataclass_fields__"
@@ -2637,14 +2732,13 @@ def _describe_first(first: Any, definitions: list[Any]) -> Json:
         fields = {name: getattr(first, name, None) for name in names}
     classes = [each for each in definitions if isinstance(each, type)]
     if len(fields) + len(classes) > _FIRST_PARTS_MAX:
-        return {}
+        return None
     parts = {f"the class `{each.__module__}.{each.__qualname__}`": None for each in classes}
     parts.update({f"`{key}`": value for key, value in fields.items() if isinstance(key, str)})
-    described = [
+    return [
         {"name": name, "digest": _digest([PortableFingerprint(value).digest or b""])[:16]}
         for name, value in parts.items() if _PART_NAME.fullmatch(name)
     ]
-    return {"firstParts": described}
 
 
 def _used_fields(values: dict[str, UsedValue]) -> list[Json]:
@@ -2676,13 +2770,11 @@ def _digest_of_fingerprint(name: str, fingerprint: PortableFingerprint) -> str:
     return _digest([fingerprint.digest])
 
 
-def _digest_of_version(version: object) -> str:
+def _digest_of_version(version: object, kind: type[PortableFingerprint]) -> str:
     """A function counts with its code here, because the warning advises to put it there."""
-    if (parts := parts_unless_refused(version)) is not None:
-        return _digest(parts.packed())
-    fingerprint = PortableFingerprint(version)
+    fingerprint = kind(version)
     bodies = [
-        PortableFingerprint((each.__code__, captured(each)))
+        kind((each.__code__, captured(each)))
         for each in fingerprint.definitions.values() if isinstance(each, types.FunctionType)
     ]
     digests = [_digest_of_fingerprint("`version`", each) for each in [fingerprint, *bodies]]

@@ -3,7 +3,7 @@ import { fstatSync } from 'node:fs';
 import { isFlockstepError } from '../../base/errors/errors.ts';
 import { reportFailedStart } from './commands/agent-start.ts';
 import { printPlacement } from './commands/placement.ts';
-import { exitWith } from '../run/guard.ts';
+import { exitWith, guardJob } from '../run/guard.ts';
 import { helpFor, overview } from './help/help.ts';
 import {
   beginOutput,
@@ -58,6 +58,7 @@ const begin = (perform: Perform, parsed: Parsed, warnings: readonly string[]): P
 };
 
 const NEEDS_LINUX = /^(run|master|explore|submit|agent|qualify|doctor)$/;
+const RUNS_MASTERS = /^(run|master|explore|agent|qualify)$/;
 
 /** `executor` is no command for people, so the command table lacks it. */
 const isExecutor = (words: readonly string[]): boolean =>
@@ -84,6 +85,7 @@ const codeOf = async (commands: Commands, words: readonly string[]): Promise<num
     }
     if (NEEDS_LINUX.test(result.parsed.command.name)) requireLinux();
     const { parsed } = result;
+    if (RUNS_MASTERS.test(parsed.command.name)) guardJob(parsed.values);
     if (withUserCommand === undefined) return await begin(perform, parsed, unusedOptions(parsed));
     return await withUserCommand(parsed, (meant, warnings) => begin(perform, meant, warnings));
   } catch (error) {

@@ -6,6 +6,7 @@ import type { MasterOutcome } from '../../coordinator/members/events.ts';
 import { deferred } from '../../base/async/queues.ts';
 import { FlockstepError } from '../../base/errors/errors.ts';
 import type { StoredRequest } from '../../base/records/record-kinds.ts';
+import { guardJob } from '../run/guard.ts';
 import { runOrMaster } from '../run/run.ts';
 import { eitherSignal, type MasterRunner } from '../run/idle.ts';
 import { withHold } from '../run/hold.ts';
@@ -48,6 +49,7 @@ export class LocalMaster implements Runner {
       if (this.isHeld) onFailure(new FlockstepError(error?.code ?? 'E_INTERRUPTED', text));
     };
     const around = (run: MasterRunner): MasterRunner => this.around(run, onNews);
+    guardJob(parsed.values);
     this.ended = runOrMaster(parsed, { around, onOutcome, isEmbedded: isSilent })
       .catch(onFailure)
       .finally(() => unlinkQuietlySync(parsed.list));

@@ -1,31 +1,34 @@
-/**
- * The watchdog thread of guard.ts. It counts its own ticks instead of reading a clock, so that a
- * suspension of the whole process does not count.
- */
-import { writeSync } from 'node:fs';
+/** The thread of guard.ts. It ends the process when neither the event loop nor a file call moves. */
 import { workerData } from 'node:worker_threads';
+import { BlockingCall } from '../../host/fs/hangs/blocking-call.ts';
+import { hangText, TICK_MS } from '../../host/fs/hangs/deadline.ts';
+import { killForHang, SLOTS, type GuardData } from './guard-shared.ts';
 
-interface Watched {
-  /**
-   * Element 0 counts the event loop's heartbeats. Element 1 is set when this thread has started.
-   */
-  readonly beats: Int32Array;
-  readonly silenceMs: number;
-  readonly text: string;
-}
+const { slots, blockingCall: memory } = workerData as GuardData;
+const blockingCall = new BlockingCall(memory);
+const read = (slot: keyof typeof SLOTS): number => Atomics.load(slots, SLOTS[slot]);
 
-const TICK_MS = 500;
+const causeOfEnd = (quietMs: number, overdueMs: number): string | null => {
+  const deadlineMs = read('deadlineMs');
+  const seconds = Math.floor(deadlineMs / 1000);
+  const call = blockingCall.current;
+  if (quietMs >= deadlineMs && call !== null && (call.target.isWatched || read('masters') > 0))
+    return hangText(call.name, call.target.path, quietMs);
+  if (quietMs >= deadlineMs && read('masters') > 0) return `this master is stuck for ${seconds} s`;
+  if (overdueMs < deadlineMs) return null;
+  const pending = call === null ? '' : `, and ${hangText(call.name, call.target.path, quietMs)}`;
+  return `the program of this agent ended ${seconds} s ago${pending}`;
+};
 
-const { beats, silenceMs, text } = workerData as Watched;
 const never = new Int32Array(new SharedArrayBuffer(4));
-let seen = Atomics.load(beats, 0);
-let quietMs = 0;
-Atomics.store(beats, 1, 1);
-while (quietMs < silenceMs) {
+let [seen, quietMs, overdueMs] = [0, 0, 0];
+let cause: string | null = null;
+while (cause === null) {
   Atomics.wait(never, 0, 0, TICK_MS);
-  const now = Atomics.load(beats, 0);
-  quietMs = now === seen ? quietMs + TICK_MS : 0;
-  seen = now;
+  const progress = read('beats') + blockingCall.returns;
+  quietMs = progress === seen ? quietMs + TICK_MS : 0;
+  seen = progress;
+  if (read('mustExit') === 1) overdueMs += TICK_MS;
+  cause = causeOfEnd(quietMs, overdueMs);
 }
-writeSync(2, text);
-process.kill(process.pid, 'SIGKILL');
+killForHang(cause, blockingCall.hold());

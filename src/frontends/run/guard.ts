@@ -1,51 +1,46 @@
 /**
- * Ends a process whose file calls hang. A hung synchronous call blocks the event loop, and a hung
- * asynchronous one keeps the process from exiting; neither can be cancelled.
+ * Ends a process whose file call hangs, and names that call. A hung blocking call stops the event
+ * loop, and a hung call in the thread pool keeps the process from exiting; neither can be cancelled.
  *
- * The process prints the cause and kills itself (status 137) if its event loop is blocked for the
- * given time, not counting time in which the whole process was suspended, or if calls are still
- * pending EXIT_MS after it wanted to exit. A process in an uninterruptible call may outlive even
- * SIGKILL.
+ * The guard lasts from the parsed command line to the exit. The event loop watches the thread pool
+ * (host/fs/hangs/pool-watch.ts), and a thread watches the event loop (guard-main.ts). A process in an
+ * uninterruptible call may outlive even SIGKILL.
  */
-import { writeSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
-import { packageFile } from '../../host/process/package-files.ts';
 import { FlockstepError, messageOf } from '../../base/errors/errors.ts';
+import { printable } from '../../base/strings/words.ts';
+import { callDeadlineMs, TICK_MS } from '../../host/fs/hangs/deadline.ts';
+import { watchPool } from '../../host/fs/hangs/pool-watch.ts';
+import {
+  blockingCall,
+  pooledCallsInProgress,
+  watchDirectory,
+} from '../../host/fs/hangs/watched-calls.ts';
+import { packageFile } from '../../host/process/package-files.ts';
 import { withTaskLimit } from '../../host/process/task-limits.ts';
+import { workingDirectory } from '../../host/process/raw-bytes.ts';
+import type { FlagValues } from '../../library/options/flags.ts';
+import { MEMBERSHIP_DEFAULTS } from '../../coordinator/members/options.ts';
+import { killForHang, killWith, SLOTS, type GuardData } from './guard-shared.ts';
 
-const BEAT_MS = 500;
-/** A busy machine can block an event loop for seconds, however short the member TTL is. */
-const SILENCE_MS_MIN = 20_000;
-const SILENCE_MARGIN_MS = 2_000;
-/** How long an exit waits for pending file calls. */
-const EXIT_MS = 2_000;
+/** How long an exit waits for calls that its outcome does not depend on. */
+export const EXIT_MS = 2_000;
 const EXIT_POLL_MS = 2;
 
-export interface Guard {
-  /** Whether the thread has started. Until then it depends on the event loop. */
-  readonly isWatching: boolean;
-  /** Shows the watchdog that the event loop is blocked on purpose. */
-  beat(): void;
-  /** Stops the watchdog. */
-  dispose(): void;
-}
-
-/**
- * After the member TTL the other masters have dropped this one, and a hung call may never return.
- */
-export const silenceMsOf = (memberTtlMs: number): number =>
-  Math.max(memberTtlMs + SILENCE_MARGIN_MS, SILENCE_MS_MIN);
+const slots = new Int32Array(new SharedArrayBuffer(4 * Object.keys(SLOTS).length));
+let isStarted = false;
 
 /** Throws E_LIMIT if the kernel refuses another thread. */
-const startThread = (workerData: object): Worker => {
+const startThread = (workerData: GuardData): Worker => {
   try {
     return new Worker(packageFile('guardThread'), {
       workerData,
       execArgv: [],
       // Node aborts if it copies an environment in which a name is not UTF-8.
       env: {},
-      // The thread only reads a counter.
+      // The thread only reads counters.
       resourceLimits: { maxOldGenerationSizeMb: 8, maxYoungGenerationSizeMb: 2 },
     });
   } catch (error) {
@@ -55,42 +50,66 @@ const startThread = (workerData: object): Worker => {
   }
 };
 
-export const guardEventLoop = (silenceMs: number, what: string): Guard => {
-  const beats = new Int32Array(new SharedArrayBuffer(8));
-  const text =
-    `flockstep: ${what}: a call of the file system has not returned for ${Math.round(silenceMs / 1000)} s; ` +
-    'ended by SIGKILL (137), as nothing else ends it. Nothing is lost: its items go to others. [E_CONTROL]\n';
-  const worker = startThread({ beats, silenceMs, text });
+/** Shows the guard that the event loop runs, or is blocked on purpose. */
+export const beat = (): void => void Atomics.add(slots, SLOTS.beats, 1);
+
+/** Guards the calls in these directories until the process exits. A later call adds its directories. */
+export const guardDirectories = (directories: readonly string[], deadlineMs: number): void => {
+  for (const directory of directories) watchDirectory(directory);
+  Atomics.store(slots, SLOTS.deadlineMs, deadlineMs);
+  if (isStarted) return;
+  const worker = startThread({ slots, blockingCall: blockingCall.memory });
+  isStarted = true;
   worker.unref();
-  // If the thread cannot start, the master runs without a watchdog.
+  // If the thread cannot start, only the thread pool is watched.
   worker.on('error', () => undefined);
-  const beat = (): void => void Atomics.add(beats, 0, 1);
-  const timer = setInterval(beat, BEAT_MS);
-  timer.unref();
-  return {
-    get isWatching() {
-      return Atomics.load(beats, 1) === 1;
-    },
-    beat,
-    dispose: () => {
-      clearInterval(timer);
-      void worker.terminate();
-    },
-  };
+  setInterval(beat, TICK_MS).unref();
+  watchPool(() => Atomics.load(slots, SLOTS.deadlineMs), killForHang);
 };
 
+/** Call this before the first look at the directories that the flags name. */
+export const guardJob = (flags: FlagValues): void => {
+  const current = workingDirectory();
+  const journals = flags['call-journal'] === 'state' ? undefined : flags['call-journal'];
+  const directories = [flags.output, flags.dir, journals].filter((path) => path !== undefined);
+  guardDirectories(
+    directories.map((path) => resolve(current, path)),
+    callDeadlineMs(flags['member-ttl'] ?? MEMBERSHIP_DEFAULTS.memberTtlMs),
+  );
+};
+
+/**
+ * A master whose event loop stands still loses its place, so any cause of that counts as a hang until
+ * the result is called. At other times the process may wait for its input or its reader.
+ */
+export const guardEventLoop = (): (() => void) => {
+  Atomics.add(slots, SLOTS.masters, 1);
+  return () => void Atomics.sub(slots, SLOTS.masters, 1);
+};
+
+/** Kills the process unless it exits within the deadline, however its calls progress. */
+export const guardExit = (): void => void Atomics.store(slots, SLOTS.mustExit, 1);
+
 const hasCalls = (): boolean =>
+  pooledCallsInProgress.size > 0 ||
   process.getActiveResourcesInfo().some((kind) => kind.startsWith('FSReq'));
 
-/** Exits with `code`, or by SIGKILL if file calls hang. */
+const hasGuardedCalls = (): boolean =>
+  isStarted && [...pooledCallsInProgress].some(({ target }) => target.isWatched);
+
+/**
+ * Exits with `code`, or by SIGKILL if file calls are still pending. A process that has done its work
+ * (status 0 or 1) gives the calls in the job's directories their usual deadline.
+ */
 export const exitWith = async (code: number): Promise<never> => {
+  while (code <= 1 && hasGuardedCalls()) await sleep(EXIT_POLL_MS);
   const untilMs = performance.now() + EXIT_MS;
   while (hasCalls() && performance.now() < untilMs) await sleep(EXIT_POLL_MS);
   if (!hasCalls()) process.exit(code);
-  writeSync(
-    2,
-    `flockstep: a call of the file system has not returned: ended by SIGKILL (137) instead of ${code}\n`,
-  );
-  process.kill(process.pid, 'SIGKILL');
+  const [call] = pooledCallsInProgress;
+  const what = call
+    ? `the file call ${call.name} on ${printable(call.target.path)}`
+    : 'a file call';
+  killWith(`flockstep: ${what} has not returned; ended by SIGKILL (137) instead of ${code}\n`);
   return new Promise<never>(() => undefined);
 };

@@ -62,7 +62,7 @@ import { undoDefaultBinding } from '../../jobs/site/binding.ts';
 import { processorsHere, withTasksOfBlaunch } from '../../jobs/site/processors.ts';
 import { checkResources } from '../../jobs/site/process-limits.ts';
 import { settingsOf, type Settings } from '../../library/options/settings.ts';
-import { guardEventLoop, silenceMsOf } from './guard.ts';
+import { guardEventLoop } from './guard.ts';
 import { stopRequests, type StopRequests } from '../terminal/stop-requests.ts';
 import { EndedItems, type OutputWishes } from '../../display/monitoring/ended-items.ts';
 import { suspendWithCommands } from './suspension.ts';
@@ -96,7 +96,8 @@ const logTo = (
     if (!quiet || isEmbedded || fields.overridesQuiet === true)
       progress.print(`warning: ${lineOf(fields, message, isVerbose)}`);
   },
-  error: (fields, message) => progress.print(lineOf(fields, message, isVerbose)),
+  error: ({ trace = [], ...fields }: { trace?: readonly string[] }, message) =>
+    progress.print([lineOf(fields, message, isVerbose), ...trace.map(printable)].join('\n  ')),
 });
 
 export const hostOptions = (settings: Settings, log: Log): HostOptions => ({ ...settings, log });
@@ -312,8 +313,8 @@ const runOne = async (
     ...settings,
     mayLead: (settings.master.rank ?? 0) === 0,
   });
-  const guard = guardEventLoop(silenceMsOf(settings.master.memberTtlMs), 'this master is stuck');
-  const endSuspensions = suspendWithCommands(settings.parent, guard);
+  const releaseEventLoop = guardEventLoop();
+  const endSuspensions = suspendWithCommands(settings.parent);
   const notes = new Notes(settings);
   let outcome: MasterOutcome;
   try {
@@ -346,7 +347,7 @@ const runOne = async (
   }
   hooks.onOutcome?.(outcome);
   stop.dispose();
-  guard.dispose();
+  releaseEventLoop();
   endSuspensions();
   figures?.end(outcome.summary?.campaign);
   await notes.end(outcome);
@@ -370,7 +371,6 @@ const runMany = async (
   const startedMs = performance.now();
   let report: Report | null;
   const stop = stopRequests(null);
-  const guard = guardEventLoop(silenceMsOf(settings.master.memberTtlMs), 'this run is stuck');
   const terminal = new SharedTerminal();
   const monitoring = monitoringOf(flags, settings, terminal);
   try {
@@ -378,7 +378,6 @@ const runMany = async (
     // for each master.
     const opening = openHost(hostOptions(settings, silentLog), settings.master);
     (await unlessStopped(opening, stop.drain)).wakeup.close();
-    guard.dispose();
     stop.dispose();
     const outputs = requested === null ? null : new Outputs(requested, { ...settings, terminal });
     const listeners = {
@@ -397,7 +396,6 @@ const runMany = async (
     const elapsedMs = performance.now() - startedMs;
     report = reportOf(outcome, { run: settings.master.run, elapsedMs });
   } finally {
-    guard.dispose();
     stop.dispose();
   }
   const failure = await finishJob(settings, report);

@@ -4,7 +4,7 @@
  */
 import { processState } from '../../host/process/process-table.ts';
 import { signalHosts } from '../../host/workers/host-process.ts';
-import type { Guard } from './guard.ts';
+import { beat } from './guard.ts';
 
 const POLL_MS = 50;
 /** How long a master waits for its `run` to stop after that has sent TSTP. */
@@ -32,12 +32,12 @@ export const aroundSuspension = (before: () => void, after?: () => void): (() =>
  * A master that `run` has started waits instead of stopping, because nothing would continue it if
  * `run` were killed meanwhile.
  */
-const followParent = (parent: number, guard: Guard): (() => void) => {
+const followParent = (parent: number): (() => void) => {
   const isStopped = (): boolean =>
     process.ppid === parent && processState(parent)?.isStopped === true;
   const waitWhile = (holds: () => boolean): void => {
     const never = new Int32Array(new SharedArrayBuffer(4));
-    for (; holds(); guard.beat()) Atomics.wait(never, 0, 0, POLL_MS);
+    for (; holds(); beat()) Atomics.wait(never, 0, 0, POLL_MS);
   };
   const suspend = (): void => {
     signalHosts('SIGTSTP');
@@ -53,10 +53,10 @@ const followParent = (parent: number, guard: Guard): (() => void) => {
 };
 
 /** The result removes the handler. */
-export const suspendWithCommands = (parent: number | null, guard: Guard): (() => void) =>
+export const suspendWithCommands = (parent: number | null): (() => void) =>
   parent === null
     ? aroundSuspension(
         () => signalHosts('SIGTSTP'),
         () => signalHosts('SIGCONT'),
       )
-    : followParent(parent, guard);
+    : followParent(parent);

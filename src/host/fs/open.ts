@@ -26,6 +26,8 @@ import { layout } from '../../base/records/layout.ts';
 import { JOB_LINKS } from './job-links.ts';
 import { RealDirectory, type RealDirectoryOptions } from './directory.ts';
 import { makeDirectoryDurable } from './durable.ts';
+import { watchDirectory } from './hangs/watched-calls.ts';
+import { renewDirectoryAsync } from './name-cache.ts';
 import { createOnceAt } from './publish.ts';
 import { readRegularFile } from './read.ts';
 import { parseJson } from '../../base/strings/json.ts';
@@ -149,7 +151,10 @@ const canonicalParent = (path: string): string => {
 
 /** Returns the absolute path of a directory that this process may work in. Throws E_DIRECTORY. */
 const checkedDirectory = async (given: string, options: OpenOptions): Promise<string> => {
+  // Another host may have moved the directory aside, and made a new one.
+  await renewDirectoryAsync(dirname(resolve(given)));
   const path = canonicalParent(resolve(given));
+  watchDirectory(path);
   let status = statusOf(path);
   if (status === null) {
     if (options.create !== true) {

@@ -13,6 +13,7 @@
  * Usage: node host.js, with the pipe to the master as descriptor 3. The first line is the
  * configuration.
  */
+import '../fs/hangs/install.ts';
 import { Socket } from 'node:net';
 import { hostname } from 'node:os';
 import { boundedText, messageOf } from '../../base/errors/errors.ts';
@@ -52,6 +53,10 @@ import { LineSplitter } from '../../base/strings/lines.ts';
 import { mapUncaughtErrors } from '../process/stack-traces.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { withinRealTime } from '../process/clock.ts';
+import { deferred } from '../../base/async/queues.ts';
+import { hangText } from '../fs/hangs/deadline.ts';
+import { watchPool } from '../fs/hangs/pool-watch.ts';
+import { pooledCallsInProgress, watchDirectory } from '../fs/hangs/watched-calls.ts';
 
 mapUncaughtErrors();
 
@@ -68,6 +73,13 @@ export interface HostConfiguration {
   readonly leftoverWaitMs: number;
   /** How much of each output stream of one execution is kept. */
   readonly outputBytesMax: number;
+  readonly guard?: HostGuard | undefined;
+}
+
+/** The host reports a hung call in these directories. It makes none of them on its event loop. */
+export interface HostGuard {
+  readonly directories: readonly string[];
+  readonly deadlineMs: number;
 }
 
 /** How often the output of a long-running command reaches the log. */
@@ -88,6 +100,8 @@ const MESSAGE_DELAY_MS = 50;
 const STARTER_WAIT_MS_MAX = 1_000;
 /** How long the host waits for its commands to end after the final KILL. */
 const ENDED_MS_MAX = 2_000;
+/** A call that delays the exit for this long is reported. */
+const LOG_LATE_MS = 3_000;
 /** Limits an item's name in a notice. */
 const NAME_BYTES_MAX = 200;
 
@@ -97,7 +111,8 @@ type NoticeKind =
   | 'leftovers-killed'
   | 'quarantined'
   | 'output-cut'
-  | 'above-memory';
+  | 'above-memory'
+  | 'call-hung';
 
 const leftoversWarning = (name: string, { isOutputClosed }: RunEnd): string => {
   const effect = isOutputClosed ? '' : '; its output may be incomplete';
@@ -138,6 +153,7 @@ class Host {
   private runCount = 0;
   private isSuspended = false;
   private isMasterGone = false;
+  private readonly hung = deferred<string>();
 
   constructor(configuration: HostConfiguration, socket: Socket) {
     this.configuration = configuration;
@@ -155,6 +171,7 @@ class Host {
     this.starter.onSignal = (signal) => this.noteSignal(signal);
     this.outbox = new Outbox(socket);
     this.log = new LogWriter(configuration.logPath, (text) => this.notice('log-failed', text));
+    if (configuration.guard !== undefined) this.watchCalls(configuration.guard);
     const pipes = createCapturePipes(2 * configuration.workers);
     // Opens both ends of all pipes once, so that a lack of descriptors shows before any work is
     // taken.
@@ -169,6 +186,12 @@ class Host {
     void withinRealTime(STARTER_WAIT_MS_MAX, launched).then(() => {
       for (const worker of this.workers) this.ready(worker);
     });
+  }
+
+  private watchCalls({ directories, deadlineMs }: HostGuard): void {
+    for (const directory of directories) watchDirectory(directory);
+    watchPool(() => deadlineMs, this.hung.resolve);
+    void this.hung.promise.then((text) => this.notice('call-hung', text));
   }
 
   /**
@@ -475,7 +498,17 @@ class Host {
     if (this.isMasterGone) return;
     this.isMasterGone = true;
     this.setSuspended(false);
-    void this.endEverything().finally(() => process.exit(0));
+    // The master waits only briefly for this exit, and then shows what the host has printed.
+    void this.hung.promise.then(console.error);
+    setTimeout(() => {
+      const [call] = pooledCallsInProgress;
+      if (call !== undefined) console.error(hangText(call.name, call.target.path, LOG_LATE_MS));
+    }, LOG_LATE_MS);
+    void this.endEverything().finally(() => {
+      // An exit would wait for the thread pool.
+      if (pooledCallsInProgress.size > 0) process.kill(process.pid, 'SIGKILL');
+      process.exit(0);
+    });
   }
 
   private async endEverything(): Promise<void> {
@@ -490,7 +523,7 @@ class Host {
     const reaped = Promise.all(this.workers.map(async ({ resident }) => resident?.end()));
     killMarked(this.configuration.mark);
     await withinRealTime(ENDED_MS_MAX, reaped);
-    await Promise.all([this.log.close(), this.starter.reaped()]);
+    await Promise.all([Promise.race([this.log.close(), this.hung.promise]), this.starter.reaped()]);
   }
 }
 

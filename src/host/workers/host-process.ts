@@ -17,11 +17,22 @@ export const startHostProcess = (program = packageFile('workerHost')): Child => 
     detached: true,
     env: helperEnvironment(process.env).given,
     stdio: ['ignore', 'ignore', 'pipe', 'pipe'],
-    stderrCharactersMax: 2000,
+    stderrCharactersMax: 8000,
   });
   hosts.add(host);
   void host.exited.then(() => hosts.delete(host));
   return host;
+};
+
+/** What Node prints for an uncaught error or for a lack of memory. */
+const CAUSE_LINE = /^(<ref \*\d+> )?(\w*Error\b|FATAL ERROR)/;
+
+/** Splits the standard error of a host into the line with the cause, and the trace from there on. */
+export const crashOf = (stderr: string): { readonly cause: string; readonly trace: string[] } => {
+  const lines = stderr.split('\n').filter((line) => !/^(Node\.js v|\s*$)/.test(line));
+  const first = lines.findIndex((line) => CAUSE_LINE.test(line));
+  const trace = lines.slice(Math.max(0, first));
+  return { cause: (first < 0 ? trace.at(-1) : trace[0]) ?? '', trace };
 };
 
 /** Suspends or continues all commands of this process. */

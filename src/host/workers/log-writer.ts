@@ -9,11 +9,12 @@
  * The file is closed after each batch. Until then, an NFS client keeps the bytes to itself, and a
  * MooseFS client holds a lock for which readers on other hosts wait.
  */
-import { constants, fstatSync, mkdirSync, write } from 'node:fs';
+import { constants, write } from 'node:fs';
+import { mkdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { closeAfter, openAsync } from '../fs/descriptors.ts';
+import { closeAfter, fstatAsync, openAsync } from '../fs/descriptors.ts';
 import { errnoOf, messageOf } from '../../base/errors/errors.ts';
 import { retryBriefly } from '../../base/async/retry-policy.ts';
 import { isMomentary } from '../../base/errors/file-failure.ts';
@@ -150,7 +151,7 @@ export class LogWriter {
     const bytes = Buffer.from(this.torn ? `\n${text}` : text, 'utf8');
     await closeAfter(descriptor, async () => {
       // A worker host that replaces another continues its log.
-      this.fileBytes = fstatSync(descriptor).size;
+      this.fileBytes = (await fstatAsync(descriptor)).size;
       for (let offset = 0; offset < bytes.length;) {
         const { bytesWritten } = await writeFile(descriptor, bytes, offset);
         offset += bytesWritten;
@@ -162,7 +163,7 @@ export class LogWriter {
 
   private async open(): Promise<number> {
     // A job that was removed meanwhile must not get its directories back.
-    if (!this.hasDirectory) mkdirSync(dirname(this.path), { recursive: true });
+    if (!this.hasDirectory) await mkdir(dirname(this.path), { recursive: true });
     this.hasDirectory = true;
     const flags = constants.O_WRONLY | constants.O_APPEND | constants.O_CREAT;
     return openAsync(this.path, flags | constants.O_NOFOLLOW, 0o644);

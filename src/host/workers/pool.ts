@@ -34,8 +34,8 @@ import type {
   WorkerPool,
 } from '../../base/ports/workers.ts';
 import type { Child } from '../process/child.ts';
-import type { HostConfiguration } from './host-main.ts';
-import { startHostProcess, type SpareHost } from './host-process.ts';
+import type { HostConfiguration, HostGuard } from './host-main.ts';
+import { crashOf, startHostProcess, type SpareHost } from './host-process.ts';
 import { startChecker } from './command/check.ts';
 import {
   Outbox,
@@ -83,6 +83,8 @@ export interface PoolOptions {
   /** Without it, commands get no worker number, devices, scratch directory or setup. */
   readonly resources?: ResourceOptions;
   readonly spare?: SpareHost;
+  /** Without it, a hung write of a log or of a command's output is not noticed. */
+  readonly guard?: HostGuard;
   /** See `WorkerPool`. */
   readonly startsOnDemand?: boolean;
   /** Gets the commands' environment once `--setup` has succeeded, before any of them starts. */
@@ -91,6 +93,8 @@ export interface PoolOptions {
   readonly hostProgram?: string;
   /** Receives warnings, such as a failed log write or a process that escaped its group. */
   readonly onNotice?: (kind: string, text: string) => void;
+  /** Receives the lines that a crashed host has printed. */
+  readonly onCrash?: (trace: readonly string[]) => void;
 }
 
 const DEFAULTS = {
@@ -333,6 +337,7 @@ export class HostedWorkerPool implements WorkerPool {
       killGraceMs: this.options.killGraceMs,
       leftoverWaitMs: this.options.leftoverWaitMs,
       outputBytesMax: this.options.outputBytesMax,
+      guard: this.options.guard,
     };
     const { spare, hostProgram } = this.options;
     const host = spare?.take() ?? startHostProcess(hostProgram);
@@ -340,8 +345,9 @@ export class HostedWorkerPool implements WorkerPool {
     // `ended` follows the last byte of the pipe, so results sent before a crash are delivered.
     void host.ended.then(({ status, signal, startError }) => {
       if (startError !== null) return this.fail(`worker host: ${messageOf(startError)}`);
-      const errors = host.stderrTail === '' ? '' : `: ${host.stderrTail}`;
-      this.fail(`worker host ended (${signal ?? `status ${status}`})${errors}`);
+      const { cause, trace } = crashOf(host.stderrTail);
+      if (status !== 0 && signal !== 'SIGKILL' && trace.length > 1) this.options.onCrash?.(trace);
+      this.fail(`worker host ended (${signal ?? `status ${status}`})${cause && `: ${cause}`}`);
     });
     // A process that the host left behind could hold its standard error open.
     void host.exited.then(() => host.process.stderr?.destroy());
@@ -382,7 +388,10 @@ export class HostedWorkerPool implements WorkerPool {
         this.feed({ kind: 'ack', source: message.worker, ack: message });
         return;
       case 'flockstep-worker-notice-v1':
-        return this.options.onNotice(message.kind, message.text);
+        // During a shutdown, nothing else reports why the pool has failed.
+        if (message.kind !== 'call-hung' || this.shutdownState !== null)
+          this.options.onNotice(message.kind, message.text);
+        return message.kind === 'call-hung' ? this.fail(message.text) : undefined;
       default:
         assertNever(message, 'message');
     }
@@ -464,7 +473,10 @@ export class HostedWorkerPool implements WorkerPool {
     // Closing the pipe makes the host end its commands and exit. After a clean shutdown it has none.
     (host.process.stdio?.[3] as Socket | undefined)?.end();
     host.setDeadline(EXIT_MS_MAX + (clean ? 0 : this.options.killGraceMs), KILLED_MS_MAX);
-    await host.ended;
+    const { timedOut, signal } = await host.ended;
+    const { cause } = crashOf(host.stderrTail);
+    if ((timedOut || signal === 'SIGKILL') && cause !== '')
+      this.options.onNotice('log-failed', `the log of command output may be incomplete: ${cause}`);
   }
 
   /** Kills the host, if it still runs, and every process that it started. */

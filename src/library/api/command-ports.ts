@@ -1,4 +1,5 @@
 /** The ports of a master that runs commands. An agent runs none, and does not load this. */
+import { realpath } from 'node:fs/promises';
 import type { CorpusOptions } from '../../host/inputs/corpus.ts';
 import { layout } from '../../base/records/layout.ts';
 import type { Log } from '../../base/ports/log.ts';
@@ -12,6 +13,7 @@ import { isFromSetup } from '../../runner/ledger/rules/programs.ts';
 import { programFiles, textsAsPrograms } from '../../host/workers/command/programs.ts';
 import { realDependencies } from '../../host/inputs/paths/dependencies.ts';
 import { presentPrograms } from '../../runner/changes/attempt-dependencies.ts';
+import { callDeadlineMs } from '../../host/fs/hangs/deadline.ts';
 import { HostedWorkerPool, type PoolOptions } from '../../host/workers/pool.ts';
 import { exactEnvironment } from '../../host/process/raw-bytes.ts';
 import type { HostOptions } from '../options/host-options.ts';
@@ -94,6 +96,7 @@ export const openCommandPorts = async (
   const ports = await openJobPorts(host, options, corpus);
   const { directory, log } = ports;
   const spare = new SpareHost();
+  const realOutput = await realpath(host.output);
   const startsOnDemand = !expectsWork(host, options, directory);
   const { onSetUp, ...dependencies } = dependencyPorts(options, host);
   return {
@@ -115,7 +118,12 @@ export const openCommandPorts = async (
         ...killGraceOf(options, log),
         outputBytesMax: options.outputBytesMax,
         logPath: directory.hostPath(layout.log(epoch, incarnation)),
+        guard: {
+          directories: [directory.hostPath(layout.epochs), realOutput],
+          deadlineMs: callDeadlineMs(options.memberTtlMs),
+        },
         onNotice: (kind, text) => log.warn({ kind }, text),
+        onCrash: (trace) => log.error({ trace }, 'the process that runs the commands crashed'),
         resources: {
           job: epoch,
           command: options.command,

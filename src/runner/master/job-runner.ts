@@ -228,7 +228,8 @@ export class JobRunner implements MemberWork {
       seed: ports.random.hex(32),
       graceMs: options.shutdownGraceMs,
     });
-    if (!outcome.clean)
+    // The death of the pool has its own message.
+    if (!outcome.clean && outcome.communicationErrors === 0)
       ports.log.warn(
         { ...outcome },
         'a command, or the process that runs commands, did not end in time',

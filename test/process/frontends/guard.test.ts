@@ -1,66 +1,140 @@
-/** A process whose file calls hang says so and ends (docs/reference/limits.md): in the call, and on its way out. */
+/** The guard with real calls and a short deadline. fault/hung-calls runs the whole programs. */
 import assert from 'node:assert/strict';
-import { execFileSync, spawn, spawnSync } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdirSync, truncateSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { test, type TestContext } from 'node:test';
-import { silenceMsOf } from '../../../src/frontends/run/guard.ts';
+import { describe, it, type TestContext } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { shimForSuite, shimMissing } from '../../fault/shim.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 
-const guard = resolve(import.meta.dirname, '../../../src/frontends/run/guard.js');
+const source = resolve(import.meta.dirname, '../../../src');
 
-/** A name whose opening never returns: nobody writes there. */
-const endless = (t: TestContext): string => {
-  const directory = temporaryDirectory(t);
-  const path = join(directory, 'fifo');
-  execFileSync('mkfifo', [path]);
-  return path;
+/** Opening `job/fifo` or `input/fifo` never returns, because nobody writes there. */
+const directories = (t: TestContext): string => {
+  const cwd = temporaryDirectory(t);
+  for (const name of ['job', 'input']) {
+    mkdirSync(join(cwd, name));
+    execFileSync('mkfifo', [join(cwd, name, 'fifo')]);
+  }
+  return cwd;
 };
 
-const run = (script: string) => {
-  const text = `import fs from 'node:fs'; import { exitWith, guardEventLoop } from '${guard}'; ${script}`;
-  const argv = ['--input-type=module', '-e', text];
-  return spawnSync(process.execPath, argv, { encoding: 'utf8', timeout: 60_000 });
-};
-
-test('an event loop that hangs in a file call is ended, with a word', (t) => {
-  const path = endless(t);
-  const { signal, stderr } = run(
-    `const guard = guardEventLoop(1000, 'stuck'); while (!guard.isWatching) await new Promise((wake) => setTimeout(wake, 20)); fs.openSync('${path}', 'r');`,
-  );
-  assert.equal(signal, 'SIGKILL');
-  assert.match(stderr, /stuck: a call of the file system has not returned for 1 s.*E_CONTROL/);
-});
-
-test('one that turns is left alone, and leaves as it wants', () => {
-  const { status, signal, stderr } = run(
-    `const guard = guardEventLoop(5000, 'stuck'); setTimeout(() => { guard.dispose(); void exitWith(7); }, 7000);`,
-  );
-  assert.deepEqual([status, signal, stderr], [7, null, '']);
-});
-
-test('a call that hangs in a thread does not keep a process that is to end', (t) => {
-  const path = endless(t);
-  const { signal, stderr } = run(`fs.open('${path}', 'r', () => {}); void exitWith(70);`);
-  assert.equal(signal, 'SIGKILL');
-  assert.match(stderr, /ended by SIGKILL \(137\) instead of 70/);
-});
-
-test('what a stopped process has missed does not count', async (t) => {
-  const script = `import { guardEventLoop } from '${guard}'; setInterval(() => {}, 100); const guard = guardEventLoop(5000, 'stuck'); while (!guard.isWatching) await new Promise((wake) => setTimeout(wake, 20)); console.log('up');`;
-  const child = spawn(process.execPath, ['--input-type=module', '-e', script]);
+/** Runs the script with a deadline of 3 s for the calls in `job`. */
+const start = (t: TestContext, cwd: string, script: string, environment: object = {}) => {
+  const text = `
+    import '${source}/host/fs/hangs/install.js';
+    import fs from 'node:fs';
+    import * as guard from '${source}/frontends/run/guard.js';
+    (await import('node:module')).syncBuiltinESMExports();
+    guard.guardDirectories(['${cwd}/job'], 3000);
+    ${script}`;
+  const env = { ...process.env, UV_THREADPOOL_SIZE: '2', ...environment };
+  const child = spawn(process.execPath, ['--input-type=module', '-e', text], { cwd, env });
   t.after(() => child.kill('SIGKILL'));
-  const ended = new Promise<unknown>((end) => child.once('exit', (_, signal) => end(signal)));
-  await new Promise((up) => child.stdout.once('data', up));
-  child.kill('SIGSTOP');
-  await new Promise((wake) => setTimeout(wake, 7_000));
-  child.kill('SIGCONT');
-  const first = await Promise.race([ended, new Promise((wake) => setTimeout(wake, 1_000))]);
-  assert.equal(first, undefined, 'it goes on');
-  child.kill('SIGKILL');
-  await ended;
+  let stderr = '';
+  child.stderr.on('data', (chunk: Buffer) => (stderr += chunk.toString()));
+  const ended = once(child, 'close').then(([status, signal]) => ({
+    end: status ?? signal,
+    stderr,
+  }));
+  return { child, ended };
+};
+
+const UNHARMED = { end: 0, stderr: '' };
+
+describe('a hung call', { concurrency: true, timeout: 120_000 }, () => {
+  const calls = {
+    'on the event loop': `fs.openSync('job/fifo', 'r')`,
+    'in the thread pool': `fs.open('job/fifo', 'r', () => {})`,
+    'behind a promise': `await fs.promises.open('job/fifo', 'r')`,
+    'at a successful exit': `fs.open('job/fifo', 'r', () => {}); await guard.exitWith(0)`,
+  };
+  for (const [where, script] of Object.entries(calls))
+    it(`${where} ends the process, which names the call and its path`, async (t) => {
+      const cwd = directories(t);
+      const { end, stderr } = await start(t, cwd, script).ended;
+      assert.equal(end, 'SIGKILL');
+      assert.ok(stderr.includes(`open on ${cwd}/job/fifo has not returned for 3 s`), stderr);
+    });
+
+  it('does not keep a process that has failed', async (t) => {
+    const script = `fs.open('input/fifo', 'r', () => {}); await guard.exitWith(70)`;
+    const { end, stderr } = await start(t, directories(t), script).ended;
+    assert.equal(end, 'SIGKILL');
+    assert.match(stderr, /open on .*input.fifo has not returned; .* instead of 70/);
+  });
+
+  it("on an input ends a master only if it blocks the master's event loop", async (t) => {
+    const cwd = directories(t);
+    const script = `guard.guardEventLoop(); fs.open('input/fifo', 'r', () => {});
+      setTimeout(() => fs.readFileSync('input/fifo', 'utf8'), 5000)`;
+    const { end, stderr } = await start(t, cwd, script).ended;
+    assert.equal(end, 'SIGKILL');
+    assert.match(stderr, /readFile on .*input.fifo has not returned/);
+  });
+
+  it('does not count the time in which the process is stopped', async (t) => {
+    const cwd = directories(t);
+    const script = `fs.open('job/fifo', 'r', () => {}); guard.guardEventLoop();
+      process.on('SIGCONT', () => setTimeout(() => fs.openSync('job/fifo', 'w'), 100));
+      setTimeout(() => { fs.writeSync(1, 'up'); process.kill(process.pid, 'SIGSTOP'); }, 600)`;
+    const { child, ended } = start(t, cwd, script);
+    await once(child.stdout, 'data');
+    await sleep(5_000);
+    child.kill('SIGCONT');
+    assert.deepEqual(await ended, UNHARMED);
+  });
+
+  it('cannot keep an agent beyond the deadline after its program', async (t) => {
+    const script = `guard.guardExit(); for (;;) fs.statSync('job')`;
+    const { end, stderr } = await start(t, directories(t), script).ended;
+    assert.equal(end, 'SIGKILL');
+    assert.match(stderr, /the program of this agent ended 3 s ago/);
+  });
 });
 
-test('nobody is ended before the others count it as lost, nor because a machine is busy', () => {
-  assert.equal(silenceMsOf(30_000), 32_000);
-  assert.equal(silenceMsOf(2_000), 20_000);
+describe('with the fault shim', { skip: shimMissing, concurrency: true, timeout: 120_000 }, () => {
+  const shim = shimForSuite();
+  const run = (t: TestContext, rules: string[], script: string, fileBytes = 0) => {
+    const cwd = directories(t);
+    writeFileSync(join(cwd, 'job/file'), '');
+    truncateSync(join(cwd, 'job/file'), fileBytes);
+    return start(t, cwd, script, shim.alone(join(cwd, 'rules'), rules)).ended;
+  };
+  const SYNC = `fs.fsync(fs.openSync('job/file', 'r'), () => {})`;
+
+  it('a sync of 6 s kills for a small file, but not for a large one', async (t) => {
+    const rules = ['fsync delay 6000 * /job/'];
+    const [small, large] = await Promise.all([run(t, rules, SYNC), run(t, rules, SYNC, 2 ** 30)]);
+    assert.match(small.stderr, /fsync on .*job.file has not returned/);
+    assert.deepEqual(large, UNHARMED);
+  });
+
+  it('a small sync may wait behind a large one, in a full pool', async (t) => {
+    const script = `${SYNC}; fs.fsync(fs.openSync('job/small', 'w'), () => {})`;
+    assert.deepEqual(await run(t, ['fsync delay 6000 * /job/'], script, 2 ** 30), UNHARMED);
+  });
+
+  it('a series of slow calls may block the event loop for longer than the deadline', async (t) => {
+    const script = `guard.guardEventLoop(); const file = fs.openSync('job/file', 'r');
+      for (let part = 0; part < 10; part++) fs.readSync(file, Buffer.alloc(1))`;
+    assert.deepEqual(await run(t, ['read delay 500 * /job/'], script, 10), UNHARMED);
+  });
+
+  it('slow calls may wait in the queue of the pool for longer than the deadline', async (t) => {
+    const script = `for (let call = 0; call < 20; call++) fs.stat('job/file', () => {})`;
+    assert.deepEqual(await run(t, ['stat delay 500 * job/file'], script), UNHARMED);
+  });
+
+  it('a slow read of an input may block a process that is no master yet', async (t) => {
+    const script = `fs.statSync('input/fifo')`;
+    assert.deepEqual(await run(t, ['stat delay 5000 * input/'], script), UNHARMED);
+  });
+
+  it('a standard error that hangs too does not keep the process', async (t) => {
+    const { end } = await run(t, ['write hang - * *~returned'], `fs.openSync('job/fifo', 'r')`);
+    assert.equal(end, 'SIGKILL');
+  });
 });

@@ -69,7 +69,9 @@ test('a resumed job with a new item reports why its workers cannot start', async
   setMkfifo('exit 1');
   const withoutPipes = await run(...command, 'b');
   assert.equal(withoutPipes.status, 70);
-  assert.match(withoutPipes.stderr, /^flockstep: worker host ended .*mkfifo.*E_CONTROL\]\n$/);
+  assert.match(withoutPipes.stderr, /\nflockstep: worker host ended .*mkfifo.*E_CONTROL\]\n$/);
+  assert.match(withoutPipes.stderr, /crashed\n {2}Error: .*\n +at /, 'the trace has its own lines');
+  assert.doesNotMatch(withoutPipes.stderr, /in time/);
 });
 
 test('a pool that is shut down while it starts on demand has no worker to wait for', async (t) => {

@@ -1,4 +1,5 @@
 /** The bundle of `agent`. */
+import '../../../host/fs/hangs/install.ts';
 import { agent } from '../commands/agent.ts';
 import { answerWith } from '../run-command.ts';
 

@@ -1,4 +1,5 @@
 /** The bundle of all commands, for those that have none of their own. */
+import '../../../host/fs/hangs/install.ts';
 import { add, cancel, pauseOrResume, stop } from '../steering/commands.ts';
 import { agent } from '../commands/agent.ts';
 import { completion } from '../commands/completion.ts';

@@ -1,4 +1,5 @@
 /** The bundle of `run`, `master` and `explore`. */
+import '../../../host/fs/hangs/install.ts';
 import { runMasters } from '../commands/masters.ts';
 import { answerWith } from '../run-command.ts';
 import { withUserCommand } from '../user-command.ts';

@@ -4,8 +4,8 @@
  * Guarantees:
  * - Standard output carries only protocol messages.
  * - Input is paused while too much input or output is queued.
- * - Once the program is gone, the process ends within the shutdown grace plus a margin, even if the
- *   directory hangs.
+ * - Once its input is closed, the process ends within the shutdown grace plus a margin, and once the
+ *   program has died, within the deadline of a file call. That holds even if the directory hangs.
  * - Informational events are dropped while the program does not read. Answers are never dropped.
  */
 import { randomBytes } from 'node:crypto';
@@ -35,7 +35,8 @@ import { Notes } from '../../run/notes.ts';
 import { DATA, errorLine, printJson, printMessage, printWarning } from '../../terminal/output.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
 import { settingsOf, withJoinByDefault, type Settings } from '../../../library/options/settings.ts';
-import { guardEventLoop, silenceMsOf } from '../../run/guard.ts';
+import { callDeadlineMs } from '../../../host/fs/hangs/deadline.ts';
+import { EXIT_MS, exitWith, guardEventLoop, guardExit } from '../../run/guard.ts';
 import { stopRequests } from '../../terminal/stop-requests.ts';
 import { LineSplitter } from '../../../base/strings/lines.ts';
 import { workingDirectory } from '../../../host/process/raw-bytes.ts';
@@ -129,7 +130,12 @@ class Program {
 }
 
 /** Feeds input lines to the agent, with backpressure. */
-const readLines = (agent: Agent, output: Output, program: Program, gone: () => void): void => {
+const readLines = (
+  agent: Agent,
+  output: Output,
+  program: Program,
+  { gone, died }: Readonly<Record<'gone' | 'died', () => void>>,
+): void => {
   const { stdin } = process;
   const lines = new LineSplitter(
     (line, _bytes, head) => agent.receive(line, head),
@@ -140,14 +146,14 @@ const readLines = (agent: Agent, output: Output, program: Program, gone: () => v
   };
   agent.room = resume;
   output.onDrain = resume;
-  stdin.once('data', () => program.watch(gone));
+  stdin.once('data', () => program.watch(died));
   stdin.on('data', (chunk: Buffer) => {
     lines.push(chunk);
     if (!agent.hasRoom || output.isBehind) stdin.pause();
   });
   for (const event of ['end', 'error', 'close'] as const) stdin.once(event, gone);
-  process.stdout.on('error', gone);
-  output.onFailure = gone;
+  process.stdout.on('error', died);
+  output.onFailure = died;
 };
 
 const openAndRun = (
@@ -185,6 +191,8 @@ const openAndRun = (
     return outcome;
   };
 };
+
+const exitAfter = (delayMs: number): NodeJS.Timeout => setTimeout(() => void exitWith(70), delayMs);
 
 export const agent = async (parsed: Parsed): Promise<number> => {
   const launched = memberPlacementOf(process.env);
@@ -231,16 +239,23 @@ export const agent = async (parsed: Parsed): Promise<number> => {
     reportOf: (outcome) =>
       settings.json ? reportOf(outcome, { run, elapsedMs: performance.now() - startedMs }) : null,
   });
-  const guard = guardEventLoop(silenceMsOf(settings.master.memberTtlMs), 'this master is stuck');
+  const releaseEventLoop = guardEventLoop();
   let bound: NodeJS.Timeout | null = null;
-  readLines(subject, output, program, () => {
-    bound ??= setTimeout(() => process.exit(70), settings.master.shutdownGraceMs + GONE_MARGIN_MS);
+  const gone = (): void => {
+    bound ??= exitAfter(settings.master.shutdownGraceMs + GONE_MARGIN_MS);
     subject.clientGone();
-  });
+  };
+  const died = (): void => {
+    // The guard steps in if the event loop is too slow for this timer.
+    guardExit();
+    exitAfter(callDeadlineMs(settings.master.memberTtlMs) - 2 * EXIT_MS);
+    gone();
+  };
+  readLines(subject, output, program, { gone, died });
   const exitCode = await subject.ended;
   if (bound !== null) clearTimeout(bound);
   stop.dispose();
-  guard.dispose();
+  releaseEventLoop();
   await withinRealTime(2000, output.flushed());
   return exitCode;
 };

@@ -16,7 +16,7 @@ import { placementOf, type Launched } from '../../../jobs/site/launcher.ts';
 import { printJson, printMessage } from '../../terminal/output.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
 import { membershipOfMaster } from '../../../library/options/settings.ts';
-import { guardEventLoop, silenceMsOf } from '../../run/guard.ts';
+import { guardEventLoop } from '../../run/guard.ts';
 import { stopRequests } from '../../terminal/stop-requests.ts';
 import { workingDirectory } from '../../../host/process/raw-bytes.ts';
 import { failedOutcome } from '../../run/run.ts';
@@ -78,7 +78,7 @@ export const qualify = async (
   const stop = stopRequests(null);
   const shown = { progress: values.progress ?? 'auto', quiet, isVerbose: true, mayLead: true };
   const progress = progressOn(new SharedTerminal(), shown);
-  const guard = guardEventLoop(silenceMsOf(options.memberTtlMs), 'this master is stuck');
+  const releaseEventLoop = guardEventLoop();
   let outcome: QualificationOutcome;
   try {
     const ports = alter(await openQualificationHost(settings, options));
@@ -90,7 +90,7 @@ export const qualify = async (
   }
   progress.finish();
   stop.dispose();
-  guard.dispose();
+  releaseEventLoop();
   const elapsedMs = performance.now() - startedMs;
   const record = qualificationOf(outcome, { run: options.run, masters: options.size, elapsedMs });
   // A launcher merges the output of its tasks. Only rank 0 reports, so that the JSON stays valid.

@@ -16,6 +16,7 @@ import {
 } from '../../../base/errors/errors.ts';
 import type { LockOutcome } from '../../../base/ports/locks.ts';
 import { lockCallFailed } from '../../../base/records/lock-texts.ts';
+import { watchBlocking, watchPooled } from '../hangs/watched-calls.ts';
 import { requireDependency } from '../../process/package-files.ts';
 import { ignoreFailure, unlessFailing } from '../../../base/errors/expected-failures.ts';
 
@@ -104,7 +105,7 @@ export const tryFlock = (descriptor: number): LockOutcome => {
 const tryOnce = (flock: FlockSync, descriptor: number): LockOutcome => {
   for (let attempt = 0; ; attempt++) {
     try {
-      flock(descriptor, 'exnb');
+      watchBlocking('flock', descriptor, () => flock(descriptor, 'exnb'));
       return { kind: 'acquired' };
     } catch (error) {
       const errno = errnoOf(error) ?? '';
@@ -121,7 +122,7 @@ const tryOnce = (flock: FlockSync, descriptor: number): LockOutcome => {
  */
 export const releaseFlock = (descriptor: number): void => {
   // The close that follows reports the error.
-  unlessFailing(() => loadFlock()(descriptor, 'un'));
+  unlessFailing(() => watchBlocking('flock', descriptor, () => loadFlock()(descriptor, 'un')));
 };
 
 /** The Linux values, on every architecture that Node supports. */
@@ -143,10 +144,15 @@ type Fcntl = (
  * passes a `struct flock`, and that form aborts the process if it is called in a worker thread.
  */
 const setRecordLock = (descriptor: number, type: number): Promise<unknown> =>
-  new Promise((resolve) => {
-    const fcntl = loadAddon().fcntl as unknown as Fcntl;
-    fcntl(descriptor, 'setlk', type, (error) => resolve(error ?? null));
-  });
+  watchPooled(
+    'fcntl',
+    descriptor,
+    () =>
+      new Promise((resolve) => {
+        const fcntl = loadAddon().fcntl as unknown as Fcntl;
+        fcntl(descriptor, 'setlk', type, (error) => resolve(error ?? null));
+      }),
+  );
 
 /** Makes one non-blocking attempt. The lock belongs to the process: see fcntl-lock.ts. */
 export const tryFcntl = async (descriptor: number): Promise<LockOutcome> => {

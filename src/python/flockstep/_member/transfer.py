@@ -11,6 +11,7 @@ import os
 from typing import Any, Dict, Iterator, Sequence
 
 from .._flockstep_error import FlockstepError
+from .file_calls import FileCall
 from .lines import Lines
 from .pack import Json, Parts
 from .unpack import copy_of, unpack
@@ -105,6 +106,7 @@ class Transfer:
 
     def _write(self, chunks: Sequence[bytes | memoryview], copies: Copies | None) -> Json:
         path, digest = f"{self.prefix}{next(self._numbers)}.value", hashlib.sha256()
+        size = sum(map(len, chunks))
 
         def append(chunk: bytes | memoryview) -> None:
             digest.update(chunk)
@@ -112,7 +114,7 @@ class Transfer:
 
         try:
             with contextlib.ExitStack() as undo:
-                with open(path, "xb") as file:
+                with FileCall("write", path, size), open(path, "xb") as file:
                     undo.callback(_remove_file, path)
                     if copies is None:
                         for chunk in chunks:
@@ -123,7 +125,7 @@ class Transfer:
         except OSError as error:
             code = "E_NO_SPACE" if error.errno in _NO_SPACE else "E_STORE"
             raise FlockstepError(code, f"cannot write {path}: {error.strerror}") from error
-        return {"path": path, "bytes": sum(map(len, chunks)), "sha256": digest.hexdigest()}
+        return {"path": path, "bytes": size, "sha256": digest.hexdigest()}
 
 
 def value_of(inline: object, packed: Json | None) -> Any:
@@ -134,7 +136,7 @@ def value_of(inline: object, packed: Json | None) -> Any:
         data = base64.b64decode(packed["base64"])
         return unpack(io.BytesIO(data), len(data))
     try:
-        with open(packed["path"], "rb") as file:
+        with FileCall("read", packed["path"], packed["bytes"]), open(packed["path"], "rb") as file:
             return unpack(file, packed["bytes"], packed["sha256"])
     except OSError as error:
         text = f"cannot read the value {packed['path']}: {error.strerror}"
@@ -148,5 +150,5 @@ def _remove_files(carriers: Sequence[Json]) -> None:
 
 
 def _remove_file(path: str) -> None:
-    with contextlib.suppress(OSError):
+    with contextlib.suppress(OSError), FileCall("remove", path):
         os.remove(path)

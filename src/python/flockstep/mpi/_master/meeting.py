@@ -6,18 +6,20 @@ import hashlib
 import json
 import os
 import shlex
-import shutil
 import subprocess
 import tempfile
 from concurrent.futures import ThreadPoolExecutor
 
 from ..._flockstep_error import FlockstepError
+from ..._member.file_calls import FileCall
+from ..._member.lines import in_background
 from ..._member.master import RelayMaster
 from .._blocks import Blocks
 from .._frames import Json
 from .._name_cache import refresh_path
 from .._notices import PROTOCOL
 from .._rank.variables import is_checking
+from .guard import guarded, remove_tree, watch_file_calls
 from .options import Options, usage_error
 from .placement import Placement
 from .processors import Site, own_site
@@ -37,6 +39,7 @@ class Meeting:
     def __init__(self, options: Options, placement: Placement, blocks: Blocks) -> None:
         self.placement = placement
         self._coordination = os.path.join(placement.directory, ".flockstep")
+        in_background(watch_file_calls, options.member_ttl)
         self._make_private_directory()
         self.master = self._join(options)
         try:
@@ -53,13 +56,16 @@ class Meeting:
     def _make_private_directory(self) -> None:
         """Messages are pickles, so whoever can write there can run code in the ranks."""
         directory = self.placement.directory
-        refresh_path(self._coordination)
+        guarded(refresh_path, self._coordination)
         # The agent reports a directory that cannot be made.
         with contextlib.suppress(OSError):
-            os.makedirs(directory, mode=0o700, exist_ok=True)
+            with FileCall("mkdir", directory):
+                os.makedirs(directory, mode=0o700, exist_ok=True)
             if self.placement.is_temporary:
-                _close_to_others(directory)
-            os.mkdir(self._coordination, mode=0o700)
+                with FileCall("chmod", directory):
+                    _close_to_others(directory)
+            with FileCall("mkdir", self._coordination):
+                os.mkdir(self._coordination, mode=0o700)
 
     def _join(self, options: Options) -> RelayMaster:
         by_hand = not self.placement.is_launched
@@ -133,6 +139,9 @@ class Meeting:
 
     def end(self, is_good: bool) -> None:
         self.leave()
+        # The agent was killed, perhaps because the directory hangs.
+        if self.master.exit_code is None:
+            return
         self._writer.shutdown()
         if is_good and self.placement.is_temporary:
             self._remove_if_last()
@@ -145,33 +154,36 @@ class Meeting:
         for rank, member in enumerate(self._members):
             if rank != self._rank and member in self.master.members:
                 path = os.path.join(self._coordination, "mpi", f"{rank}.json")
-                refresh_path(path)
-                with open(path, "rb") as file:
+                guarded(refresh_path, path)
+                with FileCall("read", path), open(path, "rb") as file:
                     # That master still reads, and comes here later.
                     if not json.load(file)["hasFailed"]:
                         return
-        for entry in os.scandir(os.path.join(self._coordination, "payloads")):
-            if entry.name.startswith(self._members) and ".value" in entry.name:
+        payloads = os.path.join(self._coordination, "payloads")
+        for name in guarded(os.listdir, payloads):
+            if name.startswith(self._members) and ".value" in name:
                 with contextlib.suppress(FileNotFoundError):
-                    os.remove(entry.path)
+                    guarded(os.remove, os.path.join(payloads, name))
 
     def _write(self, text: str) -> None:
         folder = os.path.join(self._coordination, "mpi")
-        os.makedirs(folder, exist_ok=True)
+        with FileCall("mkdir", folder):
+            os.makedirs(folder, exist_ok=True)
         path = os.path.join(folder, f"{self._rank}.json")
-        with open(f"{path}.tmp", "w", encoding="ascii") as file:
+        with FileCall("write", f"{path}.tmp"), open(f"{path}.tmp", "w", encoding="ascii") as file:
             file.write(f"{text}\n")
-        os.replace(f"{path}.tmp", path)
+        with FileCall("rename", path):
+            os.replace(f"{path}.tmp", path)
 
     def _remove_if_last(self) -> None:
         """Only the server can count the masters that have left, so each takes the next number."""
         directory = self.placement.directory
         with contextlib.suppress(OSError):
-            taken = sum(name.startswith("left.") for name in os.listdir(directory))
+            taken = sum(name.startswith("left.") for name in guarded(os.listdir, directory))
             for number in range(taken + 1, self.placement.masters):
                 with contextlib.suppress(FileExistsError):
-                    return os.mkdir(os.path.join(directory, f"left.{number}"))
-            shutil.rmtree(directory, ignore_errors=True)
+                    return guarded(os.mkdir, os.path.join(directory, f"left.{number}"))
+            remove_tree(directory)
 
 
 def _close_to_others(directory: str) -> None:

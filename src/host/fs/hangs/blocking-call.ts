@@ -1,0 +1,73 @@
+/** The file call that blocks the main thread, in memory that another thread can read meanwhile. */
+
+/** The watched functions of `node:fs` that have a blocking and a pooled form. */
+export const FS_CALL_NAMES = [
+  ...['open', 'close', 'read', 'write', 'writev', 'fsync', 'fdatasync', 'ftruncate'],
+  ...['readFile', 'writeFile', 'appendFile', 'copyFile'],
+  ...['stat', 'lstat', 'fstat', 'statfs', 'access', 'exists', 'readlink', 'realpath'],
+  ...['link', 'symlink', 'rename', 'unlink', 'chmod', 'utimes', 'lutimes', 'futimes'],
+  ...['mkdir', 'mkdtemp', 'rmdir', 'rm', 'opendir', 'readdir'],
+] as const;
+const CALL_NAMES = [...FS_CALL_NAMES, 'watch', 'flock', 'fcntl'] as const;
+export type CallName = (typeof CALL_NAMES)[number];
+
+export interface Target {
+  readonly path: string;
+  /** The path is in one of the job's directories. */
+  readonly isWatched: boolean;
+}
+
+const NUMBERS = new Map(CALL_NAMES.map((name, index) => [name, index]));
+const NO_CALL = -1;
+const [RETURNS, NAME, IS_WATCHED, PATH_LENGTH, IS_HELD] = [0, 1, 2, 3, 4];
+const HEADER_BYTES = 20;
+const PATH_BYTES_MAX = 4096;
+
+/** `begin` makes plain stores, because the reader acts only on values that have stood for seconds. */
+export class BlockingCall {
+  readonly memory: SharedArrayBuffer;
+  private readonly header: Int32Array;
+  private readonly path: Buffer;
+  private target: Target | null = null;
+
+  /** The reading thread passes the `memory` of the writing one. */
+  constructor(memory?: SharedArrayBuffer) {
+    this.memory = memory ?? new SharedArrayBuffer(HEADER_BYTES + PATH_BYTES_MAX);
+    this.header = new Int32Array(this.memory, 0, HEADER_BYTES / 4);
+    this.path = Buffer.from(this.memory, HEADER_BYTES);
+    if (memory === undefined) this.header[NAME] = NO_CALL;
+  }
+
+  begin(name: CallName, target: Target): void {
+    if (target !== this.target) {
+      this.target = target;
+      this.header[PATH_LENGTH] = this.path.write(target.path);
+      this.header[IS_WATCHED] = Number(target.isWatched);
+    }
+    this.header[NAME] = NUMBERS.get(name) ?? NO_CALL;
+  }
+
+  end(): void {
+    Atomics.store(this.header, NAME, NO_CALL);
+    Atomics.add(this.header, RETURNS, 1);
+    if (Atomics.load(this.header, IS_HELD) === 1) Atomics.wait(this.header, IS_HELD, 1);
+  }
+
+  /** Stops the main thread for good when a call returns. True if it is in a call now. */
+  hold(): boolean {
+    Atomics.store(this.header, IS_HELD, 1);
+    return Atomics.load(this.header, NAME) !== NO_CALL;
+  }
+
+  /** Changes whenever a call returns. */
+  get returns(): number {
+    return Atomics.load(this.header, RETURNS);
+  }
+
+  get current(): { readonly name: CallName; readonly target: Target } | null {
+    const name = CALL_NAMES[Atomics.load(this.header, NAME)];
+    if (name === undefined) return null;
+    const path = this.path.toString('utf8', 0, this.header[PATH_LENGTH]);
+    return { name, target: { path, isWatched: this.header[IS_WATCHED] === 1 } };
+  }
+}

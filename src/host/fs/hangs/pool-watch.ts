@@ -1,0 +1,121 @@
+/**
+ * Finds a hung call in the thread pool. The kernel reports no progress of a single call, so a call
+ * counts as hung once it has taken longer than any working file system could need:
+ *
+ * - Each call has its own deadline, so a long series of slow calls is no hang.
+ * - Time in the pool's queue does not count.
+ * - The deadline grows by the data of all running calls at BYTES_PER_MS_MIN. That covers the sync of a
+ *   large file, and the small calls that wait behind it.
+ * - A sync may also wait for what other processes have written. So while the kernel keeps a thread
+ *   waiting for I/O, the host's unwritten data counts too.
+ */
+import { once } from 'node:events';
+import { readdirSync } from 'node:fs';
+import { stat } from 'node:fs/promises';
+import { Worker } from 'node:worker_threads';
+import { ignoreFailure, unlessFailing } from '../../../base/errors/expected-failures.ts';
+import { textOrEmpty } from '../../process/small-file.ts';
+import { poolThreads } from '../../process/thread-pool.ts';
+import type { CallName } from './blocking-call.ts';
+import { hangText, TICK_MS } from './deadline.ts';
+import { pooledCallsInProgress, type PooledCall } from './watched-calls.ts';
+
+/** 1 MiB a second. */
+const BYTES_PER_MS_MIN = 1024 ** 2 / 1000;
+/** A call is examined only after this part of its deadline, so that a healthy master pays nothing. */
+const SLOW_SHARE = 1 / 4;
+
+/** The calls whose duration grows with the size of their file or directory. */
+const ON_WHOLE_FILE: ReadonlySet<CallName> = new Set([
+  ...(['fsync', 'fdatasync', 'close', 'ftruncate', 'unlink'] as const),
+  ...(['readFile', 'copyFile', 'readdir'] as const),
+]);
+
+export interface HostLoad {
+  /** The data in the page cache that has not reached its disk or server yet. */
+  readonly unwrittenBytes: number;
+  /** A thread of this process is in uninterruptible sleep. */
+  readonly waitsForIo: boolean;
+}
+
+const hostLoad = (): HostLoad => {
+  const amounts = textOrEmpty('/proc/meminfo').matchAll(/^(?:Dirty|Writeback): +(\d+) kB/gm);
+  const threads = unlessFailing(() => readdirSync('/proc/self/task')) ?? [];
+  return {
+    unwrittenBytes: [...amounts].reduce((sum, [, kibibytes]) => sum + 1024 * Number(kibibytes), 0),
+    waitsForIo: threads.some((id) => textOrEmpty(`/proc/self/task/${id}/stat`).includes(') D ')),
+  };
+};
+
+const POST_SIZE = `const { parentPort, workerData } = require('node:worker_threads');
+  parentPort.postMessage(require('node:fs').statSync(workerData).size);`;
+
+/** The event loop must not ask, because an NFS client answers only after it has flushed the file. */
+const sizeOf = async (path: string): Promise<number> => {
+  if (pooledCallsInProgress.size < poolThreads) return (await stat(path)).size;
+  // The question would wait for the very call that it is about.
+  const thread = new Worker(POST_SIZE, { eval: true, workerData: path, execArgv: [], env: {} });
+  const [size] = (await once(thread, 'message')) as [number];
+  return size;
+};
+
+/** The size of the data that a call moves. */
+const bytesOf = async ({ name, target, given: [file, data] }: PooledCall): Promise<number> => {
+  if (ArrayBuffer.isView(data)) return data.byteLength;
+  if (!ON_WHOLE_FILE.has(name)) return 0;
+  // An open file may have been renamed.
+  const isOpen = typeof file === 'number' && name !== 'close';
+  return sizeOf(isOpen ? `/proc/self/fd/${file}` : target.path);
+};
+
+/** How long one call has waited, and what excuses that. */
+export class Wait {
+  waitedMs = 0;
+  /** The call's own data. Null until it is being measured. */
+  bytes: number | null = null;
+  private runningBytesMax = 0;
+  private unwrittenBytesMax = 0;
+  private ioWaitMs = 0;
+
+  /** The amounts count by their peaks, because they shrink while the call makes progress. */
+  noteLoad(elapsedMs: number, runningBytes: number, host: HostLoad): void {
+    this.runningBytesMax = Math.max(this.runningBytesMax, runningBytes);
+    this.unwrittenBytesMax = Math.max(this.unwrittenBytesMax, host.unwrittenBytes);
+    if (host.waitsForIo) this.ioWaitMs += elapsedMs;
+  }
+
+  exceeds(deadlineMs: number): boolean {
+    const forOthersMs = Math.min(this.ioWaitMs, this.unwrittenBytesMax / BYTES_PER_MS_MIN);
+    return this.waitedMs >= deadlineMs + this.runningBytesMax / BYTES_PER_MS_MIN + forOthersMs;
+  }
+}
+
+/** Calls `onHang` at each tick while a call in the job's directories hangs. */
+export const watchPool = (deadlineMs: () => number, onHang: (text: string) => void): void => {
+  const waits = new WeakMap<PooledCall, Wait>();
+  let tickedAtMs = performance.now();
+  const tick = (): void => {
+    const elapsedMs = Math.min(performance.now() - tickedAtMs, 2 * TICK_MS);
+    tickedAtMs = performance.now();
+    // The pool takes its calls in order, so the later ones have not begun.
+    const running = [...pooledCallsInProgress].slice(0, poolThreads);
+    const slow = new Map<PooledCall, Wait>();
+    for (const call of running.filter(({ target }) => target.isWatched)) {
+      const wait = waits.get(call);
+      if (wait === undefined) waits.set(call, new Wait());
+      else if ((wait.waitedMs += elapsedMs) >= SLOW_SHARE * deadlineMs()) slow.set(call, wait);
+    }
+    if (slow.size === 0) return;
+    const runningBytes = [...slow.values()].reduce((sum, { bytes }) => sum + (bytes ?? 0), 0);
+    const host = hostLoad();
+    for (const [call, wait] of slow) {
+      wait.noteLoad(elapsedMs, runningBytes, host);
+      if (wait.exceeds(deadlineMs()))
+        return onHang(hangText(call.name, call.target.path, wait.waitedMs));
+      if (wait.bytes !== null) continue;
+      wait.bytes = 0;
+      bytesOf(call).then((bytes) => (wait.bytes = bytes), ignoreFailure);
+    }
+  };
+  setInterval(tick, TICK_MS).unref();
+};

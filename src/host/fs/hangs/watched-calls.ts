@@ -1,0 +1,162 @@
+/**
+ * Records which file calls of this process are in progress, so that a hung one can be found and named.
+ *
+ * It wraps the functions of `node:fs`, which covers every caller, including libraries. Only the
+ * programs of flockstep do that (install.ts); a program that imports the library keeps its `node:fs`.
+ */
+import fs from 'node:fs';
+import { resolve } from 'node:path';
+import { unlessFailing } from '../../../base/errors/expected-failures.ts';
+import { isAtOrBelow } from '../../../base/strings/paths.ts';
+import { BlockingCall, FS_CALL_NAMES, type CallName, type Target } from './blocking-call.ts';
+
+export interface PooledCall {
+  readonly name: CallName;
+  readonly target: Target;
+  /** The arguments. For a method of a handle, the first one is the descriptor. */
+  readonly given: readonly unknown[];
+}
+
+/** The calls that were handed to the thread pool and have not returned, oldest first. */
+export const pooledCallsInProgress = new Set<PooledCall>();
+export const blockingCall = new BlockingCall();
+
+const jobDirectories = new Set<string>();
+const openFiles = new Map<number, Target>();
+const UNKNOWN: Target = { path: 'a descriptor', isWatched: false };
+const THROUGH_DESCRIPTOR = /^\/proc\/self\/fd\/(\d+)(\/.*)$/s;
+let isInstalled = false;
+
+/** Watches the calls in this directory, and on the directories that lead to it. The path is absolute. */
+export const watchDirectory = (directory: string): void => {
+  if (isInstalled) jobDirectories.add(directory);
+};
+
+const isWatched = (path: string): boolean => {
+  for (const directory of jobDirectories)
+    if (isAtOrBelow(path, directory) || isAtOrBelow(directory, path)) return true;
+  return false;
+};
+
+const targetOf = (file: unknown): Target => {
+  if (typeof file === 'number') return openFiles.get(file) ?? UNKNOWN;
+  const text = String(file);
+  const [, descriptor, rest] = THROUGH_DESCRIPTOR.exec(text) ?? [];
+  if (descriptor !== undefined) {
+    const directory = targetOf(Number(descriptor));
+    return { path: `${directory.path}${rest}`, isWatched: directory.isWatched };
+  }
+  const path = text.startsWith('/') ? text : (unlessFailing(() => resolve(text)) ?? text);
+  return { path, isWatched: isWatched(path) };
+};
+
+/** A copy counts by its source, which may be a slow input. A new name counts by its own place. */
+const targetOfCall = (name: CallName, [first, second]: readonly unknown[]): Target => {
+  const target = targetOf(name === 'symlink' || name === 'link' ? second : first);
+  if (name === 'close') openFiles.delete(first as number);
+  return name === 'rename' && !target.isWatched ? targetOf(second) : target;
+};
+
+type Call = (...given: unknown[]) => unknown;
+type Wrap = (name: CallName, call: Call) => Call;
+
+/** Keeps the properties of the function, such as those that `promisify` reads. */
+const replace = (owner: object, key: string, name: CallName, wrap: Wrap): void => {
+  const calls = owner as Record<string, Call | undefined>;
+  const call = calls[key];
+  if (call !== undefined)
+    calls[key] = Object.defineProperties(wrap(name, call), Object.getOwnPropertyDescriptors(call));
+};
+
+const blocking = (name: CallName, target: Target, call: () => unknown): unknown => {
+  blockingCall.begin(name, target);
+  try {
+    return noteOpened(name, target, call());
+  } finally {
+    blockingCall.end();
+  }
+};
+
+const pooled = async (record: PooledCall, call: () => unknown): Promise<unknown> => {
+  pooledCallsInProgress.add(record);
+  try {
+    return noteOpened(record.name, record.target, await call());
+  } finally {
+    pooledCallsInProgress.delete(record);
+  }
+};
+
+const HANDLE_METHODS: readonly CallName[] = ['read', 'write', 'stat', 'close'];
+
+/** The methods of a `FileHandle` or a `Dir` bypass the functions of `node:fs`. */
+const wrapHandle = (handle: { readonly fd?: number }, target: Target): void => {
+  const methods = handle as Record<string, Call | undefined>;
+  for (const name of HANDLE_METHODS) {
+    const [call, callSync] = [methods[name]?.bind(handle), methods[`${name}Sync`]?.bind(handle)];
+    if (call !== undefined)
+      methods[name] = (...given) =>
+        pooled({ name, target, given: [handle.fd, ...given] }, () => call(...given));
+    if (callSync !== undefined) methods[`${name}Sync`] = () => blocking(name, target, callSync);
+  }
+};
+
+/** Returns `result`. */
+const noteOpened = (name: CallName, target: Target, result: unknown): unknown => {
+  if (name !== 'open' && name !== 'opendir') return result;
+  if (typeof result === 'number') openFiles.set(result, target);
+  else if (typeof result === 'object' && result !== null) wrapHandle(result, target);
+  return result;
+};
+
+const wrapBlocking: Wrap =
+  (name, call) =>
+  (...given) =>
+    blocking(name, targetOfCall(name, given), () => call(...given));
+
+const wrapPromising: Wrap =
+  (name, call) =>
+  (...given) =>
+    pooled({ name, target: targetOfCall(name, given), given }, () => call(...given));
+
+const wrapCallingBack: Wrap =
+  (name, call) =>
+  (...given) => {
+    if (typeof given.at(-1) !== 'function') return call(...given);
+    const done = given.pop() as Call;
+    const record = { name, target: targetOfCall(name, given), given };
+    pooledCallsInProgress.add(record);
+    try {
+      return call(...given, (...outcome: unknown[]) => {
+        pooledCallsInProgress.delete(record);
+        noteOpened(name, record.target, outcome[1]);
+        done(...outcome);
+      });
+    } catch (error) {
+      pooledCallsInProgress.delete(record);
+      throw error;
+    }
+  };
+
+/** For a blocking call that does not pass through `node:fs`. */
+export const watchBlocking = (name: CallName, descriptor: number, call: () => void): void =>
+  void blocking(name, targetOf(descriptor), call);
+
+/** Like `watchBlocking`, for a call in the thread pool. */
+export const watchPooled = (
+  name: CallName,
+  descriptor: number,
+  call: () => unknown,
+): Promise<unknown> => pooled({ name, target: targetOf(descriptor), given: [descriptor] }, call);
+
+export const wrapFileCalls = (): void => {
+  isInstalled = true;
+  for (const name of FS_CALL_NAMES) {
+    replace(fs, `${name}Sync`, name, wrapBlocking);
+    // Node removes a tree by calls of the other functions, each of which has its own deadline.
+    if (name === 'rm') continue;
+    replace(fs, name, name, wrapCallingBack);
+    replace(fs.promises, name, name, wrapPromising);
+  }
+  replace(fs, 'watch', 'watch', wrapBlocking);
+  replace(fs.realpathSync, 'native', 'realpath', wrapBlocking);
+};

@@ -1,0 +1,33 @@
+/** When a file call counts as hung. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { callDeadlineMs } from '../../../src/host/fs/hangs/deadline.ts';
+import { Wait, type HostLoad } from '../../../src/host/fs/hangs/pool-watch.ts';
+
+const MIB = 1024 ** 2;
+
+/** The seconds after which a call with a deadline of 20 s counts as hung. */
+const secondsUntilHung = (runningBytes: number, hostAt: (second: number) => HostLoad): number => {
+  const wait = new Wait();
+  for (; !wait.exceeds(20_000); wait.waitedMs += 1000)
+    wait.noteLoad(1000, runningBytes, hostAt(wait.waitedMs / 1000));
+  return wait.waitedMs / 1000;
+};
+
+test('nobody is ended before the others count it as lost, nor because a machine is busy', () => {
+  assert.equal(callDeadlineMs(30_000), 32_000);
+  assert.equal(callDeadlineMs(2_000), 20_000);
+});
+
+test('a call gets a further second for each MiB that the running calls move', () => {
+  const idle = (): HostLoad => ({ unwrittenBytes: 0, waitsForIo: false });
+  assert.equal(secondsUntilHung(0, idle), 20);
+  assert.equal(secondsUntilHung(100 * MIB, idle), 120);
+});
+
+test("the host's unwritten data excuses only the time in which a thread waits for I/O", () => {
+  const draining = (second: number): number => Math.max(0, 100 - 2 * second) * MIB;
+  const until = (ioSeconds: number): number =>
+    secondsUntilHung(0, (at) => ({ unwrittenBytes: draining(at), waitsForIo: at < ioSeconds }));
+  assert.deepEqual([until(0), until(5), until(Infinity)], [20, 25, 120]);
+});
