@@ -7,7 +7,6 @@
 import fs from 'node:fs';
 import { resolve } from 'node:path';
 import { unlessFailing } from '../../../base/errors/expected-failures.ts';
-import { isAtOrBelow } from '../../../base/strings/paths.ts';
 import { BlockingCall, FS_CALL_NAMES, type CallName, type Target } from './blocking-call.ts';
 
 export interface PooledCall {
@@ -32,9 +31,14 @@ export const watchDirectory = (directory: string): void => {
   if (isInstalled) jobDirectories.add(directory);
 };
 
+/** Builds no string, because it runs for every call. */
+const leadsTo = (directory: string, path: string): boolean =>
+  (path.length === directory.length || path[directory.length] === '/') &&
+  path.startsWith(directory);
+
 const isWatched = (path: string): boolean => {
   for (const directory of jobDirectories)
-    if (isAtOrBelow(path, directory) || isAtOrBelow(directory, path)) return true;
+    if (leadsTo(directory, path) || leadsTo(path, directory)) return true;
   return false;
 };
 
