@@ -45,12 +45,19 @@ describe('flockstep.mpi --check', { skip: missingNumpy(), concurrency: 2 }, () =
       assert.deepEqual({ statuses, stderr }, { statuses: Array(masters).fill(0), stderr: '' });
     });
 
+  for (const name of ['search_between_polls', 'poll_until_deadline'])
+    test(`lets ${name} finish`, async (context) => {
+      const { statuses, stderr } = await check(context, 1, PROGRAMS, name);
+      assert.deepEqual({ statuses, stderr }, { statuses: [0], stderr: '' });
+    });
+
   for (const [name, lines] of markedLines())
     test(`reports ${name}`, async (context) => {
       const { statuses, stderr } = await check(context, 1, PROGRAMS, name);
       assert.deepEqual(statuses, [1], stderr);
       assert.match(stderr, REPORTS.get(name.split('_')[0] ?? '') ?? assert.fail(name));
       assert.match(stderr, /Why: .*\n {2}Fix: /);
+      assert.doesNotMatch(stderr, /<lambda>/);
       for (const line of lines) assert.match(stderr, new RegExp(`checked\\.py:${line}\\b`));
     });
 

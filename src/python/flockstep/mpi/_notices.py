@@ -67,7 +67,7 @@ class Fetch(NamedTuple):
 
 
 class Waiting(NamedTuple):
-    """The rank has been blocked for some seconds, or after `PeerExited` has only polled."""
+    """The rank has been blocked for some seconds, or has only polled."""
 
     text: str
     # False if another thread or a timer may still act.

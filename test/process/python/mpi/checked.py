@@ -4,6 +4,7 @@ The report of a mistake must name each line of its function that is marked `# he
 """
 import pickle
 import sys
+import time
 
 import numpy as np
 from mpi4py import MPI
@@ -54,6 +55,23 @@ def buffering_duplicate():
     comm.Dup()  # here
 
 
+def buffering_unlike_collectives():
+    (comm.gather if rank else comm.bcast)(1)  # here
+
+
+def buffering_polled_send():
+    request = comm.Isend(data, right)  # here
+    while not request.Get_status():  # here
+        time.sleep(0.01)
+
+
+def buffering_polled_probe():
+    if rank == 0:
+        comm.send(1, 1, tag=1)  # here
+    while not comm.Iprobe(0, tag=2):  # here
+        time.sleep(0.01)
+
+
 def changed_column():
     request = comm.Isend([data, 1, column().Commit()], right)  # here
     data[3] = 1
@@ -65,6 +83,20 @@ def changed_without_wait():
     comm.Isend(data, right)  # here
     data[0] = 1
     comm.Recv(np.empty(6), left)
+
+
+def changed_after_free():
+    comm.Isend(data, right).Free()  # here
+    data[0] = 1
+    comm.Recv(np.empty(6), left)  # here
+
+
+def changed_out_of_band():
+    wrapper, large = pkl5.Intracomm(comm), np.zeros(40_000)
+    request = wrapper.isend({"field": large}, right)  # here
+    large[0] = 1
+    wrapper.recv(source=left)
+    request.wait()  # here
 
 
 def changed_after_second_start():
@@ -90,6 +122,10 @@ def changed_by_receive():
 
 def changed_by_own_receive():
     comm.Sendrecv(data[:4], right, recvbuf=data[2:], source=left)  # here
+
+
+def changed_by_own_collective():
+    comm.Iallreduce(data, data).Wait()  # here
 
 
 def changed_before_fence():
@@ -125,6 +161,13 @@ def overlap_of_objects():
 
 def overlap_in_gather():
     comm.Gatherv(np.ones(2), [data, [2, 2, 2], [0, 1, 4], MPI.DOUBLE])  # here
+
+
+def overlap_in_window():
+    window = MPI.Win.Allocate(48, comm=comm)
+    window.Fence()
+    window.Get(data, left)  # here
+    window.Get(data, right)  # here
 
 
 def large_object():
@@ -219,7 +262,11 @@ def buffers_after_completion():
     window.Put(data, right)
     window.Flush_local(right)
     data[:] = 0
+    window.Flush(right)
+    window.Rget(data, right).Wait()
+    window.Get(data, right)
     window.Unlock(right)
+    comm.Bcast(data)
     window.Free()
 
 
@@ -243,7 +290,12 @@ def large_objects_with_room():
     assert comm.irecv(bytearray(400_000), left).wait() == large
     assert comm.mprobe(left).irecv().wait() == large
     MPI.Request.waitall(requests)
-    assert pkl5.Intracomm(comm).sendrecv(large, right, source=left) == large
+    wrapper = pkl5.Intracomm(comm)
+    assert wrapper.sendrecv(large, right, recvbuf=bytearray(8), source=left) == large
+    request = wrapper.isend(data, right)
+    data[0] += 1
+    wrapper.recv(source=left)
+    request.wait()
 
 
 def equal_signatures():
@@ -253,6 +305,7 @@ def equal_signatures():
         (data[:1], [np.empty(6), 3, pairs]),
         (data[:0], np.empty(1, "i4")),
         (data, bytearray(48)),
+        (data, MPI.Alloc_mem(48)),
         ([data, MPI.PACKED], np.empty(6, "i8")),
         ([data, MPI.TWOINT], np.empty(12, "i4")),
     ):
@@ -284,6 +337,23 @@ def collectives():
     request.Wait()
     with MPICommExecutor(copy) as executor:
         assert executor is None or list(executor.map(abs, [-1, -2, -3])) == [1, 2, 3]
+
+
+def search_between_polls():
+    """Rank 0 looks idle for longer than a rank may poll, and holds up the send of rank 1."""
+    if rank == 1:
+        comm.send(1, 0)
+    if rank == 0:
+        for _candidate in range(150):
+            comm.Iprobe(tag=1)
+            time.sleep(0.1)
+        comm.recv(source=1)
+
+
+def poll_until_deadline():
+    deadline = time.monotonic() + 15
+    while not comm.Iprobe() and time.monotonic() < deadline:
+        time.sleep(0.1)
 
 
 def correct():

@@ -64,8 +64,12 @@ class Buffer:
         return handle_of(self._definition)
 
     def location(self) -> tuple[memoryview, Layout, int]:
-        """Where elements that have no view lie: the memory, their layout and its origin."""
-        return self._memory, self._layout, self._origin
+        """Where the elements lie: the memory, their layout and its origin."""
+        if self.view is None:
+            return self._memory, self._layout, self._origin
+        from .layouts import contiguous
+
+        return self.view, contiguous(self.size), 0
 
     def repeated(self, times: int) -> Buffer:
         return Buffer(*self._start, self.count * times, self.datatype)

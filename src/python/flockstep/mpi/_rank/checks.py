@@ -11,6 +11,7 @@ import copy
 import functools
 import itertools
 import json
+import numbers
 import os
 import re
 import sys
@@ -23,9 +24,8 @@ from typing import Any, NamedTuple, NoReturn
 
 from .._frames import Bytes
 from .._notices import CHECK_MARK, Waiting
-from . import neighbors
+from . import neighbors, requests
 from .addresses import address_of
-from .buffer_collectives import BufferCollectives
 from .buffers import Buffer, buffer_of
 from .cartesian import Cartcomm
 from .communicators import Comm, Intracomm
@@ -35,19 +35,17 @@ from .datatypes import BYTE, Datatype, Definition, code_of, definition_of, handl
 from .derived_datatypes import Derived
 from .engine import Engine, Task
 from .errors import MpiError
-from .files.transfers import Transfers as FileTransfers
+from .files.file import File
 from .files.views import View
 from .matching import Message, Operation, Receive
 from .messages import Message as MatchedMessage
-from .messages import Messages
-from .object_collectives import ObjectCollectives
 from .pipe import Pipe
 from .requests import Request
 from .rounds import Round
 from .waits import is_own
 from .windows.origin import Origin
-from .windows.transfers import Transfers as WindowTransfers
 from .windows.transfers import _Access
+from .windows.win import Win
 from .world import world
 
 # The context of the note that precedes each message with its sender's line and element types.
@@ -187,23 +185,14 @@ class _Region:
     def __init__(self, buffer: Buffer, site: str, is_used: bool = True) -> None:
         self.buffer, self.site = buffer, site
         self.low = self.high = 0
-        if not is_used or buffer.size == 0:
-            return
-        if buffer.view is not None:
-            self.low = address_of(buffer.view)
-            self.high = self.low + buffer.size
-        else:
-            memory, layout, origin = buffer.location()
-            self.low = address_of(memory) + origin + layout.true_lb
-            self.high = self.low + layout.true_ub - layout.true_lb
+        if is_used and buffer.size > 0:
+            memory, self._layout, origin = buffer.location()
+            self._base = base = address_of(memory) + origin
+            self.low, self.high = base + self._layout.true_lb, base + self._layout.true_ub
 
     @functools.cached_property
     def _runs(self) -> list[tuple[int, int]]:
-        if self.buffer.view is not None:
-            return [(self.low, self.high)]
-        layout = self.buffer.location()[1]
-        base = self.low - layout.true_lb
-        return sorted((base + start, base + start + length) for start, length in layout.runs())
+        return sorted((self._base + at, self._base + at + size) for at, size in self._layout.runs())
 
     def first_overlap(self, others: Iterable[_Region]) -> _Region | None:
         near = (other for other in others if other.low < self.high and self.low < other.high)
@@ -222,10 +211,10 @@ class _Region:
         return zlib.crc32(self.buffer.read()) if self.high else 0
 
     def signature(self) -> _Signature:
-        datatype = self.buffer.datatype
-        # mpi4py infers UNSIGNED_CHAR for raw bytes, although the program named no element type.
-        is_raw = isinstance(self.buffer._start[0], (bytes, bytearray, memoryview))
-        if is_raw and definition_of(datatype).symbol == "UNSIGNED_CHAR":
+        datatype, exporter = self.buffer.datatype, self.buffer._start[0]
+        # mpi4py infers UNSIGNED_CHAR for raw memory, although the program named no element type.
+        is_array = hasattr(exporter, "dtype") or hasattr(exporter, "typecode")
+        if not is_array and definition_of(datatype).symbol == "UNSIGNED_CHAR":
             datatype = BYTE
         return _Signature(_side(self.site), self.buffer.size, _pattern_of(definition_of(datatype)))
 
@@ -275,31 +264,28 @@ class _Call:
 
     def add(self, buffer: Buffer) -> None:
         # Once the operation has begun, a buffer is no argument of the call, but one of an `Op`.
-        if self._is_watched or (self.is_collective and self.held is not None):
-            return
-        if not buffer.is_written:
-            self._add_source(_Region(buffer, self.site))
-            return
-        is_used = not self.peers or self.peers[len(self.targets)] != PROC_NULL
-        region = _Region(copy.copy(buffer), self.site, is_used)
-        self._add_target(region)
-        if self.is_collective and self.is_nonblocking and is_used:
-            # The collective works on a copy, so any change of an IN_PLACE buffer is the program's.
-            buffer.view = memoryview(bytearray(buffer.read()))
-            self._staged.append((buffer, region.buffer))
+        if not self._is_watched and not (self.is_collective and self.held is not None):
+            (self._add_target if buffer.is_written else self._add_source)(buffer)
 
-    def _add_source(self, region: _Region) -> None:
-        own = self.targets if self.name == "Sendrecv" else []
+    def _add_source(self, buffer: Buffer) -> None:
+        region = _Region(buffer, self.site)
+        own = self.targets if self.is_nonblocking or self.name == "Sendrecv" else []
         if writer := _being_written.overlap_with(region) or region.first_overlap(own):
             _fail(_CHANGED, _side(f"{writer.site} writes it"), _side(f"{self.site} reads it"))
         self.sources.append(region)
 
-    def _add_target(self, region: _Region) -> None:
+    def _add_target(self, buffer: Buffer) -> None:
+        is_used = not self.peers or self.peers[len(self.targets)] != PROC_NULL
+        region = _Region(copy.copy(buffer), self.site, is_used)
         if writer := _being_written.overlap_with(region) or region.first_overlap(self.targets):
             _fail(_OVERLAP, _side(writer.site), _side(self.site))
         if reader := _being_read.overlap_with(region):
             _fail(_CHANGED, _side(f"{reader.site} reads it"), _side(f"{self.site} writes it"))
         self.targets.append(region)
+        if self.is_collective and self.is_nonblocking and is_used:
+            # The collective works on a copy, so any change of an IN_PLACE buffer is the program's.
+            buffer.view = memoryview(bytearray(buffer.read()))
+            self._staged.append((buffer, region.buffer))
 
     def watch(self) -> None:
         """From now until `release`, the buffers belong to MPI."""
@@ -344,6 +330,8 @@ _current = _Current()
 _calls: weakref.WeakKeyDictionary[Operation, _Call] = weakref.WeakKeyDictionary()
 # The transfers to each rank of a window since its last flush.
 _unflushed: dict[tuple[Origin, int], list[_Call]] = {}
+# The sends whose requests were freed since the last arrival.
+_freed: list[_Call] = []
 _irecv_bytes = 32768
 
 
@@ -367,8 +355,8 @@ def _checked(name: str, method: Callable[..., Any], is_collective: bool) -> Call
         if name.endswith("_init"):
             return _persistent(call, functools.partial(method, self, *arguments, **named))
         with _within(call):
-            if isinstance(self, Comm) and name in ("recv", "irecv", "sendrecv"):
-                _reserve_room(call, arguments, named)
+            if isinstance(self, Comm):
+                _note_object_buffers(call, self, dict(enumerate(arguments), **named))
             try:
                 result = method(self, *arguments, **named)
             except MpiError:
@@ -385,15 +373,13 @@ def _checked(name: str, method: Callable[..., Any], is_collective: bool) -> Call
 
 
 def _conclude(call: _Call, handle: Any, result: Any) -> None:
+    # A new communicator needs no message here, but it does in a real MPI.
+    if call.is_collective and (among := result if call.name == "Create_group" else handle):
+        _begin_collective(among._context)
     if isinstance(result, Request):
         _track(call, result._operation)
     elif call.name.endswith("_begin"):
         _track(call, handle._require().split)
-    elif call.is_collective and call.held is None:
-        # A new communicator needs no message here, but it does in a real MPI.
-        among = result if call.name == "Create_group" else handle
-        if among:
-            world.engine().wait(_agree(call, among._context))
     elif call.held is not None:
         world.engine().wait(call.held)
 
@@ -406,7 +392,7 @@ def _track(call: _Call, operation: Operation | None) -> None:
     weakref.finalize(operation, call.release)
 
 
-def _persistent(initial: _Call, create: Callable[[], Request]) -> Request:
+def _persistent(initial: _Call, create: Callable[[], Any]) -> Any:
     """The buffers of an inactive request belong to the program."""
     buffers: list[Buffer] = []
     setattr(initial, "add", buffers.append)
@@ -415,13 +401,12 @@ def _persistent(initial: _Call, create: Callable[[], Request]) -> Request:
     start = request._start
 
     def restart() -> Operation:
-        assert start is not None
         site = f"{initial.site} ({_site()})"
         call = _Call(initial.name, site, initial.is_collective, initial.peers)
         for buffer in buffers:
             call.add(buffer)
         with _within(call):
-            operation = start()
+            operation: Operation = start()
         _track(call, operation)
         return operation
 
@@ -429,19 +414,28 @@ def _persistent(initial: _Call, create: Callable[[], Request]) -> Request:
     return request
 
 
-def _reserve_room(call: _Call, arguments: Sequence[Any], named: dict[str, Any]) -> None:
-    index, keyword = (3, "recvbuf") if call.name == "sendrecv" else (0, "buf")
-    given = arguments[index] if index < len(arguments) else named.get(keyword)
-    if given is None:
-        call.room = _irecv_bytes if call.name == "irecv" else None
-    elif hasattr(given, "__index__") and not hasattr(given, "__len__"):
-        call.room = int(given)
-    else:
-        call.room = buffer_of([given, BYTE], is_written=True).size
+def _note_object_buffers(call: _Call, comm: Comm, arguments: dict[Any, Any]) -> None:
+    """`arguments` are by position or keyword. A communicator of pkl5 has room for any object."""
+    if hasattr(comm, "_out_of_band"):
+        if call.name in ("isend", "ibsend", "issend"):
+            for memory in comm._out_of_band(arguments.get(0, arguments.get("obj"))):
+                buffer_of(memory)
+    elif call.name in ("recv", "irecv", "sendrecv"):
+        index, keyword = (3, "recvbuf") if call.name == "sendrecv" else (0, "buf")
+        given = arguments.get(index, arguments.get(keyword))
+        if given is None:
+            call.room = _irecv_bytes if call.name == "irecv" else None
+        elif isinstance(given, numbers.Integral):
+            call.room = int(given)
+        else:
+            call.room = buffer_of([given, BYTE], is_written=True).size
 
 
-def _agree(call: _Call, context: Context, root: int = 0) -> Operation:
-    """Starts an exchange of signatures, which ends only after all ranks have begun the call."""
+def _begin_collective(context: Context, root: int = 0) -> None:
+    """Holds the call with an exchange of signatures, which ends after all ranks have begun it."""
+    call = _current.call
+    if call is None or not call.is_collective or call.held is not None:
+        return
     kind, sources, targets = call.name.lower(), call.sources, call.targets
     if not sources and targets:
         sources = [targets[context.rank]] if "gather" in kind else targets
@@ -460,11 +454,12 @@ def _agree(call: _Call, context: Context, root: int = 0) -> Operation:
             for slot, sent in json.loads(bytes(piece)) if wanted else ():
                 _compare(_Signature(*sent), wanted[slot % len(wanted)])
 
+    # Ranks in different collectives never match, even if each of them only sends.
     with _within(None):
-        task = world.engine().start(steps(Round(context, "check", root)))
+        purpose = re.sub("^clone|^dup.*", "dup", kind)
+        call.held = world.engine().start(steps(Round(context, f"check {purpose}", root)))
     started = f" {call.site}" if call.is_nonblocking else " it"
-    task._awaited = f"all ranks to call{started} {CHECK_MARK}"
-    return task
+    call.held._awaited = f"all ranks to call{started} {CHECK_MARK}"
 
 
 # --- Hooks. Each gets the function that it replaces, and then that function's arguments. ---
@@ -526,7 +521,7 @@ def _send_with_note(
 @_hook(Receive, "__init__")
 def _note_receive(create: Any, receive: Receive, *arguments: Any) -> None:
     create(receive, *arguments)
-    if _current.call is not None and not _current.call.is_collective:
+    if _current.call is not None and "recv" in _current.call.name.lower():
         _calls[receive] = _current.call
 
 
@@ -551,16 +546,13 @@ def _match(match: Any, engine: Engine, receive: Receive, message: Message) -> No
 @_hook(Round, "__init__")
 def _begin_round(create: Any, this: Round, *arguments: Any) -> None:
     create(this, *arguments)
-    call = _current.call
-    if call is not None and call.is_collective and call.held is None:
-        call.held = _agree(call, this._context, this._root)
+    _begin_collective(this._context, this._root)
 
 
 @_hook(neighbors, "_exchange")
 def _begin_exchange(exchange: Any, context: Context, pieces: Sequence[Bytes]) -> Any:
     steps = exchange(context, pieces)
-    if _current.call is not None:
-        _current.call.held = _agree(_current.call, context)
+    _begin_collective(context)
     return steps
 
 
@@ -585,18 +577,11 @@ def _advance(advance: Any, task: Task) -> None:
         task._awaited = task._needed.describe()
 
 
-@_hook(Request, "_finish")
-def _finish(finish: Any, request: Request, status: object) -> Any:
-    _release(request._operation)
-    return finish(request, status)
-
-
-@_hook(Request, "Get_status", "get_status")
-def _get_status(get_status: Any, request: Request, status: object = None) -> Any:
-    is_done = get_status(request, status)
-    if is_done:
-        _release(request._operation)
-    return is_done
+@_hook(requests, "describe")
+def _complete(describe: Any, status: object, operation: Operation | None) -> None:
+    """Each call that reports a request as complete fills in its status."""
+    _release(operation)
+    describe(status, operation)
 
 
 @_hook(Request, "Cancel", "cancel")
@@ -612,10 +597,18 @@ def _cancel(cancel: Any, request: Request) -> None:
 
 @_hook(Request, "free")
 def _free(free: Any, request: Request) -> None:
-    """The program may learn from any later message that a freed send is complete."""
-    if not isinstance(request._operation, (Receive, Task)):
-        _release(request._operation)
+    operation = request._operation
+    if operation is not None and operation in _calls and not isinstance(operation, (Receive, Task)):
+        _freed.append(_calls[operation])
     free(request)
+
+
+@_hook(Engine, "_take")
+def _take_frames(take: Any, engine: Engine, frames: object) -> None:
+    """The program may learn from any message that a freed send is complete."""
+    while _freed:
+        _freed.pop().release()
+    take(engine, frames)
 
 
 def _release(operation: Operation | None) -> None:
@@ -648,9 +641,10 @@ def _flush(flush: Any, origin: Origin, ranks: Sequence[int]) -> None:
 
 
 @_hook(Pipe, "tell")
-def _tell(tell: Any, pipe: Pipe, notice: object) -> None:
+def _tell(tell: Any, pipe: Pipe, notice: Any) -> None:
     """A world of one has no master that would report its deadlock."""
-    if isinstance(notice, Waiting) and notice.is_certain and not world.has_master:
+    is_held = isinstance(notice, Waiting) and notice.is_certain and CHECK_MARK in notice.text
+    if is_held and not world.has_master:
         world.report_failure(1, f"failed --check: deadlock, {notice.text}")
         os._exit(1)
     tell(pipe, notice)
@@ -662,17 +656,15 @@ def install(irecv_bytes: str) -> None:
     if irecv_bytes.isdecimal():
         _irecv_bytes = int(irecv_bytes)
     for kind, pattern, is_collective in (
-        (Messages, r"(?i)i?[brs]?(send|recv).*", False),
+        (Comm, r"(?i)i?[brs]?(send|recv).*", False),
         (MatchedMessage, r"(?i)i?recv", False),
-        (Comm, r".*_init", False),
-        (WindowTransfers, r"Put|Rput|Accumulate|Raccumulate", False),
-        (FileTransfers, r"I(read|write).*|[RW].*_begin", False),
-        (BufferCollectives, r"(?!Barrier|Ibarrier)[A-Z].*", True),
-        (ObjectCollectives, r"bcast|gather|scatter|reduce|scan|exscan", True),
+        (Win, r"(?i)r?(put|get|accumulate)", False),
+        (File, r"I(read|write).*|[RW].*_begin", False),
+        (Comm, r"(?i)i?(bcast|gather|scatter|reduce|scan|exscan).*", True),
+        (Comm, r"(All|Iall).*|Dup.*|Clone|Create|Create_group", True),
         (neighbors.Topocomm, r"(?i)i?neighbor_.*", True),
-        (Comm, r"Dup.*|Clone|Create|Create_group", True),
         (Intracomm, r"Create_cart", True),
         (Cartcomm, r"Sub", True),
     ):
-        for name in filter(re.compile(pattern).fullmatch, list(vars(kind))):
+        for name in filter(re.compile(pattern).fullmatch, dir(kind)):
             setattr(kind, name, _checked(name, getattr(kind, name), is_collective))

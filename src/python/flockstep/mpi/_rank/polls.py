@@ -25,6 +25,8 @@ class Polls:
         # Whether each of them needed a rank that has exited.
         self.are_hopeless = True
         self.last_interval_seconds = 0.0
+        # The program's numbers and strings at the end of the last interval.
+        self.variables: list[object] | None = None
         self._idle_since = self._interval_began = time.monotonic()
         self._used_seconds = _used_seconds()
         self._polls = self._idle_intervals = 0

@@ -1,11 +1,13 @@
 """Tells the master what this rank waits for, once a wait has lasted."""
 from __future__ import annotations
 
+import numbers
 import os
 import signal
 import sys
 import threading
 import time
+import traceback
 import types
 import weakref
 from collections.abc import Iterable, Sequence
@@ -106,13 +108,12 @@ class Waits:
         if rank in self.exited:
             self._hopeless_since.clear()
             self.end_polls()
+        elif self._is_checking and not self.exited:
+            self.end_polls()
 
     def note_failed_poll(self, operations: Sequence[Operation]) -> None:
-        """A rank that polls counts as computing, until another has exited or `--check` holds it."""
-        is_held = self._is_checking and any(
-            CHECK_MARK in each.describe() for each in operations if not each.is_done
-        )
-        if not self.exited and not is_held:
+        """A rank that polls counts as computing, unless another has exited or `--check` is on."""
+        if not self.exited and not self._is_checking:
             return
         polls = self._polls = self._polls or Polls()
         if not polls.add(self._is_hopeless(operations)):
@@ -122,10 +123,17 @@ class Waits:
             return
         if polls.are_hopeless and not self._waiting_threads():
             self._pipe.tell(GivesUp())
-        else:
-            valid_seconds = 2 * polls.last_interval_seconds
-            text = f"polling {_describe(sys._getframe(), operations)}" if is_held else "polling"
-            self._pipe.tell(Waiting(text, False, self._pipe.bytes_read, valid_seconds))
+            return
+        text, is_certain = "polling", False
+        if not self.exited:
+            text += f" {_describe(sys._getframe(), operations)}"
+            # A loop that works in short steps looks idle too, but its variables change.
+            before, polls.variables = polls.variables, _program_variables()
+            if before is None or (before != polls.variables and CHECK_MARK not in text):
+                return
+            is_certain = before == polls.variables and not others and not _has_timer()
+        valid_seconds = 2 * polls.last_interval_seconds
+        self._pipe.tell(Waiting(text, is_certain, self._pipe.bytes_read, valid_seconds))
 
     def end_polls(self) -> None:
         self._polls = None
@@ -159,8 +167,18 @@ class Waits:
             return None
         texts = [_describe(frames[thread], self._operations[thread]) for thread in waiting]
         text = "waiting " + ", and ".join(dict.fromkeys(texts))
-        has_timer = signal.getitimer(signal.ITIMER_REAL)[0] > 0
-        return Waiting(text, not active and not has_timer, self._pipe.bytes_read)
+        return Waiting(text, not active and not _has_timer(), self._pipe.bytes_read)
+
+
+def _has_timer() -> bool:
+    return signal.getitimer(signal.ITIMER_REAL)[0] > 0
+
+
+def _program_variables() -> list[object]:
+    """The numbers and strings on the stack of the calling thread."""
+    frames = (frame for frame, _ in traceback.walk_stack(sys._getframe()) if not is_own(frame))
+    values = (value for frame in frames for value in list(frame.f_locals.values()))
+    return [value for value in values if issubclass(type(value), (numbers.Number, str, bytes))]
 
 
 def _waits_for_thread(frame: types.FrameType) -> bool:

@@ -1,5 +1,6 @@
 """mpi4py needs these wrappers for objects above 2 GB. Here every communicator passes those."""
 import importlib
+from pickle import PickleBuffer
 from typing import Any
 
 from flockstep.mpi._rank import communicators
@@ -12,10 +13,16 @@ __all__ = ["Comm", "Intercomm", "Intracomm", "Message", "Pickle", "Request", "pi
 
 # That import also initializes MPI.
 Intercomm = importlib.import_module("mpi4py.MPI").Intercomm
+_DEFAULT_THRESHOLD = 256 * 1024
 
 
 class Comm(communicators.Comm):
-    pass
+    def _out_of_band(self, obj: object) -> list[memoryview]:
+        """For `--check`: the memory within an object that mpi4py sends without copying it."""
+        buffers: list[PickleBuffer] = []
+        pickle._dumps(obj, 5, buffer_callback=buffers.append)
+        threshold = _DEFAULT_THRESHOLD if pickle.THRESHOLD is None else pickle.THRESHOLD
+        return [each.raw() for each in buffers if each.raw().nbytes >= threshold]
 
 
 class Intracomm(Comm, communicators.Intracomm):
