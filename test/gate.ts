@@ -84,6 +84,7 @@ const MECHANISMS: Readonly<Record<string, Entry>> = {
   'the checks of flockstep.mpi': ['process/python/mpi-check', /accepts|_ring|both sides|--env/],
   'grids and datatypes': ['process/python/mpi-interface'],
   'windows and files': ['process/python/mpi-windows-files'],
+  'a kill while files are saved': ['process/runner/declared-paths', /a killed master had saved/],
   'a pickled state': ['process/python/python-executor', /checkpoints/],
   'the interface to jobs': ['process/library/job-interface', /the programs of the how-to/],
   'a delay of the fault shim': ['fault/shim-delay'],

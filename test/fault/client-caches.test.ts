@@ -81,6 +81,6 @@ describe('a client of FUSE', { skip: bindfsMissing }, () => {
     writeFileSync(`${fixture.root}/server/file`, 'a');
     assert.equal(cachedStatus(`${client}/file`)?.size, 1n);
     writeFileSync(`${fixture.root}/server/file`, 'abc');
-    assert.equal((await readTree(`${client}/file`))?.get('.')?.size, 3n);
+    assert.equal((await readTree(`${client}/file`)).files.get('.')?.size, 3n);
   });
 });

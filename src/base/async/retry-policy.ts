@@ -234,6 +234,7 @@ const CORPUS_METHODS: Retryable<CorpusPort> = {
   open: true,
   layOut: true,
   prepareDeclared: true,
+  settleSaved: true,
   valuesOf: true,
   copyToStage: true,
   isStep: true,

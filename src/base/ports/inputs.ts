@@ -237,21 +237,13 @@ export interface AttemptControl {
   readonly warn: (text: string) => void;
 }
 
-/** The last attempt in the ledger that has had a declared path, with the period of its command. */
-export interface EarlierAttempt {
-  readonly startMs: number;
-  readonly endMs: number;
-  /** Absent if the attempt has no record of exactly that path. */
-  readonly made?: Omit<MadePath, 'template'> | undefined;
-}
-
 /** Refuses a path that holds the result of another item. With a notice, the item may replace that result. */
 export type ConflictOf = (declared: {
   readonly template: string;
   readonly path: string;
 }) => Promise<
   | { readonly refusal: string }
-  | { readonly notice?: string; readonly earlier?: EarlierAttempt | undefined }
+  | { readonly notice?: string; readonly wasAttempted?: boolean }
   | null
 >;
 
@@ -391,6 +383,8 @@ export interface InputPort {
     conflictOf?: ConflictOf,
     control?: AttemptControl,
   ): Promise<PreparedPaths | null>;
+  /** Keeps or drops the saved files that killed attempts have left. No command may be running. */
+  settleSaved?(warn: AttemptControl['warn']): Promise<void>;
   /** What the placeholders most likely stand for. It looks at no file. */
   valuesOf?(item: ListedItem): ListedValues;
   /** True if the items have `from`, so that each attempt needs a stage. */

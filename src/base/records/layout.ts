@@ -97,8 +97,7 @@ export const layout = {
   /** See host/inputs/paths/output-records.ts. */
   declaredOutput: (epoch: string, key: string): SharedPath =>
     `epochs/${epoch}/made/${key.slice(0, 2)}/${key}.json`,
-  outputHeartbeat: (epoch: string, writer: string): SharedPath =>
-    `epochs/${epoch}/made/${writer}.alive`,
+  savedPaths: (epoch: string): SharedPath => `epochs/${epoch}/made/saved`,
   /** See jobs/reader/step-record.ts. */
   steps: (epoch: string): SharedPath => `epochs/${epoch}/steps`,
   step: (epoch: string, selection: number): SharedPath => `epochs/${epoch}/steps/${selection}`,

@@ -24,6 +24,8 @@ import { PYTHON_FOLDER } from '../../base/records/items/python-call.ts';
 import { failedOutcome } from '../run/run.ts';
 import { Channel, type Request } from './channel.ts';
 import { listKeptCalls, takeOverCalls } from './earlier-calls.ts';
+import { EditedOutputs } from './edited-outputs.ts';
+import { countsOf } from '../../runner/ledger/rules/counts.ts';
 import { JobLine } from './job-line.ts';
 import { LocalMaster } from './local-master.ts';
 import { OpenCalls } from './open-calls.ts';
@@ -31,7 +33,7 @@ import { CallRequests } from './requests.ts';
 import type { Runner, RunnerEvents } from './runner.ts';
 import { SubmittedNodes } from './submitted-nodes.ts';
 import { endRemovals } from '../../jobs/store/removal-fence.ts';
-import { CALLS_AT_ONCE } from '../../jobs/reader/states/python-files.ts';
+import { CALLS_AT_ONCE, PythonFiles } from '../../jobs/reader/states/python-files.ts';
 
 /** A poll lists every shard, and a submitted job has many. */
 const POLL = { local: { leastMs: 25, mostMs: 1_000 }, nodes: { leastMs: 500, mostMs: 5_000 } };
@@ -52,6 +54,7 @@ class Session {
   private readonly follower: LedgerFollower;
   private readonly requests: CallRequests;
   private readonly calls: OpenCalls;
+  private readonly edited: EditedOutputs;
   private readonly isResumed: boolean;
   private phase: 'open' | 'close' | 'leave' = 'open';
   private mayKeep = true;
@@ -85,8 +88,10 @@ class Session {
     this.requests = new CallRequests(ports, this.runner, {
       ...this.events,
       states,
+      beforeRun: (items) => this.edited.saveBefore(items),
       onAdded: (items, position) => this.calls.noteAdded(items, position),
     });
+    this.edited = new EditedOutputs(line.output, new PythonFiles(line.output, states));
     this.calls = new OpenCalls(line, channel, this.requests, { states, selection });
   }
 
@@ -111,6 +116,14 @@ class Session {
       throw error;
     }
     await runner.end(this.phase === 'leave');
+    if (!runner.isDetached || this.isIdle) await this.edited.settle();
+  }
+
+  /** Nodes may still run the calls of an earlier script. */
+  private get isIdle(): boolean {
+    if (!this.calls.isEmpty) return false;
+    const { pending, leased } = countsOf(this.follower.states());
+    return pending + leased === 0;
   }
 
   private get isOver(): boolean {
@@ -146,6 +159,7 @@ class Session {
     await calls.deliverEnded();
     if (failure !== null) throw failure.error;
     calls.noteLeases(this.runner.workers);
+    if (this.isIdle) await this.edited.noteIdle();
   }
 
   private enqueue(requests: readonly Request[]): void {

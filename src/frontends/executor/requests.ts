@@ -21,6 +21,8 @@ const takeFrom = <T>(queue: Map<string, T>): T[] => {
 };
 
 export interface RequestEvents extends RunnerEvents {
+  /** Awaited before these items are added. */
+  readonly beforeRun: (items: readonly string[]) => Promise<void>;
   readonly onAdded: (items: readonly NewItem[], position: number) => void;
   readonly states: () => readonly ShardState[];
 }
@@ -125,6 +127,7 @@ export class CallRequests {
       if (toCancel.length > 0)
         last = await storeCancel(ports, epoch, toCancel.splice(0, ITEMS_PER_REQUEST));
       const items = takeFrom(toRun);
+      if (items.length > 0) await this.events.beforeRun(items.map(({ item }) => item));
       if (items.length > 0) {
         last = await storeAdd(ports, epoch, items, { ...target, retryFailed: true });
         this.events.onAdded(items, last.record.position);

@@ -80,7 +80,7 @@ export const pathLines = (
 const ACTION_TEXTS = {
   move: 'would move',
   copy: 'would copy',
-  overwrite: 'would write into',
+  overwrite: 'would not save',
 } as const;
 
 /** What would become of the old output. Each path that may have something of the user's gets a line. */

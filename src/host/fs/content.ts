@@ -118,7 +118,7 @@ export const hashFile = (
   withInput(path, options, (file) => readThrough(file, options, null));
 
 /** The content digest of the file at `path`; null if it is not a readable file. */
-export const sha256OfFile = async (path: string): Promise<string | null> => {
+export const sha256OfFile = async (path: string | Buffer): Promise<string | null> => {
   const found = await hashFile(path, { maxBytes: Number.MAX_SAFE_INTEGER, follow: true });
   return found.kind === 'content' ? found.sha256 : null;
 };

@@ -213,12 +213,9 @@ export const touchedNs = ({ ctimeNs }: BigIntStats): bigint => ctimeNs;
 export interface FileTimes {
   readonly modifiedMs: number;
   readonly changedMs: number;
-  /** Null if the file system does not store it. */
-  readonly bornMs: number | null;
 }
 
-export const timesOf = ({ mtimeNs, ctimeNs, birthtimeNs }: BigIntStats): FileTimes => ({
+export const timesOf = ({ mtimeNs, ctimeNs }: BigIntStats): FileTimes => ({
   modifiedMs: Number(mtimeNs) / 1e6,
   changedMs: Number(ctimeNs) / 1e6,
-  bornMs: birthtimeNs > 0n ? Number(birthtimeNs) / 1e6 : null,
 });

@@ -258,6 +258,10 @@ export class RealCorpus extends ResultStore implements CorpusPort {
     return this.outputs.prepare(attempt, this.outputRecords, conflictOf, control);
   }
 
+  settleSaved(warn: AttemptControl['warn']): Promise<void> {
+    return this.outputRecords.saved.settleAll(warn);
+  }
+
   /** Says what `prepareDeclared` would do. */
   async planDeclared(item: CommandValues, conflictOf?: ConflictOf): Promise<Plan> {
     return this.outputs?.plan(item, this.outputRecords, conflictOf) ?? { actions: [] };

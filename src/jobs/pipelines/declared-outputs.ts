@@ -20,7 +20,7 @@ import type { EarlierJob } from './step.ts';
 /** For each declaration, the places at which its path may be. */
 type PlacesOf = (result: AttemptResult, item: string) => string[][];
 
-interface Declared extends Pick<AttemptResult, 'name' | 'startedAt' | 'durationMs'> {
+interface Declared extends Pick<AttemptResult, 'name' | 'startedAt' | 'durationMs' | 'made'> {
   readonly places: readonly (readonly string[])[];
 }
 
@@ -85,14 +85,26 @@ export class DeclaredOutputs {
     return null;
   }
 
-  /** A declared path of a done item that is at, below or above this absolute path. */
-  async overlapping(path: string): Promise<string | null> {
+  /** The item's declared paths that are still as its command left them. Call `firstMissingOf` first. */
+  async intactOf(item: string): Promise<string[]> {
+    const intact: string[] = [];
+    for (const made of this.byItem.get(item)?.made ?? [])
+      if (
+        (await faultOfMade({ ...made, name: resolve(this.workingDirectory, made.name) })) === null
+      )
+        intact.push(made.name);
+    return intact;
+  }
+
+  /** A declared path of a done item at or below this absolute path, or with `looksAbove` also above it. */
+  async overlapping(path: string, looksAbove: boolean): Promise<string | null> {
     await this.polls.add('');
     const { at, above } = this.index;
     for (const place of this.unindexed.splice(0))
       for (const [level, name] of pathsUpFrom(resolve(this.workingDirectory, place)).entries())
         (level === 0 ? at : above).set(name, place);
-    return above.get(path) ?? pathsUpFrom(path).flatMap((name) => at.get(name) ?? [])[0] ?? null;
+    const names = looksAbove ? pathsUpFrom(path) : [path];
+    return above.get(path) ?? names.flatMap((name) => at.get(name) ?? [])[0] ?? null;
   }
 
   private async existsAtAny(places: readonly string[]): Promise<boolean> {
@@ -107,12 +119,13 @@ export class DeclaredOutputs {
       if (change.kind !== 'ended' || change.status !== 'done' || change.ending === undefined)
         continue;
       const { result } = change.ending;
-      const { name, startedAt, durationMs } = result;
+      const { name, startedAt, durationMs, made } = result;
       const places = this.placesOf(result, change.item);
       this.unindexed.push(...places.flat());
       this.byItem.set(change.item, {
         ...(name !== undefined && { name }),
         ...(startedAt !== undefined && { startedAt }),
+        ...(made !== undefined && { made }),
         durationMs,
         places,
       });

@@ -18,6 +18,7 @@ import { storeError } from '../../base/errors/errors.ts';
 import { VISIBILITY_TIMEOUT_MS } from '../../base/records/limits.ts';
 import { isCut, type Result } from '../../base/records/result.ts';
 import { bytesOfText, escapeRawBytes } from '../../base/strings/bytes.ts';
+import { printable } from '../../base/strings/words.ts';
 import { CutStreams, isPlaceholder } from './cut-streams.ts';
 import { DamageCheck, FileHistories } from './damage.ts';
 import { DeclaredOutputs } from './declared-outputs.ts';
@@ -141,6 +142,8 @@ const findRecord = async (
   return appended ?? records.ofAttempt(attempt);
 };
 
+const WATCHED_ITEMS = 10;
+
 export class InputDirectories {
   private readonly step: Pick<Step, 'from'>;
   private readonly storage: StepStorage;
@@ -148,8 +151,13 @@ export class InputDirectories {
   private readonly records = new Map<EarlierJob, ResultRecords>();
   private readonly declared = new Map<EarlierJob, DeclaredOutputs | null>();
   private readonly histories = new FileHistories();
+  private readonly warn: (text: string) => void;
+  /** How many more earlier items are checked for a command that modifies their declared paths. */
+  private watchesLeft = WATCHED_ITEMS;
+  private hasWarned = false;
 
-  constructor(step: Pick<Step, 'from'>, storage: StepStorage) {
+  constructor(step: Pick<Step, 'from'>, storage: StepStorage, warn: (text: string) => void) {
+    this.warn = warn;
     this.step = step;
     this.storage = storage;
     this.labels = labelsOf(step);
@@ -165,12 +173,15 @@ export class InputDirectories {
       files: [],
     };
     await target.tree.makeDirectory(basename(path));
+    const watches: (() => Promise<void>)[] = [];
     try {
       for (const member of await this.membersOf(from))
         for (const [at, reference] of member.from.entries()) {
           if (isOver()) return { refusal: 'the command was not started' };
           const folder = [basename(path), member.folder, this.labels[at]].filter(Boolean).join('/');
           await this.put(target, folder, this.step.from[at], reference);
+          if (this.watchesLeft > 0)
+            watches.push(await this.watchDeclared(this.step.from[at], reference));
         }
     } catch (error) {
       target.cut.end();
@@ -179,6 +190,7 @@ export class InputDirectories {
     }
     const findDamage = async (): Promise<string | null> => {
       const cut = target.cut.end();
+      for (const watch of watches) await watch();
       return (await target.damage.afterCommand()) ?? cut;
     };
     return {
@@ -251,6 +263,26 @@ export class InputDirectories {
       const reason = `${escapeRawBytes(missing.path)} is missing`;
       throw new LostInput(missing.name, job, { state: 'lost', reason });
     });
+  }
+
+  /** Resolves to a check, for after the command, that warns if it has modified the earlier result. */
+  private async watchDeclared(
+    job: EarlierJob | undefined,
+    { item = '' }: References[number],
+  ): Promise<() => Promise<void>> {
+    this.watchesLeft -= 1;
+    const declared = job && this.declared.get(job);
+    const before = (await declared?.intactOf(item)) ?? [];
+    return async () => {
+      const after = (await declared?.intactOf(item)) ?? [];
+      const path = before.find((each) => !after.includes(each));
+      if (path === undefined || this.hasWarned) return;
+      this.hasWarned = true;
+      this.warn(
+        `this step modified ${printable(escapeRawBytes(path))} in place, which is a result of ${job?.name}, ` +
+          'so --rerun changed will repeat both steps every time; write to another path, or run both programs in one step',
+      );
+    };
   }
 
   private async put(

@@ -184,7 +184,7 @@ class StepInJob implements EnteredStep {
   ): Promise<LaidOut> {
     const shared = this.shares ? await this.prepared().layOut(item) : NOTHING_SHARED;
     if (results === undefined || 'refusal' in shared) return shared;
-    this.directories ??= new InputDirectories(this.host.step, this.storage);
+    this.directories ??= new InputDirectories(this.host.step, this.storage, this.host.warn);
     const own = await this.directories.make(results.path, results.from, isOver);
     if ('refusal' in own) return own;
     return {

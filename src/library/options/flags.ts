@@ -183,7 +183,7 @@ const PARAMETERS = {
     { many: true, notForAgent, notFromEnvironment: true },
   ),
   clean: toggle(
-    "clear an item's paths of --makes before each attempt; your files move to NAME.yours",
+    "clear an item's paths of --makes before each attempt; your files are kept as NAME.yours",
     {
       notForAgent,
       notFromEnvironment: true,

@@ -2,7 +2,7 @@
  * Keeps an item from overwriting the declared path of a done item. host/inputs/paths/path-owners.ts compares the
  * items of one run before any of them starts, but it knows neither earlier runs nor the final `{#}`.
  */
-import type { ConflictOf, EarlierAttempt, FaultOfMade } from '../../base/ports/inputs.ts';
+import type { ConflictOf, FaultOfMade } from '../../base/ports/inputs.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
 import type { AttemptResult, ItemState, MadePath } from '../../base/records/items/item.ts';
 import { inputFileOf, valuesOf } from '../../base/records/items/values.ts';
@@ -68,8 +68,8 @@ export class DeclaredOwners {
   private readonly owners = new Map<string, Owner>();
   /** For each directory above such a path, one attempt that has written below it. */
   private readonly above = new Map<string, Owner>();
-  /** For each absolute path, the last attempt that declared it, whatever has become of its item. */
-  private readonly lastAttempts = new Map<string, EarlierAttempt>();
+  /** The absolute paths that any attempt has declared, whatever has become of its item. */
+  private readonly attempted = new Set<string>();
   private states: readonly ShardState[] = [];
   /** For each shard, the last transaction that was read. */
   private readonly positions: number[] = [];
@@ -95,7 +95,7 @@ export class DeclaredOwners {
         .filter((owner) => owner.item !== item.item)
         .filter((owner) => !isSameInput(owner, item) || valuesText(owner) !== valuesText(item));
       if (others.length > 0 && isNumbered) await awaitListing().then(() => this.read());
-      const earlier = this.lastAttemptAt(absolute);
+      const wasAttempted = pathsUpFrom(absolute).some((at) => this.attempted.has(at));
       for (const owner of others) {
         const holding = await this.holdingOf(owner, item);
         if (holding === null) continue;
@@ -104,14 +104,14 @@ export class DeclaredOwners {
         // With --name, a row of another table has the name of the item that it replaces.
         if (isSameInput(owner, item))
           return {
-            earlier,
+            wasAttempted,
             notice: printable(
               `${made} (--makes) is overwritten; it was made for other values of ${name}`,
             ),
           };
         if (!isNumbered && holding === 'set-aside' && mayBeSameRow(item, owner))
           return {
-            earlier,
+            wasAttempted,
             notice: printable(
               `${made} (--makes) is overwritten; it was made for ${name}, which the inputs no longer name`,
             ),
@@ -125,29 +125,16 @@ export class DeclaredOwners {
           ),
         };
       }
-      return { earlier };
+      return { wasAttempted };
     };
   }
 
-  private lastAttemptAt(path: string): EarlierAttempt | undefined {
-    const at = pathsUpFrom(path).find((each) => this.lastAttempts.has(each));
-    const attempt = this.lastAttempts.get(at ?? path);
-    return at === path ? attempt : attempt && { ...attempt, made: undefined };
-  }
-
   private noteAttempt({ ending: { item, result } }: FoundEnding): void {
-    const { startedAt: startMs = 0, durationMs, made: recorded = [] } = result;
+    const { absolute } = this.context;
+    for (const { name } of result.made ?? []) this.attempted.add(absolute(name));
     // The attempt may have run before today's declarations.
-    const declared = (this.declaredBy?.(result, item) ?? []).filter(({ kind }) => kind === 'own');
-    const paths = [
-      ...recorded.map((made) => ({ path: made.name, made })),
-      ...declared.map(({ path }) => ({ path, made: undefined })),
-    ];
-    for (const { path, made } of paths) {
-      const absolute = this.context.absolute(path);
-      if (startMs > (this.lastAttempts.get(absolute)?.startMs ?? 0))
-        this.lastAttempts.set(absolute, { startMs, endMs: startMs + durationMs, made });
-    }
+    for (const { path, kind } of this.declaredBy?.(result, item) ?? [])
+      if (kind === 'own') this.attempted.add(absolute(path));
   }
 
   /** Null if the attempt's result is no longer at its path. */

@@ -11,6 +11,7 @@ import { deferred } from '../../base/async/queues.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
 import type { Explorer, ExplorerContext } from '../explore/explorer.ts';
 import type { CorpusPort } from '../../base/ports/corpus.ts';
+import { DESPITE_QUIET } from '../../base/ports/log.ts';
 import type { HybridPort } from '../../base/ports/hybrid.ts';
 import type { WorkerEvents, WorkerPool } from '../../base/ports/workers.ts';
 import type { View } from '../../base/records/record-kinds.ts';
@@ -462,6 +463,8 @@ export class JobWork {
     this.isListed = true;
     const { ledger, run, work } = this.parts;
     await this.changes?.reportDoubts(ledger);
+    if (run.revisions.some(({ declared }) => declared !== undefined))
+      await ports.corpus(view.epoch).settleSaved?.((text) => ports.log.warn(DESPITE_QUIET, text));
     // Root does not know how many commands the other masters have run.
     if (view.members.length > 1 || work.counters.attempts > 0)
       await warnOfAppeared(work.imports, options, ports.log);

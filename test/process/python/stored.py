@@ -58,6 +58,19 @@ class Stored(unittest.TestCase):
             counts.append(len(lines("made")))
         self.assertEqual(counts, [1, 2, 3, 4, 4, 4])
 
+    def test_a_corrected_file_is_kept_when_any_call_replaces_it(self):
+        def copies_after(gain, rerun=None):
+            with flockstep.Executor(workers=1, rerun=rerun) as pool:
+                pool.submit(save, gain).result()
+            names = sorted(name for name in os.listdir() if "output" in name and name != "output")
+            return [lines(name) for name in names]
+
+        self.assertEqual([copies_after(10), copies_after(20)], [[], []])
+        write("output", "corrected")
+        self.assertEqual(copies_after(20, "changed"), [["corrected"]])
+        write("output", "again")
+        self.assertEqual(copies_after(30), [["corrected"], ["again"]])
+
     def test_the_calls_of_a_moved_job_stay_up_to_date(self):
         for output in ("first", "moved"):
             with flockstep.Executor(output, workers=1) as pool:

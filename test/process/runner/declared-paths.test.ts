@@ -291,17 +291,14 @@ test('--clean keeps what the job has not made, says so in advance, and spares an
   const { stderr: plan } = await shell.expect(0, `${again} --dry-run`, script);
   assert.match(
     plan,
-    /would delete: runs\/a, .* and 1 more .*\n.*would move: runs\/l to runs\/l.yours:/,
+    /would delete: runs\/a, .* and 2 more .*\n.*would move: runs\/l\/INPUT to runs\/.l.yours\/INPUT:/,
   );
   const failsOnce = `${script}; [ {} != l -o $FLOCKSTEP_ATTEMPT = 2 ]`;
-  assert.match(
-    (await shell.expect(0, again, failsOnce)).stderr,
-    /has moved runs\/l to runs\/l.yours/,
-  );
+  assert.match((await shell.expect(0, again, failsOnce)).stderr, /kept as runs\/.l.yours\/INPUT\n/);
   const tree = treeOf(shell, 'runs');
   assert.deepEqual(
     Object.keys(tree).filter((name) => name.includes('yours')),
-    ['l.yours/INPUT', 'l.yours/OUTPUT'],
+    ['.l.yours/INPUT'],
   );
   const later = 'run --output second --from first --clean --makes runs/{1}';
   assert.match((await shell.expect(1, later, 'true')).stderr, /a result of first/);
@@ -327,4 +324,37 @@ test('an edited input in a declared directory is noticed after the declaration i
   assert.doesNotMatch(await run(narrowed), /not compared|1 would run/);
   shell.write('cases/a/INPUT', 'edited');
   assert.match(await run(narrowed), /would run: a: cases\/a has changed/);
+});
+
+test('a step that modifies an earlier result in place is named, and its copies do not pile up', async (context) => {
+  const shell = new Shell(context);
+  for (let day = 1; day <= 3; day += 1) {
+    await shell.expect(
+      0,
+      'run --output draw --rerun changed --makes img/{}',
+      'echo {} >img/{}',
+      ':::',
+      'a',
+    );
+    const tag = await shell.expect(
+      0,
+      'run --output tag --rerun changed --from draw',
+      'echo tagged >>img/{1}',
+    );
+    assert.match(tag.stderr, /modified img\/a in place, which is a result of draw/);
+  }
+  assert.deepEqual(Object.keys(treeOf(shell, 'img')), ['a', 'a.yours']);
+});
+
+test('the end of a job keeps the files that a killed master had saved for an item that is gone', async (context) => {
+  const shell = new Shell(context);
+  const line = 'run --output out --member-ttl 2 --clean --makes res/{}';
+  const script = 'if [ {} = a ]; then echo >>begun; sleep 60; fi; echo new >res/{}';
+  shell.write('res/a', 'mine');
+  const run = shell.start(line, script, ':::', 'a');
+  await shell.untilLines('begun', 1);
+  run.child.kill('SIGKILL');
+  await run.ended;
+  assert.match((await shell.expect(0, line, script, ':::', 'b')).stderr, /kept as res\/a.yours/);
+  assert.deepEqual(treeOf(shell, 'res'), { 'a.yours': 'mine', b: 'new\n' });
 });

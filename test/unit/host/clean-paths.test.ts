@@ -5,7 +5,8 @@ import { dirname } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { DeclaredOutputs } from '../../../src/host/inputs/paths/declared-outputs.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
-import { recordsOf } from '../support/line.ts';
+import { put } from '../support/inputs.ts';
+import { itemOf, recordsOf } from '../support/line.ts';
 
 const FILES = ['out/a/old', 'out/b/old', 'data/in', 'jobs/a/sub/.flockstep/x', 'cases/a/INPUT'];
 const KEPT = [
@@ -44,7 +45,7 @@ test('it moves the paths of one item, and a link instead of its target', async (
   assert.equal(await clean('out/{}', 'a', 'x -o out/{} >out/{}/old'), '');
   assert.equal(await clean('out/{}/', 'c'), '');
   assert.equal(await clean('out/{}/.', 'd'), '');
-  assert.deepEqual(fs.readdirSync('out'), ['a.yours', 'b', 'c.yours', 'd.yours']);
+  assert.deepEqual(fs.readdirSync('out'), ['.a.yours', 'b', 'c.yours', 'd.yours']);
   assert.deepEqual(left(), FILES.slice(1));
 });
 
@@ -72,4 +73,28 @@ test('it refuses a path that has more than the output of the item, and then remo
     assert.match(await clean(makes, value, script), why);
     assert.deepEqual(left(), FILES);
   }
+});
+
+test('it refuses a selected input, unless the path appeared during an attempt of the job', async (context) => {
+  prepare(context);
+  const inputs = { roots: ['data'], include: ['*.tar'], exclude: [] };
+  const outputs = new DeclaredOutputs(
+    { command: ['cat', 'data/{}/jan.tar'], makes: ['data/{}'] },
+    { paths: [], inputs },
+  );
+  const attempt = async (value: string): Promise<string> => {
+    const prepared = await outputs.prepare(itemOf(value), recordsOf('job'));
+    assert.ok(prepared);
+    if ('refusal' in prepared) return prepared.refusal;
+    put('data', { [`${value}/jan.tar`]: '' });
+    fs.utimesSync(`data/${value}/jan.tar`, 0, 0);
+    await prepared.recordEnd?.();
+    return '';
+  };
+  put('data', { 'mine/feb.tar': '' });
+  assert.match(
+    await attempt('mine'),
+    /data\/mine\/feb.tar, which --makes has left out of the inputs/,
+  );
+  assert.deepEqual([await attempt('unpacked'), await attempt('unpacked')], ['', '']);
 });

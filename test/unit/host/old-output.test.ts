@@ -1,18 +1,22 @@
-/** The cases of the rule for old output that the random histories of process/host/clean-histories lack. */
+/** The cases of the rule for the user's files that the random histories of process/host/user-files lack. */
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
 import { test } from 'node:test';
-import type { EarlierAttempt } from '../../../src/base/ports/inputs.ts';
+import { sealRecord } from '../../../src/base/records/envelope.ts';
 import { layout } from '../../../src/base/records/layout.ts';
 import { DeclaredOutputs } from '../../../src/host/inputs/paths/declared-outputs.ts';
+import { digestsOfAll } from '../../../src/host/inputs/paths/path-states.ts';
+import { readTree } from '../../../src/host/inputs/paths/trees.ts';
 import { fixture, namesOf, put, scan } from '../support/inputs.ts';
 import { awaitTick, enterNewDirectory, itemOf, Line, recordsOf } from '../support/line.ts';
 
 interface Options {
   readonly cleans?: boolean;
+  readonly command?: string[];
   readonly makes?: string[];
   readonly isWanted?: () => Promise<boolean>;
-  readonly earlier?: EarlierAttempt;
   readonly warn?: (text: string) => void;
 }
 
@@ -20,19 +24,21 @@ const begin = (
   value: string,
   {
     cleans = true,
+    command = ['tool', 'raw/{}', 'out/{}/log'],
     makes = ['out/{}'],
     isWanted = async () => true,
-    earlier,
     warn = () => {},
   }: Options = {},
 ) =>
-  new DeclaredOutputs(
-    { command: ['tool', 'raw/{}', 'out/{}/log'], makes },
-    cleans ? { paths: [] } : null,
-  ).prepare(itemOf(value), recordsOf('job'), async () => ({ earlier }), {
-    isWanted,
-    warn,
-  });
+  new DeclaredOutputs({ command, makes }, cleans ? { paths: [] } : null).prepare(
+    itemOf(value),
+    recordsOf('job'),
+    undefined,
+    {
+      isWanted,
+      warn,
+    },
+  );
 
 const attempt = async (value: string, command: () => unknown, options?: Options): Promise<void> => {
   const prepared = await begin(value, options);
@@ -67,7 +73,7 @@ test('a master that wakes after a takeover does not record later edits as its ou
     put('out', { 'a/notes': 'mine' });
   });
   await attempt('a', () => {});
-  assert.deepEqual(names(), ['a.yours', 'a.yours/finished', 'a.yours/notes']);
+  assert.deepEqual(names(), ['.a.yours', '.a.yours/notes']);
 });
 
 test('old output stays if the command is not going to start', async (t) => {
@@ -77,13 +83,6 @@ test('old output stays if the command is not going to start', async (t) => {
   assert.deepEqual(names(), ['a']);
 });
 
-test('the next attempt finishes a removal that was interrupted', async (t) => {
-  enterNewDirectory(t);
-  put('out', { [`.flockstep-old-${recordsOf('job').keyOf('out/a')}/rest`]: '' });
-  await attempt('a', () => {});
-  assert.deepEqual(names(), []);
-});
-
 test('a value may name the output of its item, also with a declared path below it', async (t) => {
   enterNewDirectory(t);
   for (const text of ['half', 'whole'])
@@ -91,91 +90,155 @@ test('a value may name the output of its item, also with a declared path below i
   assert.deepEqual(names(), ['a', 'a/log']);
 });
 
-test('a file that a command has moved into its output is kept, and one with an old time is not', async (t) => {
-  put(enterNewDirectory(t), { 'raw/a': 'the only copy', 'raw/b': 'an archive' });
+test('a file that a command brings in with another time is kept, unless it brings it in again', async (t) => {
+  put(enterNewDirectory(t), {
+    'raw/a': 'the only copy',
+    'raw/b': 'a template',
+    'raw/c': 'next year',
+  });
+  fs.utimesSync('raw/b', new Date(), new Date(Date.now() - 60_000));
+  fs.utimesSync('raw/c', new Date(), new Date(Date.now() + 60_000));
   awaitTick();
-  await attempt('a', writing({ 'a/r': '' }));
-  await attempt('a', () => fs.renameSync('raw/a', 'out/a/raw'), { cleans: false });
-  await attempt('b', () => fs.cpSync('raw/b', 'out/b/raw', { preserveTimestamps: true }));
-  for (const item of ['a', 'b']) await attempt(item, () => {});
-  assert.deepEqual(names(), ['a.yours', 'a.yours/r', 'a.yours/raw']);
+  const copyTemplate = () => fs.cpSync('raw/b', 'out/b/raw', { preserveTimestamps: true });
+  for (const item of ['a', 'c']) {
+    await attempt(item, () => fs.renameSync(`raw/${item}`, `out/${item}`));
+    await attempt(item, () => {});
+  }
+  for (const command of [copyTemplate, copyTemplate]) await attempt('b', command);
+  assert.deepEqual(names(), ['a.yours', 'b', 'b/raw', 'c.yours']);
 });
 
-test('a directory with an added note moves, although the command names a file in it', async (t) => {
+test('an edit of a large file is kept although its size, time and beginning are the same', async (t) => {
+  enterNewDirectory(t);
+  const start = 'x'.repeat(100_000);
+  await attempt('a', writing({ a: `${start}teh` }));
+  execFileSync('sh', ['-c', 'cp -p out/a time; sed -i s/teh/the/ out/a; touch -r time out/a']);
+  await attempt('a', () => {});
+  assert.deepEqual(names(), ['a.yours']);
+});
+
+test('a file that a command only touches stays the user’s', async (t) => {
   enterNewDirectory(t);
   await attempt('a', writing({ 'a/log': '' }));
-  put('out', { 'a/notes': '' });
+  put('out', { 'a/notes': 'mine' });
+  await attempt('a', () => execFileSync('touch', ['out/a/notes']), { cleans: false });
   await attempt('a', () => {});
-  assert.deepEqual(names(), ['a.yours', 'a.yours/log', 'a.yours/notes']);
+  assert.deepEqual(names(), ['.a.yours', '.a.yours/notes']);
 });
 
-test('of the edited files in a directory, those that a command replaces are kept, also in a retry', async (t) => {
-  put(enterNewDirectory(t), { 'out/a/INPUT': 'by hand' });
-  const plain = { cleans: false };
-  const succeed = async (command: () => unknown): Promise<void> => {
-    const prepared = await begin('a', plain);
-    assert.ok(prepared && 'findMade' in prepared);
-    command();
-    await prepared.recordEnd?.();
-    assert.ok('made' in (await prepared.findMade(false)));
-  };
-  await succeed(writing({ 'a/log': 'first', 'a/wave': 'first' }));
+test('only a path that is older than the job is overwritten without a copy', async (t) => {
+  put(enterNewDirectory(t), { 'out/old': 'of another job', draft: 'moved in later' });
   awaitTick();
-  put('out', { 'a/INPUT': 'edited', 'a/log': 'corrected' });
-  await attempt('a', writing({ 'a/wave': 'half' }), plain);
-  await succeed(writing({ 'a/log': 'second', 'a/wave': 'second' }));
-  // A command that empties its directory must not take the copy with it.
-  await succeed(() => fs.rmSync('out/a/log.yours'));
-  assert.deepEqual(names(), ['a', 'a/INPUT', 'a/log', 'a/log.yours', 'a/wave']);
-  assert.equal(fs.readFileSync('out/a/log.yours', 'utf8'), 'corrected');
-});
-
-test('a new item keeps a copy of what was written at its path since the job began', async (t) => {
-  put(enterNewDirectory(t), {
-    'out/old': 'of another job',
-    [`.flockstep/${layout.job('job')}`]: '',
-  });
-  awaitTick();
-  put('out', { file: 'corrected', 'case/log': 'corrected', input: 'to be edited in place' });
-  for (const name of ['old', 'file', 'case/log'])
+  put('.', { [`.flockstep/${layout.job('job')}`]: '' });
+  put('out', { file: 'corrected', 'case/log': 'corrected' });
+  fs.renameSync('draft', 'out/moved');
+  for (const name of ['old', 'old', 'file', 'moved', 'case/log'])
     await attempt(name.replace('/log', ''), writing({ [name]: 'result' }), { cleans: false });
-  await attempt('out/input', writing({ input: 'result' }), { cleans: false, makes: ['{}'] });
   assert.deepEqual(
     names().filter((name) => name.endsWith('.yours')),
-    ['case/log.yours', 'file.yours'],
+    ['.case.yours', 'file.yours', 'moved.yours'],
   );
 });
 
-for (const declared of ['out/{}', 'out/{}/log'])
-  test(`an edit that a killed command has overwritten comes back with --makes ${declared}`, async (t) => {
-    put(enterNewDirectory(t), { [`.flockstep/${layout.job('job')}`]: '' });
-    await attempt('a', writing({ 'a/log': 'first' }), { cleans: false });
-    awaitTick();
-    put('out', { 'a/log': 'corrected' });
-    await begin('a', { cleans: false });
-    put('out', { 'a/log': 'written after the kill' });
-    fs.utimesSync('out/a/log', new Date(), new Date(Date.now() + 60_000));
-    await attempt('a', writing({ 'a/log': 'second' }), { cleans: false, makes: [declared] });
-    const kept = ['yours', 'yours2'].map((ending) =>
-      fs.readFileSync(`out/a/log.${ending}`, 'utf8'),
-    );
-    assert.deepEqual(kept, ['corrected', 'written after the kill']);
+test('--clean keeps an input that a command has edited in place without a copy', async (t) => {
+  put(enterNewDirectory(t), { 'out/a/INPUT': 'by hand' });
+  awaitTick();
+  put('.', { [`.flockstep/${layout.job('job')}`]: '' });
+  const options = { makes: ['out/{}'], command: ['tool'] };
+  const command = () => {
+    fs.appendFileSync('out/a/INPUT', ', extended');
+    put('out', { 'a/OUTPUT': '' });
+  };
+  for (const each of [command, command]) await attempt('a', each, { ...options, cleans: false });
+  await attempt('a', () => {}, options);
+  assert.deepEqual(names(), ['.a.yours', '.a.yours/INPUT']);
+});
+
+for (const cleans of [true, false])
+  test(`a copy has the permissions of its original, ${cleans ? 'with' : 'without'} --clean`, async (t) => {
+    enterNewDirectory(t);
+    const modes = () =>
+      ['', '/sub', '/sub/notes'].map((name) => fs.statSync(`out/.a.yours${name}`).mode & 0o777);
+    const replace = writing({ 'a/sub/notes': 'result' });
+    await attempt('a', replace);
+    put('out', { 'a/sub/notes': 'mine' });
+    execFileSync('sh', ['-c', 'chmod 750 out/a; chmod 711 out/a/sub; chmod 740 out/a/sub/notes']);
+    await attempt('a', replace, { cleans });
+    assert.deepEqual(modes(), [0o750, 0o711, 0o740]);
+    put('out', { 'a/sub/notes': 'private' });
+    fs.chmodSync('out/a', 0o700);
+    await attempt('a', replace, { cleans });
+    assert.equal(modes()[0], 0o700);
   });
 
-test('the saved edits of a directory that is renamed after a kill are named', async (t) => {
-  put(enterNewDirectory(t), { [`.flockstep/${layout.job('job')}`]: '' });
-  for (const item of ['a', 'stays']) {
-    await attempt(item, writing({ [`${item}/log`]: 'first' }), { cleans: false });
-    awaitTick();
-    put('out', { [`${item}/log`]: `corrected in ${item}` });
-    await begin(item, { cleans: false });
-    put('out', { [`${item}/log`]: 'half' });
-  }
-  fs.renameSync('out/a', 'out/b');
+test('the command does not start if a file cannot be saved', async (t) => {
+  enterNewDirectory(t);
+  await attempt('a', writing({ 'a/log': '' }));
+  put('out', { 'a/notes': 'mine' });
+  const copyFile = t.mock.method(fs.promises, 'copyFile', () =>
+    Promise.reject(Object.assign(new Error('no space left on device'), { code: 'ENOSPC' })),
+  );
+  syncBuiltinESMExports();
+  const prepared = await begin('a', { cleans: false });
+  copyFile.mock.restore();
+  syncBuiltinESMExports();
+  assert.match(JSON.stringify(prepared), /"refusal":.*out\/a\/notes: ENOSPC/);
+  assert.deepEqual(names(), ['a', 'a/log', 'a/notes']);
+});
+
+test('a file that is too large to copy is named, and --clean keeps it', async (t) => {
+  enterNewDirectory(t);
+  await attempt('a', writing({ 'a/log': '' }));
+  put('out', { 'a/large': '' });
+  fs.truncateSync('out/a/large', 2 ** 31);
   const warnings: string[] = [];
-  await attempt('b', () => {}, { cleans: false, warn: (text) => warnings.push(text) });
-  const saved = warnings.map((text) => fs.readFileSync(`${text.split(' ')[0]}/log`, 'utf8'));
-  assert.deepEqual(saved, ['corrected in a']);
+  await attempt('a', () => {}, { cleans: false, warn: (text) => warnings.push(text) });
+  assert.match(warnings.join(), /^not saved: out\/a\/large:/);
+  await attempt('a', () => {});
+  assert.deepEqual(names(), ['.a.yours', '.a.yours/large']);
+});
+
+test('the end of the job keeps what a killed attempt has saved, if no item declares its path', async (t) => {
+  enterNewDirectory(t);
+  await attempt('a', writing({ 'a/log': 'first' }));
+  put('out', { 'a/log': 'corrected' });
+  await begin('a');
+  const warnings: string[] = [];
+  for (const records of [recordsOf('job'), recordsOf('job')])
+    await records.saved.settleAll((text) => warnings.push(text));
+  assert.deepEqual(names(), ['.a.yours', '.a.yours/log']);
+  assert.equal(warnings.length, 1);
+});
+
+test('a record of version 0.3.0 is a list while it matches, and its saved edits are kept', async (t) => {
+  put(enterNewDirectory(t), { [`.flockstep/${layout.job('job')}`]: '' });
+  put('out', { 'a/log': 'result', 'b/log': 'result', 'c/log': 'half' });
+  const records = recordsOf('job');
+  for (const item of ['a', 'b', 'c']) {
+    const path = `out/${item}`;
+    const { files, directories } = await readTree(path);
+    const left = item === 'c' ? {} : { left: { tree: digestsOfAll([...directories, ...files]) } };
+    const header = {
+      schema: 'flockstep-declared-output-v1',
+      path,
+      writer: '0'.repeat(32),
+      attempt: 1,
+    };
+    const record = Buffer.from(sealRecord({ ...header, found: 'nothing', ...left })).toString();
+    put('.flockstep', { [layout.declaredOutput('job', records.keyOf(path))]: record });
+  }
+  put('out', {
+    'b/log': 'corrected',
+    [`.flockstep-edits-${records.keyOf('out/c')}/log`]: 'corrected',
+  });
+  for (const item of ['a', 'b', 'c']) await attempt(item, () => {});
+  assert.deepEqual(names(), [
+    '.b.yours',
+    '.b.yours/log',
+    '.c.yours',
+    '.c.yours/log',
+    '.c.yours/log.yours',
+  ]);
 });
 
 test('a damaged record shows nothing to be the job’s own', async (t) => {
@@ -196,18 +259,6 @@ test('an edited file is copied also behind the user’s link', async (t) => {
   put('.', { elsewhere: 'proofread' });
   await attempt('a', writing({ a: 'result' }), { cleans: false });
   assert.equal(fs.readFileSync('out/a.yours', 'utf8'), 'proofread');
-});
-
-test('without a record, only what dates from the period of an earlier command is deleted', async (t) => {
-  put(enterNewDirectory(t), { [`.flockstep/${layout.job('job')}`]: '' });
-  const startMs = Date.now();
-  put('out', { 'own/r': '', 'older/r': '', 'older/INPUT': '', 'later/r': '' });
-  const earlier = { startMs, endMs: Date.now() };
-  fs.utimesSync('out/older/INPUT', new Date(), new Date(startMs - 1000));
-  fs.utimesSync('out/later/r', new Date(), new Date(earlier.endMs + 1000));
-  for (const item of ['own', 'older', 'later']) await attempt(item, () => {}, { earlier });
-  const unproven = fs.statSync('out').birthtimeMs > 0 ? [] : ['own.yours'];
-  assert.deepEqual(fs.readdirSync('out'), ['later.yours', 'older.yours', ...unproven]);
 });
 
 test('a kept copy is no input', async (t) => {

@@ -1,17 +1,14 @@
 /** Says which paths `--clean` must neither delete nor move, because the job or its commands need them. */
-import { realpath } from 'node:fs/promises';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
-import { bytesOfText, textOfBytes } from '../../../base/strings/bytes.ts';
 import { isAtOrBelow, pathsUpFrom } from '../../../base/strings/paths.ts';
 import type { DeclaredPath } from '../../../base/template/declared-paths.ts';
 import type { NamedPath } from '../../../base/template/file-words.ts';
 import { InputSelection, type Patterns } from '../files/filters.ts';
 import { fixedPartOf } from './found-paths.ts';
-import type { OldOutput } from './old-output.ts';
-import { isOwn } from './ownership.ts';
+import { foreignIn, type OldOutput } from './old-output.ts';
 import { marksJob } from './path-states.ts';
-import { cachedLstat } from './trees.ts';
+import { cachedLstat, realOf } from './trees.ts';
 
 export interface Kept {
   readonly path: string;
@@ -26,8 +23,9 @@ export interface Protected {
   readonly paths: readonly Kept[];
   /** The values of `--input`, and the patterns that choose among the files of its directories. */
   readonly inputs?: Patterns & { readonly roots: readonly string[] };
-  /** Describes a result of an earlier step that is at, below or above an absolute path. */
-  readonly earlierResultAt?: ((path: string) => Promise<string | null>) | undefined;
+  /** Describes a result of an earlier step at or below an absolute path, or with `looksAbove` also above it. */
+  readonly earlierResultAt?:
+    ((path: string, looksAbove: boolean) => Promise<string | null>) | undefined;
 }
 
 /** What the line has for one item. */
@@ -38,12 +36,9 @@ interface ItemPaths {
 
 const MOVE_ADVICE = 'declare only what the command writes, or move that away if it is old output';
 
-const realOf = (path: string): Promise<string | null> =>
-  realpath(bytesOfText(path), 'buffer').then(textOfBytes, onFailure(null));
-
 /** Where the name itself is, whether or not it is a link. Null if there is no such name. */
 const placeOf = async (path: string): Promise<string | null> => {
-  if ((await cachedLstat(path)) === null) return null;
+  if ((await cachedLstat(path).catch(onFailure(null))) === null) return null;
   if (/^\.{0,2}$/.test(basename(path))) return realOf(path);
   const folder = await realOf(dirname(path));
   return folder && join(folder, basename(path));
@@ -69,23 +64,19 @@ const locationOf = async (kept: Kept): Promise<Location | null> => {
   return location;
 };
 
-/** Whether the path has begun as output of this job, as far as anything shows. */
-const isOutput = ({ isCreated, isUnrecorded = false }: OldOutput): boolean =>
-  isCreated || isUnrecorded;
-
 /**
- * A word that equals a declared path is the command's output, and so is such a value once the job has
- * created the path. A word below it may be an input, unless the script writes it, it is declared too, or
- * the job has created the path.
+ * In a path that the job has created, only what the item reads with `<` is an input. Otherwise a word that
+ * equals a declared path is the command's output, and a word below it may be an input, unless the script
+ * writes it.
  */
-const keptOf = ({ named, paths }: ItemPaths, old: OldOutput): Kept[] =>
+const keptOf = ({ named, paths }: ItemPaths, { origin }: OldOutput): Kept[] =>
   named
     .filter(({ name, place, isRead = false, isValue = false, isWritten = false }) => {
-      if (isRead || isOwn(old)) return isRead;
+      if (isRead || origin === 'created') return isRead;
       const isDeclared = paths.some(({ path }) => resolve(path) === resolve(name));
       return isValue
-        ? !(isDeclared && isOutput(old))
-        : !(isDeclared || isWritten || place === 'workdir' || old.isCreated);
+        ? !(isDeclared && origin === 'unknown')
+        : !(isDeclared || isWritten || place === 'workdir');
     })
     .flatMap(({ name, isRead = false, isValue = false }) => {
       const unlessRead = isValue
@@ -102,7 +93,7 @@ const wouldBeInput = (name: string, selection: InputSelection): boolean =>
 
 /**
  * A file at or below the path that would be an input without `--makes`. Every file of the job's own output
- * may be one, so in a path that the job has created, only what `--include` selects inside it counts.
+ * may be one, so in a path that the job may have created, only what `--include` selects inside it counts.
  */
 const leftOutInput = async (
   old: OldOutput,
@@ -110,14 +101,14 @@ const leftOutInput = async (
   { inputs }: Protected,
 ): Promise<string | null> => {
   const { path, tree } = old;
-  const isCreated = isOutput(old);
-  if (inputs === undefined || (isCreated && inputs.include.length === 0)) return null;
+  const mayBeCreated = old.origin === 'unknown';
+  if (inputs === undefined || (mayBeCreated && inputs.include.length === 0)) return null;
   for (const root of inputs.roots) {
     const top = await realOf(root);
     if (top === null || !isAtOrBelow(place, top)) continue;
     const selection = await InputSelection.of(inputs);
-    for (const [below, status] of tree ?? []) {
-      if (status.isDirectory() || (isCreated && below === '.')) continue;
+    for (const below of tree.files.keys()) {
+      if (mayBeCreated && below === '.') continue;
       if (wouldBeInput(relative(top, join(place, below)), selection)) return join(path, below);
     }
   }
@@ -130,7 +121,7 @@ export const whyNotCleaned = async (
   item: ItemPaths,
   line: Protected,
 ): Promise<string | null> => {
-  const { template, path, tree } = old;
+  const { template, path, tree, origin } = old;
   const place = await placeOf(path);
   if (place === null) return null;
   for (const kept of [...line.paths, ...keptOf(item, old)]) {
@@ -140,17 +131,18 @@ export const whyNotCleaned = async (
     if (way.includes(place) || (target !== null && isAtOrBelow(target, place)))
       return `--clean would remove ${kept.path}, ${kept.what}`;
   }
-  if ([...(tree?.keys() ?? [])].some((name) => marksJob(basename(name))))
+  if ([...tree.files.keys(), ...tree.directories.keys()].some((name) => marksJob(basename(name))))
     return `--clean would remove the job in ${path}`;
-  if (isOwn(old)) return null;
-  if (old.lacksValues === true && !isOutput(old))
+  const isCreated = origin === 'created';
+  if (isCreated && foreignIn(old).length === 0) return null;
+  if (old.lacksValues === true && origin === 'foreign')
     return `--clean: an empty value turns ${template} into ${path}, which this job has not made`;
   for (const absolute of new Set([resolve(path), place])) {
-    const result = (await line.earlierResultAt?.(absolute)) ?? null;
+    const result = (await line.earlierResultAt?.(absolute, !isCreated)) ?? null;
     if (result !== null)
       return `--clean would remove all or part of ${result}; declare only what this step writes`;
   }
-  const input = await leftOutInput(old, place, line);
+  const input = isCreated ? null : await leftOutInput(old, place, line);
   return (
     input &&
     `--clean would remove ${input}, which --makes has left out of the inputs; ${MOVE_ADVICE}`

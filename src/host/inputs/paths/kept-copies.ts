@@ -1,70 +1,107 @@
-/** Moves or copies a path to `NAME.yours`, and never replaces anything. */
-import { mkdir, utimes, writeFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
-import { errnoOf } from '../../../base/errors/errors.ts';
+/**
+ * Drops each saved file that equals the file now in its place or an earlier copy, and keeps the others.
+ *
+ * A file is kept as `NAME.yours`, and the files of a directory in its hidden sibling `.NAME.yours/`. No
+ * existing name is replaced, and a copy is never more accessible than its original.
+ */
+import type { BigIntStats } from 'node:fs';
+import { chmod, lchown, mkdir } from 'node:fs/promises';
+import { basename, dirname } from 'node:path';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import { bytesOfText } from '../../../base/strings/bytes.ts';
 import { yoursName } from '../../../base/strings/yours.ts';
-import { fsyncDirectory, renameWithRetry, unlinkQuietly } from '../../fs/durable.ts';
-import { cachedStatusAsync, modifiedUsOf } from '../../fs/file-stamp.ts';
-import { copyInput, pooledInputCalls } from '../../fs/input-calls.ts';
-import { secondsOf, syncFile, temporaryName } from '../../fs/user-files.ts';
-import { cachedLstat, freshLstat } from './trees.ts';
+import { renameWithRetry } from '../../fs/durable.ts';
+import { cachedStatusAsync } from '../../fs/file-stamp.ts';
+import { pooledInputCalls } from '../../fs/input-calls.ts';
+import { beside, cachedLstat, contentOf, freshLstat, pathIn, type Tree } from './trees.ts';
 
-/** The name that the next move or copy of the path would get. */
-export const nextYoursName = async (path: string): Promise<string> => {
-  for (let count = 1; ; count += 1)
-    if ((await freshLstat(yoursName(path, count))) === null) return yoursName(path, count);
+export interface Settled {
+  /** The names of the files that equal the one now in their place. */
+  readonly intact: Set<string>;
+  /** The paths of the new copies. */
+  readonly kept: string[];
+}
+
+/** Gives a copy the owner and group of its original, and at most the permissions in `mode`. */
+export const restrict = async (
+  path: Buffer,
+  original: BigIntStats,
+  mode: number,
+): Promise<void> => {
+  const owner = process.geteuid?.() === 0 ? Number(original.uid) : -1;
+  await lchown(path, owner, Number(original.gid)).catch(ignoreFailure);
+  const now = await pooledInputCalls.lstat(path);
+  const allowed = mode & (now?.gid === original.gid ? 0o777 : 0o707);
+  if ((Number(now?.mode) & 0o777) !== allowed) await chmod(path, allowed);
 };
 
-/**
- * Returns false if the target exists. rename(2) would replace it, and not every file system has hard
- * links, so an empty file or directory reserves the name first.
- */
-export const renameIfFree = async (source: string, name: string): Promise<boolean> => {
-  const isDirectory = (await cachedLstat(source))?.isDirectory() === true;
-  const target = bytesOfText(name);
-  try {
-    await (isDirectory ? mkdir(target) : writeFile(target, '', { flag: 'wx' }));
-  } catch (error) {
-    if (errnoOf(error) === 'EEXIST') return false;
-    throw error;
-  }
-  try {
-    await renameWithRetry(bytesOfText(source), target);
-    return true;
-  } catch (error) {
-    // The server may have renamed the source in spite of the error, so only an empty target is removed.
-    if (isDirectory) await pooledInputCalls.rmdir(target).catch(ignoreFailure);
-    else if ((await freshLstat(name))?.size === 0n) await unlinkQuietly(target);
-    throw error;
-  }
+/** Creates the directory for the copies from `original`, or restricts the one that exists. */
+export const mirrorDirectory = async (
+  path: string,
+  original: BigIntStats,
+  mask = 0o777,
+): Promise<void> => {
+  const existing = await cachedLstat(path);
+  if (existing === null) await mkdir(bytesOfText(path), 0o700);
+  const mode = Number(original.mode & (existing ?? original).mode) & mask;
+  await restrict(bytesOfText(path), original, mode | 0o700);
 };
 
-export const renameToYours = async (source: string, path: string): Promise<string> => {
-  for (let count = 1; ; count += 1)
-    if (await renameIfFree(source, yoursName(path, count))) return yoursName(path, count);
+type Fits = (candidate: string, status: BigIntStats) => Promise<boolean> | boolean;
+
+const firstName = async (base: string, count: number, fits: Fits): Promise<string> => {
+  const candidate = count === 0 ? base : yoursName(base, count);
+  const status = await freshLstat(candidate);
+  const isGood = status === null || (await fits(candidate, status));
+  return isGood ? candidate : firstName(base, count + 1, fits);
 };
 
-/** Makes a synced copy with the modification time of the original. */
-export const copyWithTime = async (path: string, copy: string | Buffer): Promise<void> => {
-  await copyInput(bytesOfText(path), copy);
-  await syncFile(copy);
-  const status = await cachedStatusAsync(bytesOfText(path));
-  if (status !== null)
-    await utimes(copy, new Date(), secondsOf(modifiedUsOf(status))).catch(ignoreFailure);
+const directoryNameOf = async (path: string, name: string): Promise<string> => {
+  const fits: Fits = (_, status) => status.isDirectory();
+  if (name === '.') return firstName(beside(path, `.${basename(path)}`), 1, fits);
+  return firstName(`${await directoryNameOf(path, dirname(name))}/${basename(name)}`, 0, fits);
 };
 
-/** The copy is durable before the command overwrites the original. */
-export const copyToYours = async (path: string): Promise<string> => {
-  const temporary = join(dirname(path), temporaryName());
-  const copy = bytesOfText(temporary);
-  try {
-    await copyWithTime(path, copy);
-    const kept = await renameToYours(temporary, path);
-    await fsyncDirectory(bytesOfText(dirname(path)));
-    return kept;
-  } finally {
-    await unlinkQuietly(copy);
+/** The first name for the copy of `name`, in the tree of `path`, that is free or holds what `fits`. */
+export const copyNameOf = async (
+  path: string,
+  name: string,
+  fits: Fits = () => false,
+): Promise<string> => {
+  if (name === '.') return firstName(path, 1, fits);
+  return firstName(`${await directoryNameOf(path, dirname(name))}/${basename(name)}`, 0, fits);
+};
+
+/** Adds to `settled` as it goes. Only needless files remain in the saved tree afterwards. */
+export const keepChanged = async (path: string, saved: Tree, settled: Settled): Promise<void> => {
+  const mirrored = new Set<string>();
+  const mirror = async (name: string): Promise<void> => {
+    if (mirrored.has(name)) return;
+    if (name !== '.') await mirror(dirname(name));
+    await mirrorDirectory(
+      await directoryNameOf(path, name),
+      saved.directories.get(name) as BigIntStats,
+    );
+    mirrored.add(name);
+  };
+  for (const [name, status] of saved.files) {
+    const [source, original] = [pathIn(saved.root, name), pathIn(path, name)];
+    let content: Promise<string | undefined> | undefined;
+    const isEqual = async (other: string, its: BigIntStats | null): Promise<boolean> => {
+      const own = its?.size === status.size && (await (content ??= contentOf(source, status)));
+      return typeof own === 'string' && own === (await contentOf(other, its as BigIntStats));
+    };
+    const inPlace = status.isFile()
+      ? cachedStatusAsync(bytesOfText(original))
+      : cachedLstat(original);
+    if (await isEqual(original, await inPlace)) {
+      settled.intact.add(name);
+      continue;
+    }
+    const place = await copyNameOf(path, name, isEqual);
+    if ((await cachedLstat(place)) !== null) continue;
+    if (name !== '.') await mirror(dirname(name));
+    await renameWithRetry(bytesOfText(source), bytesOfText(place));
+    settled.kept.push(place);
   }
 };

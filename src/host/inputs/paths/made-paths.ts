@@ -20,7 +20,7 @@ import {
   stampOf,
   renewedStatAsync,
 } from '../../fs/file-stamp.ts';
-import { lstatAsync, makeInputDirectory } from '../../fs/input-calls.ts';
+import { makeInputDirectory } from '../../fs/input-calls.ts';
 import type { FaultOfMade, FindMade, Made } from '../../../base/ports/inputs.ts';
 import { errnoOf } from '../../../base/errors/errors.ts';
 import type { MadePath } from '../../../base/records/items/item.ts';
@@ -39,7 +39,8 @@ import {
   stateAt,
   type PathState,
 } from './path-states.ts';
-import { ignoreFailure, onFailure } from '../../../base/errors/expected-failures.ts';
+import { onFailure } from '../../../base/errors/expected-failures.ts';
+import { cachedLstat } from './trees.ts';
 
 interface Look extends PathState {
   /** The status of the name itself (lstat), because `ln -sf` leaves the target of a link as it was. */
@@ -51,7 +52,7 @@ const WHOLE = { isWhole: true };
 
 const lookAt = async (path: string): Promise<Look | null> => {
   const state = await stateAt(path, freshStatusAsync, WHOLE);
-  const link = state && (await lstatAsync(bytesOfText(path)).catch(onFailure(null)));
+  const link = state && (await cachedLstat(path).catch(onFailure(null)));
   return state && { ...state, link: link ?? state.status };
 };
 
@@ -67,18 +68,6 @@ const isLeftAlone = (before: Look, after: Look): boolean => {
   });
 };
 
-export const fileRecordOf = async (
-  path: string,
-  status: BigIntStats,
-): Promise<NonNullable<MadePath['file']>> => {
-  const head = await headOf(path, status);
-  return {
-    ...stampOf(status),
-    inode: keyAcrossMounts(status),
-    ...(head !== undefined && { head }),
-  };
-};
-
 const recordOf = async (
   { template, path }: DeclaredPath,
   { status, listing }: Look,
@@ -86,7 +75,9 @@ const recordOf = async (
   const entry = { template, name: path };
   if (listing) return { ...entry, directory: digestsOf(filesExcept(listing, [])) };
   if (!status.isFile()) return entry;
-  return { ...entry, file: await fileRecordOf(path, status) };
+  const head = await headOf(path, status);
+  const file = { ...stampOf(status), inode: keyAcrossMounts(status) };
+  return { ...entry, file: head === undefined ? file : { ...file, head } };
 };
 
 /** Resolves to what is at the path before the command. */
@@ -202,16 +193,6 @@ export const watchDeclared = async (
   };
 };
 
-/** A path that this user may not look at does not count as missing. */
-const isDenied = (path: Buffer): Promise<boolean> =>
-  lstatAsync(path).then(
-    () => false,
-    (error: unknown) => {
-      ignoreFailure(error);
-      return errnoOf(error) === 'EACCES';
-    },
-  );
-
 /** The clocks of a host and of a file server may differ, so a write must be later by both. */
 const isWrittenSince = async (
   path: string,
@@ -238,7 +219,8 @@ export const faultOfMade: FaultOfMade = async ({ name: path, file, directory }, 
   const found =
     (file ?? directory ?? since) ? null : await renewedStatAsync(bytes).catch(onFailure(null));
   const status = found ?? (await freshStatusAsync(bytes));
-  if (status === null) return (await isDenied(bytes)) ? null : 'is missing';
+  // A path that cannot be examined, as by another user, does not count as missing.
+  if (status === null) return cachedLstat(path).then(() => 'is missing' as const, onFailure(null));
   if (since !== undefined)
     return (await isWrittenSince(path, status, since)) ? 'has changed' : null;
   if (file !== undefined)

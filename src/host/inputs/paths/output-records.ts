@@ -1,9 +1,9 @@
 /**
- * Stores, for each path of `--makes`, what the last attempt has found and left there. The ledger cannot
- * tell that, because it has no paths of an attempt that has failed or was killed.
+ * Stores the list of the job's files for each path of `--makes`. The ledger cannot hold it, because it has
+ * no paths of an attempt that failed or was killed.
  *
- * Not guaranteed: that a record is written, or survives a crash. A missing, damaged or older record never
- * shows a path to be the job's own, so it costs a needless `NAME.yours` and no data.
+ * Not guaranteed: that the record of an attempt is written, or survives a crash. A missing, damaged or older
+ * record lists no file wrongly, so it costs a needless copy and no data.
  */
 import { hash, randomBytes } from 'node:crypto';
 import { constants, type BigIntStats } from 'node:fs';
@@ -16,50 +16,37 @@ import {
 } from '../../../base/records/generated/declared-output.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { bytesOfText, escapeRawBytes } from '../../../base/strings/bytes.ts';
-import { DIRECTORY_MODE, FILE_MODE, writeAllWith } from '../../fs/durable.ts';
-import { callsFor, type FileCalls } from '../../fs/file-calls.ts';
-import { cachedStatusAsync, freshStatusAsync } from '../../fs/file-stamp.ts';
+import { DIRECTORY_MODE, FILE_MODE, unlinkQuietly, writeAllWith } from '../../fs/durable.ts';
+import { callsFor } from '../../fs/file-calls.ts';
+import { cachedStatusAsync, freshStatusAsync, timesOf } from '../../fs/file-stamp.ts';
 import { closeWith, isGone, openWith, readWholeFile } from '../../fs/read.ts';
+import { temporaryName } from '../../fs/user-files.ts';
+import { SavedPaths } from '../saved-paths.ts';
 
-/** While commands run, their master rewrites one file this often. Its time shows when they were killed. */
-export const HEARTBEAT_MS = 2_000;
-const RECORD_BYTES_MAX = 128 * 1024;
+const RECORD_BYTES_MAX = 256 * 1024 * 1024;
+const WRITE_FLAGS =
+  constants.O_WRONLY | constants.O_CREAT | constants.O_TRUNC | constants.O_NOFOLLOW;
 
-export interface StoredOutput {
-  /** Null if the file is damaged. */
-  readonly record: DeclaredOutput | null;
-  /** The status of the record's file, whose times are those of the file system's clock. */
-  readonly status: BigIntStats;
+type Contents = Pick<DeclaredOutput, 'origin' | 'files'>;
+
+/** The record of one attempt. */
+interface OpenRecord {
+  /** A time before the command, by the clock of the directory's file system. Null if it is unknown. */
+  readonly timeIn: (directory: string) => Promise<number | null>;
+  /** Replaces the contents, unless another attempt has taken the path over. */
+  readonly end: (describe: () => Promise<Contents>) => Promise<void>;
 }
 
-type Ending = Required<Pick<DeclaredOutput, 'found' | 'left'>>;
-
-/** Call this when the command has ended. `describe` gets the status of the record from before it. */
-export type EndRecord = (describe: (begun: BigIntStats) => Promise<Ending>) => Promise<void>;
-
-const withFile = async <T>(
-  path: string,
-  flags: number,
-  use: (calls: FileCalls, descriptor: number) => Promise<T>,
-): Promise<T> => {
+const overwrite = async (path: string | Buffer, bytes: Uint8Array): Promise<BigIntStats> => {
   const calls = callsFor(path);
-  const descriptor = await openWith(calls, path, flags | constants.O_NOFOLLOW, FILE_MODE);
+  const descriptor = await openWith(calls, path, WRITE_FLAGS, FILE_MODE);
   try {
-    return await use(calls, descriptor);
+    await writeAllWith(calls, descriptor, bytes);
+    return await calls.fstat(descriptor);
   } finally {
     await closeWith(calls, descriptor);
   }
 };
-
-const overwrite = (path: string, bytes: Uint8Array): Promise<BigIntStats> =>
-  withFile(
-    path,
-    constants.O_WRONLY | constants.O_CREAT | constants.O_TRUNC,
-    async (calls, descriptor) => {
-      await writeAllWith(calls, descriptor, bytes);
-      return calls.fstat(descriptor);
-    },
-  );
 
 const writeRecord = (path: string, bytes: Uint8Array): Promise<BigIntStats> =>
   overwrite(path, bytes).catch(async (error: unknown) => {
@@ -69,22 +56,20 @@ const writeRecord = (path: string, bytes: Uint8Array): Promise<BigIntStats> =>
     return overwrite(path, bytes);
   });
 
-/** Leaves the file alone if another attempt has taken the path over. `longer` covers all of `own`. */
-const extendRecord = (path: string, own: Uint8Array, longer: Uint8Array): Promise<void> =>
-  withFile(path, constants.O_RDWR, async (calls, descriptor) => {
-    const stored = Buffer.alloc(own.length);
-    await calls.read(descriptor, stored, 0);
-    if (stored.equals(own)) await writeAllWith(calls, descriptor, longer);
-  });
+/** The present time by the clock of the file system that holds the directory. Null if it is not writable. */
+const timeIn = async (directory: string): Promise<number | null> => {
+  const probe = bytesOfText(`${directory}/.flockstep-clock${temporaryName()}`);
+  const status = await overwrite(probe, new Uint8Array()).catch(onFailure(null));
+  await unlinkQuietly(probe);
+  return status && timesOf(status).modifiedMs;
+};
 
 export class OutputRecords {
+  readonly saved: SavedPaths;
   private readonly directory: string;
   private readonly epoch: string;
   private readonly writer = randomBytes(16).toString('hex');
   private attempts = 0;
-  /** The number of records whose commands have not ended. The heartbeat runs while there is one. */
-  private open = 0;
-  private heartbeat: NodeJS.Timeout | undefined;
   /** The ends that are being recorded, by path. */
   private readonly ending = new Map<string, Promise<void>>();
 
@@ -92,6 +77,7 @@ export class OutputRecords {
   constructor(directory: string, epoch: string) {
     this.directory = directory;
     this.epoch = epoch;
+    this.saved = new SavedPaths(`${directory}/${layout.savedPaths(epoch)}`);
   }
 
   /** Identifies the path within this job, also after the project has moved. */
@@ -101,73 +87,63 @@ export class OutputRecords {
     return hash('sha256', bytesOfText(`${this.epoch}\0${name}`)).slice(0, 32);
   }
 
-  /** Null if no attempt has recorded the path. */
-  async read(path: string): Promise<StoredOutput | null> {
+  /** Undefined if no attempt has recorded the path, and null if the record is damaged. */
+  async read(path: string): Promise<DeclaredOutput | null | undefined> {
     await this.ending.get(path);
     const file = this.fileOf(path);
-    const status = await freshStatusAsync(file);
-    if (status === null) return null;
+    if ((await freshStatusAsync(file)) === null) return undefined;
     const bytes = await readWholeFile(file, RECORD_BYTES_MAX).catch(onFailure(null));
     const opened = bytes && openRecord(bytes, DECLARED_OUTPUT);
-    return { record: opened?.ok === true ? opened.value : null, status };
+    return opened?.ok === true ? opened.value : null;
   }
 
-  /** The status of the heartbeat file of the master that has written this record, if there is one. */
-  lastHeartbeatOf({ writer }: DeclaredOutput): Promise<BigIntStats | null> {
-    return freshStatusAsync(this.heartbeatFileOf(writer));
+  /**
+   * When the job began, or null if it has not. With `near`, a directory on another file system, the time is
+   * converted to the clock of that file system.
+   */
+  async startOfJobMs(near?: string): Promise<number | null> {
+    const file = `${this.directory}/${layout.job(this.epoch)}`;
+    const job = await cachedStatusAsync(file);
+    if (job === null) return null;
+    const { modifiedMs } = timesOf(job);
+    if (near === undefined || (await cachedStatusAsync(bytesOfText(near)))?.dev === job.dev)
+      return modifiedMs;
+    const [nearMs, ownMs] = [
+      await timeIn(near),
+      await timeIn(`${this.directory}/${layout.temporary}`),
+    ];
+    return nearMs === null || ownMs === null ? modifiedMs : modifiedMs + nearMs - ownMs;
   }
 
-  /** The status of a file that was written when the job began. */
-  startOfJob(): Promise<BigIntStats | null> {
-    return cachedStatusAsync(`${this.directory}/${layout.job(this.epoch)}`);
-  }
-
-  /** Await this before the command starts. */
-  async begin(path: string, found: DeclaredOutput['found']): Promise<EndRecord> {
+  /** Await this before the path is changed. */
+  async begin(path: string, contents: Contents): Promise<OpenRecord> {
     await this.ending.get(path);
     const file = this.fileOf(path);
     this.attempts += 1;
     const { writer, attempts: attempt } = this;
-    const record = {
-      schema: DECLARED_OUTPUT.schema,
-      path: escapeRawBytes(path),
-      writer,
-      attempt,
-      found,
+    const header = { schema: DECLARED_OUTPUT.schema, path: escapeRawBytes(path), writer, attempt };
+    const bytes = sealRecord({ ...header, ...contents });
+    const status = await writeRecord(file, bytes).catch(onFailure(null));
+    const replace: OpenRecord['end'] = async (describe) => {
+      const stored = status && (await readWholeFile(file, RECORD_BYTES_MAX).catch(onFailure(null)));
+      if (stored !== null && Buffer.compare(stored, bytes) !== 0) return;
+      await writeRecord(file, sealRecord({ ...header, ...(await describe()) }));
     };
-    const bytes = sealRecord(record);
-    const begun = await writeRecord(file, bytes).catch(onFailure(null));
-    if (begun === null) return async () => undefined;
-    this.open += 1;
-    if (this.open === 1) this.startHeartbeat();
-    return async (describe) => {
-      const ended = describe(begun)
-        .then((ending) => extendRecord(file, bytes, sealRecord({ ...record, ...ending })))
-        .catch(ignoreFailure);
-      this.ending.set(path, ended);
-      await ended;
-      this.ending.delete(path);
-      this.open -= 1;
-      if (this.open === 0) clearInterval(this.heartbeat);
+    return {
+      timeIn: async (directory) =>
+        status !== null && status.dev === (await cachedStatusAsync(bytesOfText(directory)))?.dev
+          ? timesOf(status).modifiedMs
+          : timeIn(directory),
+      end: async (describe) => {
+        const ended = replace(describe).catch(ignoreFailure);
+        this.ending.set(path, ended);
+        await ended;
+        this.ending.delete(path);
+      },
     };
-  }
-
-  private startHeartbeat(): void {
-    const file = this.heartbeatFileOf(this.writer);
-    // A file server that hangs must not occupy one more thread with each beat.
-    let writing: Promise<unknown> | null = null;
-    this.heartbeat = setInterval(() => {
-      writing ??= overwrite(file, Buffer.from('\n'))
-        .catch(ignoreFailure)
-        .finally(() => (writing = null));
-    }, HEARTBEAT_MS).unref();
   }
 
   private fileOf(path: string): string {
     return `${this.directory}/${layout.declaredOutput(this.epoch, this.keyOf(path))}`;
-  }
-
-  private heartbeatFileOf(writer: string): string {
-    return `${this.directory}/${layout.outputHeartbeat(this.epoch, writer)}`;
   }
 }

@@ -1,180 +1,121 @@
-/** Finds out whether the attempts of this job have made all that is at a declared path. */
-import type { BigIntStats } from 'node:fs';
-import type { EarlierAttempt } from '../../../base/ports/inputs.ts';
-import type { DeclaredOutput } from '../../../base/records/generated/declared-output.ts';
-import { bytesOfText } from '../../../base/strings/bytes.ts';
-import { isYours } from '../../../base/strings/yours.ts';
-import { cachedStatusAsync, changeBetween, identityKey, timesOf } from '../../fs/file-stamp.ts';
-import { faultOfMade, fileRecordOf } from './made-paths.ts';
-import { HEARTBEAT_MS, type OutputRecords } from './output-records.ts';
-import { digestsOfAll, fitsDigests } from './path-states.ts';
-import { cachedLstat, holdsNothing, readTree, type Tree } from './trees.ts';
-
-export interface Ownership {
-  /** When the last attempt ended, the path had only what attempts of this job have made. */
-  readonly isCreated: boolean;
-  /** The path differs from what the last attempt has left. */
-  readonly isChanged: boolean;
-  /** An attempt has written the path, but has left no record of what it found there. */
-  readonly isUnrecorded?: boolean;
-  /** No attempt has had the path. Whatever is younger than the job then counts as a change. */
-  readonly isNewToJob?: boolean;
-  /** When the last attempt ended, or else when the job began. */
-  readonly leftMs?: number;
-}
-
-/** What is known of a path beyond its files. */
-export interface Evidence {
-  readonly records: OutputRecords;
-  /** The last attempt with this path in the ledger. */
-  readonly earlier?: EarlierAttempt | undefined;
-  /** The path is the item's input or one of its values. */
-  readonly isInput?: boolean;
-  /** Whether a path that the command names is absent, so that the command may have moved it. */
-  readonly lacksSource: () => Promise<boolean>;
-}
-
-export const isOwn = ({ isCreated, isChanged }: Ownership): boolean => isCreated && !isChanged;
-
-const UNKNOWN: Ownership = { isCreated: false, isChanged: false };
-
-/** How long after its master's last heartbeat a command may still have written. */
-const AFTER_HEARTBEAT_MS = HEARTBEAT_MS + 3_000;
-/** How far the clocks of two file systems may differ. More costs a needless `NAME.yours`. */
-const SKEW_MS = 2_000;
-/** How far the time of a command's write may lie outside the period that the ledger gives. */
-const MARGIN_MS = 50;
-
-/** The earliest time that `status` can have if it is younger than the record. */
-const earliestAfter = (record: BigIntStats, status: BigIntStats): number =>
-  timesOf(record).modifiedMs - (record.dev === status.dev ? 0 : SKEW_MS);
-
-/** Whether one of these files was moved here from elsewhere, and so may have no other copy. */
-const hasOlderFile = async (
-  statuses: readonly BigIntStats[],
-  record: BigIntStats,
-  { lacksSource }: Evidence,
-): Promise<boolean> => {
-  let mayBeMoved = false;
-  for (const status of statuses.filter((each) => each.isFile() && each.nlink === 1n)) {
-    const { bornMs, changedMs, modifiedMs } = timesOf(status);
-    const earliestMs = earliestAfter(record, status);
-    if ((bornMs ?? changedMs) < earliestMs) return true;
-    // Without a birth time, as on NFS, `mv` leaves the same times as `tar x` and `cp -p`.
-    mayBeMoved ||= bornMs === null && modifiedMs < earliestMs;
-  }
-  return mayBeMoved && lacksSource();
-};
-
-/** Whether a name was added or written after the time of all these files, when no command ran any more. */
-const hasLaterChange = (tree: Tree, signsOfLife: readonly BigIntStats[]): boolean =>
-  // A copy of the project renews all status change times, and `mv` keeps a modification time.
-  (['modifiedMs', 'changedMs'] as const).some((time) => {
-    const lastMs = Math.max(...signsOfLife.map((status) => timesOf(status)[time]));
-    return [...tree.values()].some((status) => timesOf(status)[time] > lastMs + AFTER_HEARTBEAT_MS);
-  });
-
 /**
- * For an attempt that ran without the declaration, or under release 0.2.0 or older. The ledger does not
- * say what such an attempt has found, so each file must have been created while its command ran.
+ * Decides which files at a declared path belong to the job.
+ *
+ * A file is the job's only if the path's record lists it and it still matches that entry: it has the listed
+ * content, or it is the same inode and nothing has touched it. Every other file is the user's. A timestamp
+ * can keep a file off the list, but never puts one on it that an attempt has not changed.
  */
-const ownershipByLedger = async (
-  path: string,
+import type { BigIntStats } from 'node:fs';
+import { forEachConcurrently } from '../../../base/async/queues.ts';
+import type {
+  DeclaredOutput,
+  ListedFile,
+} from '../../../base/records/generated/declared-output.ts';
+import { changeBetween, keyAcrossMounts, timesOf } from '../../fs/file-stamp.ts';
+import { fileDiffers, fitsDigests } from './path-states.ts';
+import { contentOf, pathIn, type Tree } from './trees.ts';
+
+/** The job's files at one path, by their names in its tree. */
+export type FileList = ReadonlyMap<string, ListedFile>;
+
+/** A small file can be rewritten within one tick of a coarse clock, so its inode proves nothing. */
+const ALWAYS_READ_BYTES = 64 * 1024;
+/** Bounds what is read after an attempt. The remaining files are listed by their inodes alone. */
+const HASHED_BYTES_MAX = 64 * 1024 * 1024;
+export const FILES_AT_ONCE = 16;
+
+const entryOf = (name: string, status: BigIntStats): ListedFile => ({
+  name,
+  bytes: Number(status.size),
+  inode: keyAcrossMounts(status),
+});
+
+const matches = async (entry: ListedFile, path: string, status: BigIntStats): Promise<boolean> => {
+  const { bytes, inode, content } = entry;
+  if (bytes !== Number(status.size)) return false;
+  const isUntouched = inode === keyAcrossMounts(status);
+  if (content === undefined || (isUntouched && bytes > ALWAYS_READ_BYTES)) return isUntouched;
+  return content === (await contentOf(path, status));
+};
+
+/** A record of version 1 has one digest for the whole path, so it lists all of its files or none. */
+const listOfVersion1 = async (
+  { found, left }: DeclaredOutput,
+  { root, files, directories }: Tree,
+  jobStartMs: number,
+): Promise<ListedFile[]> => {
+  if (left === undefined || found === 'foreign') return [];
+  const file = files.get('.');
+  const isSame =
+    left.file === undefined
+      ? fitsDigests([...directories, ...files], left.tree)
+      : file?.isFile() === true && !(await fileDiffers(root, left.file, file));
+  // That version did not always notice a file that its command had moved in.
+  return [...(isSame ? files : [])]
+    .filter(([, status]) => timesOf(status).modifiedMs >= jobStartMs)
+    .map(([name, status]) => entryOf(name, status));
+};
+
+export const ownFilesIn = async (
   tree: Tree,
-  { startMs, endMs, made }: EarlierAttempt,
-  records: OutputRecords,
-): Promise<Ownership> => {
-  const job = await records.startOfJob();
-  // The clocks of a host and of a file server may differ, so a file must be young enough by both.
-  const fromMs = Math.max(startMs - MARGIN_MS, job === null ? Infinity : timesOf(job).modifiedMs);
-  const times = [...tree.values()].filter((status) => !status.isDirectory()).map(timesOf);
-  const hasOlder = times.some(
-    ({ modifiedMs, bornMs }) => Math.min(modifiedMs, bornMs ?? 0) < fromMs,
-  );
-  const hasLater = times.some(({ modifiedMs }) => modifiedMs > endMs + MARGIN_MS);
-  const isChanged =
-    made === undefined ? hasLater : (await faultOfMade({ ...made, name: path })) !== null;
-  return { isCreated: !hasOlder && !hasLater, isChanged, isUnrecorded: true, leftMs: endMs };
+  record: DeclaredOutput | null,
+  jobStartMs: number,
+): Promise<FileList> => {
+  const listed =
+    record === null ? [] : (record.files ?? (await listOfVersion1(record, tree, jobStartMs)));
+  const own = new Map<string, ListedFile>();
+  await forEachConcurrently(listed.values(), FILES_AT_ONCE, async (entry) => {
+    const status = tree.files.get(entry.name);
+    if (status !== undefined && (await matches(entry, pathIn(tree.root, entry.name), status)))
+      own.set(entry.name, entry);
+  });
+  return own;
 };
 
-/** A case that was renamed or copied is a new item, and may bring corrected output with it. */
-const ownershipOfNew = async (tree: Tree, { records, isInput }: Evidence): Promise<Ownership> => {
-  const job = await records.startOfJob();
-  // A command that declares its input file is meant to edit it.
-  if (job === null || (isInput === true && tree.size === 1)) return UNKNOWN;
-  const leftMs = timesOf(job).modifiedMs;
-  const isChanged = [...tree.values()].some(
-    (status) => status.isFile() && timesOf(status).modifiedMs > leftMs,
-  );
-  return { isCreated: false, isChanged, isNewToJob: true, leftMs };
+/** Whether `--clean` may delete the file. */
+export const isDeletable = (own: FileList, name: string): boolean =>
+  own.has(name) && own.get(name)?.overwrote !== true;
+
+export const isUnwritten = (before: BigIntStats | undefined, now: BigIntStats): boolean =>
+  before !== undefined && changeBetween(before, now) !== 'written';
+
+/** What was at a path when its command started. */
+interface Start {
+  readonly before: Tree;
+  readonly own: FileList;
+  /** The names of the files that were saved. */
+  readonly saved: ReadonlySet<string>;
+  /** By the clock of the path's own file system. */
+  readonly startMs: number;
+}
+
+/** `mv`, `cp -p` and `tar x` bring in a modification time from before the start, or from the future. */
+const isWrittenSince = (startMs: number, status: BigIntStats): boolean => {
+  const { modifiedMs, changedMs } = timesOf(status);
+  return startMs <= modifiedMs && modifiedMs <= changedMs && !status.isDirectory();
 };
 
-/** `tree` is what is at the path now. */
-export const ownershipOf = async (
-  path: string,
-  tree: Tree | null,
-  evidence: Evidence,
-): Promise<Ownership> => {
-  const { records, earlier } = evidence;
-  if (tree === null) return UNKNOWN;
-  if (holdsNothing(tree)) return { isCreated: true, isChanged: false };
-  const stored = await records.read(path);
-  if (stored === null)
-    return earlier === undefined
-      ? ownershipOfNew(tree, evidence)
-      : ownershipByLedger(path, tree, earlier, records);
-  const { record, status } = stored;
-  if (record === null) return { isCreated: false, isChanged: true };
-  const { found, left } = record;
-  const leftMs = timesOf(status).modifiedMs;
-  if (left === undefined) {
-    const heartbeat = (await records.lastHeartbeatOf(record)) ?? status;
-    // Older output that was there before the command cannot be told from a backup that was put back.
-    const wasEmpty = found === 'nothing';
-    const hasOlder = wasEmpty && (await hasOlderFile([...tree.values()], status, evidence));
-    return {
-      isCreated: wasEmpty,
-      isChanged: hasOlder || hasLaterChange(tree, [status, heartbeat]),
-      leftMs: Math.max(leftMs, timesOf(heartbeat).modifiedMs) + AFTER_HEARTBEAT_MS,
-    };
-  }
-  const isCreated = found !== 'foreign';
-  const { file } = left;
-  if (file !== undefined && (await faultOfMade({ name: path, file })) !== null)
-    return { isCreated, isChanged: true };
-  // A small file is compared by its content, so its time does not count.
-  const isSameFile = file !== undefined && tree.get('.')?.isFile() === true;
-  return { isCreated, isChanged: !isSameFile && !fitsDigests([...tree], left.tree), leftMs };
-};
-
-/** Await this before the command starts, and call the function that it resolves to after the command. */
-export const recordAttempt = async (
-  { path, tree: old }: { readonly path: string; readonly tree: Tree | null },
-  found: DeclaredOutput['found'],
-  evidence: Evidence,
-): Promise<() => Promise<void>> => {
-  const end = await evidence.records.begin(path, found);
-  const oldRoot = old?.get('.');
-  const known = new Set(found === 'own' ? Array.from(old?.values() ?? [], identityKey) : []);
-  return () =>
-    end(async (begun) => {
-      const tree = await readTree(path, cachedLstat);
-      if (tree === null) return { found: 'foreign', left: { tree: {} } };
-      const root = tree.get('.');
-      // A command writes through a link that it leaves alone, whereas its own link may lead to any file.
-      const isLeftAlone =
-        root !== undefined && oldRoot !== undefined && changeBetween(oldRoot, root) === 'none';
-      const status = isLeftAlone ? await cachedStatusAsync(bytesOfText(path)) : root;
-      const added = [...tree.values()].filter((each) => !known.has(identityKey(each)));
-      return {
-        found:
-          [...tree.keys()].some(isYours) || (await hasOlderFile(added, begun, evidence))
-            ? 'foreign'
-            : found,
-        left: {
-          tree: digestsOfAll([...tree]),
-          ...(status?.isFile() === true && { file: await fileRecordOf(path, status) }),
-        },
-      };
+/** The job's files after an attempt: those that it wrote, and those that were the job's and still are. */
+export const listAfterAttempt = async (start: Start, tree: Tree): Promise<ListedFile[]> => {
+  const list: ListedFile[] = [];
+  let hashedBytes = 0;
+  const smallestFirst = [...tree.files].toSorted(([, a], [, b]) => Number(a.size - b.size));
+  await forEachConcurrently(smallestFirst.values(), FILES_AT_ONCE, async ([name, status]) => {
+    const [old, earlier] = [start.before.files.get(name), start.own.get(name)];
+    if (isUnwritten(old, status)) {
+      if (earlier !== undefined) list.push(earlier);
+      return;
+    }
+    if (!isWrittenSince(start.startMs, status)) return;
+    hashedBytes += Number(status.size);
+    const isHashed = hashedBytes <= HASHED_BYTES_MAX;
+    const content = isHashed ? await contentOf(pathIn(tree.root, name), status) : undefined;
+    const overwrote = old !== undefined && !start.saved.has(name) && !isDeletable(start.own, name);
+    list.push({
+      ...entryOf(name, status),
+      ...(content !== undefined && { content }),
+      ...(overwrote && { overwrote }),
     });
+  });
+  return list;
 };

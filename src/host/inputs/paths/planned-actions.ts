@@ -2,7 +2,7 @@
 import type { ConflictOf, ListedItem } from '../../../base/ports/inputs.ts';
 import type { CommandValues } from '../../../base/template/expansion.ts';
 import type { RealCorpus } from '../corpus.ts';
-import type { PlannedAction } from './declared-outputs.ts';
+import type { PlannedAction } from './old-output.ts';
 
 export class PlannedActions {
   readonly actions: PlannedAction[] = [];

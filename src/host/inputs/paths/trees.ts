@@ -4,25 +4,51 @@
  *
  * Not guaranteed on FUSE: that a write of another client shows in a file that this one has cached as empty.
  */
+import { hash } from 'node:crypto';
 import type { BigIntStats } from 'node:fs';
-import { statfs } from 'node:fs/promises';
+import { realpath, statfs } from 'node:fs/promises';
+import { dirname } from 'node:path';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
 import { bytesOfText, textOfBytes } from '../../../base/strings/bytes.ts';
+import { tidy } from '../../../base/strings/paths.ts';
+import { sha256OfFile } from '../../fs/content.ts';
 import { freshStatusAsync } from '../../fs/file-stamp.ts';
-import { lstatAsync } from '../../fs/input-calls.ts';
+import { lstatAsync, pooledInputCalls } from '../../fs/input-calls.ts';
 import { listEntries, yieldIfDue } from '../../fs/listing.ts';
+import { isAbsent } from '../../fs/read.ts';
 import { readHead, STATUSES_AT_ONCE } from './path-states.ts';
 
-/** The status of each name by its path below the root, which is `.`. Empty if the root is absent. */
-export type Tree = ReadonlyMap<string, BigIntStats>;
+/** Statuses by their path below the root, which is named `.`. */
+type Statuses = ReadonlyMap<string, BigIntStats>;
+
+export interface Tree {
+  readonly root: string;
+  /** Includes links, special files, and the directories whose entries cannot be examined. */
+  readonly files: Statuses;
+  /** Each directory comes before those below it. */
+  readonly directories: Statuses;
+}
+
+export const pathIn = (root: string, name: string): string =>
+  name === '.' ? root : `${root}/${name}`;
+
+export const beside = (path: string, name: string): string => tidy(`${dirname(path)}/${name}`);
+
+export const realOf = (path: string): Promise<string | null> =>
+  realpath(bytesOfText(path), 'buffer').then(textOfBytes, onFailure(null));
 
 /** File systems and file managers make these while a directory is only read. */
 const SIDE_EFFECT = /^\.(?:DS_Store|(?:nfs|fuse_hidden)[0-9a-f]+)$/;
 
+/** Null if the name is absent. Any other error is thrown, because the name may hold the user's data. */
 type Lstat = (path: string) => Promise<BigIntStats | null>;
 
 /** Suffices for what a command on this host has just written. */
-export const cachedLstat: Lstat = (path) => lstatAsync(bytesOfText(path)).catch(onFailure(null));
+export const cachedLstat: Lstat = (path) =>
+  lstatAsync(bytesOfText(path)).catch((error: unknown) => {
+    if (isAbsent(error)) return null;
+    throw error;
+  });
 
 const FUSE_SUPER_MAGIC = 0x65735546;
 const fuseDevices = new Map<bigint, Promise<boolean>>();
@@ -44,33 +70,42 @@ export const freshLstat: Lstat = async (path) => {
   return cachedLstat(path);
 };
 
-/** Null if a part of the path cannot be read, so that nothing can be said about what it holds. */
-export const readTree = async (path: string, lstat = freshLstat): Promise<Tree | null> => {
-  const root = await lstat(path);
-  const tree = new Map(root === null ? [] : [['.', root]]);
-  const folders = root?.isDirectory() === true ? [''] : [];
-  for (const folder of folders) {
-    const listed = await listEntries(bytesOfText(`${path}/${folder}`)).catch(onFailure(null));
-    if (listed === null) return null;
-    const names = listed
-      .map(({ bytes }) => textOfBytes(bytes))
-      .filter((name) => !SIDE_EFFECT.test(name))
-      .map((name) => folder + name);
-    while (names.length > 0) {
-      await yieldIfDue();
-      const batch = names.splice(0, STATUSES_AT_ONCE);
-      const statuses = await Promise.all(batch.map((name) => lstat(`${path}/${name}`)));
-      for (const [at, name] of batch.entries()) {
-        const status = statuses[at];
-        if (!status) return null;
-        tree.set(name, status);
-        if (status.isDirectory()) folders.push(`${name}/`);
-      }
-    }
+const entriesOf = async (directory: string, lstat: Lstat): Promise<Statuses> => {
+  const names = (await listEntries(bytesOfText(directory)))
+    .map(({ bytes }) => textOfBytes(bytes))
+    .filter((name) => !SIDE_EFFECT.test(name));
+  const entries = new Map<string, BigIntStats>();
+  while (names.length > 0) {
+    await yieldIfDue();
+    const batch = names.splice(0, STATUSES_AT_ONCE);
+    const statuses = await Promise.all(batch.map((name) => lstat(`${directory}/${name}`)));
+    for (const [at, status] of statuses.entries())
+      if (status !== null) entries.set(batch[at] as string, status);
   }
-  return tree;
+  return entries;
 };
 
-/** Whether the path is absent or an empty directory. */
-export const holdsNothing = (tree: Tree | null): boolean =>
-  tree?.size === 0 || (tree?.size === 1 && tree.get('.')?.isDirectory() === true);
+/** The tree is empty if the root is absent. */
+export const readTree = async (root: string, lstat = freshLstat): Promise<Tree> => {
+  const [files, directories] = [new Map<string, BigIntStats>(), new Map<string, BigIntStats>()];
+  const top = await lstat(root);
+  const found = new Map(top === null ? [] : [['.', top]]);
+  for (const [name, status] of found) {
+    const entries = status.isDirectory()
+      ? await entriesOf(pathIn(root, name), lstat).catch(onFailure(null))
+      : null;
+    (entries === null ? files : directories).set(name, status);
+    for (const [below, each] of entries ?? [])
+      found.set(name === '.' ? below : `${name}/${below}`, each);
+  }
+  return { root, files, directories };
+};
+
+/** A digest of a whole file or of a link's text. Undefined for any other kind, and if it is unreadable. */
+export const contentOf = async (path: string, status: BigIntStats): Promise<string | undefined> => {
+  const bytes = bytesOfText(path);
+  if (status.isFile()) return (await sha256OfFile(bytes)) ?? undefined;
+  if (!status.isSymbolicLink()) return undefined;
+  const target = await pooledInputCalls.readlink(bytes).catch(onFailure(null));
+  return target === null ? undefined : `link ${hash('sha256', target)}`;
+};

@@ -138,7 +138,7 @@ export class PreparedShared {
 
   private async ofJob(name: string, job: EarlierJob, list: string): Promise<Prepared> {
     const path = join(this.root, name);
-    const directories = new InputDirectories({ from: [job] }, this.run);
+    const directories = new InputDirectories({ from: [job] }, this.run, this.run.warn);
     const made = await directories.make(
       path,
       [{ epoch: this.run.epoch, list }],

@@ -3,11 +3,11 @@
  * ones. As for a command, an input that this host does not see counts as unchanged.
  */
 import { hash } from 'node:crypto';
-import { realpathSync } from 'node:fs';
+import { realpathSync, type BigIntStats } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
-import { hashFile } from '../../../host/fs/content.ts';
-import { existsNow, freshStatusAsync } from '../../../host/fs/file-stamp.ts';
+import { hashFile, sha256OfFile } from '../../../host/fs/content.ts';
+import { existsNow, freshStatusAsync, timesOf } from '../../../host/fs/file-stamp.ts';
 import { pooledInputCalls } from '../../../host/fs/input-calls.ts';
 import { yieldIfDue } from '../../../host/fs/listing.ts';
 import { withInputSlot } from '../../../host/fs/sync-slots.ts';
@@ -38,6 +38,7 @@ import { bytesOfText } from '../../../base/strings/bytes.ts';
 import { shortDigest } from '../../store/file-digests.ts';
 import { outcomeFieldsOf } from '../../store/pickles.ts';
 import { ResultRecords } from '../../store/records.ts';
+import { forEachConcurrently } from '../../../base/async/queues.ts';
 import { BoundedMap } from '../../../base/async/bounded-map.ts';
 
 const COMPARISONS_REMEMBERED = 4096;
@@ -63,6 +64,14 @@ interface Difference {
   readonly name: string;
   readonly path: string;
   readonly isGone: boolean;
+}
+
+/** A file that calls wrote, and that no longer has the content that any of them left. */
+export interface EditedOutput {
+  readonly path: string;
+  readonly bytes: number;
+  /** The identities of those calls. */
+  readonly writers: readonly string[];
 }
 
 /** What differs now from the record of a call. */
@@ -98,6 +107,14 @@ const compareFile = async (path: string, file: UsedFile): Promise<Comparison> =>
   const content =
     small.kind === 'content' ? small : await hashFile(name, { maxBytes: now.bytes, follow: true });
   return content.kind === 'content' && shortDigest(content.sha256) === digest ? 'same' : 'changed';
+};
+
+/** Unlike `compareFile`, it trusts the stamp of a large file only if nobody can have set its time since. */
+const isAsWritten = async (path: string, file: UsedFile, status: BigIntStats): Promise<boolean> => {
+  const [, , , digest] = file;
+  const { modifiedMs, changedMs } = timesOf(status);
+  if (!digest || modifiedMs === changedMs) return (await compareFile(path, file)) === 'same';
+  return shortDigest((await sha256OfFile(bytesOfText(path))) ?? '') === digest;
 };
 
 const compareFolder = async (path: string, [, digest]: UsedFile): Promise<Comparison> => {
@@ -203,12 +220,47 @@ export class PythonFiles {
     for (const file of outputsIn(fields)) this.writtenInRun.add(this.pathNow(file, fields));
   }
 
-  *doneCalls(): Generator<DoneCall> {
+  /** Leaves out the files that several calls of one run write, because no outcome has their final state. */
+  async editedOutputs(): Promise<EditedOutput[]> {
+    const written = new Map<string, { file: UsedFile; identity: string; selection: number }[]>();
+    for (const status of ['done', 'failed'] as const)
+      for (const { item, selection, fields } of this.endedCalls(status)) {
+        await yieldIfDue();
+        for (const file of fields.written ?? []) {
+          const path = this.pathNow(file, fields);
+          if (!written.has(path)) written.set(path, []);
+          written.get(path)?.push({ file, identity: identityIn(item), selection });
+        }
+      }
+    const edited: EditedOutput[] = [];
+    await forEachConcurrently(written.entries(), CALLS_AT_ONCE, async ([path, writes]) => {
+      const runs = new Set(writes.map(({ selection }) => selection));
+      const calls = new Set(writes.map(({ selection, identity }) => `${selection} ${identity}`));
+      const status = calls.size > runs.size ? null : await freshStatusAsync(bytesOfText(path));
+      if (status?.isFile() !== true) return;
+      for (const { file } of writes)
+        if (await withInputSlot(() => isAsWritten(path, file, status))) return;
+      edited.push({
+        path,
+        bytes: Number(status.size),
+        writers: writes.map(({ identity }) => identity),
+      });
+    });
+    return edited;
+  }
+
+  *endedCalls(status: 'done' | 'failed' = 'done'): Generator<DoneCall> {
     const records = new ResultRecords(this.output);
     for (const { epoch, items } of this.states())
-      for (const [item, { grants: token, selection = 0 }] of items.doneWhere())
+      for (const [item, { phase, grants: token, selection = 0 }] of status === 'done'
+        ? items.doneWhere()
+        : items.started())
         try {
-          const fields = outcomeFieldsOf(records.ofFinished({ epoch, item, token }), this.output);
+          if (phase !== status) continue;
+          const attempt = { epoch, item, token };
+          const record =
+            status === 'done' ? records.ofFinished(attempt) : records.ofAttempt(attempt, status);
+          const fields = outcomeFieldsOf(record, this.output);
           if (fields !== null) yield { item, token, selection, fields };
         } catch (error) {
           // loss-search.ts reports a record that cannot be read.
@@ -273,7 +325,7 @@ export class PythonFiles {
 
   private findWriters(): Map<string, Set<string>> {
     const writers = new Map<string, Set<string>>();
-    for (const { item, selection, fields } of this.doneCalls())
+    for (const { item, selection, fields } of this.endedCalls())
       for (const file of outputsIn(fields))
         for (const group of isMade(file) ? [selection, 'made'] : [selection]) {
           const key = `${group} ${this.pathNow(file, fields)}`;
@@ -299,7 +351,7 @@ export const readCallVerdicts = async (
     if (edited.length > 0) verdicts.set(item, { token, edited });
   };
   const batch: DoneCall[] = [];
-  for (const call of files.doneCalls())
+  for (const call of files.endedCalls())
     if (batch.push(call) === CALLS_AT_ONCE) {
       await Promise.all(batch.splice(0).map(judge));
       await yieldIfDue();

@@ -1,0 +1,72 @@
+/**
+ * Saves the files that calls wrote and the user has since changed, before further calls may replace them.
+ *
+ * It is not known which files a call will write, so the edited files of other calls are saved too. Once no
+ * call is open, the copies are dropped or kept as those of a command are.
+ */
+import { resolve } from 'node:path';
+import { SerialQueue } from '../../base/async/queues.ts';
+import { identityIn, PYTHON_FOLDER } from '../../base/records/items/python-call.ts';
+import { COPIED_BYTES_MAX } from '../../host/inputs/paths/old-output.ts';
+import { copyAside } from '../../host/inputs/paths/saved-files.ts';
+import { readTree, realOf } from '../../host/inputs/paths/trees.ts';
+import { SavedPaths } from '../../host/inputs/saved-paths.ts';
+import type { EditedOutput, PythonFiles } from '../../jobs/reader/states/python-files.ts';
+import { printWarning } from '../terminal/output.ts';
+
+/** A script that awaits each call would search again for each, so the searches get a share of its time. */
+const SEARCH_SHARE = 0.05;
+const FREE_SEARCH_MS = 1_000;
+
+export class EditedOutputs {
+  private readonly saved: SavedPaths;
+  private readonly files: PythonFiles;
+  private readonly queue = new SerialQueue();
+  /** The edited files that have no copy yet. Null if they must be searched for. */
+  private unsaved: EditedOutput[] | null = null;
+  private searchMs = 0;
+  private otherBytes = 0;
+
+  constructor(output: string, files: PythonFiles) {
+    this.saved = new SavedPaths(resolve(output, PYTHON_FOLDER, 'saved'));
+    this.files = files;
+  }
+
+  /** Await this before these items may run. Throws a store error that names the file. */
+  saveBefore(items: readonly string[]): Promise<void> {
+    return this.queue.run(async () => {
+      const startMs = performance.now();
+      const edited = this.unsaved ?? (await this.files.editedOutputs());
+      this.searchMs += performance.now() - startMs;
+      const identities = new Set(items.map(identityIn));
+      this.unsaved = [];
+      for (const file of edited) {
+        const isOfThese = file.writers.some((identity) => identities.has(identity));
+        const fits = !isOfThese && this.otherBytes + file.bytes <= COPIED_BYTES_MAX;
+        if (fits) this.otherBytes += file.bytes;
+        if (isOfThese || fits) await this.save(file.path);
+        else this.unsaved.push(file);
+      }
+    });
+  }
+
+  /** Call this whenever no call is open. */
+  async noteIdle(): Promise<void> {
+    const mayRepeat = this.searchMs < FREE_SEARCH_MS + SEARCH_SHARE * performance.now();
+    if (this.unsaved !== null && mayRepeat) await this.settle();
+  }
+
+  /** No call may be running. */
+  settle(): Promise<void> {
+    return this.queue.run(async () => {
+      this.unsaved = null;
+      this.otherBytes = 0;
+      await this.saved.settleAll(printWarning);
+    });
+  }
+
+  private async save(path: string): Promise<void> {
+    await this.saved.add(path);
+    await copyAside(path, await readTree((await realOf(path)) ?? path), ['.']);
+  }
+}

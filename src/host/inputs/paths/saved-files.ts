@@ -1,0 +1,139 @@
+/**
+ * Holds the user's files of one path while a command may replace them.
+ *
+ * They lie in a hidden directory beside the path, which has one tree for each attempt that saved any. A
+ * tree appears there in one rename, and stays until kept-copies.ts has dealt with all its files. The name
+ * of the directory depends on the path alone, so the next attempt of any job finds what a kill has left.
+ */
+import { hash } from 'node:crypto';
+import type { BigIntStats } from 'node:fs';
+import { mkdir, symlink, utimes } from 'node:fs/promises';
+import { basename, dirname } from 'node:path';
+import { storeError } from '../../../base/errors/errors.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
+import { bytesOfText, textOfBytes } from '../../../base/strings/bytes.ts';
+import { pathsUpFrom } from '../../../base/strings/paths.ts';
+import { fewNames } from '../../../base/strings/words.ts';
+import { fsyncDirectory, renameWithRetry } from '../../fs/durable.ts';
+import { modifiedUsOf } from '../../fs/file-stamp.ts';
+import { copyInput, makeInputDirectory, pooledInputCalls } from '../../fs/input-calls.ts';
+import { listEntries } from '../../fs/listing.ts';
+import { makeAccessible, removeGradually } from '../../fs/remove-gradually.ts';
+import { secondsOf, syncFile, temporaryName } from '../../fs/user-files.ts';
+import { keepChanged, mirrorDirectory, restrict, type Settled } from './kept-copies.ts';
+import { beside, freshLstat, pathIn, readTree, type Tree } from './trees.ts';
+
+const INCOMPLETE = 'incomplete';
+
+const holderOf = (path: string): string => {
+  const name = basename(path);
+  const digest = hash('sha256', bytesOfText(name)).slice(0, 16);
+  return beside(path, `.flockstep-saved-${name.slice(0, 40)}-${digest}`);
+};
+
+/** Lets the owner take files out of a saved tree, whatever modes a command has given its directories. */
+export const openSavedTree = async (root: string): Promise<Tree> => {
+  const tree = await readTree(root);
+  for (const [name, status] of tree.directories)
+    await makeAccessible(bytesOfText(pathIn(root, name)), status);
+  return tree;
+};
+
+/** The roots of the saved trees, oldest first. Null if nothing has been saved. */
+export const savedTreesOf = async (path: string): Promise<string[] | null> => {
+  const holder = holderOf(path);
+  if ((await freshLstat(holder)) === null) return null;
+  const names = (await listEntries(bytesOfText(holder))).map(({ bytes }) => textOfBytes(bytes));
+  const complete = names.filter((name) => name !== INCOMPLETE);
+  return complete.toSorted().map((name) => `${holder}/${name}`);
+};
+
+/** Makes `source` a saved tree of the path, and returns its new root. */
+export const moveAside = async (path: string, source: string): Promise<string> => {
+  const root = `${holderOf(path)}/${Date.now()}${temporaryName()}`;
+  await makeInputDirectory(bytesOfText(dirname(root)));
+  await renameWithRetry(bytesOfText(source), bytesOfText(root));
+  return root;
+};
+
+const copyFile = async (
+  source: Buffer,
+  copy: Buffer,
+  status: BigIntStats,
+  mask: number,
+): Promise<void> => {
+  if (status.isSymbolicLink()) return symlink(await pooledInputCalls.readlink(source), copy);
+  await copyInput(source, copy);
+  await utimes(copy, new Date(), secondsOf(modifiedUsOf(status))).catch(ignoreFailure);
+  await syncFile(copy);
+  await restrict(copy, status, Number(status.mode) & mask);
+};
+
+/** The copies are durable when this resolves. Otherwise it throws a store error that names the path. */
+export const copyAside = async (
+  path: string,
+  tree: Tree,
+  names: readonly string[],
+): Promise<void> => {
+  if (names.length === 0) return;
+  // The files behind a link may be protected by directories that are not above their copies.
+  const mask = tree.root === path ? 0o777 : 0o700;
+  const holder = holderOf(path);
+  const [incomplete, root] = [`${holder}/${INCOMPLETE}`, `${holder}/${INCOMPLETE}/tree`];
+  const above = new Set(names.flatMap((name) => pathsUpFrom(`/${name}`).slice(1)));
+  const directories = [...tree.directories].filter(
+    ([name]) => name === '.' || above.has(`/${name}`),
+  );
+  let current = path;
+  try {
+    await removeGradually(bytesOfText(incomplete));
+    await makeInputDirectory(bytesOfText(holder));
+    await mkdir(bytesOfText(incomplete), 0o700);
+    for (const [name, status] of directories)
+      await mirrorDirectory(pathIn(root, name), status, mask);
+    for (const name of names) {
+      current = pathIn(path, name);
+      const [source, copy] = [
+        bytesOfText(pathIn(tree.root, name)),
+        bytesOfText(pathIn(root, name)),
+      ];
+      await copyFile(source, copy, tree.files.get(name) as BigIntStats, mask);
+    }
+    for (const [name] of directories) await fsyncDirectory(bytesOfText(pathIn(root, name)));
+    await moveAside(path, root);
+    for (const directory of [holder, dirname(path)]) await fsyncDirectory(bytesOfText(directory));
+  } catch (error) {
+    throw storeError('cannot save a copy of', current, error);
+  }
+};
+
+/**
+ * Call this when no command writes the path any more. Resolves to the names of the saved files that are
+ * still in their place. After an error, the remaining files stay saved.
+ */
+export const settleSaved = async (
+  path: string,
+  warn: (text: string) => void,
+): Promise<Set<string>> => {
+  const holder = holderOf(path);
+  const { intact, kept }: Settled = { intact: new Set(), kept: [] };
+  try {
+    const roots = await savedTreesOf(path);
+    if (roots === null) return intact;
+    for (const root of roots) await keepChanged(path, await openSavedTree(root), { intact, kept });
+    // On NFS, a file that a program holds open keeps its directory until a later attempt.
+    for (const root of [...roots, `${holder}/${INCOMPLETE}`])
+      await removeGradually(bytesOfText(root)).catch(ignoreFailure);
+    await pooledInputCalls.rmdir(bytesOfText(holder)).catch(ignoreFailure);
+  } catch (error) {
+    ignoreFailure(error);
+    warn(
+      `${storeError('cannot keep a copy of', path, error).message}; your files are in ${holder}`,
+    );
+  }
+  if (kept.length > 0)
+    warn(
+      `${path} held data that the job has no record of writing; it is kept as ${fewNames(kept)}`,
+    );
+  return intact;
+};

@@ -1,0 +1,56 @@
+/**
+ * Notes the paths whose files are saved (paths/saved-files.ts). After a kill, no later attempt may declare
+ * such a path, so the end of the job settles whatever is still noted.
+ */
+import { hash } from 'node:crypto';
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { relative, resolve } from 'node:path';
+import { ignoreFailure, onFailure } from '../../base/errors/expected-failures.ts';
+import { bytesOfText, escapeRawBytes, textOfBytes } from '../../base/strings/bytes.ts';
+import { printable } from '../../base/strings/words.ts';
+import { DIRECTORY_MODE, FILE_MODE, unlinkQuietly } from '../fs/durable.ts';
+import { freshStatusAsync } from '../fs/file-stamp.ts';
+import { listEntries } from '../fs/listing.ts';
+import { settleSaved } from './paths/saved-files.ts';
+
+export class SavedPaths {
+  private readonly directory: string;
+
+  constructor(directory: string) {
+    this.directory = directory;
+  }
+
+  /** A missing note costs no data, so a failure is ignored. */
+  async add(path: string): Promise<void> {
+    await mkdir(this.directory, { recursive: true, mode: DIRECTORY_MODE })
+      .then(() => writeFile(this.noteOf(path), this.nameOf(path), { mode: FILE_MODE }))
+      .catch(ignoreFailure);
+  }
+
+  remove(path: string): Promise<void> {
+    return unlinkQuietly(this.noteOf(path));
+  }
+
+  /** No command may be running. */
+  async settleAll(warn: (text: string) => void): Promise<void> {
+    if ((await freshStatusAsync(this.directory)) === null) return;
+    for (const { bytes } of await listEntries(this.directory).catch(onFailure([]))) {
+      const note = `${this.directory}/${bytes.toString()}`;
+      const name = await readFile(note).then(textOfBytes, onFailure(null));
+      if (name)
+        await settleSaved(relative('.', resolve(this.directory, name)), (text) =>
+          warn(printable(escapeRawBytes(text))),
+        );
+      if (name !== null) await unlinkQuietly(note);
+    }
+  }
+
+  /** A relative name stays valid when the project moves. */
+  private nameOf(path: string): Buffer {
+    return bytesOfText(relative(this.directory, path));
+  }
+
+  private noteOf(path: string): string {
+    return `${this.directory}/${hash('sha256', this.nameOf(path)).slice(0, 32)}`;
+  }
+}
