@@ -247,6 +247,7 @@ const CORPUS_METHODS: Retryable<CorpusPort> = {
   spool: true,
   spooled: true,
   seal: true,
+  sealStored: true,
   upgradeStage: true,
   // The commit path retries these itself, because each try needs a valid proof.
   publish: false,

@@ -95,6 +95,8 @@ export interface ResultPort {
     record: Uint8Array,
     isHeld?: boolean,
   ): Promise<void>;
+  /** Like `seal`, for a record whose files are stored already. False if one of them is damaged. */
+  sealStored?(record: Uint8Array, value: Result, isHeld: boolean): Promise<boolean>;
   /** Gives a stage of formats 1 to 4 its present name, so that its result can be published. */
   upgradeStage?(item: string, token: number): Promise<void>;
   /**

@@ -211,6 +211,22 @@ export const sealResult = (parts: ResultParts): BuiltResult => {
   return { record, value: Object.assign(body, { digest: sealedDigest(record) }) };
 };
 
+/** The parts with which `sealResult` repeats the output of a result. */
+export const partsOfResult = (record: Result): Omit<ResultParts, 'lease'> => {
+  const { epoch, stdout, stderr, files } = record;
+  const hasStderr = stderr.truncated !== undefined;
+  return {
+    epoch,
+    files,
+    streams: { stdout: stdout.file ?? null, stderr: stderr.file ?? null },
+    result: {
+      ...record,
+      stdoutBase64: inlineBytesOf(stdout).toString('base64'),
+      ...(hasStderr && { stderrBase64: inlineBytesOf(stderr).toString('base64') }),
+    },
+  };
+};
+
 /** For a caller that needs only the sealed bytes. */
 export const buildResult = (parts: ResultParts): Uint8Array => sealResult(parts).record;
 

@@ -92,6 +92,9 @@ export const counterLine = (
   return `${bar(ended, items)} ${ended}/${items} items${failures}${pace}, ${duration(elapsedMs / 1000)}`;
 };
 
+export const changeRemedy = (mayTouch: boolean): string =>
+  `--rerun changed runs them again${mayTouch ? ', and --touch accepts them' : ''}`;
+
 export const changeText = ({
   finished,
   before,
@@ -157,7 +160,7 @@ export const eventLine = (event: MasterEvent): string | null => {
     case 'imported':
       return `${plural(event.found, 'input')} found, ${event.added} new`;
     case 'command-changed':
-      return `${changeText(event)}; --rerun changed runs them again`;
+      return `${changeText(event)}; ${changeRemedy(event.misfits === undefined)}`;
     case 'attempt-failed': {
       const verdict = event.final ? 'failed' : 'failed, and will be tried again';
       return `${printable(event.name ?? event.item.slice(0, 12))} ${verdict}: ${printable(event.reason)}`;

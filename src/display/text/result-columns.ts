@@ -187,7 +187,7 @@ export const BUILT_IN_COLUMNS: readonly BuiltInColumn[] = [
   },
   {
     name: 'cause',
-    help: 'how the last attempt failed: exit, signal, timeout or memory',
+    help: 'how the last attempt failed: exit, signal, timeout or memory; or adopted',
     value: ({ cause }) => cause,
     inTable: () => (row) => row.cause === 'memory' || row.cause === 'timeout',
     inData: 'always',

@@ -41,6 +41,7 @@ export const UNFIT: readonly FlagName[] = [
   'workdir',
   'placeholder',
   'dry-run',
+  'touch',
   'accept-exit',
   'epoch',
   'cluster-key',

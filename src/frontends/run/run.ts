@@ -29,6 +29,7 @@ import {
   type TextContext,
 } from '../../display/text/report-text.ts';
 import { printable } from '../../base/strings/words.ts';
+import { lineOfTouch, touchJob } from './touch.ts';
 import { dryRun } from './dry-run.ts';
 import { withResources } from './resource-flags.ts';
 import { noticeOfMemoryFlag } from '../../library/options/item-needs.ts';
@@ -410,7 +411,9 @@ const keepLine = (parsed: Parsed, settings: Settings, epoch: string): void => {
     storeCommandLine(parsed, settings, { epoch, folder: layout.state(epoch) });
 };
 
-export const runOrMaster = async (parsed: Parsed, hooks: MasterHooks = {}): Promise<number> => {
+export const runOrMaster = async (line: Parsed, hooks: MasterHooks = {}): Promise<number> => {
+  const touches = line.values.touch === true;
+  const parsed = touches ? lineOfTouch(line) : line;
   const launched = withTasksOfBlaunch(process.env, placementOf(process.env), parsed.values);
   const binding = undoDefaultBinding(process.env, launched);
   const { fuzzers = 0 } = parsed.values;
@@ -441,7 +444,8 @@ export const runOrMaster = async (parsed: Parsed, hooks: MasterHooks = {}): Prom
   // `submit` has made this check, and a batch job that starts late may meet a running export.
   if (settings.exportTo !== null && parsed.values.allocation === undefined)
     checkExport(settings.exportTo, settings);
-  if (parsed.values['dry-run'] === true) return dryRun(settings, hostOptions(settings, silentLog));
+  if (parsed.values['dry-run'] === true)
+    return touches ? touchJob(settings, null) : dryRun(settings, hostOptions(settings, silentLog));
   if (notice !== '' && isFirst && !settings.quiet) await printMessage(`flockstep: ${notice}\n`);
   if (settings.master.continuesSelection === true && isFirst && !settings.quiet)
     await printMessage('flockstep: no inputs are given: continuing with those of the last run\n');
@@ -454,6 +458,7 @@ export const runOrMaster = async (parsed: Parsed, hooks: MasterHooks = {}): Prom
     flags: parsed.values,
     onJoined: (epoch: string) => keepLine(parsed, settings, epoch),
   };
+  if (touches) return touchJob(settings, (quiet, own) => runOne(quiet, requested, own));
   if (settings.localMasters > 1) return runMany(settings, requested);
   return runOne({ ...settings, isEmbedded: hooks.isEmbedded === true }, requested, hooks);
 };

@@ -280,7 +280,8 @@ export class InputDirectories {
       this.hasWarned = true;
       this.warn(
         `this step modified ${printable(escapeRawBytes(path))} in place, which is a result of ${job?.name}, ` +
-          'so --rerun changed will repeat both steps every time; write to another path, or run both programs in one step',
+          'so --rerun changed will repeat both steps every time; ' +
+          'write to another path, or run both programs in one step',
       );
     };
   }

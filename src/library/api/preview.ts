@@ -116,7 +116,7 @@ interface StoredJob {
   readonly view: number;
 }
 
-const storedJob = async (root: string, log: Log): Promise<StoredJob | null> => {
+export const storedJob = async (root: string, log: Log): Promise<StoredJob | null> => {
   const found = isCoordination(root) ? await findJob(followed(root)) : null;
   if (found?.hasLedger() !== true) return null;
   const { ports, view } = found;
@@ -243,11 +243,15 @@ interface PreviewedRun {
 }
 
 /** What is outdated or lost for the line of the preview. */
-const findChanges = async (
+export const findChanges = async (
   ports: LedgerPorts,
   epoch: string,
   states: readonly ShardState[],
-  { inputs, options, setup }: PreviewedRun,
+  {
+    inputs,
+    options,
+    setup,
+  }: Omit<PreviewedRun, 'inputs'> & { inputs: Pick<PreviewOptions, 'output'> },
 ): Promise<Judgement> => {
   const { command, rerun = null } = options;
   const programs = [

@@ -386,6 +386,11 @@ const FAILURES = {
     'run ended items again: all, those that are outdated or lost, or failed ones; ' +
       'the newest result counts',
   ),
+  touch: toggle(
+    'run nothing; accept outdated results and edited output as up to date, and adopt the existing ' +
+      'paths of --makes of items that have not run',
+    { notForAgent, notForwarded, notFromEnvironment: true },
+  ),
   epoch: flag(
     epoch(),
     'the id of the job, which --verbose prints; a directory that holds another job is refused ' +
@@ -788,7 +793,10 @@ const JOB_FLAG_GROUPS: readonly FlagGroup[] = [
   group('output', 'Output', OUTPUT),
 ];
 
-export const JOB_FLAGS: readonly FlagName[] = JOB_FLAG_GROUPS.flatMap(({ flags }) => flags);
+/** Only `run` has --touch. */
+export const JOB_FLAGS: readonly FlagName[] = JOB_FLAG_GROUPS.flatMap(({ flags }) => flags).filter(
+  (name) => name !== 'touch',
+);
 
 /** Sorts flags into their groups for help, without hidden flags and empty groups. */
 export const groupsOf = (names: readonly FlagName[]): readonly FlagGroup[] =>

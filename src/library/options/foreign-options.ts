@@ -35,6 +35,8 @@ export const hintForOption = (
   { flags, takesCommand }: CommandSpec,
 ): string | null => {
   const name = typed.startsWith('--') ? typed.replace(/=.*/s, '') : typed.slice(0, 2);
+  if (name === '--touch' && takesCommand === true)
+    return 'only `flockstep run` can accept existing results';
   const [, meanings = {}] = MEANINGS.find(([names]) => names.split(' ').includes(name)) ?? [];
   const hints = Object.entries(meanings)
     .filter(([flag]) => flags.includes(flag as FlagName))

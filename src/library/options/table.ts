@@ -274,7 +274,7 @@ export const COMMANDS: readonly CommandSpec[] = [
       After the first TERM or INT (Ctrl-C), no new command starts and the running ones finish. A
       second signal ends them. The exit status is 75 (resumable), and the same command line resumes
       the job.`),
-    flags: ['masters', ...JOB_FLAGS],
+    flags: ['masters', 'touch', ...JOB_FLAGS],
     basics: {
       input: 'a directory, a file of paths, or - to read paths',
       table: 'each row of a CSV file is an item, and {column} its value',

@@ -137,7 +137,7 @@ export const withDeclaredLosses = async (
     isExpandable: declared.items !== undefined,
     declarationAfter: (revision, template) => {
       const index = revisions.findIndex(
-        (each, at) => at >= revision && each.declared?.makes.includes(template),
+        (each, at) => at + 1 >= revision && each.declared?.makes.includes(template),
       );
       return ports.directory.hostPath(layout.revision(epoch, index + 1));
     },

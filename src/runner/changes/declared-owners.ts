@@ -129,6 +129,13 @@ export class DeclaredOwners {
     };
   }
 
+  /** Whether the path is exactly as a successful attempt left it. Call this after `conflictsOf`. */
+  async holdsResult(path: string): Promise<boolean> {
+    const made = this.owners.get(this.context.absolute(path))?.made;
+    if ((made?.file ?? made?.directory) === undefined) return false;
+    return (await this.context.faultOfMade({ ...made, name: path })) === null;
+  }
+
   private noteAttempt({ ending: { item, result } }: FoundEnding): void {
     const { absolute } = this.context;
     for (const { name } of result.made ?? []) this.attempted.add(absolute(name));

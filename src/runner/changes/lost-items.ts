@@ -75,7 +75,7 @@ export const lossNotices = (
 
 const REMEDIES: Readonly<Record<LossKind, string>> = {
   lost: '--rerun changed remakes what is lost',
-  edited: '--rerun changed replaces edited output',
+  edited: '--rerun changed replaces edited output, and --touch accepts it',
 };
 
 export const withLossRemedy = ({ kind, text }: LossNotice): string => `${text}; ${REMEDIES[kind]}`;

@@ -30,6 +30,9 @@
  * will be tried again takes only steps 3 and 4. A line of a table cannot be removed, so an item that
  * may have one gets a newer record even if its command left nothing.
  *
+ * `--touch` repeats the record of a done item under a new token. The contents are stored already, so step 1
+ * only checks them, and step 2 reopens, claims and commits the item in one transaction.
+ *
  * Guarantee: an item has ended in the ledger only when the output directory says the same after a
  * loss of power. No data is relied on after its fsync has failed: a record is written to a new file,
  * and a command whose output was lost runs again.
@@ -48,13 +51,16 @@ import type {
   Lease,
   LeaseRefusal,
   CommittingItem,
+  OperationOf,
 } from '../../base/records/items/item.ts';
+import type { ItemInput } from '../../base/records/items/item-input.ts';
 import { StageLayout } from '../../base/records/output-layout.ts';
 import {
   buildResult,
   openResult,
+  partsOfResult,
   sealResult,
-  type BuiltResult,
+  type Result,
   type ResultParts,
 } from '../../base/records/result.ts';
 import { isFaultInjected } from '../../base/errors/fault-points.ts';
@@ -92,6 +98,7 @@ interface CommitLedger {
     record: string,
     about: { sealed: string } | { result: AttemptResult },
   ): Promise<Decision>;
+  accept(input: Lease & ItemInput, ending: OperationOf<'complete' | 'commit'>): Promise<Decision>;
   finishCommit(lease: LeaseName): Promise<Decision>;
   fail(lease: LeaseName, reason: string, details: FailureDetails): Promise<Decision>;
   committing(): CommittingItem[];
@@ -120,7 +127,9 @@ export interface Attempt {
   readonly needsRecord: boolean;
 }
 
-interface Sealed extends BuiltResult {
+interface Sealed {
+  readonly value: Result;
+  readonly digest: string;
   /** The record, if the ledger is to hold it. */
   readonly inline: Uint8Array | undefined;
   readonly hasStage: boolean;
@@ -177,13 +186,53 @@ export class CommitPath {
     invariant(attempt.needsRecord || files.length === 0, 'files are named by a record');
     if (!(await this.#getsRecord(attempt))) return this.#complete(attempt);
     const sealed = await this.#seal(attempt, files);
-    if (!('record' in sealed)) return sealed;
-    const { record, value, inline, hasStage } = sealed;
-    const digest = contentDigest(record);
+    if (!('digest' in sealed)) return sealed;
+    const { digest, inline } = sealed;
     if (isFaultInjected('publish-before-commit')) await corpus.publish(item, token, digest, inline);
     await awaitValidProof();
     const about = inline === undefined ? { result: summary } : { sealed: textOf(inline) };
     const decision = await ledger.beginCommit(lease, digest, about);
+    return this.#publish(lease, sealed, decision, () => adopt(item, files));
+  }
+
+  /** Stores an attempt in which no command ran. `earlier` is the record that it repeats. Null on success. */
+  async accept(
+    lease: Lease & ItemInput,
+    summary: AttemptResult,
+    earlier: Result | null,
+  ): Promise<string | null> {
+    const { corpus, ledger, awaitValidProof } = this.#context;
+    const { item, token } = lease;
+    const why = (decision: Decision): string | null =>
+      decision.ok ? null : 'it changed meanwhile';
+    if (earlier === null)
+      return why(await ledger.accept(lease, { kind: 'complete', item, token, result: summary }));
+    const { record, value } = sealResult({ ...partsOfResult(earlier), lease, attempt: summary });
+    const inline = record.length <= INLINE_BYTES_MAX ? record : undefined;
+    if ((await corpus.sealStored?.(record, value, inline !== undefined)) !== true)
+      return 'a stored file is damaged';
+    await awaitValidProof();
+    const about = inline === undefined ? { result: summary } : { sealed: textOf(inline) };
+    const digest = contentDigest(record);
+    const decision = await ledger.accept(lease, {
+      kind: 'commit',
+      item,
+      token,
+      record: digest,
+      ...about,
+    });
+    return why(await this.#publish(lease, { digest, value, inline, hasStage: true }, decision));
+  }
+
+  /** Steps 3 and 4, if the ledger has accepted the record. */
+  async #publish(
+    lease: Lease,
+    { digest, value, inline, hasStage }: Sealed,
+    decision: Decision,
+    adopt?: () => Promise<void>,
+  ): Promise<Decision> {
+    const { corpus } = this.#context;
+    const { item, token } = lease;
     if (!decision.ok) {
       if (hasStage) await corpus.discard(item, token);
       return decision;
@@ -197,7 +246,7 @@ export class CommitPath {
     );
     if (visible === 'missing')
       throw new FlockstepError('E_CONTROL', `item ${item}: its sealed result disappeared`);
-    await adopt(item, files);
+    await adopt?.();
     const key = `${item}-${token}`;
     invariant(!this.#unfinished.has(key), 'an attempt is published once');
     if (this.unfinished === 0) this.#unfinishedSinceMs = this.#context.clock.now();
@@ -218,7 +267,7 @@ export class CommitPath {
         await this.#context.corpus.seal(item, token, files, record, inline !== undefined);
         this.#lost = null;
       }
-      return { record, value, inline, hasStage };
+      return { digest: contentDigest(record), value, inline, hasStage };
     } catch (error) {
       if (isChangedOutput(error)) return { changed: error.message };
       this.#tolerateLostOutput(error);

@@ -133,6 +133,16 @@ export class ResultStore implements ResultPort {
     if (!isInline) await this.#stage.keepRecord(item, token, record);
   }
 
+  async sealStored(record: Uint8Array, result: Result, isInline: boolean): Promise<boolean> {
+    for (const { sha256, bytes } of stagedOf(result)) {
+      const found = await this.#files.hash(outputLayout.file(sha256), bytes);
+      if (found.kind !== 'content' || found.sha256 !== sha256) return false;
+    }
+    this.#stage.noteSealed(result.item, result.token);
+    if (!isInline) await this.#stage.keepRecord(result.item, result.token, record);
+    return true;
+  }
+
   /** The data is synced before it gets its name, and the name before a record refers to it. */
   async #storeContents(result: Result): Promise<void> {
     if (stagedOf(result).length === 0) return;

@@ -106,6 +106,10 @@ export class Stage {
     return { out: this.#layout.out(item, token), hashed, makeLinks };
   }
 
+  noteSealed(item: string, token: number): void {
+    this.#knownOf(item, token).isSealed = true;
+  }
+
   notePublished(item: string, token: number): void {
     // An attempt without a stage is never discarded, so it must get no entry.
     const known = this.#known.get(this.#layout.attempt(item, token));

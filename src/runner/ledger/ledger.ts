@@ -369,6 +369,13 @@ export class Ledger {
     return this.#move({ kind: 'commit', item, token, record, ...about });
   }
 
+  /** Gives a done or pending item an attempt that ends at once, as `complete` or `beginCommit` would end it. */
+  accept(input: NewItem, ending: OperationOf<'complete' | 'commit'>): Promise<Moved> {
+    const { item, token } = ending;
+    const { revision } = this.#options;
+    return this.#move({ kind: 'accept', item, token, input, revision, ending });
+  }
+
   /**
    * Records that the result is published and durable. Also finishes the commit of a master that has
    * left.

@@ -182,7 +182,8 @@ export class JobRunner implements MemberWork {
         ? 'before all inputs were listed'
         : `with ${this.isIncomplete ? 'at least ' : ''}${plural(open, 'item')} left`;
     const timeUp = timeLimitReason(control);
-    const cause = timeUp === '' ? 'on request' : `in time (${timeUp})`;
+    const asked = control.touch === undefined ? 'on request' : 'after --touch';
+    const cause = timeUp === '' ? asked : `in time (${timeUp})`;
     const rest = open === 0 && !this.isIncomplete ? '' : ` ${left}`;
     // The other masters may have the same time limit, so do not promise that they go on.
     const others = timeUp === '' ? '; the others go on' : '';

@@ -23,7 +23,7 @@ import type { Changes } from './changes.ts';
 import { StartNotices } from './start-notices.ts';
 import { isTimeUp } from './deadline.ts';
 import { isAskedToStop } from '../../coordinator/lifecycle/enter.ts';
-import type { Membership } from './membership.ts';
+import type { MasterControl, Membership } from './membership.ts';
 import { NO_SCANS, stepScans, type Scans } from './rules/scans.ts';
 import type { SelectorOptions } from '../ledger/selection/selector.ts';
 import { selectKept } from '../steering/add.ts';
@@ -249,6 +249,7 @@ export class JobWork {
       emit: control.onEvent,
       markRefused: (text) => markRefused(directory, view.epoch, this.parts.run.selection, text),
       attempts: control.attempts,
+      onScanned: control.touch?.note,
       dependencies: this.changes?.recording,
       ...this.hooks,
       isSilent: () => this.firstMembership.own.isSilent,
@@ -442,9 +443,10 @@ export class JobWork {
   }
 
   private async endListing(): Promise<void> {
-    const { ports, view } = this.firstMembership;
+    const { ports, view, control } = this.firstMembership;
     const { ledger, work, run } = this.parts;
     if (this.namesInputs) await markListed(ports.directory, view.epoch, run.selection);
+    if (control.touch !== undefined) return this.touch(control.touch);
     const { pending, leased } = ledger.counts();
     await this.changes?.report(ledger, {
       first: work.imports.firstValues(),
@@ -452,6 +454,18 @@ export class JobWork {
     });
     if (this.namesInputs) await this.notices.reportAbandonedRerun(ledger, run);
     await this.notices.reportWaits(ledger);
+  }
+
+  private async touch({ apply }: NonNullable<MasterControl['touch']>): Promise<void> {
+    const { ports, view } = this.firstMembership;
+    const { ledger, work } = this.parts;
+    await apply({
+      epoch: view.epoch,
+      selector: ledger.selector,
+      corpus: ports.corpus(view.epoch),
+      accept: (...attempt) => work.commit.accept(...attempt),
+    });
+    if (ledger.counts().pending > 0) this.hooks.stop();
   }
 
   /**

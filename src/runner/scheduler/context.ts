@@ -1,4 +1,5 @@
 /** The dependencies of one master's work loop. */
+import type { ScanEntry } from '../../base/ports/inputs.ts';
 import type { LogSwitches } from '../../base/ports/log.ts';
 import type { Clock } from '../../base/ports/clock.ts';
 import type { CorpusPort } from '../../base/ports/corpus.ts';
@@ -48,4 +49,6 @@ export interface WorkContext {
   readonly nudge: () => void;
   /** Stops the master. Only the first error is reported. */
   readonly fatal: (error: unknown) => void;
+  /** Gets each input that this master finds or refuses. */
+  readonly onScanned?: ((entry: ScanEntry) => void) | undefined;
 }

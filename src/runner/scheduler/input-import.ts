@@ -63,6 +63,7 @@ export interface ImportContext {
   readonly watchIdleMs: number | null;
   readonly emit: (event: MasterEvent) => void;
   readonly markRefused?: (text: string) => Promise<void>;
+  readonly onScanned?: ((entry: ScanEntry) => void) | undefined;
   readonly nudge: () => void;
   readonly warn?: (text: string) => void;
   readonly dependencies?: Pick<DependenciesContext, 'beforeScan'> | undefined;
@@ -361,6 +362,7 @@ export class InputImport {
   private async take(entry: ScanEntry): Promise<void> {
     const { counters, emit } = this.context;
     if (entry.kind === 'pause') return this.pause();
+    this.context.onScanned?.(entry);
     await this.reopen();
     if (entry.kind === 'input') {
       if (entry.input.isRewritten === true) {

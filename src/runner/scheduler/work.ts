@@ -76,7 +76,7 @@ export class Work {
   readonly imports: InputImport;
   private readonly contents: PendingContents;
   private readonly outcome: AttemptOutcome;
-  private readonly commit: CommitPath;
+  readonly commit: CommitPath;
   private readonly prefetch: Prefetch;
   private readonly backlog: Backlog;
   readonly fairShare: FairShare;

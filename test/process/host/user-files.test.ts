@@ -1,6 +1,7 @@
 /**
  * No attempt loses what the user has put at a declared path, in random histories of edits, moves, copies,
- * changed scripts, kills and reruns. The files are real, and the test itself writes what a command would.
+ * changed scripts, kills, reruns and `--touch`. The files are real. In the first test, the test itself writes
+ * what a command would; the second runs whole command lines.
  */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
@@ -11,6 +12,7 @@ import { layout } from '../../../src/base/records/layout.ts';
 import { isYours } from '../../../src/base/strings/yours.ts';
 import { DeclaredOutputs } from '../../../src/host/inputs/paths/declared-outputs.ts';
 import { SeededRandom } from '../../../src/testing/sim/random.ts';
+import { command } from '../../support/command.ts';
 import { amount } from '../../support/long.ts';
 import { OddFileSystem } from '../../support/odd-file-system.ts';
 import { put } from '../../unit/support/inputs.ts';
@@ -233,4 +235,57 @@ test('nothing that the user has written is lost, and a rerun without an edit lea
     'killed while saving',
     'killed while settling',
   ]);
+});
+
+test('--touch changes no file, leaves nothing to rerun, and makes no file the job’s', async (context) => {
+  const top = enterNewDirectory(context);
+  let touched = 0;
+  for (let seed = 0; seed < amount('FLOCKSTEP_TOUCH_SEEDS', 2, 100); seed += 1) {
+    fs.mkdirSync(resolve(top, `${seed}/res`), { recursive: true });
+    process.chdir(resolve(top, `${seed}`));
+    const random = new SeededRandom(seed);
+    const choose = <T>(all: readonly T[]): T => all[random.below(all.length)] as T;
+    const page = seed % 2 === 0 ? '/page' : '';
+    const [items, log] = [[...ITEMS], [] as string[]];
+    let [version, count] = [0, 0];
+    const run = async (...flags: string[]): Promise<string> => {
+      const script = `${page && 'mkdir -p res/{};'} echo ${version} >res/{}${page}`;
+      const line = ['run', '--output', '.flockstep', '--json', '--makes', 'res/{}', ...flags];
+      const words = [...line, '--', 'sh', '-c', script, ':::', ...items];
+      const { status, stdout, stderr } = await command(words);
+      assert.equal(status, 0, `seed ${seed}: ${log.join(', ')}\n${stderr}`);
+      return stdout;
+    };
+    const edit = (item: string): void => {
+      fs.mkdirSync(dirname(`res/${item}${page}`), { recursive: true });
+      fs.appendFileSync(`res/${item}${page}`, `MARK${(count += 1)}K\n`);
+    };
+    const contents = (): string[] => files().map((path) => path + fs.readFileSync(path, 'utf8'));
+    const events: Record<string, () => unknown> = {
+      edit: () => edit(choose(items)),
+      'old output of a new item': () => edit(items[items.push(`item${count}`) - 1]!),
+      'change the script': () => (version += 1),
+      run: () => run('--rerun', choose(['changed', 'all']), ...choose([[], ['--clean']])),
+      touch: async () => {
+        const before = contents();
+        const { accepted, adopted } = JSON.parse(await run('--touch')) as Record<string, number>;
+        touched += accepted! + adopted!;
+        await run('--rerun', 'changed');
+        assert.deepEqual(contents(), before, `seed ${seed}: ${log.join(', ')}`);
+      },
+    };
+    await run();
+    for (let event = 0; event < 14; event += 1) {
+      const [name, before] = [choose([...Object.keys(events), 'edit']), markersIn(files())];
+      log.push(name);
+      awaitTick();
+      await events[name]?.();
+      const after = markersIn(files());
+      const lost = [...before].filter((marker) => !after.has(marker));
+      assert.deepEqual(lost, [], `seed ${seed}: ${log.join(', ')}`);
+    }
+    await run('--rerun', 'all', '--clean');
+    assert.equal(markersIn(files()).size, count, `seed ${seed}: ${log.join(', ')}`);
+  }
+  assert.ok(touched > 0);
 });

@@ -107,7 +107,8 @@ class Scientific(unittest.TestCase):
                 pool.submit(load, "h5py", "case/input").result()
                 self.assertEqual(said.getvalue(), "")
                 list(pool.map(load, ["h5py"] * 2))
-                list(pool.map(shell_in, ["large", "case"], ["true", "echo more >>in''put"]))
+                pool.submit(shell_in, "large", "true").result()
+                pool.submit(shell_in, "case", "echo more >>in''put").result()
         self.assertRegex(
             said.getvalue(),
             r"^.* h5py, .*flockstep\.reads.*\n.* large has more .*\n.* case have changed .*\n$",

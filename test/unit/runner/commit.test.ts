@@ -55,6 +55,7 @@ const scene = (corpus: Partial<ResultPort> = {}, ledger: Partial<CommitContext['
       ...corpus,
     },
     ledger: {
+      accept: () => assert.fail('nothing is accepted'),
       complete: noted<Decision>('complete', { ok: true, phase: 'done' }),
       beginCommit: noted<Decision>('commit', { ok: true, phase: 'committing' }),
       finishCommit: noted<Decision>('finish', { ok: true, phase: 'done' }),

@@ -22,6 +22,9 @@ export const FAILURE_CAUSES = ['exit', 'signal', 'timeout', 'memory'] as const;
 /** How a command has failed. */
 export type FailureCause = (typeof FAILURE_CAUSES)[number];
 
+/** The cause of an attempt in which no command ran, because `--touch` found its output. */
+export const ADOPTED = 'adopted';
+
 export type Delay = NonNullable<OperationOf<'fail'>['delay']>;
 
 export type NamedFile = NonNullable<AttemptResult['namedFiles']>[number];

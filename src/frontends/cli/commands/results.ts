@@ -1,4 +1,5 @@
 /** `results`: lists the outcome of each input as a table or as data, or prints or exports the outputs. */
+import { callOf } from '../../../base/records/items/python-call.ts';
 import { doubtsTexts } from '../../../runner/changes/rules/doubts.ts';
 import { countedResults, type LossKind } from '../../../runner/changes/lost-items.ts';
 import { refuseUsage } from '../../../base/errors/errors.ts';
@@ -125,9 +126,10 @@ const noteState = async (
   const rerun = isWaiting ? 'the line of the last run' : 'a run with --rerun changed';
   const run = job === null ? 'only a run of all items' : rerun;
   const which = countedResults(count, state) + (count === 1 ? ':' : ', such as');
-  await printMessage(
-    `flockstep: ${which} ${example}; ${run} remakes ${count === 1 ? 'it' : 'them'}\n`,
-  );
+  const them = count === 1 ? 'it' : 'them';
+  const mayTouch = job !== null && !isWaiting && state !== 'lost' && callOf(first) === null;
+  const touch = mayTouch ? `, and --touch accepts ${them}` : '';
+  await printMessage(`flockstep: ${which} ${example}; ${run} remakes ${them}${touch}\n`);
 };
 
 /** Warns of what cannot be known without the ledger. Returns true if results are known to be missing. */

@@ -80,6 +80,12 @@ const recordOf = async (
   return { ...entry, file: head === undefined ? file : { ...file, head } };
 };
 
+/** Null if the path is absent. */
+export const presentMade = async (declared: DeclaredPath): Promise<MadePath | null> => {
+  const now = await lookAt(declared.path);
+  return now && recordOf(declared, now);
+};
+
 /** Resolves to what is at the path before the command. */
 const prepare = async ({ path, kind }: DeclaredPath): Promise<Look | null> => {
   const before = kind === 'own' ? await lookAt(path) : null;

@@ -30,6 +30,8 @@ import { beside, cachedLstat, freshLstat, pathIn, readTree, realOf } from './tre
 interface Clearing extends AttemptControl {
   readonly records: OutputRecords;
   readonly cleans: boolean;
+  /** The id of the item's input. */
+  readonly input: string;
 }
 
 /** One attempt at one declared path. Call its functions in this order. */
@@ -75,13 +77,13 @@ export const beginAttempt = async (
   clearing: Clearing,
 ): Promise<OutputAttempt | null> => {
   const { path, link, tree: before, own } = old;
-  const { records, cleans, isWanted, warn } = clearing;
+  const { records, cleans, input, isWanted, warn } = clearing;
   const directory = dirname(before.root);
   const { toSave, skipped } = await chooseFiles(old, cleans, () => records.startOfJobMs(directory));
   // A master that has lost the lease must not replace the record of the next holder.
   if (!(await isWanted())) return null;
   const origin = cleans ? 'created' : old.origin;
-  const record = await records.begin(path, { origin, files: [...own.values()] });
+  const record = await records.begin(path, { input, origin, files: [...own.values()] });
   const start = { before, own, saved: new Set(toSave), startMs: Infinity };
   return {
     clear: async () => {
@@ -105,7 +107,7 @@ export const beginAttempt = async (
         const after = await readTree((isFollowed ? await realOf(path) : null) ?? path, cachedLstat);
         const listed = await listAfterAttempt(start, after);
         // A command that was given the user's file may only have touched it, and so cannot recreate it.
-        return { origin, files: listed.filter(({ name }) => cleans || !intact.has(name)) };
+        return { input, origin, files: listed.filter(({ name }) => cleans || !intact.has(name)) };
       }),
   };
 };

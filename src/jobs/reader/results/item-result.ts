@@ -51,7 +51,10 @@ export interface ItemResult extends Measured {
   readonly signal: string | null;
   /** Whether the command reached its time limit. */
   readonly timedOut: boolean;
-  /** How the last attempt failed: 'exit', 'signal', 'timeout' or 'memory'; else null. */
+  /**
+   * How the last attempt failed: 'exit', 'signal', 'timeout' or 'memory'. It is 'adopted' if `--touch`
+   * adopted the item, and otherwise null.
+   */
   readonly cause: string | null;
   /** The memory that the last attempt was given, if any. */
   readonly memoryPerItemBytes: number | null;

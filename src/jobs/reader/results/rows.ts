@@ -9,7 +9,7 @@ import { lossesAlone } from '../../../runner/ledger/rules/lease.ts';
 import { isSelected } from '../../../runner/ledger/rules/selection.ts';
 import type { EndedItem } from '../../../runner/ledger/shard/follower.ts';
 import { memoryLimitText, timeLimitText } from '../../../base/records/items/accepted-ends.ts';
-import type { ItemState } from '../../../base/records/items/item.ts';
+import { ADOPTED, type ItemState } from '../../../base/records/items/item.ts';
 import { outputLayout } from '../../../base/records/output-layout.ts';
 import { summaryStreamOf, type Result } from '../../../base/records/result.ts';
 import { LastLines } from '../logs/last-lines.ts';
@@ -35,9 +35,10 @@ const hasOutgrownHosts = (state: ItemState | undefined): boolean =>
   state.exhausted?.memory !== undefined &&
   (state.cancelled ?? state.losses ?? state.unseenBy) === undefined;
 
-/** Why the command of a done item was ended, or ''. Only an exploration has no `--memory-per-item`. */
+/** Why the command of a done item was ended or did not run, or ''. Only an exploration has no `--memory-per-item`. */
 const limitTextOf = ({ cause, resources = {} }: Ending['result']): string => {
   const { timeoutMs = 0, memoryBytes } = resources;
+  if (cause === ADOPTED) return 'adopted by --touch';
   if (cause === 'timeout') return timeLimitText(timeoutMs);
   if (cause !== 'memory') return '';
   return memoryBytes === undefined
@@ -50,6 +51,7 @@ export const resultOf = (
   { status, path, state, ending, host, selection = 0, fields = [] }: ItemFacts,
 ): ItemResult => {
   const attempt = ending?.result;
+  const ran = attempt?.cause === ADOPTED ? undefined : attempt;
   const why = status === 'done' && attempt !== undefined ? limitTextOf(attempt) : '';
   return {
     item,
@@ -68,15 +70,15 @@ export const resultOf = (
     memoryPerItemBytes: attempt?.resources?.memoryBytes ?? null,
     timeoutMs: attempt?.resources?.timeoutMs ?? null,
     finding: attempt?.finding ?? null,
-    startedAt: attempt?.startedAt ?? null,
-    durationMs: attempt?.durationMs ?? null,
+    startedAt: ran?.startedAt ?? null,
+    durationMs: ran?.durationMs ?? null,
     ...NOT_MEASURED,
     ...attempt?.usage,
     attempts: attempt?.attempts ?? null,
     host: attempt?.host ?? host ?? null,
     worker: attempt?.worker ?? null,
-    stdoutBytes: attempt?.stdout.bytes ?? null,
-    stderrBytes: attempt?.stderr.bytes ?? null,
+    stdoutBytes: ran?.stdout.bytes ?? null,
+    stderrBytes: ran?.stderr.bytes ?? null,
     lastLine: ending?.last ?? '',
     ...(fields.length === 0 ? {} : { fields }),
     path,

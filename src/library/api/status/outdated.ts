@@ -2,9 +2,15 @@
 import type { JobReader } from '../../../jobs/reader/open.ts';
 import { editedListText, readItemStates } from '../../../jobs/reader/states/item-states.ts';
 import type { Why } from '../../../base/records/generated/why.ts';
-import { changeText } from '../../../display/text/progress.ts';
+import { hasCalls } from '../../../jobs/reader/states/python-files.ts';
+import { changeRemedy, changeText } from '../../../display/text/progress.ts';
 import { outdatedBefore } from '../../../jobs/pipelines/outdated.ts';
-import { printable } from '../../../base/strings/words.ts';
+import { capabilityMark } from '../../../base/records/capabilities.ts';
+import { ADOPTED } from '../../../base/records/items/item.ts';
+import { compareNames } from '../../../base/strings/name-order.ts';
+import { fewNames, plural, printable } from '../../../base/strings/words.ts';
+import { searchEnded } from '../../../runner/ledger/ended-items.ts';
+import { hasResult, isSelected } from '../../../runner/ledger/rules/selection.ts';
 import type { LossKind } from '../../../runner/changes/lost-items.ts';
 
 interface Notice {
@@ -13,11 +19,11 @@ interface Notice {
   readonly remedy: string;
 }
 
-const noticeOf = (
-  kind: Notice['kind'],
-  text: string,
-  remedy = '--rerun changed runs them again.',
-): Notice => ({ kind, text: `${text.replace(/^t(he|his) /, 'T$1 ')}.`, remedy });
+const noticeOf = (kind: Notice['kind'], text: string, remedy: string): Notice => ({
+  kind,
+  text: `${text.replace(/^t(he|his) /, 'T$1 ')}.`,
+  remedy,
+});
 
 const UNREAD_INPUTS = noticeOf(
   'not compared',
@@ -36,10 +42,18 @@ const readNotices = async (
   const earlier = (await outdatedBefore(job.directory, inputBytesMax)).filter(
     ({ isDoubt }) => isDoubt !== true,
   );
+  const isOfCommands = output === null || !hasCalls(output);
+  const remedyOf = (mayTouch: boolean): string => `${changeRemedy(mayTouch && isOfCommands)}.`;
   const inOrder = 'Run the steps again in their order, with --rerun changed.';
   return [
-    ...states.lossNotices().map(({ kind, text }) => noticeOf(kind, text)),
-    ...states.changes().map((change) => noticeOf('outdated', changeText(change))),
+    ...states
+      .lossNotices()
+      .map(({ kind, text }) => noticeOf(kind, text, remedyOf(kind === 'edited'))),
+    ...states
+      .changes()
+      .map((change) =>
+        noticeOf('outdated', changeText(change), remedyOf(change.misfits === undefined)),
+      ),
     ...states.otherLists.map((name) =>
       noticeOf('outdated', editedListText(name), 'Repeat the run.'),
     ),
@@ -48,14 +62,39 @@ const readNotices = async (
   ];
 };
 
-export const readOutdated = async (job: JobReader, output: string | null): Promise<Why['causes']> =>
-  (await readNotices(job, output)).map(({ kind, text, remedy }) => ({
+const readAdopted = async (job: JobReader): Promise<Why['causes']> => {
+  if (!job.hasLedger() || !job.directory.existsNow(capabilityMark('declared-paths'))) return [];
+  const names = new Map<string, string>();
+  const query = { mentioning: [ADOPTED], onDamage: (): void => undefined };
+  for (const shard of (await job.ledger()).states)
+    for (const { ending, state } of searchEnded(job.directory, shard, query))
+      if (
+        ending.result.cause === ADOPTED &&
+        state &&
+        hasResult(state) &&
+        isSelected(state, shard.selection)
+      )
+        names.set(ending.item, ending.result.name ?? ending.item);
+  if (names.size === 0) return [];
+  const shown = fewNames([...names.values()].toSorted(compareNames));
+  const text = `--touch adopted ${plural(names.size, 'item')} without running the command: ${shown}.`;
+  return [{ cause: 'adopted-results', text, remedy: '', master: null, item: null }];
+};
+
+/** Also names the adopted items. */
+export const readOutdated = async (
+  job: JobReader,
+  output: string | null,
+): Promise<Why['causes']> => [
+  ...(await readNotices(job, output)).map(({ kind, text, remedy }): Why['causes'][number] => ({
     cause: kind === 'outdated' ? 'outdated-results' : 'lost-results',
     text,
     remedy,
     master: null,
     item: null,
-  }));
+  })),
+  ...(await readAdopted(job)),
+];
 
 /** The same as whole sentences, each with its remedy. */
 export const readOutdatedTexts = async (

@@ -114,6 +114,15 @@ export type Request =
   | OperationOf<'complete' | 'commit' | 'finish' | 'miss' | 'release' | 'revoke' | 'withdraw'>
   /** Withdraws a pending item that has had `token` grants. */
   | { readonly kind: 'retract'; readonly item: string; readonly token: number }
+  /** Reopens the item if it is done, claims it under `token` and ends that attempt, all in one transaction. */
+  | {
+      readonly kind: 'accept';
+      readonly item: string;
+      readonly token: number;
+      readonly input: NewItem;
+      readonly revision?: number | undefined;
+      readonly ending: OperationOf<'complete' | 'commit'>;
+    }
   /** The item's attempts decide whether the failure is final. */
   | Omit<OperationOf<'fail'>, 'final'>
   /** Fails a pending or leased item, whichever token it has. */
@@ -191,6 +200,10 @@ const costOf = (request: Request): { operations: number; bytes: number } => {
   if (request.kind === 'keep') {
     const bytes = KEEPS_MAX * OPERATION_BYTES + EXCEPTIONS_MAX * LISTED_KEY_BYTES;
     return { operations: KEEPS_MAX, bytes };
+  }
+  if (request.kind === 'accept') {
+    const bytes = addedBytes(request.input) + OPERATION_BYTES + costOf(request.ending).bytes;
+    return { operations: 3, bytes };
   }
   if (request.kind === 'retract') return { operations: 2, bytes: 2 * OPERATION_BYTES };
   const reason = 'reason' in request ? request.reason.length : 0;
@@ -324,6 +337,8 @@ const prepareOne = (draft: Draft, request: Request, operations: Operation[]): Ou
       return prepareRetry(draft, request, operations);
     case 'retract':
       return prepareRetract(draft, request, operations);
+    case 'accept':
+      return prepareAccept(draft, request, operations);
     case 'complete':
     case 'commit':
     case 'finish':
@@ -504,7 +519,27 @@ const prepareRetract = (
   return prepareMove(draft, { kind: 'withdraw', item, token: token + 1 }, operations);
 };
 
-type Move = Exclude<Extract<Request, { token: number }>, { kind: 'retract' }>;
+const prepareAccept = (
+  draft: Draft,
+  { item, token, input, revision, ending }: Extract<Request, { kind: 'accept' }>,
+  operations: Operation[],
+): Outcome => {
+  const state = draft.get(item);
+  const isDone = state?.phase === 'done';
+  const isOpen = state?.phase === 'pending' && isSelected(state, draft.selection);
+  if (!(isDone || isOpen) || nextToken(state) !== token)
+    return { kind: 'refused', refusal: 'stale' };
+  const steps: Operation[] = [
+    ...(isDone ? [{ kind: 'again' as const, item, ...inputOf(input), token: state.grants }] : []),
+    { kind: 'claim', item, token, ...(revision !== undefined && { round: revision }) },
+  ];
+  for (const step of steps)
+    check(draft.apply(step) === null, 'a done or pending item can be claimed');
+  operations.push(...steps);
+  return prepareMove(draft, ending, operations);
+};
+
+type Move = Exclude<Extract<Request, { token: number }>, { kind: 'retract' | 'accept' }>;
 
 const prepareMove = (draft: Draft, request: Move, operations: Operation[]): Outcome => {
   const prior = draft.get(request.item);

@@ -136,8 +136,7 @@ export class Selector {
     const { filesOf, keptItemsMin = KEPT_ITEMS_MIN } = this.options;
     if (filesOf !== undefined || this.count < keptItemsMin) return items;
     return items.filter((found) => {
-      const named = this.withIdentityRule(found);
-      const item = this.isTwin(named) ? twinOf(named) : named;
+      const item = this.itemOf(found);
       if (!this.isKept(item)) return true;
       this.kept.note(item.item);
       return false;
@@ -228,8 +227,13 @@ export class Selector {
 
   /** The key of an input in the ledger, as far as the logs were read. */
   keyOf(found: NewItem): string {
+    return this.itemOf(found).item;
+  }
+
+  /** The input as the ledger has it, under that key. */
+  itemOf(found: NewItem): NewItem {
     const item = this.withIdentityRule(found);
-    return this.isTwin(item) ? twinOf(item).item : item.item;
+    return this.isTwin(item) ? twinOf(item) : item;
   }
 
   identityOf(name: string, origin?: string): string {

@@ -1,0 +1,187 @@
+/** `run --touch`: refuses what it cannot do, and reports what it has accepted and adopted. */
+import { FlockstepError, refuseUsage } from '../../base/errors/errors.ts';
+import { silentLog } from '../../base/ports/log.ts';
+import { assertValid } from '../../base/records/envelope.ts';
+import { TOUCH, type TouchedItem, type TouchReport } from '../../base/records/generated/touch.ts';
+import { ABSENT_PROGRAM, FROM_SETUP } from '../../base/records/items/item.ts';
+import { layout } from '../../base/records/layout.ts';
+import { plural, printable } from '../../base/strings/words.ts';
+import type { MasterOutcome } from '../../coordinator/members/events.ts';
+import { openCoordinationForReading } from '../../host/fs/open.ts';
+import { locateProgram } from '../../host/process/locate-program.ts';
+import { programsOf } from '../../host/workers/command/programs.ts';
+import { goesOn, readActivity } from '../../jobs/pipelines/activity.ts';
+import { isCoordination } from '../../jobs/reader/locate.ts';
+import type { JobReader } from '../../jobs/reader/open.ts';
+import { Touch } from '../../library/api/touch/touch.ts';
+import type { FlagName } from '../../library/options/flags.ts';
+import type { Parsed } from '../../library/options/parse.ts';
+import type { Settings } from '../../library/options/settings.ts';
+import { isExploring } from '../../library/options/unused.ts';
+import { searchEnded } from '../../runner/ledger/ended-items.ts';
+import { isFromSetup } from '../../runner/ledger/rules/programs.ts';
+import { printJson, printMessage } from '../terminal/output.ts';
+import type { MasterRunner } from './idle.ts';
+
+interface MasterHooks {
+  readonly around: (run: MasterRunner) => MasterRunner;
+  readonly onOutcome: (outcome: MasterOutcome) => void;
+}
+
+/** The usual command line may have these, but they concern only commands that run. */
+const IGNORED: readonly FlagName[] = [
+  'masters',
+  'retry-failed',
+  'max-failures',
+  'export',
+  'notify',
+  'metrics',
+  'print',
+  'keep-order',
+  'tag',
+  'joblog',
+];
+/** How many items are listed for each action. `--verbose` lists all. */
+const SHOWN = 10;
+const NOT_IN_EXPLORATION = '--touch cannot be used in an exploration';
+
+/** The command line as the master of `--touch` gets it, and as the job remembers it. */
+export const lineOfTouch = (parsed: Parsed): Parsed => {
+  const { values, flags } = parsed;
+  const other = (['rerun', 'watch', 'feedback'] as const).find((name) => values[name]);
+  if (other !== undefined) refuseUsage(`--touch cannot be used with --${other}`);
+  if (isExploring(parsed)) refuseUsage(NOT_IN_EXPLORATION);
+  const ignored = Object.fromEntries(IGNORED.map((name) => [name, undefined]));
+  return { ...parsed, values: { ...values, ...ignored }, flags: { ...flags, touch: undefined } };
+};
+
+const programFromSetup = async (
+  { master, equipment }: Settings,
+  job: JobReader | null,
+): Promise<string | null> => {
+  if (equipment?.setup === undefined) return null;
+  const [first = ''] = master.command;
+  if (!first.includes('{') && locateProgram(first, process.env['PATH']).file === null) return first;
+  const absent = (await programsOf(master.command, master.workdir)).find(
+    ({ sha256 }) => sha256 === ABSENT_PROGRAM,
+  );
+  if (absent !== undefined || job?.hasLedger() !== true) return absent?.name ?? null;
+  for (const shard of (await job.ledger()).states)
+    for (const { ending, state } of searchEnded(job.directory, shard, {
+      mentioning: [FROM_SETUP],
+    })) {
+      const program = state && ending.result.programs?.find(isFromSetup);
+      if (program) return program.name.replace(FROM_SETUP, '');
+    }
+  return null;
+};
+
+const checkJob = async (settings: Settings): Promise<void> => {
+  const { master, dir, outputAsTyped } = settings;
+  if (master.size > 1) refuseUsage('--touch must run as a single task');
+  if (master.continuesSelection === true)
+    refuseUsage('--touch needs the inputs of the job on its command line');
+  const activity = isCoordination(dir) ? await readActivity(openCoordinationForReading(dir)) : null;
+  if (activity !== null && goesOn(activity))
+    throw new FlockstepError(
+      'E_IN_USE',
+      `--touch cannot change the job in ${outputAsTyped} while it is ${activity.kind}`,
+    );
+  const job = activity?.job ?? null;
+  if (job?.directory.existsNow(layout.coverage(job.view.epoch)) === true)
+    refuseUsage(NOT_IN_EXPLORATION);
+  if (job === null && master.makes === undefined)
+    refuseUsage(`${outputAsTyped} holds no job; to adopt existing output, declare it with --makes`);
+  const program = await programFromSetup(settings, job);
+  if (program !== null)
+    refuseUsage(
+      `--touch does not run --setup, so it cannot examine ${printable(program)}, which the setup provides`,
+    );
+};
+
+const withAction = (
+  items: readonly TouchedItem[],
+  ...actions: TouchedItem['action'][]
+): TouchedItem[] => items.filter(({ action }) => actions.includes(action));
+
+const reportOf = ({ items, count, refused }: Touch): TouchReport => {
+  const accepted = withAction(items, 'accept', 'accept-edit').length;
+  const adopted = withAction(items, 'adopt').length;
+  const report: TouchReport = {
+    schema: 'flockstep-touch-v1',
+    exitCode: refused.length === 0 ? 0 : 1,
+    accepted,
+    edited: withAction(items, 'accept-edit').length,
+    adopted,
+    untouched: count - accepted - adopted,
+    items,
+  };
+  assertValid(report, TOUCH);
+  return report;
+};
+
+const linesOf = (
+  { accepted, edited, adopted, untouched, items }: TouchReport,
+  isDry: boolean,
+  isVerbose: boolean,
+): string[] => {
+  const list = (title: string, all: readonly TouchedItem[]): string[] => {
+    const shown = isVerbose ? all : all.slice(0, SHOWN);
+    const more = all.length - shown.length;
+    return [
+      ...shown.map(({ name, reason }) => `${title}: ${name}: ${reason}`),
+      ...(more > 0 ? [`${title}: ${more} more (--verbose lists all)`] : []),
+    ];
+  };
+  const left = withAction(items, 'leave');
+  const would = isDry ? 'would be ' : '';
+  const counts = [
+    `${accepted} ${would}accepted${edited > 0 ? ` (${edited} with edited output)` : ''}`,
+    `${adopted} ${would}adopted`,
+    `${untouched} untouched${untouched > left.length ? ` (${untouched - left.length} already up to date)` : ''}`,
+  ];
+  return [
+    ...(isDry || isVerbose
+      ? list(isDry ? 'would accept' : 'accepted', withAction(items, 'accept', 'accept-edit'))
+      : []),
+    ...(isDry || isVerbose
+      ? list(isDry ? 'would adopt' : 'adopted', withAction(items, 'adopt'))
+      : []),
+    ...list('untouched', left),
+    `${plural(accepted + adopted + untouched, 'item')}: ${counts.join(', ')}; nothing was run`,
+  ];
+};
+
+/** `runOne` runs a master that prints only warnings. It is null for a dry run. */
+export const touchJob = async (
+  settings: Settings,
+  runOne: ((settings: Settings, hooks: MasterHooks) => Promise<unknown>) | null,
+): Promise<number> => {
+  await checkJob(settings);
+  const touch = new Touch({ ...settings, log: silentLog }, settings.master);
+  let outcome: MasterOutcome | undefined;
+  if (runOne === null) await touch.preview();
+  else
+    await runOne(
+      { ...settings, isEmbedded: true, quiet: true, json: false, progress: 'none' },
+      {
+        around: (run) => (options, ports, control) =>
+          run(options, ...touch.takeOver(ports, control)),
+        onOutcome: (each) => (outcome = each),
+      },
+    );
+  // A master that stops with items left reports an interruption, and a step may lack earlier results.
+  const { error = null } = outcome ?? {};
+  if (error !== null && !(touch.isComplete && /^E_(INTERRUPTED|EARLIER)/.test(error.code)))
+    throw new FlockstepError(error.code, error.message);
+  const report = reportOf(touch);
+  const refusals =
+    runOne === null ? touch.refused.map(({ name, text }) => `input refused: ${name}: ${text}`) : [];
+  for (const line of [
+    ...refusals,
+    ...(settings.quiet ? [] : linesOf(report, runOne === null, settings.isVerbose)),
+  ])
+    await printMessage(`flockstep: ${printable(line)}\n`);
+  if (settings.json) await printJson(report);
+  return report.exitCode;
+};

@@ -1,0 +1,83 @@
+/** Builds and stores the attempt of an item that `--touch` accepts or adopts. */
+import type { MasterPorts } from '../../../base/ports/master.ts';
+import { contentDigest } from '../../../base/records/content.ts';
+import {
+  ADOPTED,
+  type AttemptResult,
+  type ComparedPath,
+  type ItemState,
+  type Lease,
+} from '../../../base/records/items/item.ts';
+import { DependencyRecorder } from '../../../runner/changes/attempt-dependencies.ts';
+import { markDependencies } from '../../../runner/changes/verdicts.ts';
+import type { NewItem } from '../../../runner/ledger/rules/requests.ts';
+import type { ListedJob } from '../../../runner/master/membership.ts';
+import type { JudgedJob, Taken } from './decisions.ts';
+
+/** Resolves to why the item could not be stored, or null. */
+export type Store = (item: NewItem, state: ItemState, taken: Taken) => Promise<string | null>;
+
+const NO_STREAM = { bytes: 0, sha256: contentDigest(new Uint8Array()) };
+
+/** The record must have a duration. Readers show none for this cause. */
+const adoptedAttempt = ({ name, origin, byName, content, parameters }: Lease): AttemptResult => ({
+  exitStatus: null,
+  signal: null,
+  durationMs: 0,
+  stdout: NO_STREAM,
+  stderr: NO_STREAM,
+  cause: ADOPTED,
+  startedAt: Date.now(),
+  ...(name !== null && { name }),
+  ...(origin !== undefined && byName !== true && { origin }),
+  ...(content !== undefined && { content }),
+  ...(parameters !== undefined && { parameters }),
+});
+
+const withoutDependencies = (attempt: AttemptResult): AttemptResult => {
+  const { programs: _a, namedFiles: _b, inputChanged: _c, paths: _d, ...others } = attempt;
+  return others;
+};
+
+export const storeIn = (job: JudgedJob, ports: MasterPorts, { accept }: ListedJob): Store => {
+  const { epoch, judgement, records } = job;
+  const recorder =
+    ports.versions &&
+    new DependencyRecorder(
+      { clock: ports.clock, corpus: {} },
+      {
+        port: ports.versions,
+        programs: () => judgement.revisions.at(-1)?.programs ?? [],
+        mark: (kind) => markDependencies(ports, epoch, kind),
+      },
+    );
+  // No command runs, so only the earlier attempts show which of the present files are output.
+  const classified = ({ name, place, ...state }: ComparedPath): ComparedPath => ({
+    name,
+    ...(place !== undefined && { place }),
+    ...(judgement.paths.isOutput(name) ? { during: 'created' } : state),
+  });
+  return async (item, state, { values, made, earlier }) => {
+    const { id, parameters } = values;
+    const lease: Lease & NewItem = {
+      ...item,
+      ...(id !== item.item && { content: id }),
+      ...(parameters !== undefined && { parameters }),
+      token: state.grants + 1,
+      attempts: 1,
+    };
+    const atEnd = await recorder?.begin(lease, values);
+    const paths = (await atEnd?.(true))?.paths?.map(classified);
+    const attempt = earlier ? withoutDependencies(earlier.result) : adoptedAttempt(lease);
+    // An adopted path may hold the result of an earlier version of the input.
+    for (const { name } of earlier === undefined ? (made ?? []) : []) {
+      const { origin, files } = (await records.read(name)) ?? {};
+      if (origin && files) await records.begin(name, { input: id, origin, files });
+    }
+    return accept(
+      lease,
+      { ...attempt, ...(paths && { paths }), ...(made && { made }) },
+      earlier?.record ?? null,
+    );
+  };
+};

@@ -1,0 +1,167 @@
+/**
+ * `run --touch`: a master without workers lists the inputs as any run does, and then gives each accepted or
+ * adopted item a new attempt that is done from the start.
+ */
+import { forEachConcurrently } from '../../../base/async/queues.ts';
+import type { FoundInput, InputPort } from '../../../base/ports/inputs.ts';
+import type { MasterPorts } from '../../../base/ports/master.ts';
+import type { WorkerPool } from '../../../base/ports/workers.ts';
+import type { TouchedItem } from '../../../base/records/generated/touch.ts';
+import { catalogInMemory } from '../../../base/ports/sources.ts';
+import { OutputRecords } from '../../../host/inputs/paths/output-records.ts';
+import { previewCorpus, scanInputs } from '../../../host/inputs/preview.ts';
+import { ledgerCopy } from '../../../runner/ledger/copy.ts';
+import { readLedger } from '../../../runner/ledger/reader.ts';
+import { emptyShard, type ShardState } from '../../../runner/ledger/rules/ledger.ts';
+import { restoreRetained } from '../../../runner/ledger/rules/retained.ts';
+import { Selector } from '../../../runner/ledger/selection/selector.ts';
+import { readSources } from '../../../runner/ledger/selection/source-catalog.ts';
+import type { LedgerPorts } from '../../../runner/ledger/types.ts';
+import type { MasterControl } from '../../../runner/master/membership.ts';
+import type { MasterOptions } from '../../../runner/master/options.ts';
+import { enteredJob, knownTo, newItemOf } from '../../../runner/scheduler/input-import.ts';
+import { identityRuleOf } from '../../../base/records/legacy/identity-rule.ts';
+import { silentLog } from '../../../base/ports/log.ts';
+import type { HostOptions } from '../../options/host-options.ts';
+import { directoriesOf } from '../host.ts';
+import { corpusOptions } from '../master.ts';
+import { findChanges, storedJob } from '../preview.ts';
+import { TouchDecisions, type JudgedJob } from './decisions.ts';
+import { storeIn, type Store } from './store.ts';
+
+/** Items that are stored together share transactions. */
+const ITEMS_AT_ONCE = 256;
+
+const NO_WORKERS: WorkerPool = {
+  size: 1,
+  takesNoneAhead: true,
+  bringsInputs: false,
+  start: async () => undefined,
+  assign: () => undefined,
+  killAll: () => undefined,
+  shutdown: async () => ({
+    clean: true,
+    acknowledged: [],
+    pending: [],
+    quarantinedAcks: 0,
+    communicationErrors: 0,
+    elapsedMs: 0,
+  }),
+};
+
+export class Touch {
+  /** All items that were not up to date. */
+  readonly items: TouchedItem[] = [];
+  readonly refused: { readonly name: string; readonly text: string }[] = [];
+  /** True once every input has been dealt with. */
+  isComplete = false;
+  private readonly host: HostOptions;
+  private readonly options: MasterOptions;
+  private readonly inputs: FoundInput[] = [];
+  /** Several inputs may be one item. */
+  private readonly seen = new Set<string>();
+
+  constructor(host: HostOptions, options: MasterOptions) {
+    this.host = host;
+    this.options = options;
+  }
+
+  get count(): number {
+    return this.seen.size;
+  }
+
+  /** The ports and the control of a master that starts no command, and stays until the items are stored. */
+  takeOver(ports: MasterPorts, control: MasterControl): [MasterPorts, MasterControl] {
+    const workers: WorkerPool = { ...NO_WORKERS, expectsInputs: () => !this.isComplete };
+    const touch: MasterControl['touch'] = {
+      note: (entry) => {
+        if (entry.kind === 'input') this.inputs.push(entry.input);
+        if (entry.kind === 'refused') this.refused.push(entry);
+      },
+      apply: async (listed) => {
+        const { epoch, selector, corpus } = listed;
+        const job = await this.judge(ports, epoch, selector.states);
+        await this.touchAll(job, selector, corpus, storeIn(job, ports, listed), control.drain);
+      },
+    };
+    return [
+      { ...ports, workers: () => workers },
+      { ...control, touch },
+    ];
+  }
+
+  /** Finds what the master would do, and changes nothing. */
+  async preview(): Promise<void> {
+    const { host, options } = this;
+    const inputs = { ...(await corpusOptions(host, options)), isLocal: true };
+    const stored = await storedJob(inputs.directory, host.log ?? silentLog);
+    const { epoch, shards } = stored?.job ?? { epoch: '', shards: 1 };
+    const states = stored
+      ? await readLedger({ epoch, shards }, stored.ports)
+      : [emptyShard(epoch, 0, 1)];
+    restoreRetained(states);
+    const job = stored && (await this.judge(stored.ports, epoch, states));
+    const view = Math.max(stored?.view ?? 0, ...states.map((state) => state.view)) + 1;
+    const run = { view, selection: view, outdated: new Set<number>() };
+    const selector = new Selector(run, ledgerCopy(states, run, silentLog));
+    selector.identity = stored
+      ? identityRuleOf(stored.job)
+      : { isNamed: options.oncePerContent !== true, byName: false };
+    const catalog = stored
+      ? { catalog: catalogInMemory(await readSources(stored.ports, epoch)) }
+      : {};
+    const corpus = previewCorpus({ ...inputs, epoch, ...catalog });
+    corpus.enterJob(enteredJob(selector));
+    const take = (input: FoundInput): void => void this.inputs.push(input);
+    this.refused.push(...(await scanInputs(corpus, take, knownTo(selector, selector.count))));
+    await selector.add(this.inputs.map(newItemOf));
+    await this.touchAll(job, selector, corpus, async () => null);
+  }
+
+  private async judge(
+    ports: LedgerPorts,
+    epoch: string,
+    states: readonly ShardState[],
+  ): Promise<JudgedJob> {
+    const { host, options } = this;
+    const { directory, output } = directoriesOf(host);
+    const line = { inputs: { output }, options, setup: host.equipment?.setup };
+    const judgement = await findChanges(ports, epoch, states, line);
+    return { ports, epoch, states, judgement, records: new OutputRecords(directory, epoch) };
+  }
+
+  private async touchAll(
+    job: JudgedJob | null,
+    selector: Selector,
+    corpus: InputPort,
+    store: Store,
+    signal?: AbortSignal,
+  ): Promise<void> {
+    const decisions = new TouchDecisions(job, this.options, directoriesOf(this.host).output);
+    const { seen } = this;
+    const decided: (TouchedItem | undefined)[] = [];
+    await forEachConcurrently(this.inputs.entries(), ITEMS_AT_ONCE, async ([at, input]) => {
+      const item = selector.itemOf(newItemOf(input));
+      const [state, values] = [selector.stateOf(item.item), corpus.valuesOf?.(input)];
+      if (
+        signal?.aborted === true ||
+        state === undefined ||
+        values === undefined ||
+        seen.has(item.item)
+      )
+        return;
+      seen.add(item.item);
+      const decision = await decisions.decide(item.item, state, values);
+      if (decision === null) return;
+      const why =
+        decision.action === 'leave' ? decision.reason : await store(item, state, decision);
+      const name = input.name ?? item.item;
+      decided[at] =
+        why === null
+          ? { name, action: decision.action, reason: decision.reason }
+          : { name, action: 'leave', reason: why };
+    });
+    for (const item of decided) if (item !== undefined) this.items.push(item);
+    this.isComplete = signal?.aborted !== true;
+  }
+}
