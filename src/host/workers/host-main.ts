@@ -13,7 +13,7 @@
  * Usage: node host.js, with the pipe to the master as descriptor 3. The first line is the
  * configuration.
  */
-import '../fs/hangs/install.ts';
+import '../fs/hangs/install-pooled.ts';
 import { Socket } from 'node:net';
 import { hostname } from 'node:os';
 import { boundedText, messageOf } from '../../base/errors/errors.ts';

@@ -1,4 +1,5 @@
 /** A program imports this first, because other modules keep references to the functions of `node:fs`. */
-import { wrapFileCalls } from './watched-calls.ts';
+import { wrapBlockingCalls, wrapPooledCalls } from './watched-calls.ts';
 
-wrapFileCalls();
+wrapPooledCalls();
+wrapBlockingCalls();

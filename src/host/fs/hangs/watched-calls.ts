@@ -152,15 +152,17 @@ export const watchPooled = (
   call: () => unknown,
 ): Promise<unknown> => pooled({ name, target: targetOf(descriptor), given: [descriptor] }, call);
 
-export const wrapFileCalls = (): void => {
+export const wrapPooledCalls = (): void => {
   isInstalled = true;
-  for (const name of FS_CALL_NAMES) {
-    replace(fs, `${name}Sync`, name, wrapBlocking);
-    // Node removes a tree by calls of the other functions, each of which has its own deadline.
-    if (name === 'rm') continue;
+  // Node removes a tree by calls of the other functions, each of which has its own deadline.
+  for (const name of FS_CALL_NAMES.filter((each) => each !== 'rm')) {
     replace(fs, name, name, wrapCallingBack);
     replace(fs.promises, name, name, wrapPromising);
   }
+};
+
+export const wrapBlockingCalls = (): void => {
+  for (const name of FS_CALL_NAMES) replace(fs, `${name}Sync`, name, wrapBlocking);
   replace(fs, 'watch', 'watch', wrapBlocking);
   replace(fs.realpathSync, 'native', 'realpath', wrapBlocking);
 };
