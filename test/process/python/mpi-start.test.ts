@@ -133,6 +133,16 @@ print(in_own_terms("try --lock names. Use --size 2, as in \`qualify --size 2 --l
     ]);
   });
 
+  test('srun sees no colon between the programs of a run', async (context) => {
+    const srun = `#!/bin/sh
+      while [ "\${1#--}" != "$1" ]; do shift; done
+      for word; do [ "$word" != : ] || exit 1; done
+      exec "$@"`;
+    const script = `SLURM_JOB_ID=7 SLURM_TASKS_PER_NODE=2 SLURM_SUBMIT_HOST=$(uname -n) \\
+      mpiexec -n 1 echo a : -n 1 echo b | sort`;
+    assert.deepEqual(await printed(context, script, { 'bin/srun': srun }), ['a', 'b']);
+  });
+
   test('any command that runs Python is a rank, and plain Python is a world of one', async (context) => {
     const script = `"$PY" sum.py
       mpirun --oversubscribe --bind-to none -np 3 "$PY" sum.py

@@ -26,6 +26,9 @@ For several hosts without Slurm, see --masters in `python -m flockstep.mpi --hel
 """
 _VERSION = "mpiexec (flockstep.mpi), for mpi4py programs of MPI 3.1\n"
 
+# srun takes any argument ":" for its own separator, so it is given this word instead.
+COLON_UNDER_SRUN = ":flockstep:"
+
 _RANKS = ("n", "np", "c")
 _RANKS_PER_HOST = ("N", "npernode", "ppn", "perhost")
 _HOSTS = ("H", "host", "hosts")
@@ -49,7 +52,7 @@ _VALUE_COUNTS = {
 
 def parse_mpiexec(arguments: Sequence[str]) -> Options | str:
     """A text is the whole answer."""
-    groups = itertools.groupby(arguments, lambda word: word == ":")
+    groups = itertools.groupby(arguments, lambda word: word in (":", COLON_UNDER_SRUN))
     programs = [Options(list(words), is_mpiexec=True) for is_colon, words in groups if not is_colon]
     run = Options([], is_mpiexec=True, programs=programs)
     for program in programs:

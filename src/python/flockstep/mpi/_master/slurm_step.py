@@ -24,6 +24,7 @@ from ..._flockstep_error import FlockstepError
 from .._shell import MPIEXEC
 from .allocation import short_name, slurm_slots
 from .children import WARNING_SIGNALS
+from .mpiexec_options import COLON_UNDER_SRUN
 from .options import Options, usage_error
 from .placement import is_part_of_other_work
 from .supervisor import STOP_SIGNALS
@@ -104,7 +105,7 @@ def run_step(options: Options, arguments: Sequence[str]) -> int:
         "srun", f"--job-name={name}", f"--nodes={len(shares)}", f"--ntasks={len(shares)}",
         "--ntasks-per-node=1", "--overlap", "--whole", "--cpu-bind=none", "--mpi=none",
         "--export=ALL", "--input=0", "--kill-on-bad-exit=0", "--wait=0", *gpu_options,
-        sys.executable, MPIEXEC, *arguments,
+        sys.executable, MPIEXEC, *(COLON_UNDER_SRUN if each == ":" else each for each in arguments),
     ])
 
 
