@@ -43,7 +43,8 @@ def _known_in(frame: types.FrameType) -> Iterator[str]:
         # pytest reports the failure of a TestCase only after its `tearDown`.
         item = frame.f_locals["self"]
         for raised in item._excinfo or ():
-            yield f"{item.nodeid}\n{_text_of(raised.value)}"
+            if raised.typename not in ("Skipped", "XFailed"):
+                yield f"{item.nodeid}\n{_text_of(raised.value)}"
     elif function == ("unittest.case", "run"):
         # So does unittest before Python 3.11.
         for test, raised in frame.f_locals["outcome"].errors:
