@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test, type TestContext } from 'node:test';
-import { missingCloudpickle } from '../../support/python.ts';
+import { missingCloudpickle, missingNumpy } from '../../support/python.ts';
 import { launch, programNamed } from '../mpi-helpers.ts';
 
 const run = (context: TestContext, masters: number, program: string, checks: string[]) =>
@@ -36,6 +36,15 @@ describe('windows and files of flockstep.mpi', { skip: missingCloudpickle, concu
         'window 40 read by 2',
       ]);
     });
+
+  test(
+    'a finalizer that reaches MPI only through another object can use NumPy and files',
+    { skip: missingNumpy() },
+    async (context) => {
+      const ended = await run(context, 1, 'indirect_cleanup.py', []);
+      assert.deepEqual(ended, { statuses: [0], stdout: '4j\n', stderr: '' });
+    },
+  );
 
   test('a deadlock is reported although the ranks serve a window', async (context) => {
     const { statuses, stderr } = await run(context, 1, 'windows.py', ['stuck']);

@@ -8,6 +8,7 @@ import array  # noqa: E402
 import logging  # noqa: E402
 import sys  # noqa: E402
 import threading  # noqa: E402
+import time  # noqa: E402
 
 from mpi4py import MPI  # noqa: E402
 
@@ -34,7 +35,9 @@ class Log:
         self.write("finalizer")
         self.file.Close()
         if rank == 2:
-            # The other ranks have nothing left to do, except to serve the window.
+            # The other ranks have nothing left to do, except to serve the window. After a second,
+            # they report what their threads wait for.
+            time.sleep(1.5)
             self.window.Lock(1)
             self.window.Get(seen, 1)
             self.window.Unlock(1)

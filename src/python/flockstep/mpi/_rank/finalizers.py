@@ -16,15 +16,14 @@ def objects_with_finalizers() -> list[object]:
     It runs no code of the program, such as the `__getattr__` of a proxy.
     """
     objects = gc.get_objects()
+    sees_mpi = {key: _has_mpi([each.__globals__]) for key, each in finalizers_of(objects).items()}
+    found = (each for each in objects if id(type(each)) in sees_mpi)
+    return [each for each in found if sees_mpi[id(type(each))] or _has_mpi(gc.get_referents(each))]
+
+
+def finalizers_of(objects: Iterable[object]) -> dict[int, types.FunctionType]:
     kinds = {id(type(each)): type(each) for each in objects}
-    finalizers = {key: found for key, kind in kinds.items() if (found := _finalizer_of(kind))}
-    sees_mpi = {key: _has_mpi([each.__globals__]) for key, each in finalizers.items()}
-    return [
-        each
-        for each in objects
-        if id(type(each)) in sees_mpi
-        and (sees_mpi[id(type(each))] or _has_mpi(gc.get_referents(each)))
-    ]
+    return {key: found for key, kind in kinds.items() if (found := _finalizer_of(kind))}
 
 
 def _finalizer_of(kind: type) -> types.FunctionType | None:

@@ -11,17 +11,19 @@ rely on the order in which CPython exits:
 from __future__ import annotations
 
 import atexit
+import contextlib
+import gc
 import importlib
 import signal
 import sys
 import types
-from collections.abc import Callable, Sequence
+from collections.abc import Callable
 from typing import Any
 
-from .finalizers import objects_with_finalizers
+from .finalizers import finalizers_of, objects_with_finalizers
 
 # The packages that this one imports within functions, or names in its pickles.
-_NEEDED_PACKAGES = ("array", "builtins", "copyreg", "ctypes", "flockstep", "mpi4py")
+_NEEDED_PACKAGES = ("array", "builtins", "copyreg", "ctypes", "flockstep", "mpi4py", "numpy")
 # The modules that are otherwise imported on first use.
 _DEFERRED = (
     "cartesian datatype_decoding derived_datatypes files.file packing persistent windows.win"
@@ -36,11 +38,24 @@ def after_exit_handlers(action: Callable[[], None]) -> None:
 
 def after_finalizers(action: Callable[[], None]) -> None:
     """Until then, this package stays usable. Call it just before step 2."""
-    has_finalizers = bool(objects_with_finalizers())
-    if has_finalizers or f"{__package__}.windows.server" in sys.modules:
-        for name in _DEFERRED.split():
-            importlib.import_module(f".{name}", __package__)
-    _before_clearing([_finalize_survivors, action] if has_finalizers else [action])
+    actions = [action]
+    if finalizers_of(gc.get_objects()) or f"{__package__}.windows.server" in sys.modules:
+        # Python may be built without ctypes.
+        with contextlib.suppress(ImportError):
+            for name in _DEFERRED.split():
+                importlib.import_module(f".{name}", __package__)
+            actions = [_finalize_survivors, action]
+    modules: dict[str, Any] = sys.modules
+    last = modules[f"{__name__}.last"] = types.ModuleType(f"{__name__}.last")
+    vars(last).update({f"step{index}": _trigger_for(each) for index, each in enumerate(actions)})
+    held = dict(modules)
+
+    def restore() -> None:
+        modules.update((key, held[key]) for key in held if key.split(".")[0] in _NEEDED_PACKAGES)
+        held.clear()
+
+    # Step 3 releases this entry after all modules. Until then, `held` delays their finalizers.
+    modules[f"{__name__}.restorer"] = _trigger_for(restore)
 
 
 def ignore_handled_signals() -> None:
@@ -62,17 +77,6 @@ def _finalize_survivors() -> None:
     )
     for each in objects_with_finalizers():
         finalize(each)
-
-
-def _before_clearing(actions: Sequence[Callable[[], None]]) -> None:
-    modules: dict[str, Any] = sys.modules
-    names = [name for name in list(modules) if name.partition(".")[0] in _NEEDED_PACKAGES]
-    kept = {name: modules.pop(name) for name in names}
-    last = kept[f"{__name__}.last"] = types.ModuleType(f"{__name__}.last")
-    vars(last).update({f"step{index}": _trigger_for(each) for index, each in enumerate(actions)})
-    # Step 3 releases the modules in this order, and then the entries that are not modules.
-    modules.update(kept)
-    modules[f"{__name__}.restorer"] = _trigger_for(lambda: modules.update(kept))
 
 
 def _trigger_for(action: Callable[[], None]) -> object:

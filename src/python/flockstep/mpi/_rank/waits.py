@@ -149,8 +149,10 @@ class Waits:
             self._pipe.tell(Running())
 
     def _waiting_threads(self) -> list[int]:
+        """A daemon thread that the interpreter's exit has frozen in a wait has no frame."""
         servers = {each.ident for each in list(self.servers) if each.is_alive()}
-        return [thread for thread in self._operations if thread not in servers]
+        threads = sys._current_frames().keys() - servers
+        return [thread for thread in self._operations if thread in threads]
 
     def _active_threads(self, frames: dict[int, types.FrameType]) -> set[int]:
         return {

@@ -38,7 +38,7 @@ def _ending_run_on_error() -> Iterator[None]:
         os._exit(1)
 
 
-class _Server:
+class Server:
     def __init__(self) -> None:
         self._targets: dict[int, Target] = {}
         self._thread: threading.Thread | None = None
@@ -117,4 +117,4 @@ class _Server:
         return True
 
 
-server = _Server()
+server = Server()
