@@ -17,6 +17,10 @@ const REPORTS = new Map([
   ['large', /an object is too large for its receive/],
   ['uncommitted', /a datatype is used without Commit/],
   ['types', /sender and receiver disagree on the element type/],
+  ['incomplete', /a request that receives data is never completed/],
+  ['aliased', /the send buffer and the receive buffer of a call overlap/],
+  ['unlike', /ranks disagree on a collective or its root\n.* with root \d/],
+  ['counts', /ranks disagree on the amount of data in a collective/],
 ]);
 
 /** The numbers of the marked lines of each function that has any. */
@@ -65,6 +69,30 @@ describe('flockstep.mpi --check', { skip: missingNumpy(), concurrency: 2 }, () =
     const { statuses, stderr } = await check(context, 2, PROGRAMS, 'types_in_broadcast');
     assert.deepEqual(statuses, [1, 1]);
     assert.match(stderr, /rank 0: Bcast at \S+ sends MPI.DOUBLE\n {2}rank 2: .* expects MPI.FLOAT/);
+  });
+
+  test('only warns of incomplete requests that a real MPI tolerates', async (context) => {
+    const { statuses, stderr } = await check(context, 1, PROGRAMS, 'tolerated_requests');
+    assert.deepEqual(statuses, [0], stderr);
+    assert.match(stderr, /warning: rank 0: isend at checked\.py:\d+ is never completed/);
+    assert.equal(stderr.match(/warning: rank 0: Irecv/g)?.length, 2);
+  });
+
+  test('names the communicator and an unmatched tag in a deadlock', async (context) => {
+    const { stderr } = await check(context, 1, PROGRAMS, 'near_misses');
+    assert.match(stderr, /rank 0: waiting in Barrier \(communicator from Dup at checked\.py/);
+    assert.match(stderr, /rank 1: .* with tag 2 \(one with tag 1 has arrived\)/);
+  });
+
+  test('shows the failed test of another rank before its report', async (context) => {
+    const { stderr } = await check(context, 1, PROGRAMS, 'after_failed_test');
+    assert.match(stderr, /rank 0 .* after this failure:.*the cause.*disagree on the element/s);
+  });
+
+  test('names its variable when mpiexec is given the option', async (context) => {
+    const { status, stderr } = await inCheckedShell(context, 'mpiexec --check true');
+    assert.equal(status, 2);
+    assert.match(stderr, /set FLOCKSTEP_MPI_CHECK=1/);
   });
 
   test('is not blamed for a deadlock that it did not cause', async (context) => {

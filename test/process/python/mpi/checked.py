@@ -55,10 +55,6 @@ def buffering_duplicate():
     comm.Dup()  # here
 
 
-def buffering_unlike_collectives():
-    (comm.gather if rank else comm.bcast)(1)  # here
-
-
 def buffering_polled_send():
     request = comm.Isend(data, right)  # here
     while not request.Get_status():  # here
@@ -120,12 +116,19 @@ def changed_by_receive():
     request.Wait()
 
 
-def changed_by_own_receive():
-    comm.Sendrecv(data[:4], right, recvbuf=data[2:], source=left)  # here
+def changed_before_arrival():
+    request = comm.Irecv(data, rank)  # here
+    data[0] = 1
+    comm.Send(np.ones(6), rank)  # here
+    request.Wait()
 
 
-def changed_by_own_collective():
-    comm.Iallreduce(data, data).Wait()  # here
+def changed_after_arrival():
+    request = comm.Irecv(data, left)  # here
+    comm.Send(np.ones(6), right)
+    comm.Barrier()
+    data[0] = 0
+    request.Wait()  # here
 
 
 def changed_before_fence():
@@ -141,6 +144,40 @@ def changed_during_write():
     request = file.Iwrite_at(48 * rank, data)  # here
     data[0] = 1
     request.Wait()  # here
+
+
+def aliased_exchange():
+    comm.Sendrecv(data[:4], right, recvbuf=data[2:], source=left)  # here
+
+
+def aliased_reduction():
+    comm.Reduce(data, data)  # here
+
+
+def aliased_nonblocking_scatter():
+    comm.Iscatter(data, data[:2]).Wait()  # here
+
+
+def incomplete_receive():
+    comm.Irecv(data, left)  # here
+    comm.Send(np.ones(6), right)
+    comm.Barrier()
+
+
+def incomplete_reduction():
+    comm.Iallreduce(MPI.IN_PLACE, data)  # here
+
+
+def unlike_collectives():
+    (comm.Bcast if rank else comm.bcast)(data)  # here
+
+
+def unlike_roots():
+    comm.Bcast(data, root=right)  # here
+
+
+def counts_in_gather():
+    comm.Allgather(np.ones(1 if rank else 2), data)  # here
 
 
 def overlap_of_column_and_row():
@@ -328,6 +365,10 @@ def collectives():
         data[3:] = 0
         request.Wait()
         assert list(data) == [3 * value] * 3 + [0] * 3
+    comm.Reduce(data if rank else MPI.IN_PLACE, data)
+    comm.Reduce_scatter_block(MPI.IN_PLACE, data)
+    comm.Reduce_scatter(data, np.empty(rank + 1), [1, 2, 3])
+    comm.Allgatherv(MPI.IN_PLACE, [data, [1, 2, 3]])
     line = comm.Create_cart([size])
     line.Ineighbor_allgather(np.full(3, float(rank)), data).Wait()
     assert line.neighbor_allgather(rank)[0] == (rank - 1 if rank else None)
@@ -337,6 +378,40 @@ def collectives():
     request.Wait()
     with MPICommExecutor(copy) as executor:
         assert executor is None or list(executor.map(abs, [-1, -2, -3])) == [1, 2, 3]
+
+
+def tolerated_requests():
+    comm.isend(rank, right)
+    comm.recv(source=left)
+    comm.Irecv(np.empty(1), tag=1)
+    comm.Irecv(data, left, tag=2).Test()
+    comm.Barrier()
+    comm.Send(np.ones(6), right, tag=2)
+    comm.Barrier()
+
+
+def near_misses():
+    copy = comm.Dup()
+    if rank == 0:
+        comm.bsend(0, 1, tag=1)
+        copy.Barrier()
+    comm.recv(source=0, tag=2)
+
+
+def after_failed_test():
+    # With a test runner loaded, a report takes two seconds longer.
+    import unittest
+
+    class Tests(unittest.TestCase):
+        def test_first(self):
+            self.assertNotEqual(rank, 0, "the cause")
+            comm.Bcast(data)
+
+        def test_second(self):
+            comm.Bcast(data.astype("i8"))
+            comm.Barrier()
+
+    unittest.defaultTestLoader.loadTestsFromTestCase(Tests).run(unittest.TestResult())
 
 
 def search_between_polls():

@@ -5,6 +5,7 @@ import itertools
 import re
 from collections.abc import Sequence
 
+from .._rank.variables import CHECK_VARIABLE
 from .host_lists import slots_of_file, slots_of_list
 from .options import Options, count_of, suggestion_for, usage_error
 
@@ -83,6 +84,8 @@ def _take_options(run: Options, program: Options) -> str | None:
             return _USAGE
         if name in ("V", "version"):
             return _VERSION
+        if name == "check":
+            raise usage_error(f"this mpiexec does not provide {flag}; set {CHECK_VARIABLE}=1")
         if name not in _VALUE_COUNTS:
             known = (f"--{each}" for each in _VALUE_COUNTS)
             hint = suggestion_for(flag, known) or "see mpiexec --help"

@@ -16,6 +16,7 @@ import os
 import re
 import sys
 import threading
+import time
 import traceback
 import weakref
 import zlib
@@ -24,12 +25,12 @@ from typing import Any, NamedTuple, NoReturn
 
 from .._frames import Bytes
 from .._notices import CHECK_MARK, Waiting
-from . import neighbors, requests
+from . import buffer_steps, matching, neighbors, requests
 from .addresses import address_of
 from .buffers import Buffer, buffer_of
 from .cartesian import Cartcomm
 from .communicators import Comm, Intracomm
-from .constants import PROC_NULL
+from .constants import ANY_TAG, PROC_NULL
 from .context import Context
 from .datatypes import BYTE, Datatype, Definition, code_of, definition_of, handle_of
 from .derived_datatypes import Derived
@@ -42,15 +43,15 @@ from .messages import Message as MatchedMessage
 from .pipe import Pipe
 from .requests import Request
 from .rounds import Round
-from .waits import is_own
+from .waits import SAMPLE_MS, is_own
 from .windows.origin import Origin
 from .windows.transfers import _Access
 from .windows.win import Win
-from .world import world
+from .world import World, world
 
 # The context of the note that precedes each message with its sender's line and element types.
 _NOTE_CONTEXT = 8
-_CALLERS_SHOWN = 5
+_LINES_SHOWN = 5
 
 
 # --- Reports ---
@@ -63,7 +64,7 @@ class _Mistake(NamedTuple):
 
 _CHANGED = _Mistake(
     "a buffer changes while a nonblocking operation uses it",
-    "MPI may read the buffer at any time until the operation completes, and send the new values",
+    "MPI may read or write the buffer at any time until the operation completes",
     "complete the operation first (Wait, or Flush for a window), or use a separate buffer",
 )
 _OVERLAP = _Mistake(
@@ -85,6 +86,26 @@ _TYPES_DIFFER = _Mistake(
     "sender and receiver disagree on the element type",
     "MPI copies the bytes without converting them, so the values are garbage",
     "use the same dtype on both sides, or MPI.BYTE for raw bytes",
+)
+_NEVER_COMPLETED = _Mistake(
+    "a request that receives data is never completed",
+    "MPI need not fill the buffer before Wait, so the program may see the old values",
+    "keep the request, and call Wait before you use the buffer",
+)
+_ALIASED = _Mistake(
+    "the send buffer and the receive buffer of a call overlap",
+    "MPI may reject the call, or overwrite values before it has sent them",
+    "use separate buffers, MPI.IN_PLACE in a collective, or Sendrecv_replace",
+)
+_UNLIKE = _Mistake(
+    "ranks disagree on a collective or its root",
+    "MPI matches collectives by their order alone, so it may hang or deliver the wrong data",
+    "call the same methods in the same order on all ranks, with the same root",
+)
+_COUNTS_DIFFER = _Mistake(
+    "ranks disagree on the amount of data in a collective",
+    "MPI requires equal amounts, and may hang, fail or leave part of the buffer unfilled",
+    "make the counts agree; for parts of different sizes, pass each count to a call like Gatherv",
 )
 
 
@@ -109,12 +130,24 @@ def _side(text: str) -> str:
 def _fail(mistake: _Mistake, *sides: str) -> NoReturn:
     """Exits instead of raising, because the program may catch exceptions."""
     lines = [*sides, f"Why: {mistake.why}.", f"Fix: {mistake.fix}."]
-    stack = [line for _, line in itertools.islice(_program_lines(), _CALLERS_SHOWN)]
+    stack = [line for _, line in itertools.islice(_program_lines(), _LINES_SHOWN)]
     if len(stack) > 1:
         lines.append(f"Stack of rank {world.rank}: {', from '.join(stack)}")
     details = f"flockstep: {mistake.what}\n" + "".join(f"  {line}\n" for line in lines)
+    _show_failed_tests()
     world.report_failure(1, f"failed --check: {mistake.what}", details)
     os._exit(1)
+
+
+def _show_failed_tests() -> None:
+    """A failed test on any rank may be the cause. Other ranks show theirs once they wait."""
+    engine = world._engine
+    has_runner = "pytest" in sys.modules or "unittest" in sys.modules
+    if has_runner and engine is not None and world.has_master and not world.is_exiting:
+        # The lock keeps the other threads from ending the rank meanwhile.
+        with engine._lock:
+            engine._waits.tell_failures()
+            time.sleep(2 * SAMPLE_MS / 1000)
 
 
 # --- Datatypes ---
@@ -258,6 +291,9 @@ class _Call:
         self.room: int | None = None
         # What the call must also wait for: the match of its send, or the ranks of its collective.
         self.held: Operation | None = None
+        self.is_in_place = False
+        # Whether its request has data for a buffer, and whether a wait or a test has included it.
+        self.has_data = self.is_awaited = False
         self._is_watched = False
         self._checksums: dict[_Region, int] = {}
         self._staged: list[tuple[Buffer, Buffer]] = []
@@ -269,8 +305,7 @@ class _Call:
 
     def _add_source(self, buffer: Buffer) -> None:
         region = _Region(buffer, self.site)
-        own = self.targets if self.is_nonblocking or self.name == "Sendrecv" else []
-        if writer := _being_written.overlap_with(region) or region.first_overlap(own):
+        if writer := _being_written.overlap_with(region):
             _fail(_CHANGED, _side(f"{writer.site} writes it"), _side(f"{self.site} reads it"))
         self.sources.append(region)
 
@@ -287,6 +322,10 @@ class _Call:
             buffer.view = memoryview(bytearray(buffer.read()))
             self._staged.append((buffer, region.buffer))
 
+    def refuse_aliasing(self) -> None:
+        if not self.is_in_place and any(each.first_overlap(self.targets) for each in self.sources):
+            _fail(_ALIASED, _side(self.site))
+
     def watch(self) -> None:
         """From now until `release`, the buffers belong to MPI."""
         if self._is_watched:
@@ -296,6 +335,17 @@ class _Call:
         self._checksums = {region: region.checksum() for region in watched}
         _being_read.add(self.sources)
         _being_written.add(self.targets)
+
+    def watch_target(self, receive: Receive) -> None:
+        """The buffer of a receive may change only while its message arrives."""
+        if self._is_watched and (receive.message is None or receive.is_done):
+            self._checksums = {region: region.checksum() for region in self.targets}
+
+    def admit_message(self) -> None:
+        self._verify()
+        self._checksums = {}
+        # A method in lowercase returns its object only from a wait or a test.
+        self.has_data = not self.name.islower() and any(each.high for each in self.targets)
 
     def deliver(self) -> None:
         """Copies the results of a nonblocking collective to the program's buffers."""
@@ -332,6 +382,11 @@ _calls: weakref.WeakKeyDictionary[Operation, _Call] = weakref.WeakKeyDictionary(
 _unflushed: dict[tuple[Origin, int], list[_Call]] = {}
 # The sends whose requests were freed since the last arrival.
 _freed: list[_Call] = []
+# The calls whose requests the program has not completed, cancelled or freed, in their order.
+_incomplete: dict[_Call, None] = {}
+os.register_at_fork(after_in_child=_incomplete.clear)
+# For example "communicator from Dup at halo.py:12".
+_labels: weakref.WeakKeyDictionary[Context, str] = weakref.WeakKeyDictionary()
 _irecv_bytes = 32768
 
 
@@ -377,7 +432,7 @@ def _conclude(call: _Call, handle: Any, result: Any) -> None:
     if call.is_collective and (among := result if call.name == "Create_group" else handle):
         _begin_collective(among._context)
     if isinstance(result, Request):
-        _track(call, result._operation)
+        _track_request(call, result._operation)
     elif call.name.endswith("_begin"):
         _track(call, handle._require().split)
     elif call.held is not None:
@@ -390,6 +445,16 @@ def _track(call: _Call, operation: Operation | None) -> None:
     call.watch()
     _calls[operation] = call
     weakref.finalize(operation, call.release)
+
+
+def _track_request(call: _Call, operation: Operation | None) -> None:
+    _track(call, operation)
+    _incomplete[call] = None
+    if isinstance(operation, Receive):
+        with world.engine()._lock:
+            call.watch_target(operation)
+    elif call.is_collective:
+        call.has_data = any(each.high for each in call.targets)
 
 
 def _persistent(initial: _Call, create: Callable[[], Any]) -> Any:
@@ -407,7 +472,7 @@ def _persistent(initial: _Call, create: Callable[[], Any]) -> Any:
             call.add(buffer)
         with _within(call):
             operation: Operation = start()
-        _track(call, operation)
+        _track_request(call, operation)
         return operation
 
     request._start = restart
@@ -436,6 +501,7 @@ def _begin_collective(context: Context, root: int = 0) -> None:
     call = _current.call
     if call is None or not call.is_collective or call.held is not None:
         return
+    call.refuse_aliasing()
     kind, sources, targets = call.name.lower(), call.sources, call.targets
     if not sources and targets:
         sources = [targets[context.rank]] if "gather" in kind else targets
@@ -448,18 +514,33 @@ def _begin_collective(context: Context, root: int = 0) -> None:
             slot = index ^ 1 if call.peers else context.rank
             offers[rank].append((slot, sources[index % len(sources)].signature()))
     wanted = [target.signature() for target in targets]
+    has_root = re.fullmatch("i?(bcast|gatherv?|scatterv?|reduce)(_init)?", kind)
+    side = _side(f"{call.site} with root {root}" if has_root else call.site)
+    purpose = [re.sub("^Clone|^Dup.*", "Dup", call.name), root]
+    pieces = [json.dumps([purpose, side, each]).encode() for each in offers]
 
     def steps(exchange: Round) -> Iterator[Receive]:
-        for piece in (yield from exchange.alltoall([json.dumps(each).encode() for each in offers])):
-            for slot, sent in json.loads(bytes(piece)) if wanted else ():
-                _compare(_Signature(*sent), wanted[slot % len(wanted)])
+        arrived = [json.loads(bytes(piece)) for piece in (yield from exchange.alltoall(pieces))]
+        for other_purpose, other_side, _ in arrived:
+            if other_purpose != purpose:
+                _fail(_UNLIKE, other_side, side)
+        for _, _, offered in arrived if wanted else ():
+            for slot, sent in offered:
+                _compare_parts(kind, _Signature(*sent), wanted[slot % len(wanted)])
 
-    # Ranks in different collectives never match, even if each of them only sends.
     with _within(None):
-        purpose = re.sub("^clone|^dup.*", "dup", kind)
-        call.held = world.engine().start(steps(Round(context, f"check {purpose}", root)))
+        call.held = world.engine().start(steps(Round(context, "check")))
     started = f" {call.site}" if call.is_nonblocking else " it"
     call.held._awaited = f"all ranks to call{started} {CHECK_MARK}"
+    call.held.terms = _labels.get(context, "")
+
+
+def _compare_parts(kind: str, sent: _Signature, wanted: _Signature) -> None:
+    _compare(sent, wanted)
+    # The result of a scattered reduction is only a part of what each rank contributes.
+    if sent.size != wanted.size and "reduce_scatter" not in kind:
+        sender = f"{sent.side} sends {sent.size} bytes"
+        _fail(_COUNTS_DIFFER, sender, f"{wanted.side} expects {wanted.size}")
 
 
 # --- Hooks. Each gets the function that it replaces, and then that function's arguments. ---
@@ -488,6 +569,41 @@ def _take_buffer(create: Any, buffer: Buffer, *arguments: Any) -> None:
         _current.call.add(buffer)
 
 
+@_hook(buffer_steps, "is_in_place")
+def _note_in_place(is_in_place: Any, given: object) -> Any:
+    answer = is_in_place(given)
+    if answer and _current.call is not None:
+        _current.call.is_in_place = True
+    return answer
+
+
+@_hook(Context, "derive")
+def _label(derive: Any, parent: Context, *arguments: Any) -> Any:
+    """Ranks that wait in the same call on different communicators must look different."""
+    context, site = derive(parent, *arguments), _site()
+    if context is not None and re.match("Clone|Create|Dup|Idup|Split|Sub", site):
+        _labels[context] = f"communicator from {site}"
+    return context
+
+
+@_hook(Context, "wanted")
+def _label_receive(wanted: Any, context: Context, *arguments: Any) -> Any:
+    receive = wanted(context, *arguments)
+    receive.terms = _labels.get(context, "")
+    return receive
+
+
+@_hook(Receive, "describe")
+def _name_other_tag(describe: Any, receive: Receive) -> Any:
+    if matching.is_collective(receive.context) or receive.message is not None:
+        return describe(receive)
+    engine = world.engine()
+    with _within(None), engine._lock:
+        any_tag = Receive(receive.context, receive.source, ANY_TAG, receive.source)
+        other = engine._matcher.find(any_tag, takes=False)
+    return describe(receive) + ("" if other is None else f" (one with tag {other.tag} has arrived)")
+
+
 @_hook(Context, "send")
 def _send(
     send: Any, context: Context, data: Bytes, dest: int, tag: int, is_synchronous: bool = False
@@ -495,7 +611,10 @@ def _send(
     call = _current.call
     if call is None or call.is_collective:
         return send(context, data, dest, tag, is_synchronous)
+    if call.name == "Sendrecv":
+        call.refuse_aliasing()
     operation = send(context, data, dest, tag, is_synchronous=True)
+    operation.terms = _labels.get(context, "")
     if "bsend" in call.name.lower():
         return Operation(is_done=True)
     if not is_synchronous:
@@ -540,12 +659,22 @@ def _match(match: Any, engine: Engine, receive: Receive, message: Message) -> No
             _fail(_TOO_LARGE, f"{sent.side} sends {message.size} bytes", room)
         if call.targets:
             _compare(sent, call.targets[0].signature())
+    if call is not None:
+        call.admit_message()
     match(engine, receive, message)
+
+
+@_hook(Receive, "_complete")
+def _watch_received_data(complete: Any, receive: Receive, message: Message) -> None:
+    complete(receive, message)
+    if call := _calls.get(receive):
+        call.watch_target(receive)
 
 
 @_hook(Round, "__init__")
 def _begin_round(create: Any, this: Round, *arguments: Any) -> None:
     create(this, *arguments)
+    this._terms = ", ".join(filter(None, (this._terms, _labels.get(this._context))))
     _begin_collective(this._context, this._root)
 
 
@@ -577,6 +706,14 @@ def _advance(advance: Any, task: Task) -> None:
         task._awaited = task._needed.describe()
 
 
+@_hook(requests, "_operations_of")
+def _note_awaited(operations_of: Any, given: Sequence[Request]) -> Any:
+    operations = operations_of(given)
+    for call in filter(None, map(_calls.get, operations)):
+        call.is_awaited = True
+    return operations
+
+
 @_hook(requests, "describe")
 def _complete(describe: Any, status: object, operation: Operation | None) -> None:
     """Each call that reports a request as complete fills in its status."""
@@ -598,8 +735,10 @@ def _cancel(cancel: Any, request: Request) -> None:
 @_hook(Request, "free")
 def _free(free: Any, request: Request) -> None:
     operation = request._operation
-    if operation is not None and operation in _calls and not isinstance(operation, (Receive, Task)):
-        _freed.append(_calls[operation])
+    if operation is not None and (call := _calls.get(operation)):
+        _incomplete.pop(call, None)
+        if not isinstance(operation, (Receive, Task)):
+            _freed.append(call)
     free(request)
 
 
@@ -614,6 +753,7 @@ def _take_frames(take: Any, engine: Engine, frames: object) -> None:
 def _release(operation: Operation | None) -> None:
     """One thread may cancel a request while another waits for it."""
     if operation is not None and (call := _calls.pop(operation, None)):
+        _incomplete.pop(call, None)
         call.release()
 
 
@@ -648,6 +788,24 @@ def _tell(tell: Any, pipe: Pipe, notice: Any) -> None:
         world.report_failure(1, f"failed --check: deadlock, {notice.text}")
         os._exit(1)
     tell(pipe, notice)
+
+
+@_hook(Comm, "Abort")
+def _abort(abort: Any, comm: Comm, errorcode: int = 0) -> None:
+    _show_failed_tests()
+    abort(comm, errorcode)
+
+
+@_hook(World, "end")
+def _report_incomplete(end: Any, this: World) -> None:
+    """Real MPIs usually tolerate a dropped send, or a receive that the program has given up on."""
+    for call in _incomplete:
+        if call.has_data and not call.is_awaited:
+            _fail(_NEVER_COMPLETED, _side(call.site))
+    for site in list(dict.fromkeys(call.site for call in _incomplete))[:_LINES_SHOWN]:
+        what = f"{_side(site)} is never completed, so mpi4py may free a buffer that is in use"
+        os.write(2, f"flockstep: warning: {what}; keep the request and call Wait\n".encode())
+    end(this)
 
 
 def install(irecv_bytes: str) -> None:

@@ -75,13 +75,13 @@ class Waits:
         if notice is None:
             return
         if self._samples == 1:
-            self._tell_failures()
+            self.tell_failures()
         needed = _SAMPLES_IF_CERTAIN if notice.is_certain else _SAMPLES_IF_UNCERTAIN
         if self._samples == needed:
             self._is_reported = True
             self._pipe.tell(notice)
 
-    def _tell_failures(self) -> None:
+    def tell_failures(self) -> None:
         for text in recent_failures():
             if text not in self._told_failures:
                 self._told_failures.add(text)
