@@ -25,7 +25,7 @@ let [seen, quietMs, overdueMs] = [0, 0, 0];
 let cause: string | null = null;
 while (cause === null) {
   Atomics.wait(never, 0, 0, TICK_MS);
-  const progress = read('beats') + blockingCall.returns;
+  const progress = read('beats') + blockingCall.begun;
   quietMs = progress === seen ? quietMs + TICK_MS : 0;
   seen = progress;
   if (read('mustExit') === 1) overdueMs += TICK_MS;

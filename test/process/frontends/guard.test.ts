@@ -87,6 +87,22 @@ describe('a hung call', { concurrency: true, timeout: 120_000 }, () => {
     assert.deepEqual(await ended, UNHARMED);
   });
 
+  it('does not count the time before the call', async (t) => {
+    const script = `const { spawn, spawnSync } = await import('node:child_process');
+      spawnSync('sleep', ['4']);
+      spawn('sh', ['-c', 'sleep 0.7; : >job/fifo']);
+      fs.openSync('job/fifo', 'r')`;
+    assert.deepEqual(await start(t, directories(t), script).ended, UNHARMED);
+  });
+
+  it("may be the lookup of a directory above the job's, but not its listing", async (t) => {
+    const script = `import { pooledCallsInProgress } from '${source}/host/fs/hangs/watched-calls.js';
+      for (const call of [fs.stat, fs.readdir]) for (const path of ['.', 'job']) call(path, () => {});
+      fs.writeSync(2, [...pooledCallsInProgress].map(({ target }) => target.isWatched).join())`;
+    const { stderr } = await start(t, directories(t), script).ended;
+    assert.equal(stderr, 'true,true,false,true');
+  });
+
   it('cannot keep an agent beyond the deadline after its program', async (t) => {
     const script = `guard.guardExit(); for (;;) fs.statSync('job')`;
     const { end, stderr } = await start(t, directories(t), script).ended;

@@ -1,12 +1,12 @@
 /** The file call that blocks the main thread, in memory that another thread can read meanwhile. */
 
-/** The watched functions of `node:fs` that have a blocking and a pooled form. */
+/** The watched functions of `node:fs`, in their blocking and pooled forms. `rm` is a series of calls. */
 export const FS_CALL_NAMES = [
   ...['open', 'close', 'read', 'write', 'writev', 'fsync', 'fdatasync', 'ftruncate'],
   ...['readFile', 'writeFile', 'appendFile', 'copyFile'],
   ...['stat', 'lstat', 'fstat', 'statfs', 'access', 'exists', 'readlink', 'realpath'],
   ...['link', 'symlink', 'rename', 'unlink', 'chmod', 'utimes', 'lutimes', 'futimes'],
-  ...['mkdir', 'mkdtemp', 'rmdir', 'rm', 'opendir', 'readdir'],
+  ...['mkdir', 'mkdtemp', 'rmdir', 'opendir', 'readdir'],
 ] as const;
 const CALL_NAMES = [...FS_CALL_NAMES, 'watch', 'flock', 'fcntl'] as const;
 export type CallName = (typeof CALL_NAMES)[number];
@@ -19,7 +19,7 @@ export interface Target {
 
 const NUMBERS = new Map(CALL_NAMES.map((name, index) => [name, index]));
 const NO_CALL = -1;
-const [RETURNS, NAME, IS_WATCHED, PATH_LENGTH, IS_HELD] = [0, 1, 2, 3, 4];
+const [BEGUN, NAME, IS_WATCHED, PATH_LENGTH, IS_HELD] = [0, 1, 2, 3, 4];
 const HEADER_BYTES = 20;
 const PATH_BYTES_MAX = 4096;
 
@@ -44,12 +44,12 @@ export class BlockingCall {
       this.header[PATH_LENGTH] = this.path.write(target.path);
       this.header[IS_WATCHED] = Number(target.isWatched);
     }
+    Atomics.add(this.header, BEGUN, 1);
     this.header[NAME] = NUMBERS.get(name) ?? NO_CALL;
   }
 
   end(): void {
     Atomics.store(this.header, NAME, NO_CALL);
-    Atomics.add(this.header, RETURNS, 1);
     if (Atomics.load(this.header, IS_HELD) === 1) Atomics.wait(this.header, IS_HELD, 1);
   }
 
@@ -59,9 +59,9 @@ export class BlockingCall {
     return Atomics.load(this.header, NAME) !== NO_CALL;
   }
 
-  /** Changes whenever a call returns. */
-  get returns(): number {
-    return Atomics.load(this.header, RETURNS);
+  /** Changes whenever a call begins, so that the time before a call does not count for it. */
+  get begun(): number {
+    return Atomics.load(this.header, BEGUN);
   }
 
   get current(): { readonly name: CallName; readonly target: Target } | null {

@@ -36,13 +36,14 @@ const leadsTo = (directory: string, path: string): boolean =>
   (path.length === directory.length || path[directory.length] === '/') &&
   path.startsWith(directory);
 
-const isWatched = (path: string): boolean => {
+/** A directory above the job's may hold any number of inputs, so its listing has no deadline. */
+const isWatched = (path: string, name?: CallName): boolean => {
   for (const directory of jobDirectories)
-    if (leadsTo(directory, path) || leadsTo(path, directory)) return true;
+    if (leadsTo(directory, path) || (name !== 'readdir' && leadsTo(path, directory))) return true;
   return false;
 };
 
-const targetOf = (file: unknown): Target => {
+const targetOf = (file: unknown, name?: CallName): Target => {
   if (typeof file === 'number') return openFiles.get(file) ?? UNKNOWN;
   const text = String(file);
   const [, descriptor, rest] = THROUGH_DESCRIPTOR.exec(text) ?? [];
@@ -51,12 +52,12 @@ const targetOf = (file: unknown): Target => {
     return { path: `${directory.path}${rest}`, isWatched: directory.isWatched };
   }
   const path = text.startsWith('/') ? text : (unlessFailing(() => resolve(text)) ?? text);
-  return { path, isWatched: isWatched(path) };
+  return { path, isWatched: isWatched(path, name) };
 };
 
 /** A copy counts by its source, which may be a slow input. A new name counts by its own place. */
 const targetOfCall = (name: CallName, [first, second]: readonly unknown[]): Target => {
-  const target = targetOf(name === 'symlink' || name === 'link' ? second : first);
+  const target = targetOf(name === 'symlink' || name === 'link' ? second : first, name);
   if (name === 'close') openFiles.delete(first as number);
   return name === 'rename' && !target.isWatched ? targetOf(second) : target;
 };
@@ -154,8 +155,7 @@ export const watchPooled = (
 
 export const wrapPooledCalls = (): void => {
   isInstalled = true;
-  // Node removes a tree by calls of the other functions, each of which has its own deadline.
-  for (const name of FS_CALL_NAMES.filter((each) => each !== 'rm')) {
+  for (const name of FS_CALL_NAMES) {
     replace(fs, name, name, wrapCallingBack);
     replace(fs.promises, name, name, wrapPromising);
   }
