@@ -172,7 +172,7 @@ export interface StepSource {
   /** Call this after the scan of a dry run. */
   previewed(): Promise<StepPreview>;
   /** Removes what was prepared for the commands. */
-  close(): void;
+  close(): Promise<unknown>;
 }
 
 export interface StepPreview {

@@ -38,8 +38,8 @@ export interface ControlPorts {
   readonly log: Log;
   /** Called as soon as the members of the view have agreed which client each is on. */
   readonly reach?: (reach: Reach) => void;
-  /** Ends helper processes that were started in advance and not used. */
-  readonly close?: () => void;
+  /** Ends helper processes that were started in advance and not used. The result is awaited. */
+  readonly close?: () => unknown;
   /** Ignored. Accepted so that programs written against release 818a2a4 still compile. */
   readonly provers?: unknown;
   /** Whether a register can be read again without a round trip to a server. */

@@ -142,7 +142,7 @@ export const enterView = async <O extends MembershipOptions, P extends ControlPo
     heartbeatStop.abort();
     lifetime.end();
     own?.close();
-    if (given.keepsPorts !== true) closePorts(ports);
+    if (given.keepsPorts !== true) await closePorts(ports);
   }
 };
 
@@ -160,10 +160,10 @@ export const followPeers = (
   return peers;
 };
 
-export const closePorts = (ports: ControlPorts): void => {
+export const closePorts = async (ports: ControlPorts): Promise<void> => {
   ports.wakeup.close();
   ports.locks.close?.();
-  ports.close?.();
+  await ports.close?.();
 };
 
 const carrierOf = (

@@ -153,6 +153,6 @@ export const runIncarnations = async (entry: MemberEntry): Promise<MasterOutcome
     }
     return outcome;
   } finally {
-    closePorts(ports);
+    await closePorts(ports);
   }
 };

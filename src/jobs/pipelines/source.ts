@@ -245,6 +245,6 @@ export const stepSource = (
     hasResults: step.from.length > 0,
     enter: (job, epoch) => new StepInJob(host, job, epoch),
     previewed: () => previewOf(host),
-    close: () => host.prepared.forEach((each) => each.close()),
+    close: () => Promise.all([...host.prepared.values()].map((each) => each.close())),
   };
 };

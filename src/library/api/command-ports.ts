@@ -107,7 +107,7 @@ export const openCommandPorts = async (
     },
     close: () => {
       spare.close();
-      ports.close?.();
+      return ports.close?.();
     },
     workers: (epoch, incarnation) =>
       new HostedWorkerPool({

@@ -6,11 +6,11 @@
  * the item's key stands for. Commands that end close together share one check, and the checks take at
  * most a tenth of the time.
  */
-import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { withText } from '../../../base/records/shared-names.ts';
 import type { LaidOut } from '../../../base/ports/inputs.ts';
+import { removeGradually } from '../../../host/fs/remove-gradually.ts';
 import { realRandom } from '../../../host/process/random.ts';
 import { StageLayout } from '../../../base/records/output-layout.ts';
 import { escapeRawBytes } from '../../../base/strings/bytes.ts';
@@ -20,7 +20,7 @@ import type { EarlierJob, Shared } from '../step.ts';
 import { firstAdded, firstChanged, listFiles, type SharedFile } from './files.ts';
 import { storedVersions, tagOf } from './versions.ts';
 import { NOT_RUN } from '../../../base/ports/store.ts';
-import { handledElsewhere, unlessFailing } from '../../../base/errors/expected-failures.ts';
+import { handledElsewhere, ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
 const LOOK_MS = 100;
 const PAUSE_PER_LOOK = 9;
@@ -74,10 +74,10 @@ export class PreparedShared {
     }
   }
 
-  close(): void {
+  close(): Promise<void> {
     this.isClosed = true;
     // `gc` removes whatever stays.
-    unlessFailing(() => rmSync(this.root, { recursive: true, force: true }));
+    return removeGradually(this.root).catch(ignoreFailure);
   }
 
   private async lookWhenDue(all: readonly Prepared[]): Promise<string | null> {
