@@ -231,6 +231,8 @@ export type PreparedPaths =
 
 /** What the preparation of declared paths needs of its attempt. */
 export interface AttemptControl {
+  /** The item's key in the ledger. */
+  readonly item?: string;
   /** Waits until the lease is known to hold. False if the command is not going to start. */
   readonly isWanted: () => Promise<boolean>;
   /** Tells the user what has become of a file of theirs. */

@@ -39,14 +39,16 @@ export class EditedOutputs {
       const edited = this.unsaved ?? (await this.files.editedOutputs());
       this.searchMs += performance.now() - startMs;
       const identities = new Set(items.map(identityIn));
-      this.unsaved = [];
+      const deferred: EditedOutput[] = [];
+      this.unsaved = edited;
       for (const file of edited) {
         const isOfThese = file.writers.some((identity) => identities.has(identity));
         const fits = !isOfThese && this.otherBytes + file.bytes <= COPIED_BYTES_MAX;
         if (fits) this.otherBytes += file.bytes;
         if (isOfThese || fits) await this.save(file.path);
-        else this.unsaved.push(file);
+        else deferred.push(file);
       }
+      this.unsaved = deferred;
     });
   }
 

@@ -88,13 +88,17 @@ export const actionLines = ({ planned: { actions } }: RunPreview, shown: number)
   const deleted = actions.filter(({ action }) => action === 'delete').map(({ path }) => path);
   const more =
     deleted.length > shown ? ` and ${deleted.length - shown} more (--verbose lists all)` : '';
+  const unlisted = new Set(actions.filter(({ action }) => action === 'overwrite').slice(shown));
   return [
     ...(deleted.length === 0 ? [] : [`would delete: ${deleted.slice(0, shown).join(', ')}${more}`]),
-    ...actions.flatMap(({ action, path, keptAs, reason }) =>
-      action === 'delete'
-        ? []
-        : `${ACTION_TEXTS[action]}: ${path}${keptAs === undefined ? '' : ` to ${keptAs}`}: ${reason}`,
-    ),
+    ...actions
+      .filter((each) => !unlisted.has(each))
+      .flatMap(({ action, path, keptAs, reason }) =>
+        action === 'delete'
+          ? []
+          : `${ACTION_TEXTS[action]}: ${path}${keptAs === undefined ? '' : ` to ${keptAs}`}: ${reason}`,
+      ),
+    ...(unlisted.size === 0 ? [] : [`would not save: ${unlisted.size} more (--verbose lists all)`]),
   ];
 };
 

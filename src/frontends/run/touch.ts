@@ -5,7 +5,7 @@ import { assertValid } from '../../base/records/envelope.ts';
 import { TOUCH, type TouchedItem, type TouchReport } from '../../base/records/generated/touch.ts';
 import { ABSENT_PROGRAM, FROM_SETUP } from '../../base/records/items/item.ts';
 import { layout } from '../../base/records/layout.ts';
-import { plural, printable } from '../../base/strings/words.ts';
+import { fewNames, plural, printable } from '../../base/strings/words.ts';
 import type { MasterOutcome } from '../../coordinator/members/events.ts';
 import { openCoordinationForReading } from '../../host/fs/open.ts';
 import { locateProgram } from '../../host/process/locate-program.ts';
@@ -120,6 +120,17 @@ const reportOf = ({ items, count, refused }: Touch): TouchReport => {
   return report;
 };
 
+/** One entry for each reason, so that an unintended change stands out beside the intended one. */
+const groupedByReason = (items: readonly TouchedItem[]): TouchedItem[] => {
+  const groups = new Map<string, { first: TouchedItem; names: string[] }>();
+  for (const item of items) {
+    const group = groups.get(item.reason) ?? { first: item, names: [] };
+    group.names.push(item.name);
+    groups.set(item.reason, group);
+  }
+  return Array.from(groups.values(), ({ first, names }) => ({ ...first, name: fewNames(names) }));
+};
+
 const linesOf = (
   { accepted, edited, adopted, untouched, items }: TouchReport,
   isDry: boolean,
@@ -134,6 +145,7 @@ const linesOf = (
     ];
   };
   const left = withAction(items, 'leave');
+  const taken = withAction(items, 'accept', 'accept-edit');
   const would = isDry ? 'would be ' : '';
   const counts = [
     `${accepted} ${would}accepted${edited > 0 ? ` (${edited} with edited output)` : ''}`,
@@ -141,9 +153,7 @@ const linesOf = (
     `${untouched} untouched${untouched > left.length ? ` (${untouched - left.length} already up to date)` : ''}`,
   ];
   return [
-    ...(isDry || isVerbose
-      ? list(isDry ? 'would accept' : 'accepted', withAction(items, 'accept', 'accept-edit'))
-      : []),
+    ...list(isDry ? 'would accept' : 'accepted', isVerbose ? taken : groupedByReason(taken)),
     ...(isDry || isVerbose
       ? list(isDry ? 'would adopt' : 'adopted', withAction(items, 'adopt'))
       : []),

@@ -68,8 +68,8 @@ export class DeclaredOwners {
   private readonly owners = new Map<string, Owner>();
   /** For each directory above such a path, one attempt that has written below it. */
   private readonly above = new Map<string, Owner>();
-  /** The absolute paths that any attempt has declared, whatever has become of its item. */
-  private readonly attempted = new Set<string>();
+  /** For each absolute path, the last attempt that declared it, whatever has become of its item. */
+  private readonly attempted = new Map<string, Pick<Owner, 'item' | 'startedAt'>>();
   private states: readonly ShardState[] = [];
   /** For each shard, the last transaction that was read. */
   private readonly positions: number[] = [];
@@ -129,19 +129,21 @@ export class DeclaredOwners {
     };
   }
 
-  /** Whether the path is exactly as a successful attempt left it. Call this after `conflictsOf`. */
-  async holdsResult(path: string): Promise<boolean> {
-    const made = this.owners.get(this.context.absolute(path))?.made;
-    if ((made?.file ?? made?.directory) === undefined) return false;
-    return (await this.context.faultOfMade({ ...made, name: path })) === null;
+  /** The item of the last ended attempt that may have written the path. */
+  async lastItemAt(path: string): Promise<string | undefined> {
+    await (this.reading ?? this.read());
+    return this.attempted.get(this.context.absolute(path))?.item;
   }
 
   private noteAttempt({ ending: { item, result } }: FoundEnding): void {
-    const { absolute } = this.context;
-    for (const { name } of result.made ?? []) this.attempted.add(absolute(name));
+    const { made = [], startedAt = 0 } = result;
     // The attempt may have run before today's declarations.
-    for (const { path, kind } of this.declaredBy?.(result, item) ?? [])
-      if (kind === 'own') this.attempted.add(absolute(path));
+    const declared = this.declaredBy?.(result, item).filter(({ kind }) => kind === 'own') ?? [];
+    for (const name of [...made.map((each) => each.name), ...declared.map(({ path }) => path)]) {
+      const path = this.context.absolute(name);
+      if (startedAt >= (this.attempted.get(path)?.startedAt ?? 0))
+        this.attempted.set(path, { item, startedAt });
+    }
   }
 
   /** Null if the attempt's result is no longer at its path. */

@@ -147,6 +147,7 @@ export class AttemptStart {
       attempt,
       dependencies?.conflictOf?.(lease, isOver),
       {
+        item: lease.item,
         isWanted: async () => {
           await awaitMayStart();
           return isWanted();

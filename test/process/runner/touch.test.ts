@@ -81,6 +81,13 @@ test('an accepted script reruns nothing in either step, until it is edited again
 
   appendFileSync(join(shell.path, 'clean.sh'), 'echo more\n');
   assert.deepEqual(await ranBy(shell, again(ONE)), ['a', 'b']);
+
+  shell.write('in/a', 'other\n');
+  assert.deepEqual(
+    await touch(shell, ONE),
+    [0, 0, 2],
+    'the output of the old input is not adopted',
+  );
 });
 
 test('another command is accepted for every kind of input and of stored result', async (context) => {
@@ -129,6 +136,20 @@ test('existing output is adopted, but not what a failed attempt has left', async
   // With other content the input is a new item, which has never been attempted.
   shell.write('in/half', 'second');
   assert.deepEqual(await touch(shell, line, script), [0, 0, 4]);
+});
+
+test('the output of another version of the input is not accepted as an edit', async (context) => {
+  for (const makes of [' --makes text/{}', '']) {
+    const shell = new Shell(context);
+    const line = 'run --with reference --max-attempts 1';
+    const rest = ['cp reference text/{}; grep -q good reference', ':::', 'a'] as const;
+    shell.write('reference', 'good');
+    await shell.expect(0, `${line} --makes text/{}`, ...rest);
+    shell.write('reference', 'wrong');
+    await shell.expect(1, line + makes, ...rest);
+    shell.write('reference', 'good');
+    assert.deepEqual(await touch(shell, `${line} --makes text/{}`, ...rest), [0, 0, 1]);
+  }
 });
 
 test('--touch is refused where it cannot know the present state, and changes nothing', async (context) => {

@@ -261,6 +261,53 @@ test('an edited file is copied also behind the user’s link', async (t) => {
   assert.equal(fs.readFileSync('out/a.yours', 'utf8'), 'proofread');
 });
 
+test('an edit is kept behind a link that the command made, and behind a link in a directory', async (t) => {
+  enterNewDirectory(t);
+  const write = (text: string) => () => {
+    put('scratch', { page: text, table: text });
+    if (!fs.existsSync('out/a')) fs.symlinkSync('../scratch', 'out/a');
+  };
+  await attempt('a', write('one'), { cleans: false });
+  await attempt('a', write('two'), { cleans: false });
+  put('.', { 'out/a/page': 'edited', fixed: 'linked' });
+  fs.rmSync('scratch/table');
+  fs.symlinkSync('../fixed', 'scratch/table');
+  await attempt('a', write('three'), { cleans: false });
+  const kept = fs.readdirSync('out/.a.yours').toSorted();
+  assert.deepEqual(
+    kept.map((name) => fs.readFileSync(`out/.a.yours/${name}`, 'utf8')),
+    ['edited', 'linked'],
+  );
+});
+
+test('output that a command renames stays the job’s', async (t) => {
+  enterNewDirectory(t);
+  await attempt('a', writing({ 'a/log': 'first' }));
+  for (const text of ['second', 'third', 'fourth']) {
+    awaitTick();
+    const rotate = (): void => {
+      fs.renameSync('out/a/log', 'out/a/log.old');
+      put('out', { 'a/log': text });
+    };
+    await attempt('a', rotate, { cleans: false });
+  }
+  assert.deepEqual(names(), ['a', 'a/log', 'a/log.old']);
+});
+
+test('a file that a command moves in and then changes is kept', async (t) => {
+  enterNewDirectory(t);
+  put('.', { draft: 'mine' });
+  if (fs.statSync('draft').birthtimeMs === 0) return t.skip('the file system has no birth times');
+  awaitTick();
+  awaitTick();
+  await attempt('a', () => {
+    fs.renameSync('draft', 'out/a');
+    fs.appendFileSync('out/a', ' and a footer');
+  });
+  await attempt('a', () => {});
+  assert.deepEqual(names(), ['a.yours']);
+});
+
 test('a kept copy is no input', async (t) => {
   const { inputs, corpus } = fixture(t);
   put(inputs, { a: '1', 'a.yours': '2', 'b.yours2/c': '3', 'd.yourself': '4' });

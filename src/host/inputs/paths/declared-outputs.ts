@@ -94,7 +94,7 @@ export class DeclaredOutputs {
     if ('refusal' in expansion) return expansion;
     const { paths, outputs, notice } = examined;
     const warn = (text: string): void => control.warn(printable(escapeRawBytes(text)));
-    const clearing = { ...control, warn, records, cleans: this.cleans, input: item.id };
+    const clearing = { ...control, warn, records, cleans: this.cleans };
     const attempts: OutputAttempt[] = [];
     const recordEnd = async (): Promise<void> => {
       await Promise.all(attempts.map((attempt) => attempt.end()));

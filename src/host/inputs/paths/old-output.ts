@@ -1,9 +1,8 @@
 /** Examines what is at a declared path before an attempt, and chooses the files to save. It changes none. */
-import type { BigIntStats } from 'node:fs';
 import type { DeclaredOutput } from '../../../base/records/generated/declared-output.ts';
 import type { DryRun } from '../../../base/records/generated/dry-run.ts';
-import { escapeRawBytes } from '../../../base/strings/bytes.ts';
-import { timesOf } from '../../fs/file-stamp.ts';
+import { bytesOfText, escapeRawBytes } from '../../../base/strings/bytes.ts';
+import { freshStatusAsync, timesOf } from '../../fs/file-stamp.ts';
 import { copyNameOf } from './kept-copies.ts';
 import type { OutputRecords } from './output-records.ts';
 import { isDeletable, ownFilesIn, type FileList } from './ownership.ts';
@@ -13,11 +12,12 @@ export type PlannedAction = NonNullable<DryRun['oldOutputs']>[number];
 
 /** Bounds the copies from one directory, which could otherwise exceed a quota at every attempt. */
 export const COPIED_BYTES_MAX = 1024 ** 3;
+/** A link to a larger file usually stages an input, so only the link is saved. */
+const LINKED_BYTES_MAX = 1024 ** 2;
 
 export interface OldOutput {
   readonly path: string;
-  /** A link of the user's through which the command writes. `tree` is then what lies behind it. */
-  readonly link: BigIntStats | undefined;
+  /** If the command may write through a link at the path, this is what lies behind the link. */
   readonly tree: Tree;
   readonly own: FileList;
   readonly origin: NonNullable<DeclaredOutput['origin']>;
@@ -38,6 +38,17 @@ const originOf = (
   return hasOlder ? 'unknown' : 'created';
 };
 
+/** A command may write through a link of the user's, so the file behind it stands in for it. */
+const withLinkedFiles = async (tree: Tree, own: FileList): Promise<Tree> => {
+  const files = new Map(tree.files);
+  for (const [name, status] of tree.files) {
+    if (!status.isSymbolicLink() || own.has(name)) continue;
+    const target = await freshStatusAsync(bytesOfText(pathIn(tree.root, name)));
+    if (target?.isFile() === true && target.size <= LINKED_BYTES_MAX) files.set(name, target);
+  }
+  return { ...tree, files };
+};
+
 /** `wasAttempted` says that the ledger has an attempt of the path, which may have left no record. */
 export const examineOutput = async (
   found: Tree,
@@ -48,13 +59,12 @@ export const examineOutput = async (
   const record = await records.read(path);
   const jobStartMs = (found.files.size > 0 ? await records.startOfJobMs() : null) ?? Infinity;
   let [tree, own] = [found, await ownFilesIn(found, record ?? null, jobStartMs)];
-  const root = found.files.get('.');
-  const link = !cleans && own.size === 0 && root?.isSymbolicLink() === true ? root : undefined;
-  if (link !== undefined) {
+  if (!cleans && own.size === 0 && found.files.get('.')?.isSymbolicLink() === true) {
     tree = await readTree((await realOf(path)) ?? path);
     own = await ownFilesIn(tree, record ?? null, jobStartMs);
   }
-  const old = { path, link, tree, own, record, isNew: record === undefined && !wasAttempted };
+  if (!cleans) tree = await withLinkedFiles(tree, own);
+  const old = { path, tree, own, record, isNew: record === undefined && !wasAttempted };
   return { ...old, origin: originOf(old, jobStartMs) };
 };
 
@@ -64,6 +74,8 @@ export const foreignIn = ({ tree, own }: OldOutput): string[] =>
 
 export const SKIP_REASON =
   'flockstep copies at most 1 GiB from a directory, and only what it can list';
+
+const OLDER_REASON = 'it is older than the job; --touch adopts it as a result';
 
 interface Choice {
   readonly toSave: readonly string[];
@@ -113,6 +125,9 @@ export const planFor = async (
     const keptAs = escapeRawBytes(await copyNameOf(path, name));
     actions.push({ path: shown(name), action: cleans ? 'move' : 'copy', keptAs, reason });
   }
+  // A first run would otherwise replace the output of another tool without a word.
+  if (!cleans && old.isNew && tree.files.size > 0 && toSave.length + skipped.length === 0)
+    actions.push({ path: shown('.'), action: 'overwrite', reason: OLDER_REASON });
   for (const name of skipped)
     actions.push({ path: shown(name), action: 'overwrite', reason: SKIP_REASON });
   return actions;

@@ -13,7 +13,6 @@ import type { AttemptControl } from '../../../base/ports/inputs.ts';
 import { bytesOfText } from '../../../base/strings/bytes.ts';
 import { fewNames } from '../../../base/strings/words.ts';
 import { renameWithRetry, unlinkQuietly } from '../../fs/durable.ts';
-import { isSameFile } from '../../fs/file-stamp.ts';
 import { makeAccessible } from '../../fs/remove-gradually.ts';
 import { chooseFiles, SKIP_REASON, type OldOutput } from './old-output.ts';
 import type { OutputRecords } from './output-records.ts';
@@ -30,8 +29,6 @@ import { beside, cachedLstat, freshLstat, pathIn, readTree, realOf } from './tre
 interface Clearing extends AttemptControl {
   readonly records: OutputRecords;
   readonly cleans: boolean;
-  /** The id of the item's input. */
-  readonly input: string;
 }
 
 /** One attempt at one declared path. Call its functions in this order. */
@@ -76,14 +73,14 @@ export const beginAttempt = async (
   old: OldOutput,
   clearing: Clearing,
 ): Promise<OutputAttempt | null> => {
-  const { path, link, tree: before, own } = old;
-  const { records, cleans, input, isWanted, warn } = clearing;
+  const { path, tree: before, own } = old;
+  const { records, cleans, item = '', isWanted, warn } = clearing;
   const directory = dirname(before.root);
   const { toSave, skipped } = await chooseFiles(old, cleans, () => records.startOfJobMs(directory));
   // A master that has lost the lease must not replace the record of the next holder.
   if (!(await isWanted())) return null;
   const origin = cleans ? 'created' : old.origin;
-  const record = await records.begin(path, { input, origin, files: [...own.values()] });
+  const record = await records.begin(path, { item, origin, files: [...own.values()] });
   const start = { before, own, saved: new Set(toSave), startMs: Infinity };
   return {
     clear: async () => {
@@ -103,11 +100,13 @@ export const beginAttempt = async (
       record.end(async () => {
         const intact = await settleSaved(path, warn);
         if (toSave.length > 0) await records.saved.remove(path);
-        const isFollowed = link !== undefined && isSameFile(link, await cachedLstat(path));
-        const after = await readTree((isFollowed ? await realOf(path) : null) ?? path, cachedLstat);
-        const listed = await listAfterAttempt(start, after);
+        const after = await readTree(path, cachedLstat);
+        // If the command has written through a link, the list is of the files behind it.
+        const real = !cleans && after.files.get('.')?.isSymbolicLink() && (await realOf(path));
+        const behind = real ? await listAfterAttempt(start, await readTree(real, cachedLstat)) : [];
+        const listed = behind.length > 0 ? behind : await listAfterAttempt(start, after);
         // A command that was given the user's file may only have touched it, and so cannot recreate it.
-        return { input, origin, files: listed.filter(({ name }) => cleans || !intact.has(name)) };
+        return { item, origin, files: listed.filter(({ name }) => cleans || !intact.has(name)) };
       }),
   };
 };

@@ -27,7 +27,7 @@ const RECORD_BYTES_MAX = 256 * 1024 * 1024;
 const WRITE_FLAGS =
   constants.O_WRONLY | constants.O_CREAT | constants.O_TRUNC | constants.O_NOFOLLOW;
 
-type Contents = Pick<DeclaredOutput, 'input' | 'origin' | 'files'>;
+type Contents = Pick<DeclaredOutput, 'item' | 'origin' | 'files'>;
 
 /** The record of one attempt. */
 interface OpenRecord {

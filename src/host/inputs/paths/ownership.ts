@@ -11,7 +11,14 @@ import type {
   DeclaredOutput,
   ListedFile,
 } from '../../../base/records/generated/declared-output.ts';
-import { changeBetween, keyAcrossMounts, timesOf } from '../../fs/file-stamp.ts';
+import {
+  changeBetween,
+  isBornBefore,
+  isSameFile,
+  keyAcrossRenames,
+  keyAcrossMounts,
+  timesOf,
+} from '../../fs/file-stamp.ts';
 import { fileDiffers, fitsDigests } from './path-states.ts';
 import { contentOf, pathIn, type Tree } from './trees.ts';
 
@@ -89,15 +96,23 @@ interface Start {
   readonly startMs: number;
 }
 
-/** `mv`, `cp -p` and `tar x` bring in a modification time from before the start, or from the future. */
-const isWrittenSince = (startMs: number, status: BigIntStats): boolean => {
-  const { modifiedMs, changedMs } = timesOf(status);
-  return startMs <= modifiedMs && modifiedMs <= changedMs && !status.isDirectory();
+/**
+ * `mv`, `cp -p` and `tar x` bring in a modification time from before the start, or from the future. If the
+ * command then changes the file, only its birth time shows that, on file systems that have one.
+ */
+const isWrittenSince = (startMs: number, now: BigIntStats, old?: BigIntStats): boolean => {
+  const { modifiedMs, changedMs } = timesOf(now);
+  const isMovedIn = isBornBefore(now, startMs) && !(old && isSameFile(old, now));
+  if (now.isDirectory() || isMovedIn) return false;
+  return startMs <= modifiedMs && modifiedMs <= changedMs;
 };
 
 /** The job's files after an attempt: those that it wrote, and those that were the job's and still are. */
 export const listAfterAttempt = async (start: Start, tree: Tree): Promise<ListedFile[]> => {
   const list: ListedFile[] = [];
+  const earlierFiles = new Map<string, ListedFile>();
+  for (const [name, entry] of start.own)
+    earlierFiles.set(keyAcrossRenames(start.before.files.get(name) as BigIntStats), entry);
   let hashedBytes = 0;
   const smallestFirst = [...tree.files].toSorted(([, a], [, b]) => Number(a.size - b.size));
   await forEachConcurrently(smallestFirst.values(), FILES_AT_ONCE, async ([name, status]) => {
@@ -106,7 +121,11 @@ export const listAfterAttempt = async (start: Start, tree: Tree): Promise<Listed
       if (earlier !== undefined) list.push(earlier);
       return;
     }
-    if (!isWrittenSince(start.startMs, status)) return;
+    if (!isWrittenSince(start.startMs, status, old)) {
+      const renamed = earlierFiles.get(keyAcrossRenames(status));
+      if (renamed !== undefined) list.push({ ...renamed, ...entryOf(name, status) });
+      return;
+    }
     hashedBytes += Number(status.size);
     const isHashed = hashedBytes <= HASHED_BYTES_MAX;
     const content = isHashed ? await contentOf(pathIn(tree.root, name), status) : undefined;

@@ -21,7 +21,7 @@ import { listEntries } from '../../fs/listing.ts';
 import { makeAccessible, removeGradually } from '../../fs/remove-gradually.ts';
 import { secondsOf, syncFile, temporaryName } from '../../fs/user-files.ts';
 import { keepChanged, mirrorDirectory, restrict, type Settled } from './kept-copies.ts';
-import { beside, freshLstat, pathIn, readTree, type Tree } from './trees.ts';
+import { beside, cachedLstat, freshLstat, pathIn, readTree, type Tree } from './trees.ts';
 
 const INCOMPLETE = 'incomplete';
 
@@ -66,7 +66,8 @@ const copyFile = async (
   await copyInput(source, copy);
   await utimes(copy, new Date(), secondsOf(modifiedUsOf(status))).catch(ignoreFailure);
   await syncFile(copy);
-  await restrict(copy, status, Number(status.mode) & mask);
+  const isLinked = (await cachedLstat(textOfBytes(source)))?.isSymbolicLink() === true;
+  await restrict(copy, status, Number(status.mode) & (isLinked ? 0o700 : mask));
 };
 
 /** The copies are durable when this resolves. Otherwise it throws a store error that names the path. */

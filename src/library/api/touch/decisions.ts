@@ -85,10 +85,8 @@ export class TouchDecisions {
     for (const { template, name: path } of made) {
       const conflict = await conflictOf?.({ template, path });
       if (conflict && 'refusal' in conflict) return leave(conflict.refusal);
-      const wasAttempted =
-        conflict?.wasAttempted === true || (await this.job?.records.read(path)) !== undefined;
-      if (wasAttempted && (await this.owners?.holdsResult(path)) !== true)
-        return leave(`${escapeRawBytes(path)} may be left from an attempt that did not succeed`);
+      if (conflict?.wasAttempted === true || (await this.job?.records.read(path)) !== undefined)
+        return leave(`${escapeRawBytes(path)} is from another version of the input, or a failure`);
     }
     return { action: 'adopt', reason: 'its output exists', values, made };
   }
@@ -104,8 +102,9 @@ export class TouchDecisions {
     if (now.state === 'up-to-date' || now.state === 'freed') return null;
     const isEdited = now.state === 'lost' && lossKindOf(now.reason) === 'edited';
     const why = whyOutdated(item, state, judgement);
-    if (!isEdited && (now.state === 'lost' || (why !== null && 'misfit' in why)))
-      return leave(now.reason);
+    if (!isEdited && now.state === 'lost') return leave(now.reason);
+    if (why !== null && 'misfit' in why)
+      return leave(isEdited ? 'it would end differently with the present options' : now.reason);
     const result = (await (this.attempts ??= this.readAttempts(job))).get(item);
     if (result === undefined) return leave('its attempt was not recorded');
     this.results ??= new ResultRecords(this.output);
@@ -123,9 +122,12 @@ export class TouchDecisions {
     if (!isEdited) return { ...taken, action: 'accept', made: result.made };
     const made = await this.findMade(values, false);
     if ('reason' in made) return made;
-    for (const { name } of made)
-      if (((await job.records.read(name))?.input ?? values.id) !== values.id)
-        return leave(`${escapeRawBytes(name)} was written by an attempt of another item`);
+    for (const { name } of made) {
+      // Only the record knows of a killed attempt, and only the ledger of one without `--makes`.
+      const writers = [(await job.records.read(name))?.item, await this.owners?.lastItemAt(name)];
+      if (writers.some((writer) => writer !== undefined && writer !== item))
+        return leave(`${escapeRawBytes(name)} was written for another version of the input`);
+    }
     return { ...taken, action: 'accept-edit', made };
   }
 

@@ -40,7 +40,7 @@ const withoutDependencies = (attempt: AttemptResult): AttemptResult => {
 };
 
 export const storeIn = (job: JudgedJob, ports: MasterPorts, { accept }: ListedJob): Store => {
-  const { epoch, judgement, records } = job;
+  const { epoch, judgement } = job;
   const recorder =
     ports.versions &&
     new DependencyRecorder(
@@ -69,11 +69,6 @@ export const storeIn = (job: JudgedJob, ports: MasterPorts, { accept }: ListedJo
     const atEnd = await recorder?.begin(lease, values);
     const paths = (await atEnd?.(true))?.paths?.map(classified);
     const attempt = earlier ? withoutDependencies(earlier.result) : adoptedAttempt(lease);
-    // An adopted path may hold the result of an earlier version of the input.
-    for (const { name } of earlier === undefined ? (made ?? []) : []) {
-      const { origin, files } = (await records.read(name)) ?? {};
-      if (origin && files) await records.begin(name, { input: id, origin, files });
-    }
     return accept(
       lease,
       { ...attempt, ...(paths && { paths }), ...(made && { made }) },
