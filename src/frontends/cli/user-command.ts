@@ -7,6 +7,8 @@ import { unusedOptions } from '../../library/options/unused.ts';
 import { workdirWarnings } from '../../library/options/workdir-warnings.ts';
 import { workingDirectory } from '../../host/process/raw-bytes.ts';
 import { withStartMark } from '../../host/process/start-marks.ts';
+import { unlessFailing } from '../../base/errors/expected-failures.ts';
+import { realPathOf } from '../../jobs/pipelines/step.ts';
 import { printWarning } from '../terminal/output.ts';
 
 const startsRun = ({ command, values }: Parsed): boolean =>
@@ -34,5 +36,5 @@ export const withUserCommand = async (
   ];
   if (!startsRun(parsed)) return begin(parsed, warnings);
   const dir = coordinationPathOf(parsed.values, workingDirectory());
-  return withStartMark(dir, () => begin(parsed, warnings));
+  return withStartMark(unlessFailing(() => realPathOf(dir)) ?? dir, () => begin(parsed, warnings));
 };

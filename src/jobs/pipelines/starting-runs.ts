@@ -57,7 +57,7 @@ export const awaitStartingRuns = async (
   const earlier = new Set(jobs.map(coordinationOf));
   for (const dir of [...earlier].filter(isCoordination))
     for (const { path } of await ancestorsOf(openCoordinationForReading(dir))) earlier.add(path);
-  for (const run of olderRuns().filter(({ dir }) => earlier.has(realPathOf(dir))))
+  for (const run of olderRuns().filter(({ dir }) => earlier.has(dir)))
     await announcing(
       awaitBegin(run),
       `waiting for process ${run.pid} to begin its run in ${run.dir}`,

@@ -36,8 +36,15 @@ import { declaredOutputsOf } from './declared-outputs.ts';
 import { namesFile } from '../../host/inputs/named-files.ts';
 import { stepSource } from '../../jobs/pipelines/source.ts';
 import { awaitStartingRuns } from '../../jobs/pipelines/starting-runs.ts';
-import { continuedStep, openStep, type Step } from '../../jobs/pipelines/step.ts';
+import {
+  continuedStep,
+  jobsOf,
+  openStep,
+  realPathOf,
+  type Step,
+} from '../../jobs/pipelines/step.ts';
 import { checkedValues, listsOf, tablesOf } from './values.ts';
+import { markReading } from '../../host/process/start-marks.ts';
 import { cachedStatus } from '../../host/fs/file-stamp.ts';
 
 /** Null without --from, --with and --name. A run without input options reads the jobs of the last one. */
@@ -73,6 +80,11 @@ export const corpusOptions = async (
   const files = await fileCorpusOptions(host, options);
   const { log = silentLog } = host;
   const step = await stepOf(host, options);
+  if (step !== null)
+    markReading(
+      realPathOf(directoriesOf(host).directory),
+      jobsOf(step).map(({ directory }) => directory.root),
+    );
   const lists = await listsOf(host, options, { step, directory: files.directory });
   const values = await checkedValues(host, options, step);
   return {

@@ -1,11 +1,13 @@
-/** A step waits for an earlier run that a script has started just before it. */
+/** A step waits for an earlier run that a script has started just before it, and ignores other runs. */
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { command } from '../../support/command.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 import { flockstep } from '../cli-helpers.ts';
+import { Shell } from '../pipeline-helpers.ts';
+import { missingPrograms } from '../targets/support.ts';
 
 /** The earlier run stays in its shell until the step says that it waits, or has ended. */
 const SCRIPT = `
@@ -23,3 +25,28 @@ test('a step reads the results of a run that starts slowly, and names its job in
   await flockstep(t, [], { cwd, before: SCRIPT }).ended;
   assert.equal(readFileSync(join(cwd, 'printed'), 'utf8'), 'new\n');
 });
+
+test(
+  'a running step keeps the files that it reads, and other jobs never touch its directory',
+  { skip: missingPrograms({ strace: 'strace' }) },
+  async (t) => {
+    const shell = new Shell(t);
+    for (const job of ['a', 'b']) await shell.expect(0, `run --output ${job} -- echo ::: x`);
+    symlinkSync('a', join(shell.path, 'alias'));
+    const step = shell.start(
+      'run --from alias --output unrelated',
+      'echo >began; until [ -e go ]; do sleep 0.1; done; : {}',
+    );
+    await shell.untilLines('began', 1);
+    const refused = await shell.start('gc a --files --yes').ended;
+    assert.match(refused.stderr, /later step .*unrelated has not ended/);
+    shell.before = 'exec strace -Ao calls -e trace=%file "$@"';
+    await shell.expect(0, 'run --from b --output c', 'cat {}/stdout');
+    await shell.expect(0, 'gc b --files --yes');
+    const paths = shell.lines('calls').map((call) => /"(.*?)"/.exec(call)?.[1] ?? '');
+    const touches = (job: string): boolean => paths.some((path) => path.includes(`/${job}/`));
+    assert.deepEqual([touches('b'), touches('unrelated')], [true, false]);
+    shell.write('go');
+    assert.equal((await step.ended).status, 0);
+  },
+);
