@@ -50,5 +50,7 @@ for (const children of [2, 200])
         exits.filter((_, rank) => rank !== victim).map((exit) => outcomeOf(exit).exitCode),
         [0],
       );
+      const survivor = outcomeOf(exits.find((_, rank) => rank !== victim)!).summary?.statistics[0];
+      assert.equal(survivor?.published, children, 'a replayed result does not count as run here');
       assert.deepEqual(ran.toSorted(), ['item 0', ...names].toSorted());
     }));

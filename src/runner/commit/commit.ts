@@ -340,9 +340,9 @@ export class CommitPath {
 
   /**
    * Steps 3 to 7 for the committing items of masters that have left the view. `timeoutMs` bounds the
-   * wait for a record that such a master sealed. `onPublished` is called for each item.
+   * wait for a record that such a master sealed.
    */
-  async replay(timeoutMs: number, onPublished: () => void): Promise<void> {
+  async replay(timeoutMs: number): Promise<void> {
     if (isFaultInjected('no-replay')) return;
     const { corpus, ledger, adopt } = this.#context;
     const batch: Unfinished[] = [];
@@ -355,7 +355,6 @@ export class CommitPath {
         opened?.ok === true ? opened.value.files : await corpus.resultFiles(item, token, record);
       await adopt(item, files ?? []);
       batch.push({ lease: entry, hasStage: true });
-      onPublished();
     }
     if (batch.length > 0) await this.#finish(batch);
   }

@@ -324,7 +324,7 @@ export class Work {
   /** Finishes the publications that a dropped master had committed in the ledger. */
   async replayCommitting(): Promise<void> {
     const timeoutMs = contentTimeoutMs(this.context.options.memberTtlMs);
-    await this.commit.replay(timeoutMs, () => void (this.counters.published += 1));
+    await this.commit.replay(timeoutMs);
   }
 
   workerReady(worker: number): void {
