@@ -41,6 +41,7 @@ import pickle
 import queue
 import random
 import re
+import signal
 import subprocess
 import sys
 import threading
@@ -407,6 +408,8 @@ def with_task_limit(reason: str) -> str:
 
 # The agent rejects a line when it reads it, so only recent lines can still get an error.
 _LINES_REMEMBERED = 1024
+# An agent closes its output only as it exits, or as it kills itself.
+_EXIT_SECONDS = 2
 
 
 class Lines:
@@ -420,6 +423,8 @@ class Lines:
         self.gone: FlockstepError | None = None
         self.items: queue.SimpleQueue[Any] = queue.SimpleQueue()
         self.opened: queue.SimpleQueue[Any] = queue.SimpleQueue()
+        # The exit status that the agent has announced. Only a killed one announces none.
+        self._status: int = -signal.SIGKILL
         self._take, self._announce = take, announce
         self._line, self._ids = 0, itertools.count(1)
         # The reader never takes `_writing`, because a write may wait until it has read.
@@ -451,7 +456,13 @@ class Lines:
         with self._writing:
             self._input.close()
         self._reader.join(timeout)
-        return self.agent.wait(timeout)
+        if self._reader.is_alive():
+            return self.agent.wait(timeout)
+        try:
+            return self.agent.wait(_EXIT_SECONDS)
+        except subprocess.TimeoutExpired:
+            # The kernel keeps a process with a hung file call until the server answers.
+            return self._status
 
     def close_in_child(self) -> None:
         self._input.close()
@@ -523,6 +534,7 @@ class Lines:
                     cause = message["text"]
                 if message["type"] == "ended":
                     end = message["error"] or {**end, "code": "E_INTERRUPTED"}
+                    self._status = message["exitCode"]
                 self._take(message)
                 with self._lock:
                     self._deliver(message)

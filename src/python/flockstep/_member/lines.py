@@ -7,6 +7,7 @@ import json
 import operator
 import os
 import queue
+import signal
 import subprocess
 import threading
 from typing import Any, Callable, Iterator, Sequence
@@ -17,6 +18,8 @@ from .task_limits import require_room_for_agent, with_task_limit
 
 # The agent rejects a line when it reads it, so only recent lines can still get an error.
 _LINES_REMEMBERED = 1024
+# An agent closes its output only as it exits, or as it kills itself.
+_EXIT_SECONDS = 2
 
 
 class Lines:
@@ -30,6 +33,8 @@ class Lines:
         self.gone: FlockstepError | None = None
         self.items: queue.SimpleQueue[Any] = queue.SimpleQueue()
         self.opened: queue.SimpleQueue[Any] = queue.SimpleQueue()
+        # The exit status that the agent has announced. Only a killed one announces none.
+        self._status: int = -signal.SIGKILL
         self._take, self._announce = take, announce
         self._line, self._ids = 0, itertools.count(1)
         # The reader never takes `_writing`, because a write may wait until it has read.
@@ -61,7 +66,13 @@ class Lines:
         with self._writing:
             self._input.close()
         self._reader.join(timeout)
-        return self.agent.wait(timeout)
+        if self._reader.is_alive():
+            return self.agent.wait(timeout)
+        try:
+            return self.agent.wait(_EXIT_SECONDS)
+        except subprocess.TimeoutExpired:
+            # The kernel keeps a process with a hung file call until the server answers.
+            return self._status
 
     def close_in_child(self) -> None:
         self._input.close()
@@ -133,6 +144,7 @@ class Lines:
                     cause = message["text"]
                 if message["type"] == "ended":
                     end = message["error"] or {**end, "code": "E_INTERRUPTED"}
+                    self._status = message["exitCode"]
                 self._take(message)
                 with self._lock:
                     self._deliver(message)
