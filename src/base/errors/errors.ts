@@ -102,7 +102,8 @@ export const ERRORS = {
   E_CONTROL: {
     exitCode: 70,
     cause:
-      'The masters could not continue safely: the lock failed, or they disagreed about the job.',
+      'The masters could not continue safely: the lock failed, or they disagreed about the job. ' +
+      'Or a file call hung, as when the file server does not answer, and the process killed itself (exit status 137).',
     remedy:
       'Fix the cause, then run the same command again. If the lock has failed, `flockstep why DIR` says what to try.',
   },

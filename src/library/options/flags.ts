@@ -500,7 +500,8 @@ const MASTERS = {
   }),
   'member-ttl': flag(
     seconds((8 * HEARTBEAT_MS) / 1000, 3600),
-    'a master that writes no heartbeat for this long counts as lost, and the others run its items',
+    'a master that writes no heartbeat for this long counts as lost, and the others run its items; ' +
+      'a process kills itself if a file call hangs for 2 s longer than this, and at least 20 s',
     { option: 'memberTtlMs', fallback: String(MASTER_DEFAULTS.memberTtlMs / 1000) },
   ),
   steal: toggle('ignored: a master always releases items that it cannot start soon', {
