@@ -231,7 +231,8 @@ test('after a failed sync a table moves to a new file, whose name is synced', as
 
 test('records that are published together share a write of their table', async (t) => {
   const { appended, publish } = scene(t, 'table');
-  const tokens = [1, 2, 3];
+  // A first attempt skips one lookup, and so would not arrive with the others.
+  const tokens = [2, 3, 4];
   await Promise.all(tokens.map((token) => publish(token)));
   assert.deepEqual(appended, [Buffer.concat(tokens.map((token) => recordOf(token)))]);
 });
