@@ -220,10 +220,6 @@ export const timesOf = ({ mtimeNs, ctimeNs }: BigIntStats): FileTimes => ({
   changedMs: Number(ctimeNs) / 1e6,
 });
 
-/** False if the file system has no birth times. */
-export const isBornBefore = ({ birthtimeNs }: BigIntStats, ms: number): boolean =>
-  birthtimeNs > 0n && Number(birthtimeNs) / 1e6 < ms;
-
 /** Stays the same while a file is only renamed. */
 export const keyAcrossRenames = ({ ino, size, mtimeNs }: BigIntStats): string =>
   `${ino} ${size} ${mtimeNs}`;

@@ -294,20 +294,6 @@ test('output that a command renames stays the job’s', async (t) => {
   assert.deepEqual(names(), ['a', 'a/log', 'a/log.old']);
 });
 
-test('a file that a command moves in and then changes is kept', async (t) => {
-  enterNewDirectory(t);
-  put('.', { draft: 'mine' });
-  if (fs.statSync('draft').birthtimeMs === 0) return t.skip('the file system has no birth times');
-  awaitTick();
-  awaitTick();
-  await attempt('a', () => {
-    fs.renameSync('draft', 'out/a');
-    fs.appendFileSync('out/a', ' and a footer');
-  });
-  await attempt('a', () => {});
-  assert.deepEqual(names(), ['a.yours']);
-});
-
 test('a kept copy is no input', async (t) => {
   const { inputs, corpus } = fixture(t);
   put(inputs, { a: '1', 'a.yours': '2', 'b.yours2/c': '3', 'd.yourself': '4' });

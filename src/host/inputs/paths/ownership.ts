@@ -11,14 +11,7 @@ import type {
   DeclaredOutput,
   ListedFile,
 } from '../../../base/records/generated/declared-output.ts';
-import {
-  changeBetween,
-  isBornBefore,
-  isSameFile,
-  keyAcrossRenames,
-  keyAcrossMounts,
-  timesOf,
-} from '../../fs/file-stamp.ts';
+import { changeBetween, keyAcrossRenames, keyAcrossMounts, timesOf } from '../../fs/file-stamp.ts';
 import { fileDiffers, fitsDigests } from './path-states.ts';
 import { contentOf, pathIn, type Tree } from './trees.ts';
 
@@ -96,15 +89,10 @@ interface Start {
   readonly startMs: number;
 }
 
-/**
- * `mv`, `cp -p` and `tar x` bring in a modification time from before the start, or from the future. If the
- * command then changes the file, only its birth time shows that, on file systems that have one.
- */
-const isWrittenSince = (startMs: number, now: BigIntStats, old?: BigIntStats): boolean => {
-  const { modifiedMs, changedMs } = timesOf(now);
-  const isMovedIn = isBornBefore(now, startMs) && !(old && isSameFile(old, now));
-  if (now.isDirectory() || isMovedIn) return false;
-  return startMs <= modifiedMs && modifiedMs <= changedMs;
+/** `mv`, `cp -p` and `tar x` bring in a modification time from before the start, or from the future. */
+const isWrittenSince = (startMs: number, status: BigIntStats): boolean => {
+  const { modifiedMs, changedMs } = timesOf(status);
+  return startMs <= modifiedMs && modifiedMs <= changedMs && !status.isDirectory();
 };
 
 /** The job's files after an attempt: those that it wrote, and those that were the job's and still are. */
@@ -121,7 +109,7 @@ export const listAfterAttempt = async (start: Start, tree: Tree): Promise<Listed
       if (earlier !== undefined) list.push(earlier);
       return;
     }
-    if (!isWrittenSince(start.startMs, status, old)) {
+    if (!isWrittenSince(start.startMs, status)) {
       const renamed = earlierFiles.get(keyAcrossRenames(status));
       if (renamed !== undefined) list.push({ ...renamed, ...entryOf(name, status) });
       return;
