@@ -154,6 +154,8 @@ export const makeLargeJob = async (
     column = valuesOf(parameters)[0]?.name ?? '';
   const { ports, view: first } = await openJob(join(output, '.flockstep'), 'benchmark');
   const { epoch, view } = first;
+  // The run has recorded the list with one line, so readers would report the full list as edited.
+  rmSync(ports.directory.hostPath(layout.inputLists(epoch)), { force: true });
   const { shards, incarnation } = await readJob(ports, epoch);
   const member = { view, incarnation, members: [incarnation], selection: view, revision: 1 };
   const ledger = new Ledger({ epoch, shards, ...member, isNamed: true, maxAttempts: 1 }, ports);

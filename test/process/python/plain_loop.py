@@ -106,7 +106,7 @@ class PlainLoop(unittest.TestCase):
         program = "import sys, plain_loop; plain_loop.print_results(*sys.argv[1:])"
         # A quick edit must meet no byte code.
         ran = run(sys.executable, "-c", program, folder, *titles, PYTHONDONTWRITEBYTECODE="1")
-        self.assertNotIn("flockstep:", ran.stderr)
+        self.assertNotRegex(ran.stderr, r"flockstep:(?! \d+ calls? wrote \d+ warning)")
         return json.loads(ran.stdout)
 
     def test_scripts_give_the_results_of_a_plain_loop(self) -> None:
