@@ -59,7 +59,7 @@ const firstName = async (base: string, count: number, fits: Fits): Promise<strin
 const directoryNameOf = async (path: string, name: string): Promise<string> => {
   const fits: Fits = (_, status) => status.isDirectory();
   if (name === '.') return firstName(beside(path, `.${basename(path)}`), 1, fits);
-  return firstName(`${await directoryNameOf(path, dirname(name))}/${basename(name)}`, 0, fits);
+  return copyNameOf(path, name, fits);
 };
 
 /** The first name for the copy of `name`, in the tree of `path`, that is free or holds what `fits`. */

@@ -12,7 +12,7 @@ import { inputFileOf, valuesOf } from '../../../base/records/items/values.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { identityRuleOf } from '../../../base/records/legacy/identity-rule.ts';
 import { JOB } from '../../../base/records/record-kinds.ts';
-import { hashFile } from '../../../host/fs/content.ts';
+import { hashFile, sha256OfFile } from '../../../host/fs/content.ts';
 import { unescapeName } from '../../../host/fs/file-names.ts';
 import { existsNow, fileStatusOf, type FileStatus } from '../../../host/fs/file-stamp.ts';
 import { isOncePerContent } from '../../../host/inputs/files/entry.ts';
@@ -135,7 +135,6 @@ export class EditedInputs {
       return null;
     }
     this.bytesLeft -= bytes;
-    const found = await hashFile(path, { maxBytes: Number.MAX_SAFE_INTEGER, follow: true });
-    return found.kind === 'content' ? found.sha256 : null;
+    return sha256OfFile(path);
   }
 }
