@@ -2,7 +2,7 @@
 import { HostedWorkerPool } from '../../src/host/workers/pool.ts';
 
 const [logPath = '', script = ''] = process.argv.slice(2);
-const pool = new HostedWorkerPool({ size: 2, logPath, killGraceMs: 500 });
+const pool = new HostedWorkerPool({ size: 2, logPath, commands: { killGraceMs: 500 } });
 await pool.start({
   ready: (worker) =>
     pool.assign(worker, {

@@ -57,6 +57,7 @@ import { deferred } from '../../base/async/queues.ts';
 import { hangText } from '../fs/hangs/deadline.ts';
 import { watchPool } from '../fs/hangs/pool-watch.ts';
 import { pooledCallsInProgress, watchDirectory } from '../fs/hangs/watched-calls.ts';
+import type { CommandOptions } from './command/options.ts';
 
 mapUncaughtErrors();
 
@@ -68,11 +69,7 @@ export interface HostConfiguration {
   readonly mark: string;
   /** Variables that the commands get, although the host was started without them or their bytes. */
   readonly withheld?: Readonly<Record<string, string>>;
-  readonly killGraceMs: number;
-  /** How long the leftover processes of a command may hold its output after it has ended. */
-  readonly leftoverWaitMs: number;
-  /** How much of each output stream of one execution is kept. */
-  readonly outputBytesMax: number;
+  readonly commands: CommandOptions;
   readonly guard?: HostGuard | undefined;
 }
 
@@ -298,7 +295,7 @@ class Host {
     worker.queueTimer?.refresh();
     const log = this.log.append.bind(this.log);
     const output = new CommandOutput({
-      bytesMax: this.configuration.outputBytesMax,
+      commands: this.configuration.commands,
       item,
       token,
       worker: worker.number,
@@ -353,8 +350,7 @@ class Host {
       searchPath: this.environment['PATH'],
       timeoutMs: message.timeoutMs,
       memoryBytes: message.memoryBytes,
-      killGraceMs: this.configuration.killGraceMs,
-      leftoverWaitMs: this.configuration.leftoverWaitMs,
+      commands: this.configuration.commands,
       onStart: (pid) => queueMicrotask(() => this.follow(worker, { item, token, pid })),
       onEnd: finish,
       ...this.memoryWarnings.watchOf(message),
@@ -512,11 +508,12 @@ class Host {
   }
 
   private async endEverything(): Promise<void> {
+    const { killGraceMs } = this.configuration.commands;
     for (const worker of this.workers) {
       worker.queue.length = 0;
-      worker.run?.terminate(this.configuration.killGraceMs);
+      worker.run?.terminate(killGraceMs);
     }
-    const untilMs = performance.now() + this.configuration.killGraceMs + ENDED_MS_MAX;
+    const untilMs = performance.now() + killGraceMs + ENDED_MS_MAX;
     // killMarked ends whatever still runs after this wait.
     while (this.workers.some(({ run }) => run !== null) && performance.now() < untilMs)
       await new Promise((resolve) => setTimeout(resolve, 10));

@@ -25,7 +25,6 @@ import {
   type ShutdownStep,
 } from './rules/shutdown.ts';
 import { helperEnvironment } from '../../base/records/helper-environment.ts';
-import { STREAM_BYTES_MAX_DEFAULT } from '../../base/records/limits.ts';
 import type {
   Assignment,
   CommandResult,
@@ -54,9 +53,8 @@ import { HostTurns } from './start-turns.ts';
 import { LineSplitter } from '../../base/strings/lines.ts';
 import { isProgrammingError } from '../../base/errors/expected-failures.ts';
 import { deferred, type Deferred } from '../../base/async/queues.ts';
+import { COMMAND_DEFAULTS, type CommandOptions } from './command/options.ts';
 
-export const KILL_GRACE_MS = 2000;
-const LEFTOVER_WAIT_MS = 5000;
 const START_MS_MAX = 30_000;
 /** How long the host may take to exit after a shutdown, in addition to the kill grace. */
 const EXIT_MS_MAX = 5000;
@@ -74,12 +72,7 @@ export interface PoolOptions {
   readonly size: number;
   /** This master's log. The file and its directory are created with the first record. */
   readonly logPath: string;
-  /** The time between TERM and KILL. */
-  readonly killGraceMs?: number;
-  /** How long the leftover processes of a command may hold its output after it has ended. */
-  readonly leftoverWaitMs?: number;
-  /** How much of each output stream of one execution the log and the result keep at most. */
-  readonly outputBytesMax?: number;
+  readonly commands?: Partial<CommandOptions>;
   /** Without it, commands get no worker number, devices, scratch directory or setup. */
   readonly resources?: ResourceOptions;
   readonly spare?: SpareHost;
@@ -96,13 +89,6 @@ export interface PoolOptions {
   /** Receives the lines that a crashed host has printed. */
   readonly onCrash?: (trace: readonly string[]) => void;
 }
-
-const DEFAULTS = {
-  killGraceMs: KILL_GRACE_MS,
-  leftoverWaitMs: LEFTOVER_WAIT_MS,
-  outputBytesMax: STREAM_BYTES_MAX_DEFAULT,
-  onNotice: (_kind: string, _text: string): void => {},
-};
 
 /** The fields that stay in the master. HostResources turns them into variables and arguments. */
 type MasterFields = 'cpus' | 'gpus' | 'devices';
@@ -136,7 +122,8 @@ export class HostedWorkerPool implements WorkerPool {
   readonly turns: HostTurns | undefined;
   /** Messages of the host that did not match their schema. */
   quarantinedMessages = 0;
-  private readonly options: PoolOptions & typeof DEFAULTS;
+  private readonly options: PoolOptions & Required<Pick<PoolOptions, 'onNotice'>>;
+  private readonly commands: CommandOptions;
   private readonly mark = randomBytes(16).toString('hex');
   private readonly resources: HostResources | null;
   private readonly memoryKills = new MemoryKills();
@@ -167,7 +154,8 @@ export class HostedWorkerPool implements WorkerPool {
 
   constructor(options: PoolOptions) {
     invariant(Number.isSafeInteger(options.size) && options.size >= 1, 'a pool has a worker');
-    this.options = { ...DEFAULTS, ...options };
+    this.options = { onNotice: () => {}, ...options };
+    this.commands = { ...COMMAND_DEFAULTS, ...options.commands };
     this.size = options.size;
     this.startsOnDemand = options.startsOnDemand ?? false;
     const { job = '', delayMs = 0 } = options.resources ?? {};
@@ -264,7 +252,7 @@ export class HostedWorkerPool implements WorkerPool {
 
   kill({ item, token }: Pick<Assignment, 'item' | 'token'>): void {
     if (this.dead) return;
-    const { killGraceMs: graceMs } = this.options;
+    const { killGraceMs: graceMs } = this.commands;
     this.outbox?.send({ schema: 'flockstep-worker-kill-v1', lease: `${item} ${token}`, graceMs });
   }
 
@@ -279,10 +267,10 @@ export class HostedWorkerPool implements WorkerPool {
     if (this.dead) return;
     this.outbox?.send({
       schema: 'flockstep-worker-kill-v1',
-      graceMs: this.options.killGraceMs,
+      graceMs: this.commands.killGraceMs,
     });
     const asked = new Set(this.assigned.flat());
-    const boundMs = this.options.killGraceMs + KILL_ANSWER_MS_MAX;
+    const boundMs = this.commands.killGraceMs + KILL_ANSWER_MS_MAX;
     const timer = setTimeout(() => {
       const workers = this.assigned
         .flatMap((assigned, index) => (assigned.some((each) => asked.has(each)) ? [index + 1] : []))
@@ -334,9 +322,7 @@ export class HostedWorkerPool implements WorkerPool {
       logPath: this.options.logPath,
       mark: this.mark,
       withheld: { ...helperEnvironment(process.env).withheld, ...rawVariables() },
-      killGraceMs: this.options.killGraceMs,
-      leftoverWaitMs: this.options.leftoverWaitMs,
-      outputBytesMax: this.options.outputBytesMax,
+      commands: this.commands,
       guard: this.options.guard,
     };
     const { spare, hostProgram } = this.options;
@@ -472,7 +458,7 @@ export class HostedWorkerPool implements WorkerPool {
     if (host === null || this.dead) return;
     // Closing the pipe makes the host end its commands and exit. After a clean shutdown it has none.
     (host.process.stdio?.[3] as Socket | undefined)?.end();
-    host.setDeadline(EXIT_MS_MAX + (clean ? 0 : this.options.killGraceMs), KILLED_MS_MAX);
+    host.setDeadline(EXIT_MS_MAX + (clean ? 0 : this.commands.killGraceMs), KILLED_MS_MAX);
     const { timedOut, signal } = await host.ended;
     const { cause } = crashOf(host.stderrTail);
     if ((timedOut || signal === 'SIGKILL') && cause !== '')

@@ -115,8 +115,7 @@ export const openCommandPorts = async (
         startsOnDemand,
         onSetUp,
         size: options.workers,
-        ...killGraceOf(options, log),
-        outputBytesMax: options.outputBytesMax,
+        commands: { ...killGraceOf(options, log), outputBytesMax: options.outputBytesMax },
         logPath: directory.hostPath(layout.log(epoch, incarnation)),
         guard: {
           directories: [directory.hostPath(layout.epochs), realOutput],

@@ -41,7 +41,7 @@ const prepare = (t: TestContext) => {
 for (const starter of ['python', 'threads'] as const)
   test(`${starter}: a cancelled command ends with all its descendants, and alone`, async (t) => {
     const { stay, pidsIn, escaping } = prepare(t);
-    const bench = await startPool(t, { starter, size: 2, killGraceMs: 50 });
+    const bench = await startPool(t, { starter, size: 2, commands: { killGraceMs: 50 } });
     const daemon = `setsid bash ${stay} daemon >/dev/null 2>&1 &`;
     await bench.run(
       shell(`${daemon} until [ -s ${join(stay, '../daemon')} ]; do sleep 0.01; done`),
@@ -61,7 +61,7 @@ for (const starter of ['python', 'threads'] as const)
 
 test('a descendant outside the group gets TERM and its grace before the result', async (t) => {
   const { place, pidsIn } = prepare(t);
-  const bench = await startPool(t, { killGraceMs: 600_000 });
+  const bench = await startPool(t, { commands: { killGraceMs: 600_000 } });
   const script = `trap 'sleep 0.2; echo saved >"$0/state"; exit' TERM; echo $$ >"$0/pid"
     while :; do sleep 0.05; done`;
   const result = bench.run([
@@ -77,7 +77,7 @@ test('a descendant outside the group gets TERM and its grace before the result',
 
 test('the time limit stands still while a command is suspended, then ends its descendants', async (t) => {
   const { place, stay, pidsIn, escaping } = prepare(t);
-  const bench = await startPool(t, { size: 2, killGraceMs: 10 });
+  const bench = await startPool(t, { size: 2, commands: { killGraceMs: 10 } });
   const first = bench.run(['bash', stay, 'first']);
   const pids = await pidsIn('first', 1);
   process.kill(bench.pool.hostPid ?? NaN, 'SIGTSTP');

@@ -111,7 +111,7 @@ for (const starter of ['python', 'threads'] as const)
       until [ -s daemon ]; do sleep 0.01; done`;
     const neighbours = (): Neighbours => new Neighbours([place]);
     const resources = { job: 'job', command: ['tool'], setup, cpus: 2, neighbours };
-    for (const own of [{ leftoverWaitMs: 10 }, {}]) {
+    for (const own of [{ commands: { leftoverWaitMs: 10 } }, {}]) {
       const bench = await startPool(t, { starter, resources, ...own });
       const output = async (...argv: string[]): Promise<string> =>
         atob((await bench.run(argv)).stdoutBase64);

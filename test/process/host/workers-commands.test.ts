@@ -95,7 +95,7 @@ test('a command inherits three descriptors, and none of the master or its launch
 });
 
 test('what a command leaves behind in its group dies with it', async (t) => {
-  const bench = await startPool(t, { leftoverWaitMs: 100 });
+  const bench = await startPool(t, { commands: { leftoverWaitMs: 100 } });
   const mark = `left-behind-${process.pid}`;
   t.after(() => killAllWith(mark));
   const result = await bench.run(shell(`(trap "" TERM HUP; MARK=${mark} exec sleep 600) & exit 0`));
@@ -104,7 +104,7 @@ test('what a command leaves behind in its group dies with it', async (t) => {
 });
 
 test('a process that left its group cannot write into the next output', async (t) => {
-  const bench = await startPool(t, { leftoverWaitMs: 100 });
+  const bench = await startPool(t, { commands: { leftoverWaitMs: 100 } });
   const escaped = join(bench.directory, 'escaped');
   // It ends with the directory, so that also a failed test leaves nothing behind.
   const intruder = `: >${escaped}; while [ -e ${escaped} ]; do echo intruder; sleep 0.01; done`;
@@ -119,7 +119,7 @@ test('a process that left its group cannot write into the next output', async (t
 });
 
 test('timeout: TERM, and KILL for a grandchild that ignores it', async (t) => {
-  const bench = await startPool(t, { killGraceMs: 200 });
+  const bench = await startPool(t, { commands: { killGraceMs: 200 } });
   const mark = `ignores-term-${process.pid}`;
   t.after(() => killAllWith(mark));
   const script = `(trap "" TERM; MARK=${mark}; export MARK; while :; do sleep 0.05; done) & wait`;
@@ -131,7 +131,7 @@ test('timeout: TERM, and KILL for a grandchild that ignores it', async (t) => {
 });
 
 test('timeout: a group that cleans up within the grace is not killed', async (t) => {
-  const bench = await startPool(t, { killGraceMs: 60_000 });
+  const bench = await startPool(t, { commands: { killGraceMs: 60_000 } });
   const done = join(bench.directory, 'cleaned');
   // The leader ends at once, its child needs a moment.
   const script = `(trap 'sleep 0.3; : > ${done}; exit 0' TERM; while :; do sleep 0.05; done) & wait`;
@@ -141,7 +141,7 @@ test('timeout: a group that cleans up within the grace is not killed', async (t)
 });
 
 test('killAll ends running commands, and their results still come', async (t) => {
-  const bench = await startPool(t, { size: 2, killGraceMs: 200 });
+  const bench = await startPool(t, { size: 2, commands: { killGraceMs: 200 } });
   const polite = bench.run(['sleep', '600']);
   const trapped = join(bench.directory, 'trapped');
   const stubborn = bench.run(shell(`trap "" TERM; : > ${trapped}; while :; do sleep 0.05; done`));

@@ -36,7 +36,7 @@ const SPIN = 'while :; do sleep 0.05; done';
 
 for (const starter of ['threads', 'python'] as const) {
   test(`${starter}: a command that answers a stop or a timeout with exit 0 is marked`, async (t) => {
-    const bench = await startPool(t, { starter, killGraceMs: 20_000 });
+    const bench = await startPool(t, { starter, commands: { killGraceMs: 20_000 } });
     const { result } = await begin(bench, EXIT_ON_TERM, SPIN);
     bench.pool.killAll();
     const stopped = await result;
@@ -98,7 +98,7 @@ for (const starter of ['threads', 'python'] as const) {
   });
 
   test(`${starter}: processes that hold the output of a command may finish`, async (t) => {
-    const bench = await startPool(t, { starter, leftoverWaitMs: 20_000 });
+    const bench = await startPool(t, { starter, commands: { leftoverWaitMs: 20_000 } });
     const file = join(bench.directory, 'file');
     const piped = await bench.run(bash('exec > >(sleep 0.4; cat; seq 100000); echo answer'));
     assert.deepEqual([out(piped).slice(0, 9), piped.stdout.bytes], ['answer\n1\n', 588_902]);
@@ -112,7 +112,7 @@ for (const starter of ['threads', 'python'] as const) {
   });
 
   test(`${starter}: leftovers that outlast the wait are killed and reported`, async (t) => {
-    const bench = await startPool(t, { starter, leftoverWaitMs: 300 });
+    const bench = await startPool(t, { starter, commands: { leftoverWaitMs: 300 } });
     const mark = `leftover-${starter}-${process.pid}`;
     t.after(() => killAllWith(mark));
     for (const redirection of ['', '>/dev/null 2>&1']) {
@@ -127,7 +127,7 @@ for (const starter of ['threads', 'python'] as const) {
   });
 
   test(`${starter}: a stop during the wait for leftovers marks the command`, async (t) => {
-    const bench = await startPool(t, { starter, leftoverWaitMs: 600_000 });
+    const bench = await startPool(t, { starter, commands: { leftoverWaitMs: 600_000 } });
     const { pid, result } = await begin(bench, 'exec > >(sleep 600; cat)', 'echo answer');
     await waitUntil(() => hasEnded(pid), 'the end of the leader');
     bench.pool.killAll();
@@ -159,7 +159,7 @@ test('commands beyond the number of spawn threads start and end while others run
 });
 
 test('the time in which a slow file system holds leftovers back is not counted', async (t) => {
-  const bench = await startPool(t, { leftoverWaitMs: 1000, outputBytesMax: 1000 });
+  const bench = await startPool(t, { commands: { leftoverWaitMs: 1000, outputBytesMax: 1000 } });
   const slow = join(bench.directory, 'stdout');
   execFileSync('mkfifo', [slow]);
   const bytes = 80_000_000;

@@ -138,7 +138,7 @@ test('shutdown: a late result is delivered before its worker is stopped', async 
 });
 
 test('shutdown: a silent worker is pending after the grace, and its command is gone', async (t) => {
-  const bench = await startPool(t, { size: 2, killGraceMs: 100 });
+  const bench = await startPool(t, { size: 2, commands: { killGraceMs: 100 } });
   const mark = `silent-${process.pid}`;
   t.after(() => killAllWith(mark));
   const file = join(bench.directory, 'started');

@@ -104,7 +104,7 @@ test('whatever the worker host refuses ends its attempt, and the worker goes on'
 // Both wait for the same fixed time of the pool.
 describe('a suspended worker host', { concurrency: true }, () => {
   test('killAll ends also the commands of a host that does not answer', async (t) => {
-    const bench = await startPool(t, { killGraceMs: 100 });
+    const bench = await startPool(t, { commands: { killGraceMs: 100 } });
     const mark = `deaf-host-${process.pid}`;
     t.after(() => killAllWith(mark));
     const [worker = 0] = bench.idle;

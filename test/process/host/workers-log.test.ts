@@ -89,7 +89,10 @@ test('binary output and characters split by the pipe come back byte for byte', a
 test('each stream is logged up to its bound, and the end record says so', async (t) => {
   const directory = temporaryDirectory(t);
   const outputBytesMax = 1_000_000;
-  const bench = await startPool(t, { logPath: logOf(directory, 'a'.repeat(32)), outputBytesMax });
+  const bench = await startPool(t, {
+    logPath: logOf(directory, 'a'.repeat(32)),
+    commands: { outputBytesMax },
+  });
   const more = outputBytesMax + 100_000;
   await bench.run(shell(`yes é | head -c ${more}; yes x | head -c 200000 >&2`), {
     item: itemId(1),

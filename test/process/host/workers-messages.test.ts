@@ -106,8 +106,7 @@ test('the host quarantines what a broken master sends, and goes on', async (t) =
     workers: 1,
     logPath: join(directory, 'log'),
     mark: randomUUID(),
-    killGraceMs: 100,
-    outputBytesMax: 1000,
+    commands: { killGraceMs: 100, outputBytesMax: 1000 },
   };
   const host = spawn(process.execPath, [HOST], {
     stdio: ['ignore', 'ignore', 'inherit', 'pipe'],

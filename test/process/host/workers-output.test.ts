@@ -81,7 +81,7 @@ test('a stream longer than its kept part stands whole in a file, a shorter one i
 });
 
 test('a file holds the beginning and the end, and the rest is still counted', async (t) => {
-  const bench = await startPool(t, { outputBytesMax: 1000 });
+  const bench = await startPool(t, { commands: { outputBytesMax: 1000 } });
   const bytesMax = 100_000;
   const directory = join(bench.directory, 'spool');
   const result = await bench.run(shell('seq 1000000'), { spool: { directory, bytesMax } });
@@ -97,7 +97,7 @@ test('a file holds the beginning and the end, and the rest is still counted', as
 });
 
 test('a slow file system stops only the command that writes to it, with bounded memory', async (t) => {
-  const bench = await startPool(t, { size: 2, outputBytesMax: 1000 });
+  const bench = await startPool(t, { size: 2, commands: { outputBytesMax: 1000 } });
   const directory = join(bench.directory, 'slow');
   mkdirSync(directory);
   const slow = join(directory, 'stdout');
@@ -118,7 +118,7 @@ test('a slow file system stops only the command that writes to it, with bounded 
 test('a slow log holds its commands back, with bounded memory, and loses nothing', async (t) => {
   const logPath = join(temporaryDirectory(t), 'log');
   assert.equal(spawnSync('mkfifo', [logPath]).status, 0);
-  const bench = await startPool(t, { logPath, outputBytesMax: UNBOUNDED });
+  const bench = await startPool(t, { logPath, commands: { outputBytesMax: UNBOUNDED } });
   const bytes = 100_000_000;
   giveLong(bench, `yes 123456789 | head -c ${bytes}`);
   await new Promise((wake) => setTimeout(wake, 2000));

@@ -19,6 +19,7 @@ import type { LogRecord } from '../../../base/records/generated/log-record.ts';
 import type { CommandResult, OutputSpool, StreamDigest } from '../../../base/ports/workers.ts';
 import { NO_BYTES, OutputLimit, TailBuffer } from './output-limit.ts';
 import { SpoolFile } from './spool-file.ts';
+import type { CommandOptions } from './options.ts';
 
 export type StreamName = 'stdout' | 'stderr';
 type OutputRecord = Extract<LogRecord, { kind: 'output' }>;
@@ -49,7 +50,7 @@ class StreamState {
   readonly logLimit: OutputLimit;
   readonly resultLimit: OutputLimit;
 
-  constructor({ bytesMax, spool }: OutputOptions) {
+  constructor({ commands: { outputBytesMax: bytesMax }, spool }: OutputOptions) {
     this.isSpoolLikeLog = spool?.bytesMax === bytesMax;
     this.logLimit = new OutputLimit(bytesMax);
     this.resultLimit = new OutputLimit(spool?.bytesMax ?? bytesMax);
@@ -57,11 +58,7 @@ class StreamState {
 }
 
 export interface OutputOptions {
-  /**
-   * How much of the beginning of each stream the log keeps. Also the limit of the result, unless
-   * `spool` is set.
-   */
-  readonly bytesMax: number;
+  readonly commands: CommandOptions;
   readonly item: string;
   readonly token: number;
   readonly worker: number;
@@ -105,9 +102,9 @@ export class CommandOutput {
 
   /** The longest stream that the result is certain to hold completely. */
   private get wholeBytesMax(): number {
-    const { spool, bytesMax } = this.options;
+    const { spool, commands } = this.options;
     // The last bytes before the limit may be withheld as part of an incomplete character.
-    return Math.min(STDOUT_KEPT_BYTES, (spool?.bytesMax ?? bytesMax) - 1);
+    return Math.min(STDOUT_KEPT_BYTES, (spool?.bytesMax ?? commands.outputBytesMax) - 1);
   }
 
   private keep(stream: StreamName, chunk: Buffer): Promise<void> | null {

@@ -27,6 +27,7 @@ import { signalEach, treeOf } from '../../process/process-tree.ts';
 import { RunClock, type RunTimer } from './run-clock.ts';
 import { makeWorkingDirectory, whyNotStarted } from './start-errors.ts';
 import type { Starter, StartRequest } from './starter.ts';
+import type { CommandOptions } from './options.ts';
 
 /**
  * How long to wait for a killed group. Only a member in uninterruptible sleep takes noticeable
@@ -65,9 +66,7 @@ export interface RunOptions {
   readonly memoryBytes?: number | undefined;
   /** Without `memoryBytes`: `onAbove` is called once if the resident memory exceeds `bytes`. */
   readonly reserved?: { readonly bytes: number; readonly onAbove: (bytes: number) => void };
-  readonly killGraceMs: number;
-  /** The wait for leftovers that hold an output stream of the command. */
-  readonly leftoverWaitMs: number;
+  readonly commands: CommandOptions;
   readonly onStart: (pid: number) => void;
   readonly onEnd: (end: RunEnd) => void;
 }
@@ -166,7 +165,8 @@ export class CommandRun {
   }
 
   private setTimed(isTimed: boolean): void {
-    const { timeoutMs, killGraceMs } = this.options;
+    const { timeoutMs } = this.options;
+    const { killGraceMs } = this.options.commands;
     this.clock.cancel(this.timeoutTimer);
     if (isTimed && timeoutMs > 0)
       this.timeoutTimer = this.clock.after(timeoutMs, () => this.terminate(killGraceMs, 'timeout'));
@@ -314,7 +314,7 @@ export class CommandRun {
   }
 
   private awaitLeftovers(waited: { outputMs: number; detachedMs: number }, pauseMs: number): void {
-    const { request, leftoverWaitMs } = this.options;
+    const { request, commands } = this.options;
     const pipes = [request.stdout, request.stderr];
     // While the receiver of the output is behind, the leftovers are blocked, so that time does not
     // count.
@@ -329,7 +329,7 @@ export class CommandRun {
     if (this.isOutputClosed && !this.hasMembers()) return this.awaitGroup(POLL_MS);
     const isOver = this.isOutputClosed
       ? waited.detachedMs >= DETACHED_WAIT_MS
-      : waited.outputMs >= leftoverWaitMs;
+      : waited.outputMs >= commands.leftoverWaitMs;
     if (isOver) return this.killLeftovers();
     this.signal(0);
     if (!isBlocked) {

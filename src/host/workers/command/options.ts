@@ -1,0 +1,17 @@
+/** The options that apply to every command of a worker host, with their defaults. */
+import { STREAM_BYTES_MAX_DEFAULT } from '../../../base/records/limits.ts';
+
+export interface CommandOptions {
+  /** The time between TERM and KILL. */
+  readonly killGraceMs: number;
+  /** How long the leftover processes of a command may hold its output after it exits. */
+  readonly leftoverWaitMs: number;
+  /** How much of each output stream the log keeps. It also limits a result that has no spool. */
+  readonly outputBytesMax: number;
+}
+
+export const COMMAND_DEFAULTS: CommandOptions = {
+  killGraceMs: 2000,
+  leftoverWaitMs: 5000,
+  outputBytesMax: STREAM_BYTES_MAX_DEFAULT,
+};
