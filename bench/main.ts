@@ -72,7 +72,7 @@ const SCHEMA = 'flockstep-bench-v2';
 const pathOf = (name: string): string => fileURLToPath(new URL(`../../${name}`, import.meta.url));
 const RECORD = pathOf('docs/benchmarks.json');
 /** Makes the pages, and the figures of the README, of what is kept. */
-const GENERATE = pathOf('docs/generate.mjs');
+const GENERATE = pathOf('test/tools/docs/generate.mjs');
 
 const formatted = async (text: string): Promise<string> =>
   format(text, { ...(await resolveConfig(RECORD)), parser: 'markdown' });

@@ -34,7 +34,7 @@ export const compile = (root: string, file: string): void => {
 };
 
 export const bundle = (root: string): void => {
-  execFileSync(process.execPath, ['bundle.mjs'], { cwd: root, stdio: 'pipe' });
+  execFileSync(process.execPath, ['test/tools/build/bundle.mjs'], { cwd: root, stdio: 'pipe' });
 };
 
 /** Bundling costs more than most tests. Unit tests and simulations import the single modules. */

@@ -6,7 +6,7 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { requirementsOf } from '../../src/pack/binaries.ts';
+import { requirementsOf } from '../tools/pack/binaries.ts';
 import { repository } from './targets/support.ts';
 
 const TOOL = /^(node|nodejs|npm|make|cc|c\+\+|clang.*|(.*-)?(gcc|g\+\+)(-[0-9]+)?)$/;

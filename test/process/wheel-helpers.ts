@@ -16,7 +16,7 @@ export const whyNoWheel = (): string | false =>
 const buildWheel = (): string => {
   const directory = mkdtempSync(join(tmpdir(), 'flockstep-tmp-'));
   process.once('exit', () => removeTree(directory));
-  const packer = join(repository, 'dist/src/pack/wheel.js');
+  const packer = join(repository, 'dist/test/tools/pack/wheel.js');
   const said = execFileSync(process.execPath, [packer, directory], { encoding: 'utf8' });
   execFileSync('chmod', ['-R', 'a+rX', directory]);
   return said.split('\n')[0] ?? '';

@@ -7,7 +7,8 @@ import { readFileSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
 import { Readable } from 'node:stream';
 import { spec, type TestEvent } from 'node:test/reporters';
-import { fileURLToPath } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { withSourcePositions } from '../../src/host/process/stack-traces.ts';
 import { costTables, descendantSeconds, machineSeconds, type Cost } from './costs.ts';
 import type { Selection } from './sets.ts';
 
@@ -44,6 +45,24 @@ async function* withCosts(events: AsyncIterable<TestEvent>): AsyncGenerator<Test
   }
 }
 
+/** Points failures to the TypeScript source. `--enable-source-maps` would slow down every test. */
+const inSource = (event: TestEvent): TestEvent => {
+  if (event.type === 'test:stderr')
+    return { ...event, data: { ...event.data, message: withSourcePositions(event.data.message) } };
+  if (event.type !== 'test:fail') return event;
+  const { data } = event;
+  const errors = new Set<unknown>([data.details.error]);
+  for (const error of errors) {
+    if (!(error instanceof Error)) continue;
+    Object.defineProperty(error, 'stack', { value: withSourcePositions(error.stack ?? '') });
+    errors.add(error.cause);
+  }
+  const position = `${pathToFileURL(data.file ?? '').href}:${data.line}:${data.column}`;
+  const [, file, line, column] = /^(.*\.ts):(\d+):(\d+)$/.exec(withSourcePositions(position)) ?? [];
+  if (file === undefined) return event;
+  return { ...event, data: { ...data, file, line: Number(line), column: Number(column) } };
+};
+
 interface Reported {
   readonly name: string;
   /** The module that defines the test, which may be a helper of the test file. */
@@ -77,7 +96,7 @@ export default async function* report(
     if (event.type === 'test:pass' || event.type === 'test:fail') tests.push(event.data);
     return event;
   };
-  yield* Readable.from(withCosts(events)).map(note).compose(new spec());
+  yield* Readable.from(withCosts(events)).map(note).map(inSource).compose(new spec());
   const list = process.env['FLOCKSTEP_TEST_SKIPS'];
   if (list === undefined) return;
   const reasons = readFileSync(list, 'utf8').split('\n');

@@ -33,7 +33,7 @@ export const EXCEPTIONS: Readonly<Record<string, TestSet>> = {
 const folder = fileURLToPath(new URL('../../../test', import.meta.url));
 const SUFFIX = '.test.ts';
 
-/** As `unit/runner/lease`. The sources are listed, because `dist` keeps files that were deleted. */
+/** As `unit/runner/lease`. */
 export const testFiles = (): string[] =>
   readdirSync(folder, { recursive: true, encoding: 'utf8' })
     .filter((name) => name.endsWith(SUFFIX))
@@ -50,12 +50,12 @@ export type Selection = ReadonlyMap<string, readonly RegExp[]>;
 export const covers = (path: string, file: string): boolean =>
   path.endsWith('/') ? file.startsWith(path) && !OUTSIDE_GATE.includes(file) : file === path;
 
-/** Each name is a set, `gate`, or a part of the names of files. */
+/** Each name is a set, `gate`, a path, or a part of the names of files. */
 export const select = (names: readonly string[]): Selection => {
   const fits = (name: string, file: string): boolean =>
     ['quick', 'ci', 'gate'].includes(name)
       ? setOf(file) === name
-      : `${file}${SUFFIX}`.includes(name);
+      : `${file}${SUFFIX}`.includes(name.replace(/^(\.\/)?test\//, ''));
   const selection = new Map<string, RegExp[]>();
   for (const file of testFiles()) {
     const gate = names.includes('gate') && setOf(file) === 'ci' ? GATE : [];

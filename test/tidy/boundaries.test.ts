@@ -17,7 +17,6 @@ const GROUPS: Readonly<Record<string, string>> = {
   frontends: 'terminal run submit executor cli',
   testing: 'sim faults',
   python: '',
-  pack: '',
 };
 
 /** Files that lie directly in a group come after its folders. */
@@ -55,7 +54,6 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   'src/display/html/': ['uplot'],
   'src/library/options/': ['commander'],
   'src/frontends/cli/': ['chokidar'],
-  'src/pack/': ['fflate'],
 };
 
 const RPC = 'src/coordinator/rpc/';

@@ -6,9 +6,9 @@ import { test } from 'node:test';
 import { format, resolveConfig } from 'prettier';
 import { cliMarkdown, errorsMarkdown, manPage } from '../../src/frontends/cli/help/reference.ts';
 import { performanceBlocks, withBlocks, readmeBlocks, type BenchRecord } from '../../bench/page.ts';
-import { fileSystemBlocks } from '../rig/table.ts';
+import { fileSystemBlocks } from '../tools/docs/file-system-table.ts';
 import { missingPrograms } from '../process/targets/support.ts';
-import { pythonApiPage } from '../support/python-reference/page.ts';
+import { pythonApiPage } from '../tools/docs/python-reference/page.ts';
 import { projectFiles, projectRoot } from './files.ts';
 
 const read = (path: string): string => readFileSync(join(projectRoot, path), 'utf8');

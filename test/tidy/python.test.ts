@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { singlePythonFile } from '../../src/pack/python-file.ts';
+import { singlePythonFile } from '../tools/pack/python-file.ts';
 import { projectRoot } from './files.ts';
 
 const STARTER = join(projectRoot, 'src/host/workers/command/starter.py');

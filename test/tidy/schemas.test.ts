@@ -22,7 +22,7 @@ const BLOCK_CHARACTERS_MIN = 200;
 const CONSECUTIVE_PROPERTIES_MIN = 6;
 
 const { inlinedSchema, schemaNames, sourceOf } = (await import(
-  pathToFileURL(join(projectRoot, 'schemas/inline.mjs')).href
+  pathToFileURL(join(projectRoot, 'test/tools/build/inline-schema.mjs')).href
 )) as {
   inlinedSchema: (name: string) => unknown;
   schemaNames: () => string[];

@@ -4,10 +4,10 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { format, resolveConfig } from 'prettier';
-import { PAGES } from '../../support/api-reference/contents.ts';
-import { entriesOf } from '../../support/api-reference/entries.ts';
-import { apiPages } from '../../support/api-reference/markdown.ts';
-import { withProject } from '../../support/api-reference/project.ts';
+import { PAGES } from '../../tools/docs/api-reference/contents.ts';
+import { entriesOf } from '../../tools/docs/api-reference/entries.ts';
+import { apiPages } from '../../tools/docs/api-reference/markdown.ts';
+import { withProject } from '../../tools/docs/api-reference/project.ts';
 import { projectRoot } from '../../tidy/files.ts';
 
 const pathOf = (page: string): string => join(projectRoot, 'docs/reference', page);

@@ -8,7 +8,7 @@ import { repository } from '../targets/support.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 import { CLI } from '../../support/processes.ts';
 import { missingCloudpickle, PACKAGE_PATH, PYTHON } from '../../support/python.ts';
-import { pythonEntries } from '../../support/python-reference/page.ts';
+import { pythonEntries } from '../../tools/docs/python-reference/page.ts';
 
 const skip = missingCloudpickle;
 

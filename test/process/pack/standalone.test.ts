@@ -12,7 +12,7 @@ import {
 } from 'node:fs';
 import { basename, join } from 'node:path';
 import { test } from 'node:test';
-import { newestVersion } from '../../../src/pack/binaries.ts';
+import { newestVersion } from '../../tools/pack/binaries.ts';
 import { publishedResults, repository } from '../targets/support.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 import { deadLinksOfPackage } from '../../support/links.ts';
@@ -30,7 +30,7 @@ test('symbol versions are compared by their numbers', () => {
 test('the standalone archive', { skip: whyNoBareHost() }, async (context) => {
   const root = temporaryDirectory(context);
   chmodSync(root, 0o777);
-  const packer = join(repository, 'dist/src/pack/standalone.js');
+  const packer = join(repository, 'dist/test/tools/pack/standalone.js');
   // Node is large, and the test does not need it well compressed.
   const env = { ...process.env, GZIP: '-1' };
   const said = execFileSync(process.execPath, [packer, root], { encoding: 'utf8', env });

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { chmodSync, existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { test } from 'node:test';
-import { platformTag } from '../../../src/pack/platform-tag.ts';
+import { platformTag } from '../../tools/pack/platform-tag.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 import { bareHost, whyNoBareHost } from '../bare-host.ts';
 import { missingSlurm, SlurmCluster } from '../slurm-cluster.ts';

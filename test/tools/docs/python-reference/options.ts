@@ -1,13 +1,13 @@
 /** Lists the keywords that `Master` and `Executor` pass on as flags, from the flag table. */
-import { UNFIT } from '../../../src/frontends/executor/job-line.ts';
-import { visibleFlags } from '../../../src/frontends/cli/help/help.ts';
+import { UNFIT } from '../../../../src/frontends/executor/job-line.ts';
+import { visibleFlags } from '../../../../src/frontends/cli/help/help.ts';
 import {
   FLAGS,
   groupsOf,
   type FlagName,
   type FlagSpec,
-} from '../../../src/library/options/flags.ts';
-import { COMMANDS, type CommandSpec } from '../../../src/library/options/table.ts';
+} from '../../../../src/library/options/flags.ts';
+import { COMMANDS, type CommandSpec } from '../../../../src/library/options/table.ts';
 
 type Meanings = CommandSpec['meanings'];
 

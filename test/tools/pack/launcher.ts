@@ -2,7 +2,7 @@
  * The shell code that starts Node. A shell comes first because only a shell can still see that
  * nohup has set HUP to be ignored; Node resets that when it starts. It also sizes the thread pool.
  */
-import { SIZE_POOL_IN_SHELL } from '../host/process/thread-pool.ts';
+import { SIZE_POOL_IN_SHELL } from '../../../src/host/process/thread-pool.ts';
 
 const SIZE_POOL = `case \${1-} in run|explore|master|executor) ${SIZE_POOL_IN_SHELL};; esac`;
 

@@ -15,7 +15,7 @@ from typing import NoReturn
 
 MANIFEST = json.loads(pathlib.Path("package.json").read_bytes())
 SOURCES = (
-    "LICENSE", "README.md", "bench", "bundle.mjs", "docs", "package-lock.json", "package.json",
+    "LICENSE", "README.md", "bench", "docs", "package-lock.json", "package.json",
     "pyproject.toml", "schemas", "src", "test", "tsconfig.json",
 )
 
@@ -71,7 +71,7 @@ def build_wheel(
         output_of("npm", "run", "build:unchecked")
     else:
         install_and_build()
-    printed = output_of("node", "dist/src/pack/wheel.js", wheel_directory)
+    printed = output_of("node", "dist/test/tools/pack/wheel.js", wheel_directory)
     print(printed)
     return os.path.basename(printed.splitlines()[0])
 

@@ -1,7 +1,8 @@
 // Compiles every schemas/*.json into src/base/records/generated/<name>.ts: the record's type and its
-// validator, ahead of time, so that no schema compiler is loaded at run time.
+// validator, ahead of time, so that no schema compiler is loaded at run time. <name>.validator has
+// the same validator as a function declaration, which bundle.mjs links into the cached bundles.
 //
-// With --publish, it also writes <name>.json for each <name>.source.json (see inline.mjs). A build
+// With --publish, it also writes <name>.json for each <name>.source.json (see inline-schema.mjs). A build
 // does not, so that a change of shared.json never changes an output's schema as a side effect.
 import { createHash } from 'node:crypto';
 import {
@@ -20,10 +21,12 @@ import standaloneCode from 'ajv/dist/standalone/index.js';
 import { transformSync } from 'esbuild';
 import { compile } from 'json-schema-to-typescript';
 import { format, resolveConfig } from 'prettier';
-import { inlinedSchema, schemaNames, sourceOf } from './inline.mjs';
+import { inlinedSchema, schemaNames, sourceOf } from './inline-schema.mjs';
 
-const schemaDirectory = fileURLToPath(new URL('.', import.meta.url));
-const outputDirectory = fileURLToPath(new URL('../src/base/records/generated/', import.meta.url));
+const schemaDirectory = fileURLToPath(new URL('../../../schemas/', import.meta.url));
+const outputDirectory = fileURLToPath(
+  new URL('../../../src/base/records/generated/', import.meta.url),
+);
 
 const pascal = (name) => name.replaceAll(/(^|-)([a-z0-9])/g, (_, __, c) => c.toUpperCase());
 
@@ -85,10 +88,16 @@ function validatorOf(name, schema) {
   const ajv = makeAjv();
   const code = standaloneCode(ajv, ajv.compile(withoutDescriptions(schema)));
   if (/require\(/.test(code)) throw new Error(`${name}: validator needs a run-time import`);
-  return transformSync(code.replaceAll(UNREAD_FIELDS, ''), { minify: true, format: 'cjs' }).code;
+  return transformSync(code.replaceAll(UNREAD_FIELDS, ''), {
+    minify: true,
+    format: 'cjs',
+    lineLimit: 120,
+  }).code;
 }
 
-async function moduleOf(name, schema) {
+const loaderOf = (name) => `load${pascal(name)}Validator`;
+
+async function moduleOf(name, schema, code) {
   const typeName = pascal(name);
   const types = await compile(structuredClone(schema), typeName, {
     additionalProperties: false,
@@ -102,7 +111,11 @@ import { lazyValidator } from '../lazy-validator.ts';
 
 ${types.trim()}
 
-const validator = /* @__PURE__ */ lazyValidator(${JSON.stringify(validatorOf(name, schema))});
+const validator = /* @__PURE__ */ lazyValidator(
+  typeof VALIDATORS_ARE_LINKED === 'undefined'
+    ? ${JSON.stringify(code)}
+    : (module) => ${loaderOf(name)}(module),
+);
 
 /** Whether \`value\` matches the schema of ${typeName}. */
 export const is${typeName} = (value: unknown): value is ${typeName} =>
@@ -119,8 +132,8 @@ ${kindOf(name, schema)}`;
 /** The header holds a digest of all that the output depends on, so that a build skips unchanged files. */
 function headerOf(name, schema) {
   const hash = createHash('sha256').update(JSON.stringify(schema));
-  for (const file of ['generate.mjs', '../package.json'])
-    hash.update(readFileSync(`${schemaDirectory}${file}`));
+  for (const file of ['schemas.mjs', '../../../package.json'])
+    hash.update(readFileSync(new URL(file, import.meta.url)));
   return `// Generated from schemas/${sourceOf(name)} (${hash.digest('hex')}). Do not edit.\n`;
 }
 
@@ -133,7 +146,10 @@ async function publish(name, schema) {
 }
 
 // In a checkout that an earlier release has built, these ignored files would fail to compile.
-rmSync(new URL('../src/records/generated/', import.meta.url), { recursive: true, force: true });
+rmSync(new URL('../../../src/records/generated/', import.meta.url), {
+  recursive: true,
+  force: true,
+});
 mkdirSync(outputDirectory, { recursive: true });
 const names = schemaNames();
 for (const name of names) {
@@ -142,8 +158,13 @@ for (const name of names) {
     await publish(name, schema);
   const target = `${outputDirectory}${name}.ts`;
   const header = headerOf(name, schema);
-  if (existsSync(target) && readFileSync(target, 'utf8').startsWith(header)) continue;
-  writeFileSync(target, header + (await moduleOf(name, schema)));
+  const linked = `${outputDirectory}${name}.validator`;
+  if ([target, linked].every(existsSync) && readFileSync(target, 'utf8').startsWith(header))
+    continue;
+  const code = validatorOf(name, schema);
+  writeFileSync(linked, `function ${loaderOf(name)}(module) {\n${code}}\n`);
+  writeFileSync(target, header + (await moduleOf(name, schema, code)));
 }
 for (const file of readdirSync(outputDirectory))
-  if (!names.includes(file.replace(/\.ts$/, ''))) unlinkSync(`${outputDirectory}${file}`);
+  if (!names.includes(file.replace(/\.(ts|validator)$/, '')))
+    unlinkSync(`${outputDirectory}${file}`);

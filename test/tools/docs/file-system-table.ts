@@ -1,8 +1,8 @@
 /** The generated parts of docs/reference/filesystems.md, from the runs in docs/evidence. */
-import { table } from '../../bench/page.ts';
-import { rigNamed, RIGS } from './catalogue.ts';
-import type { FaultRecord } from './faults.ts';
-import { readRecord, type RunRecord } from './records.ts';
+import { table } from '../../../bench/page.ts';
+import { rigNamed, RIGS } from '../../rig/catalogue.ts';
+import type { FaultRecord } from '../../rig/faults.ts';
+import { readRecord, type RunRecord } from '../../rig/records.ts';
 
 const ABSENT = '–';
 

@@ -1,6 +1,6 @@
 /** Writes the pages of the TypeScript reference. */
 import { format } from 'prettier';
-import { pageLink } from '../page-links.ts';
+import { pageLink } from '../../../support/page-links.ts';
 import { PAGES, type Page } from './contents.ts';
 import type { Declaration } from './declarations.ts';
 import type { Entry } from './entries.ts';

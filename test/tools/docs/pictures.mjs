@@ -1,4 +1,4 @@
-// Makes the pictures of the manual from a real run: npm run build && node docs/pictures.mjs
+// Makes the pictures of the manual from a real run: npm run build && node test/tools/docs/pictures.mjs
 //
 //   docs/pictures/report.png: the beginning of a report
 import { execFile } from 'node:child_process';
@@ -7,10 +7,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { programPath } from '../dist/test/process/targets/support.js';
-import { openBrowser, openReport } from '../dist/test/support/browser.js';
+import { programPath } from '../../../dist/test/process/targets/support.js';
+import { openBrowser, openReport } from '../../../dist/test/support/browser.js';
 
-const path = (name) => fileURLToPath(new URL(name, import.meta.url));
+const path = (name) => fileURLToPath(new URL(`../../../docs/${name}`, import.meta.url));
 const main = path('../dist/src/cli/main.js');
 
 const ITEMS = 240;

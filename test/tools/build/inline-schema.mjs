@@ -11,7 +11,7 @@ import { existsSync, readFileSync, readdirSync } from 'node:fs';
 
 const SHARED = 'shared.json#/$defs/';
 
-const urlOf = (file) => new URL(file, import.meta.url);
+const urlOf = (file) => new URL(`../../../schemas/${file}`, import.meta.url);
 const read = (file) => JSON.parse(readFileSync(urlOf(file), 'utf8'));
 const isObject = (value) => typeof value === 'object' && value !== null && !Array.isArray(value);
 

@@ -3,16 +3,20 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { format, resolveConfig } from 'prettier';
-import { cliMarkdown, errorsMarkdown, manPage } from '../dist/src/frontends/cli/help/reference.js';
-import { singlePythonFile } from '../dist/src/pack/python-file.js';
-import { pythonApiPage } from '../dist/test/support/python-reference/page.js';
-import { performanceBlocks, readmeBlocks, withBlocks } from '../dist/bench/page.js';
-import { fileSystemBlocks } from '../dist/test/rig/table.js';
-import { entriesOf } from '../dist/test/support/api-reference/entries.js';
-import { apiPages } from '../dist/test/support/api-reference/markdown.js';
-import { withProject } from '../dist/test/support/api-reference/project.js';
+import {
+  cliMarkdown,
+  errorsMarkdown,
+  manPage,
+} from '../../../dist/src/frontends/cli/help/reference.js';
+import { singlePythonFile } from '../../../dist/test/tools/pack/python-file.js';
+import { pythonApiPage } from '../../../dist/test/tools/docs/python-reference/page.js';
+import { performanceBlocks, readmeBlocks, withBlocks } from '../../../dist/bench/page.js';
+import { fileSystemBlocks } from '../../../dist/test/tools/docs/file-system-table.js';
+import { entriesOf } from '../../../dist/test/tools/docs/api-reference/entries.js';
+import { apiPages } from '../../../dist/test/tools/docs/api-reference/markdown.js';
+import { withProject } from '../../../dist/test/tools/docs/api-reference/project.js';
 
-const path = (name) => fileURLToPath(new URL(name, import.meta.url));
+const path = (name) => fileURLToPath(new URL(`../../../docs/${name}`, import.meta.url));
 const markdown = async (name, text) => {
   const options = await resolveConfig(path(name));
   writeFileSync(path(name), await format(text, { ...options, parser: 'markdown' }));

@@ -5,12 +5,13 @@
 //   dist/library: what other programs import, in a few files, and the types of what is exported
 //   dist/src/report/page.html: the page of `report` with its style and its script, still without data
 import { createHash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import { chmod, copyFile, mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build, transform } from 'esbuild';
-import { packageFile, packageRoot } from './dist/src/host/process/package-files.js';
-import { COMMAND_HEADER } from './dist/src/pack/launcher.js';
+import { packageFile, packageRoot } from '../../../dist/src/host/process/package-files.js';
+import { COMMAND_HEADER } from '../../../dist/test/tools/pack/launcher.js';
 
 const compiled = join(packageRoot(), 'dist/src');
 const commands = join(packageRoot(), 'dist/src/commands');
@@ -86,11 +87,18 @@ const COMMAND_FILES = {
   all: 'src/frontends/cli/bundles/all.ts',
 };
 
+/** Each import that passes a plugin's filter costs a round trip between esbuild and Node. */
+const COMMAND_FILE_NAME = new RegExp(
+  `/(${Object.values(COMMAND_FILES)
+    .map((path) => basename(path))
+    .join('|')})$`,
+);
+
 /** Makes a bundle import the others of COMMAND_FILES instead of copying them. */
 const commandFiles = {
   name: 'command-files',
   setup: (run) =>
-    run.onResolve({ filter: /^\./ }, ({ path, resolveDir, kind }) => {
+    run.onResolve({ filter: COMMAND_FILE_NAME }, ({ path, resolveDir, kind }) => {
       const source = relative(packageRoot(), join(resolveDir, path));
       const name = Object.keys(COMMAND_FILES).find((each) => COMMAND_FILES[each] === source);
       if (name === undefined || kind === 'entry-point') return null;
@@ -111,26 +119,25 @@ const importedPackages = {
   },
 };
 
-/** A plugin that replaces `pattern` in each source file whose path matches `filter`. */
-const replacing = (filter, pattern, replacement) => ({
-  name: 'replacing',
+/** The library loads Commander at run time. As part of a bundle, it is in the code cache. */
+const inlinedCommander = {
+  name: 'inlined-commander',
   setup: (run) =>
-    run.onLoad({ filter }, async ({ path }) => {
+    run.onLoad({ filter: /options\/arguments\.ts$/ }, async ({ path }) => {
+      const call = "requireDependency('commander')";
       const text = await readFile(path, 'utf8');
-      if (!pattern.test(text)) throw new Error(`${path} does not match ${pattern}`);
-      return { loader: 'ts', contents: text.replace(pattern, replacement) };
+      if (!text.includes(call)) throw new Error(`${path} does not contain ${call}`);
+      return { loader: 'ts', contents: text.replace(call, "require('commander')") };
     }),
-});
+};
 
-/** The library compiles these at run time. As code of a bundle, they are in the code cache. */
-const INLINED = [
-  replacing(/options\/arguments\.ts$/, /requireDependency(?=\('commander'\))/, 'require'),
-  replacing(
-    /records\/generated\/[^/]*\.ts$/,
-    /lazyValidator\((".*")\)/,
-    (_, text) => `lazyValidator((module) => {${JSON.parse(text).replaceAll('\n', ' ')}})`,
-  ),
-];
+/** The validators that a bundle calls (schemas.mjs). They are minified already, so they bypass esbuild. */
+const validatorsOf = ({ inputs }) =>
+  Object.keys(inputs)
+    .filter(
+      (path) => dirname(path) === 'src/base/records/generated' && inputs[path].bytesInOutput > 0,
+    )
+    .map((path) => readFileSync(join(packageRoot(), path.replace(/\.ts$/, '.validator'))));
 
 /** The licences of the packages that these files belong to. */
 const licencesOf = async (paths) => {
@@ -155,18 +162,24 @@ const makeBundles = async (entryPoints, plugins) => {
     format: 'cjs',
     packages: 'bundle',
     supported: { 'dynamic-import': false },
-    define: { 'import.meta.url': 'bundleUrl' },
+    define: { 'import.meta.url': 'bundleUrl', VALIDATORS_ARE_LINKED: 'true' },
     banner: { js: '(function (module, require, importPackage, bundleUrl) {"use strict";' },
-    footer: { js: '})' },
-    plugins: [...plugins, importedPackages, ...INLINED],
+    sourcemap: 'external',
+    plugins: [...plugins, importedPackages, inlinedCommander],
     metafile: true,
     write: false,
   });
   for (const { path, contents } of outputFiles) {
-    const digest = path.endsWith('.js')
-      ? `// ${createHash('sha256').update(contents).digest('hex')}\n`
-      : '';
-    await writeFile(path, [contents, digest]);
+    if (path.endsWith('.map')) {
+      await writeFile(path, contents);
+      continue;
+    }
+    const code = Buffer.concat([
+      contents,
+      ...validatorsOf(metafile.outputs[relative(packageRoot(), path)]),
+      Buffer.from(`})\n//# sourceMappingURL=${basename(path)}.map\n`),
+    ]);
+    await writeFile(path, [code, `// ${createHash('sha256').update(code).digest('hex')}\n`]);
   }
   return Object.keys(metafile.inputs);
 };
@@ -210,7 +223,7 @@ const makeLibrary = async () => {
   }
 };
 
-const page = fileURLToPath(new URL('src/display/html/page/', import.meta.url));
+const page = join(packageRoot(), 'src/display/html/page');
 const chartLibrary = dirname(fileURLToPath(import.meta.resolve('uplot/package.json')));
 
 /** The page says itself what may run in it: this script and this style, and nothing from elsewhere. */

@@ -14,7 +14,7 @@ import { basename, join, relative, resolve } from 'node:path';
 import { requirementsOf, type Requirements } from './binaries.ts';
 import { standaloneLauncher } from './launcher.ts';
 
-export const PROJECT = resolve(import.meta.dirname, '../../..');
+export const PROJECT = resolve(import.meta.dirname, '../../../..');
 export const MANIFEST = JSON.parse(readFileSync(join(PROJECT, 'package.json'), 'utf8')) as Record<
   'version' | 'description' | 'license',
   string

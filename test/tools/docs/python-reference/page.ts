@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
-import { projectRoot } from '../../tidy/files.ts';
-import { pageLink } from '../page-links.ts';
+import { projectRoot } from '../../../tidy/files.ts';
+import { pageLink } from '../../../support/page-links.ts';
 import { executorOptions, masterOptions } from './options.ts';
 
 const membersOf = (owner: string, names: string): string[] =>
@@ -61,7 +61,7 @@ const withLinks = (text: string): string =>
     .replaceAll(/docs\/reference\/[\w-]+\.md(?:#[\w-]+)?/g, pageLink);
 
 export const pythonEntries = (folder: string): Readonly<Record<string, string>> => {
-  const script = join(projectRoot, 'test/support/python-reference/entries.py');
+  const script = join(projectRoot, 'test/tools/docs/python-reference/entries.py');
   const json = execFileSync('python3', ['-B', script, folder], { encoding: 'utf8', stdio: 'pipe' });
   return JSON.parse(json) as Record<string, string>;
 };

@@ -1,4 +1,4 @@
-// Makes the picture of `flockstep top` from a real run: npm run build && node docs/pictures-top.mjs
+// Makes the picture of `flockstep top` from a real run: npm run build && node test/tools/docs/pictures-top.mjs
 //
 //   docs/pictures/top.svg: what stands on a terminal while three masters work, as text
 //
@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 
-const path = (name) => fileURLToPath(new URL(name, import.meta.url));
+const path = (name) => fileURLToPath(new URL(`../../../docs/${name}`, import.meta.url));
 const main = path('../dist/src/cli/main.js');
 
 const COLUMNS = 92;
