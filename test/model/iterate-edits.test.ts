@@ -108,7 +108,7 @@ test('a member that joins clients of 0.2.0 is refused, and they go on', () =>
   withTrial({ masters: 1 }, async ({ cluster }) => {
     const older = cluster.members[0] ?? assert.fail();
     const send = older['group'].iterate.bind(older['group']);
-    older['group'].iterate = (report) =>
+    older['group'].iterate = (report: { readonly program?: unknown }) =>
       send(report.program ? { program: report.program } : report);
     let isOver = false;
     const options = { until: () => isOver };
