@@ -2,8 +2,8 @@
  * The gate: the tests that `.ci/run` runs after the quick set and the linters. `.ci/run --all` also runs
  * those that are not listed here.
  *
- * A new mechanism gets one test with real processes here. Its further variants stay outside, unless a
- * mutant needs them.
+ * A new mechanism gets one test with real processes here. Its further variants stay outside, unless they
+ * catch a bug that the rest of the gate misses.
  */
 import { MUTANTS } from './mutants/catalogue.ts';
 
@@ -117,12 +117,116 @@ const MECHANISMS: Readonly<Record<string, Entry>> = {
   completion: ['process/frontends/completion', /in bash/],
 };
 
+/** Further variants, each of which catches a plausible bug in its mechanism. */
+const REGRESSIONS: readonly Entry[] = [
+  ['fault/fs-probes', /lists a directory again/],
+  ['fault/lock-kinds', /group without items/],
+  ['process/coordinator/group-endings', /caught signals/],
+  ['process/coordinator/hung-groups', /forgotten barrier/],
+  ['process/display/onlookers', /stops early/],
+  ['process/display/runtime-messages', /^Node/, /^status and the report/],
+  ['process/display/status-line'],
+  ['process/display/stored-output', /resumed run names/, /which output it lacks/, /accepted limit/],
+  ['process/frontends/stop-scope'],
+  ['process/frontends/submit', /dead node/, /their own ends still count/, /programs of the setup/],
+  ['process/frontends/submit-steering', /added work is left/],
+  ['process/frontends/unwritable-output', /job log that is cut/],
+  ['process/frontends/wait-stalled'],
+  [
+    'process/host/blocking-calls',
+    /local type/,
+    /no blocking call/,
+    /later inputs/,
+    /named file that is being recalled/,
+    /thread pool/,
+  ],
+  [
+    'process/host/code-cache',
+    /truncated, renamed/,
+    /others can read/,
+    /another user/,
+    /another bundle/,
+  ],
+  ['process/host/command-text', /odd names as text/, /names a file/],
+  ['process/host/crash-examination', /behind a wrapper/],
+  ['process/host/descendants', /threads: a cancelled command/],
+  ['process/host/doctor', /asked to stop/],
+  ['process/host/input-ways', /both ways/],
+  ['process/host/large-inodes', /submit queues/],
+  ['process/host/long-output', /the command removes/, /takes its space once/],
+  ['process/host/mpi-commands', /under run and under mpirun/, /on Slurm/, /default binding/],
+  ['process/host/path-class-property', /seed 3$/, /seed 0$/],
+  [
+    'process/host/workers-on-demand',
+    /starts no worker host/,
+    /started early/,
+    /has no worker to wait for/,
+  ],
+  ['process/host/workers-output', /given back/],
+  [
+    'process/jobs/batch-systems',
+    /only in a variable that its line names/,
+    /delivers TERM first/,
+    /HUP to a run/,
+    /ALRM/,
+    /grace and --masters/,
+  ],
+  ['process/jobs/corrected-columns', /a script of the step/, /output has changed/, /passes on/],
+  ['process/jobs/export', /setgid/],
+  ['process/jobs/loss-search', /deleted record/, /cut table/, /without an index/],
+  ['process/jobs/pipeline', /cut standard output/, /refused input counts/],
+  ['process/jobs/pipeline-sources', /unchanged input files/, /prepared once/],
+  ['process/jobs/slurm-warning', /preemption/],
+  ['process/jobs/start-marks'],
+  [
+    'process/jobs/store',
+    /lost for every reader/,
+    /names a file that was changed/,
+    /only they are remade/,
+    /higher --max-output/,
+    /new time/,
+  ],
+  ['process/jobs/verify-advice'],
+  ['process/library/agent', /client of lines alone/],
+  ['process/library/agent-programs', /torchrun of their command/],
+  ['process/library/dry-run-counts'],
+  ['process/library/map', /an earlier result/],
+  ['process/library/member-threads', /sizes its own pool/, /join names/],
+  ['process/python/mpi-ending', /to all/],
+  ['process/python/mpi-executor', /shares the other ranks/],
+  ['process/python/python-duplicate-names', /changed places/],
+  [
+    'process/python/python-executor',
+    /initializer sets up|initializer_sets_up/,
+    /PlainLoop/,
+    /unchanged in an archive/,
+    /named once/,
+    /stored once/,
+    /classes of one name/,
+  ],
+  ['process/python/python-group', /released single file/],
+  ['process/python/python-resume', /reads the ledger once/, /with nodes/],
+  [
+    'process/runner/changed-files',
+    /an edited program of the setup/,
+    /without running the setup/,
+    /side by side/,
+  ],
+  ['process/runner/declared-paths', /declared later/, /its earlier item is missing/],
+  ['process/runner/delay', /two masters/],
+  ['process/runner/explore-command', /after a second signal/, /rewrites its input/],
+  ['process/runner/passed-groups'],
+  ['process/runner/selection', /failure counts only while/],
+  ['process/runner/steering', /every command on a live job/],
+];
+
 export const GATE: readonly Entry[] = [
   ...RULES_AND_SIMULATIONS,
   ...RELEASES,
   ...MANUAL,
   ...NEEDED_BY_MUTANTS,
   ...Object.values(MECHANISMS),
+  ...REGRESSIONS,
 ];
 
 /** The files that the gate leaves out of the folders above. */
