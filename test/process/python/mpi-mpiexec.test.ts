@@ -72,7 +72,7 @@ const DIFFERENT: Record<string, Difference> = {
     openMpi: ends(0, { out: '/' }),
     ours: ends(0, { out: '0/1' }),
   },
-  '`OMP_NUM_THREADS` and its like': {
+  '`OMP_NUM_THREADS` and similar': {
     line: `env -u OMP_NUM_THREADS ${oneRankWrites('$((OMP_NUM_THREADS > 0))')}`,
     openMpi: ends(0, { out: '0' }),
     ours: ends(0, { out: '1' }),
@@ -87,12 +87,12 @@ const DIFFERENT: Record<string, Difference> = {
     openMpi: { ...ends(1, { 'result.0': '' }), variables: WORK_ENDS },
     ours: ends(1),
   },
-  'A rank ends by `os._exit(0)`': {
+  'A rank calls `os._exit(0)`': {
     line: `${TWO_RANKS} fails 'os._exit(0)'`,
     openMpi: ends(1),
     ours: { ...ends(0, { 'result.0': '' }), variables: WORK_ENDS },
   },
-  'No rank can go on': {
+  'The ranks deadlock': {
     line: `timeout --foreground -s KILL "$LIMIT" ${TWO_RANKS} deadlock`,
     openMpi: { ...ends(137), variables: { LIMIT: '2' } },
     ours: { ...ends(1), variables: { LIMIT: '1h' } },
@@ -107,7 +107,7 @@ const DIFFERENT: Record<string, Difference> = {
     openMpi: ends(1),
     ours: { ...ends(143, { 'result.0': '', 'result.1': '' }), variables: { WORK_SECONDS: '5' } },
   },
-  'A worker that an executor has started dies': {
+  'A spawned pool worker dies': {
     line: `mpiexec -n 1 ${PROGRAM} worker_dies`,
     openMpi: ends(5),
     ours: ends(0, { 'error.0': 'BrokenExecutor' }),
