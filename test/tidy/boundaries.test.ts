@@ -3,10 +3,12 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { dirname, join, normalize } from 'node:path';
 import { test } from 'node:test';
+import { findCycle } from './cycles.ts';
 import { projectFiles, projectRoot } from './files.ts';
 
 /** A file imports only from its own folder and from folders that stand before it here. */
 const GROUPS: Readonly<Record<string, string>> = {
+  python: '',
   base: 'strings errors records ports async mounts template',
   coordinator: 'members proof rpc wire group lifecycle',
   runner: 'commit ledger changes explore scheduler steering master',
@@ -16,7 +18,6 @@ const GROUPS: Readonly<Record<string, string>> = {
   library: 'options client agent api',
   frontends: 'terminal run submit executor cli',
   testing: 'sim faults',
-  python: '',
 };
 
 /** Files that lie directly in a group come after its folders. */
@@ -80,22 +81,6 @@ const isAllowed = (path: string, target: string): boolean => {
   if (other === folder) return true;
   if (other === RPC && file !== `${RPC}index.ts`) return false;
   return other !== '' && ORDER.indexOf(other) < ORDER.indexOf(folder);
-};
-
-/** The first circle that `next` leads into from any of `nodes`, or an empty list. */
-const findCircle = (nodes: Iterable<string>, next: (node: string) => string[]): string[] => {
-  const finished = new Set<string>();
-  const visit = (node: string, path: string[]): string[] => {
-    if (path.includes(node)) return [...path.slice(path.indexOf(node)), node];
-    if (finished.has(node)) return [];
-    for (const other of next(node)) {
-      const circle = visit(other, [...path, node]);
-      if (circle.length > 0) return circle;
-    }
-    finished.add(node);
-    return [];
-  };
-  return [...nodes].map((node) => visit(node, [])).find((circle) => circle.length > 0) ?? [];
 };
 
 const files = projectFiles().filter(
@@ -173,7 +158,7 @@ test('only a folder with a fixed interface has an index', () => {
 });
 
 test('files do not import each other in a circle, not even their types', () => {
-  assert.deepEqual(findCircle(sources, filesImportedBy), []);
+  assert.deepEqual(findCycle(sources, filesImportedBy), []);
 });
 
 test('all rules, and the base except `ports` and `async`, are pure', () => {
@@ -201,5 +186,5 @@ test('the checks themselves see what they must', () => {
     assert.match(use, UNSEEDED);
   assert.doesNotMatch('new Date(clock.wall()); Date.parse(text); random.bytes(4)', UNSEEDED);
   const next = (node: string): string[] => [node === 'b' ? 'c' : 'b'];
-  assert.deepEqual(findCircle(['a'], next), ['b', 'c', 'b']);
+  assert.deepEqual(findCycle(['a'], next), ['b', 'c', 'b']);
 });

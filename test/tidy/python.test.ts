@@ -4,11 +4,13 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { singlePythonFile } from '../tools/pack/python-file.ts';
-import { projectRoot } from './files.ts';
+import { findCycle } from './cycles.ts';
+import { projectFiles, projectRoot } from './files.ts';
 
 const STARTER = join(projectRoot, 'src/host/workers/command/starter.py');
 const PACKAGE = 'src/python/flockstep';
 const SINGLE = 'docs/examples/python/flockstep.py';
+const FROM_IMPORT = /^ *from (\.*)([\w.]*) import (\([^)]*|.*)/gm;
 const SUBPACKAGE_IMPORT = /^\s*from (?:\.\.|flockstep\.)(_member|_inference|_executor|mpi)\b/gm;
 
 test('the single file agrees with the package’s master (npm run generate:docs)', () => {
@@ -28,6 +30,25 @@ test('the member and the executor import only the inference, which imports no su
   }
 });
 
-test('the text of the starter, which is on its command line, matches no kill by our name', () => {
+test('the package has no import cycle, even through local or type-only imports', () => {
+  const files = projectFiles().filter((path) => path.startsWith(PACKAGE) && path.endsWith('.py'));
+  const fileOf = (module: string): string | undefined =>
+    [`${module}.py`, `${module}/__init__.py`].find((path) => files.includes(path));
+  const importsOf = (path: string): string[] =>
+    [...readFileSync(join(projectRoot, path), 'utf8').matchAll(FROM_IMPORT)].flatMap(
+      ([, dots = '', name = '', members = '']) => {
+        const base = dots === '' ? 'src/python' : join(path, '../'.repeat(dots.length));
+        const module = join(base, ...name.split('.'), '.');
+        return members
+          .split(',')
+          .flatMap((member) => /\w+/.exec(member) ?? [])
+          .flatMap((member) => fileOf(join(module, member)) ?? fileOf(module) ?? []);
+      },
+    );
+  assert.ok(importsOf(`${PACKAGE}/mpi/_rank/context.py`).includes(`${PACKAGE}/mpi/_frames.py`));
+  assert.deepEqual(findCycle(files, importsOf), []);
+});
+
+test('`pkill -f flockstep` and `pkill -f node` do not match the command line of the starter', () => {
   assert.doesNotMatch(readFileSync(STARTER, 'utf8'), /flockstep|node/i);
 });

@@ -1,5 +1,6 @@
 /** The variables that tell a command's libraries how many processors it has. */
 import type { Environment } from '../../base/records/environment.ts';
+import table from '../../python/flockstep/mpi/_rank/thread_variables.json' with { type: 'json' };
 
 const OPENMP = 'OMP_NUM_THREADS';
 
@@ -7,18 +8,7 @@ const OPENMP = 'OMP_NUM_THREADS';
  * Each variable, with the others that its library reads for the same purpose. If the user has set
  * one of those, setting the variable would override that choice.
  */
-const COUNTS: Readonly<Record<string, readonly string[]>> = {
-  [OPENMP]: [],
-  OPENBLAS_NUM_THREADS: ['GOTO_NUM_THREADS', OPENMP],
-  MKL_NUM_THREADS: [OPENMP],
-  BLIS_NUM_THREADS: ['BLIS_NT', OPENMP],
-  NUMEXPR_NUM_THREADS: ['NUMEXPR_MAX_THREADS', OPENMP],
-  NUMBA_NUM_THREADS: [],
-  RAYON_NUM_THREADS: ['RAYON_RS_NUM_CPUS'],
-  POLARS_MAX_THREADS: [],
-  JULIA_NUM_THREADS: [],
-  GOMAXPROCS: [],
-};
+const COUNTS: Readonly<Record<string, readonly string[]>> = table;
 
 /** NumExpr refuses more threads unless NUMEXPR_MAX_THREADS is set. */
 const NUMEXPR_THREADS_MAX = 64;

@@ -3,7 +3,16 @@
 //   node test/tools/build/main.mjs [--unchecked]      --unchecked omits the type check
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 
@@ -17,12 +26,14 @@ process.chdir(fileURLToPath(new URL('../../..', import.meta.url)));
 process.env.GOGC ??= '400';
 
 const filesIn = (directory, pattern) =>
-  (existsSync(directory) ? readdirSync(directory, { withFileTypes: true }) : []).flatMap((entry) => {
-    const path = `${directory}/${entry.name}`;
-    if (entry.name.startsWith('.')) return [];
-    if (entry.isDirectory()) return filesIn(path, pattern);
-    return pattern.test(path) ? [path] : [];
-  });
+  (existsSync(directory) ? readdirSync(directory, { withFileTypes: true }) : []).flatMap(
+    (entry) => {
+      const path = `${directory}/${entry.name}`;
+      if (entry.name.startsWith('.')) return [];
+      if (entry.isDirectory()) return filesIn(path, pattern);
+      return pattern.test(path) ? [path] : [];
+    },
+  );
 
 const digestOf = (paths, read) => {
   const hash = createHash('sha256');
@@ -37,7 +48,8 @@ const removeOrphans = (directory) => {
   for (const declaration of filesIn(`dist/${directory}`, /\.d\.ts$/)) {
     const stem = declaration.slice('dist/'.length, -'.d.ts'.length);
     if (existsSync(`${stem}.ts`)) continue;
-    for (const suffix of ['.js', '.js.map', '.d.ts']) rmSync(`dist/${stem}${suffix}`, { force: true });
+    for (const suffix of ['.js', '.js.map', '.d.ts'])
+      rmSync(`dist/${stem}${suffix}`, { force: true });
   }
 };
 
@@ -61,7 +73,7 @@ const STEPS = {
   },
   src: {
     checksTypes: true,
-    inputs: () => filesIn('src', /\.ts$/),
+    inputs: () => filesIn('src', /\.(ts|json)$/),
     build: () => compile('src', ['src']),
   },
   // Tests compile against the declarations of src, so editing a function's body skips this step.
@@ -71,7 +83,7 @@ const STEPS = {
     build: () => compile('test', ['test', 'bench']),
   },
   bundles: {
-    inputs: () => [...filesIn('src', /^(?!src\/python\/)/), 'test/tools/pack/launcher.ts'],
+    inputs: () => [...filesIn('src', /^(?!src\/python\/)|\.json$/), 'test/tools/pack/launcher.ts'],
     build: () => run(`${TOOLS}/bundle.mjs`),
   },
 };

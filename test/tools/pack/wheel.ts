@@ -71,7 +71,9 @@ const write = (path: string, staging: string, requirements: Requirements): void 
   const licences = join(staging, 'licenses');
   const sources = entriesBelow(join(PROJECT, 'src/python/flockstep'), 'flockstep');
   const entries = [
-    ...sources.filter(({ name }) => /(\.pyi?|\/(py\.typed|mpiexec|mpirun|METADATA))$/.test(name)),
+    ...sources.filter(({ name }) =>
+      /(\.pyi?|\.json|\/(py\.typed|mpiexec|mpirun|METADATA))$/.test(name),
+    ),
     ...entriesBelow(staging, 'flockstep/_runtime'),
     ...entriesBelow(join(staging, 'share/man'), `${NAME}.data/data/share/man`),
     ...entriesBelow(licences, `${INFO}/licenses`),

@@ -12,7 +12,7 @@ from typing import Any, NamedTuple, Union, get_args
 from ._frames import NOTICE, head_of
 
 # It changes with the frames and the notices, so that different releases refuse each other.
-PROTOCOL = 3
+PROTOCOL = 4
 
 # How long a rank may wait in vain after another has exited with a status other than 0.
 IN_VAIN_SECONDS = 10
@@ -74,6 +74,8 @@ class Waiting(NamedTuple):
     is_certain: bool
     # If the master has sent more than this, the wait may be over.
     bytes_read: int
+    # None unless `--check` blocks one of its calls. Lists the receivers of the blocked sends.
+    held_for: Sequence[int] | None = None
     # A rank that polls may begin to compute unnoticed, so it must renew its notice in this time.
     valid_seconds: float | None = None
 
@@ -161,6 +163,9 @@ class Stuck(NamedTuple):
     # The frames of ranks that have passed to and from each master.
     sent: list[int]
     received: list[int]
+    pollers: list[int]
+    # The ranks with a call that only `--check` blocks, and the receivers of such sends.
+    held: list[int]
 
 
 class Reached(NamedTuple):

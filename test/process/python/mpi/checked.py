@@ -225,6 +225,10 @@ def uncommitted_copy():
     comm.Bcast([data, 1, column().Commit().Create_resized(0, 8).Dup()])  # here
 
 
+def uncommitted_pack():
+    column().Pack(data, bytearray(1000), 0, comm)  # here
+
+
 def uncommitted_view():
     file = MPI.File.Open(comm, "file", MPI.MODE_CREATE | MPI.MODE_WRONLY)
     file.Set_view(0, MPI.DOUBLE, column())  # here

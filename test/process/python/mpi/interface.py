@@ -220,7 +220,7 @@ class Others(unittest.TestCase):
 
     def test_features_are_listed_and_loaded_only_on_use(self):
         self.assertIn("communicators", LOADED_AT_START)
-        self.assertFalse(LOADED_AT_START & {"cartesian", "info", "layouts", "memory", "persistent"})
+        self.assertFalse(LOADED_AT_START & {"addresses", "checks", "file", "info", "memory", "win"})
         self.assertLessEqual(set(MPI.__all__), set(dir(MPI)))
         names = {}
         exec("from mpi4py.MPI import *", names)

@@ -108,18 +108,14 @@ class Decisions:
             return self._fail(self._exit)
         activities = [(rank, text) for each in stuck.values() for rank, text in each.activities]
         lines = "".join(f"  {line}\n" for line in activity_lines(activities))
-        held = [(rank, text) for rank, text in activities if CHECK_MARK in text]
-        pollers = [rank for rank, text in activities if text.startswith("polling")]
+        held = {rank for each in stuck.values() for rank in each.held}
+        pollers = {rank for each in stuck.values() for rank in each.pollers}
         if pollers and not held:
             return None
         if held:
             lines += _CHECK_EXPLANATION
         # A rank that polls may wait for a file or a child, so it must take part in a held call.
-        is_deadlock = not pollers or any(
-            rank == poller or f"rank {poller} to receive" in text
-            for poller in pollers
-            for rank, text in held
-        )
+        is_deadlock = not pollers or not pollers.isdisjoint(held)
         if is_deadlock and all(each.is_certain for each in stuck.values()):
             details = f"flockstep: all ranks wait or have ended\n{lines}"
             return self._fail(self._stop or Failure(1, "deadlock: no rank can go on", details))

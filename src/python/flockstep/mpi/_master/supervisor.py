@@ -143,7 +143,14 @@ class Supervisor:
             return None
         is_certain = all(wait and wait.is_certain for wait in waits)
         sent, received = self._sent.copy(), self._received.copy()
-        return Stuck(self._stage_of_all, activities, is_certain, sent, received)
+        pollers, held = [], []
+        for each in self._endpoints:
+            if each.wait is not None and not each.has_ended:
+                if each.wait.valid_seconds is not None:
+                    pollers.append(each.rank)
+                if each.wait.held_for is not None:
+                    held += [each.rank, *each.wait.held_for]
+        return Stuck(self._stage_of_all, activities, is_certain, sent, received, pollers, held)
 
     def _activities(self) -> list[tuple[int, str]]:
         return [(each.rank, each.activity) for each in self._endpoints]

@@ -7,7 +7,7 @@ import ctypes
 from collections.abc import Iterable, Iterator
 from typing import Any
 
-from .buffers import bytes_of
+from .exporters import bytes_of
 from .layouts import Layout
 
 # Room for a `Py_buffer` of Python's C interface, whose first field is the address.

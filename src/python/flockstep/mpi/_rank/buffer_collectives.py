@@ -8,6 +8,7 @@ from typing import Any
 from . import buffer_steps as steps
 from .buffers import blocks_of, typed_vector_of, vector_of
 from .handle import Handle
+from .persistent import collective
 from .requests import Request, request_for
 from .rounds import Steps, run
 from .world import world
@@ -23,8 +24,6 @@ def methods_for(
         return request_for(world.engine().start(steps_of(self._context, *arguments, **named)))
 
     def persistent(self: Handle, *arguments: Any, **named: Any) -> Request:
-        from .persistent import collective
-
         return collective(self._context, steps_of, arguments, named)
 
     names = (name, f"I{name.lower()}", f"{name}_init")

@@ -2,38 +2,19 @@
 from __future__ import annotations
 
 import itertools
-import pickle
 import sys
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from .._frames import Bytes
-from .constants import ERR_BUFFER, ERR_TRUNCATE
+from .constants import ERR_TRUNCATE
 from .datatypes import BY_CODE, BYTE, Datatype, code_of, definition_of, handle_of
-from .errors import MpiError, Unsupported
+from .errors import MpiError
+from .exporters import BOTTOM, IN_PLACE, bytes_of, flattened, view_of
 from .integers import integer_of, integers_of
-
-if TYPE_CHECKING:
-    from .layouts import Layout
+from .layouts import Layout, contiguous
+from .packing import located
 
 _NATIVE_ORDER = "@=" + ("<" if sys.byteorder == "little" else ">!")
-
-
-class _Marker:
-    def __init__(self, name: str, address: int) -> None:
-        self._name, self._address = name, address
-
-    def __index__(self) -> int:
-        return self._address
-
-    def __repr__(self) -> str:
-        return f"MPI.{self._name}"
-
-
-IN_PLACE, BOTTOM = _Marker("IN_PLACE", 1), _Marker("BOTTOM", 0)
-
-
-class LayoutError(ValueError, BufferError):
-    """In mpi4py, the class of this error depends on the object that exports the buffer."""
 
 
 class Buffer:
@@ -55,7 +36,7 @@ class Buffer:
             self.view = memory[origin:origin + self.size]
             return
         self._layout = layout = definition.layout().repeated(count)
-        self._memory, self._origin = _located(exporter, memory, origin, layout)
+        self._memory, self._origin = located(exporter, memory, origin, layout)
         if layout.is_contiguous:
             self.view = self._memory[self._origin + layout.true_lb:self._origin + layout.true_ub]
 
@@ -67,8 +48,6 @@ class Buffer:
         """Where the elements lie: the memory, their layout and its origin."""
         if self.view is None:
             return self._memory, self._layout, self._origin
-        from .layouts import contiguous
-
         return self.view, contiguous(self.size), 0
 
     def repeated(self, times: int) -> Buffer:
@@ -89,22 +68,6 @@ class Buffer:
             raise MpiError(ERR_TRUNCATE, text)
 
 
-def _located(
-    exporter: object, memory: memoryview, origin: int, layout: Layout
-) -> tuple[memoryview, int]:
-    low, high = origin + layout.true_lb, origin + layout.true_ub
-    if low >= 0 and high <= len(memory):
-        return memory, origin
-    from .addresses import locate
-
-    found = locate(exporter, origin, layout)
-    if found is not None:
-        return found
-    if exporter is BOTTOM:
-        raise ValueError("message: with BOTTOM, the displacements must come from Get_address")
-    raise ValueError(f"message: the bytes {low} to {high} exceed a buffer of {len(memory)} bytes")
-
-
 class _Form:
     def __init__(self, given: object, is_written: bool, pairs: tuple[type, ...]) -> None:
         """A count of one of the classes `pairs` is a count with its displacement."""
@@ -118,8 +81,8 @@ class _Form:
             self.counts, self.displacements = numbers[0]
         else:
             self.counts, self.displacements = [*numbers, None, None][:2]
-        view = _view_of(self.exporter)
-        self.memory = _flattened(self.exporter, view, is_written)
+        view = view_of(self.exporter)
+        self.memory = flattened(self.exporter, view, is_written)
         self.datatype = _inferred(view) if named is None else _datatype_of(named)
         self.extent, self._is_written = self.datatype.extent, is_written
 
@@ -230,50 +193,6 @@ def check_same_datatype(own: Buffer, result: Buffer) -> None:
 
 def _is_sequence(value: object) -> bool:
     return hasattr(value, "__len__") and getattr(value, "ndim", 1) > 0
-
-
-def bytes_of(exporter: Any, is_written: bool = False) -> memoryview:
-    return _flattened(exporter, _view_of(exporter), is_written)
-
-
-def _flattened(exporter: Any, view: memoryview, is_written: bool) -> memoryview:
-    if is_written and view.readonly:
-        raise LayoutError("the buffer is read-only")
-    if not view.contiguous:
-        raise LayoutError("the buffer is not contiguous")
-    # `cast` refuses empty arrays and Fortran's order. The other way is not for a view: Python may
-    # crash when it collects one that is still exported.
-    if view.nbytes == 0:
-        return memoryview(bytearray())
-    if view.c_contiguous:
-        return view.cast("B")
-    owner: Any = exporter if isinstance(exporter, memoryview) else view.obj
-    return pickle.PickleBuffer(owner).raw()
-
-
-def _view_of(exporter: Any) -> memoryview:
-    if exporter is None or exporter is BOTTOM:
-        return memoryview(bytearray())
-    if exporter is IN_PLACE:
-        raise MpiError(ERR_BUFFER, "IN_PLACE is not allowed here")
-    try:
-        view = memoryview(exporter)
-    except TypeError:
-        if hasattr(exporter, "__cuda_array_interface__") or hasattr(exporter, "__dlpack__"):
-            raise Unsupported("GPU and DLPack buffers", "give a NumPy array") from None
-        raise TypeError(
-            f"message: expecting buffer or list/tuple, got {type(exporter).__name__}"
-        ) from None
-    except ValueError:
-        # NumPy has no buffer format for dates and durations, nor for a record with such a field.
-        dtype = getattr(exporter, "dtype", None)
-        if dtype is None or dtype.kind not in "mMV":
-            raise
-        plain = f"V{dtype.itemsize}" if dtype.kind == "V" else f"{dtype.byteorder}i8"
-        view = memoryview(exporter.view(plain))
-    if view.format == "O":
-        raise LayoutError("an array of Python objects is no buffer; use the lowercase methods")
-    return view
 
 
 def _inferred(view: memoryview) -> Datatype:

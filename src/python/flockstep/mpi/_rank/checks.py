@@ -28,12 +28,11 @@ from .._notices import CHECK_MARK, Waiting
 from . import buffer_steps, matching, neighbors, requests
 from .addresses import address_of
 from .buffers import Buffer, buffer_of
-from .cartesian import Cartcomm
-from .communicators import Comm, Intracomm
+from .communicators import Cartcomm, Comm, Intracomm, Topocomm
 from .constants import ANY_TAG, PROC_NULL
 from .context import Context
-from .datatypes import BYTE, Datatype, Definition, code_of, definition_of, handle_of
-from .derived_datatypes import Derived
+from .datatypes import BYTE, Datatype, code_of, definition_of, handle_of
+from .definitions import Definition, Derived
 from .engine import Engine, Task
 from .errors import MpiError
 from .files.file import File
@@ -532,6 +531,7 @@ def _begin_collective(context: Context, root: int = 0) -> None:
         call.held = world.engine().start(steps(Round(context, "check")))
     started = f" {call.site}" if call.is_nonblocking else " it"
     call.held._awaited = f"all ranks to call{started} {CHECK_MARK}"
+    call.held.held_for = ()
     call.held.terms = _labels.get(context, "")
 
 
@@ -559,6 +559,15 @@ def _set_view(create: Any, view: View, *arguments: Any) -> None:
     create(view, *arguments)
     for datatype in arguments[1:3]:
         _require_commit(datatype)
+
+
+def _pack(pack: Any, datatype: Datatype, *arguments: Any, **named: Any) -> Any:
+    _require_commit(datatype)
+    return pack(datatype, *arguments, **named)
+
+
+_hook(Datatype, "Pack")(_pack)
+_hook(Datatype, "Unpack")(_pack)
 
 
 @_hook(Buffer, "__init__")
@@ -620,6 +629,7 @@ def _send(
     if not is_synchronous:
         started = f" from {call.site}" if call.is_nonblocking else ""
         operation._awaited += f"{started} {CHECK_MARK}"
+        operation.held_for = operation.peers
         call.held = None if call.is_nonblocking else operation
     return operation
 
@@ -703,7 +713,7 @@ def _advance(advance: Any, task: Task) -> None:
     with _within(None):
         advance(task)
     if isinstance(task._needed, Task):
-        task._awaited = task._needed.describe()
+        task._awaited, task.held_for = task._needed.describe(), task._needed.held_for
 
 
 @_hook(requests, "_operations_of")
@@ -727,7 +737,7 @@ def _cancel(cancel: Any, request: Request) -> None:
     cancel(request)
     operation = request._operation
     if operation is not None and not isinstance(operation, Task):
-        operation.is_done |= CHECK_MARK in operation.describe()
+        operation.is_done |= operation.held_for is not None
         if operation.is_done:
             _release(operation)
 
@@ -783,7 +793,7 @@ def _flush(flush: Any, origin: Origin, ranks: Sequence[int]) -> None:
 @_hook(Pipe, "tell")
 def _tell(tell: Any, pipe: Pipe, notice: Any) -> None:
     """A world of one has no master that would report its deadlock."""
-    is_held = isinstance(notice, Waiting) and notice.is_certain and CHECK_MARK in notice.text
+    is_held = isinstance(notice, Waiting) and notice.is_certain and notice.held_for is not None
     if is_held and not world.has_master:
         world.report_failure(1, f"failed --check: deadlock, {notice.text}")
         os._exit(1)
@@ -820,7 +830,7 @@ def install(irecv_bytes: str) -> None:
         (File, r"I(read|write).*|[RW].*_begin", False),
         (Comm, r"(?i)i?(bcast|gather|scatter|reduce|scan|exscan).*", True),
         (Comm, r"(All|Iall).*|Dup.*|Clone|Create|Create_group", True),
-        (neighbors.Topocomm, r"(?i)i?neighbor_.*", True),
+        (Topocomm, r"(?i)i?neighbor_.*", True),
         (Intracomm, r"Create_cart", True),
         (Cartcomm, r"Sub", True),
     ):

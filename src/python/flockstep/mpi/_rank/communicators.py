@@ -1,22 +1,30 @@
-"""`MPI.Comm`: what a communicator is, and how new ones are made of it."""
+"""`MPI.Comm` and its subclasses, with the methods that create communicators."""
 from __future__ import annotations
 
+import itertools
 import json
+import math
 import os
+from collections.abc import Iterable
 from typing import Any, NoReturn
 
 from . import constants
 from .attributes import Attributes
 from .buffer_collectives import BufferCollectives
-from .constants import COMM_TYPE_SHARED, CONGRUENT, ERR_ARG, ERR_COMM, ERR_GROUP, IDENT, UNDEFINED
+from .cartesian import Grid, grid_for
+from .constants import (
+    COMM_TYPE_SHARED, CONGRUENT, ERR_ARG, ERR_COMM, ERR_DIMS, ERR_GROUP, ERR_RANK, IDENT, PROC_NULL,
+    UNDEFINED,
+)
 from .context import SELF_CONTEXT, TAG_MAX, WORLD_CONTEXT, Context
-from .deferred import load, methods_from
 from .errors import MpiError, Unsupported
 from .groups import Group, group_of, members_of
-from .integers import integer_of
+from .integers import integer_of, integers_of
 from .matching import Operation
 from .messages import Messages
+from .neighbors import NeighborCollectives
 from .object_collectives import ObjectCollectives
+from .persistent import PersistentMessages
 from .refused import ERRORS_RETURN, Errhandler
 from .requests import Request, request_for
 from .rounds import Round, run
@@ -24,8 +32,7 @@ from .variables import APPNUM_VARIABLE
 from .world import world
 
 
-@methods_from("persistent", "Bsend_init Recv_init Rsend_init Send_init Ssend_init")
-class Comm(Messages, ObjectCollectives, BufferCollectives, Attributes):
+class Comm(Messages, PersistentMessages, ObjectCollectives, BufferCollectives, Attributes):
     def __new__(cls, comm: Comm | None = None, *_: Any, **__: Any) -> Comm:
         """As in mpi4py, a subclass gets its communicator without calling `__init__`."""
         if not isinstance(comm, (Comm, type(None))):
@@ -83,10 +90,14 @@ class Comm(Messages, ObjectCollectives, BufferCollectives, Attributes):
         return UNDEFINED if self._context.grid is None else constants.CART
 
     def Get_info(self) -> Any:
-        return load("info", "info_of")(self._context.hints)
+        from .info import info_of
+
+        return info_of(self._context.hints)
 
     def Set_info(self, info: object) -> None:
-        self._context.hints.update(load("info", "hints_of")(info))
+        from .info import hints_of
+
+        self._context.hints.update(hints_of(info))
 
     rank, size, group = property(Get_rank), property(Get_size), property(Get_group)
     name, topology = property(Get_name, Set_name), property(Get_topology)
@@ -104,7 +115,7 @@ class Comm(Messages, ObjectCollectives, BufferCollectives, Attributes):
     def _predefined_attributes(self) -> dict[int, Any]:
         return {
             constants.TAG_UB: TAG_MAX,
-            constants.HOST: constants.PROC_NULL,
+            constants.HOST: PROC_NULL,
             constants.IO: constants.ANY_SOURCE,
             constants.WTIME_IS_GLOBAL: 0,
             constants.APPNUM: int(os.environ.get(APPNUM_VARIABLE, 0)),
@@ -192,9 +203,81 @@ class Comm(Messages, ObjectCollectives, BufferCollectives, Attributes):
         return comm
 
 
-@methods_from("cartesian", "Cart_map Create_cart")
 class Intracomm(Comm):
-    pass
+    def Create_cart(self, dims: Iterable[int], periods: Any = None, reorder: bool = False) -> Comm:
+        """The ranks keep their numbers, which MPI allows even with `reorder`."""
+        context = self._context
+        grid = grid_for(context.size, dims, periods)
+        return _cartesian(context, context.members[:math.prod(grid.dims)], grid)
+
+    def Cart_map(self, dims: Iterable[int], periods: Any = None) -> int:
+        context = self._context
+        is_inside = context.rank < math.prod(grid_for(context.size, dims, periods).dims)
+        return context.rank if is_inside else UNDEFINED
+
+
+class Topocomm(Intracomm, NeighborCollectives):
+    def __new__(cls, comm: Comm | None = None, *_: Any, **__: Any) -> Any:
+        self = super().__new__(cls, comm)
+        if self and self._context.grid is None:
+            raise TypeError("expecting a communicator with a topology")
+        return self
+
+    @property
+    def _grid(self) -> Grid:
+        assert self._context.grid is not None
+        return self._context.grid
+
+
+class Cartcomm(Topocomm):
+    def Get_dim(self) -> int:
+        return len(self._grid.dims)
+
+    def Get_topo(self) -> tuple[list[int], list[int], list[int]]:
+        grid = self._grid
+        return list(grid.dims), list(grid.periods), grid.coordinates_of(self._context.rank)
+
+    dim = ndim = property(Get_dim)
+    topo = property(Get_topo)
+    dims = property(lambda self: self.topo[0])
+    periods = property(lambda self: self.topo[1])
+    coords = property(lambda self: self.topo[2])
+
+    def Get_cart_rank(self, coords: Iterable[int]) -> int:
+        grid = self._grid
+        coords = integers_of(coords, len(grid.dims))
+        rank = grid.rank_at(coords)
+        if rank == PROC_NULL:
+            raise MpiError(ERR_ARG, f"the coordinates {coords} are outside the grid {grid.dims}")
+        return rank
+
+    def Get_coords(self, rank: int) -> list[int]:
+        return self._grid.coordinates_of(self._context.checked_rank(rank, ERR_RANK))
+
+    def Shift(self, direction: int, disp: int) -> tuple[int, int]:
+        grid, rank = self._grid, self._context.rank
+        axis, distance = integer_of(direction), integer_of(disp)
+        if not 0 <= axis < len(grid.dims):
+            raise MpiError(ERR_DIMS, f"the grid {grid.dims} has no direction {axis}")
+        return grid.shifted(rank, axis, -distance), grid.shifted(rank, axis, distance)
+
+    def Sub(self, remain_dims: Iterable[bool]) -> Comm:
+        context, grid = self._context, self._grid
+        remains = integers_of(remain_dims, len(grid.dims))
+        axes = [
+            range(length) if is_kept else range(own, own + 1)
+            for length, own, is_kept in zip(grid.dims, grid.coordinates_of(context.rank), remains)
+        ]
+        members = tuple(context.members[grid.rank_at(each)] for each in itertools.product(*axes))
+        dims, periods = (list(itertools.compress(each, remains)) for each in grid)
+        return _cartesian(context, members, Grid(dims, periods))
+
+
+def _cartesian(parent: Context, members: tuple[int, ...], grid: Grid) -> Comm:
+    context = parent.derive(None, members)
+    if context is not None:
+        context.grid = grid
+    return Cartcomm()._like(context)
 
 
 def _plain(context: Context | None) -> Comm:

@@ -5,17 +5,15 @@ import collections
 import functools
 import hashlib
 import itertools
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from .._frames import Bytes
+from .cartesian import Grid
 from .constants import ANY_SOURCE, ANY_TAG, ERR_RANK, ERR_ROOT, ERR_TAG, PROC_NULL
 from .errors import MpiError
 from .integers import integer_of
 from .matching import Message, Operation, Receive
 from .world import world
-
-if TYPE_CHECKING:
-    from .cartesian import Grid
 
 TAG_MAX = 2**31 - 1
 WORLD_CONTEXT, SELF_CONTEXT = 2, 4

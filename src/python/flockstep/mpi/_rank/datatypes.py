@@ -1,22 +1,26 @@
 """`MPI.Datatype`, and the predefined datatypes."""
 from __future__ import annotations
 
+import copy
 import functools
-import itertools
 import struct
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterable
+from typing import Any
 
+from . import constants
+from .array_layouts import darray, subarray
 from .attributes import Attributes
-from .constants import ERR_TYPE
-from .deferred import methods_from
+from .constants import (
+    ERR_ARG, ERR_COUNT, ERR_TYPE, ORDER_C, TYPECLASS_COMPLEX, TYPECLASS_INTEGER, TYPECLASS_REAL,
+)
+from .datatype_decoding import _rebuilt, character_of, numbers_of, string_of
+from .definitions import Definition, Derived, Predefined
 from .errors import MpiError
+from .integers import integer_of, integers_of
+from .layouts import Layout, joined
+from .packing import pack, unpack
 
-if TYPE_CHECKING:
-    from .layouts import Layout
-
-_LONG_DOUBLE_BYTES = 16
-# By NumPy's characters, for which `struct` has none.
-_BYTES = {"g": _LONG_DOUBLE_BYTES, "F": 8, "D": 16, "G": 2 * _LONG_DOUBLE_BYTES}
+_TYPECLASSES = {TYPECLASS_INTEGER: "INTEGER", TYPECLASS_REAL: "REAL", TYPECLASS_COMPLEX: "COMPLEX"}
 # Names that are joined by "=" are one datatype.
 _NAMES_BY_CODE = {
     "?": "C_BOOL=BOOL CXX_BOOL",
@@ -49,68 +53,8 @@ _NAMES_BY_CODE = {
 _NULL_NAMES = "DATATYPE_NULL INTEGER16 LOGICAL16 REAL2 REAL16 COMPLEX4 COMPLEX32"
 # `long` and `long long` are the same where they have the same size.
 _SAME_CODES = str.maketrans("lL", "qQ" if struct.calcsize("l") == 8 else "lL")
-# Programs use the handles of datatypes and operations as keys. A null object has the handle 0.
-HANDLES = itertools.count(1)
 
 
-class Definition:
-    """What all handles of one datatype share."""
-
-    # The name in the module `MPI`, and NumPy's characters. A derived datatype has neither.
-    symbol = code = ""
-    size: int
-    extent: int
-    # Whether consecutive elements are one run of bytes from the start of the buffer.
-    is_dense: bool
-    # The one predefined datatype that it consists of, if there is one.
-    basic: Definition | None
-    is_committed = True
-
-    def __init__(self, name: str) -> None:
-        self.name, self.handle = name, next(HANDLES)
-        self.attributes: dict[int, Any] = {}
-
-    def layout(self) -> Layout:
-        raise NotImplementedError
-
-    def elements_in(self, size: int) -> int | None:
-        """The predefined elements in so many packed bytes. None if these end within one."""
-        return None if size % self.size else size // self.size
-
-    def size_of(self, elements: int) -> int:
-        return elements * self.size
-
-
-class _Predefined(Definition):
-    def __init__(self, symbol: str, code: str) -> None:
-        super().__init__(f"MPI_{symbol}")
-        self.symbol, self.code, self.basic = symbol, code, self
-        self._sizes = [_BYTES.get(each) or struct.calcsize(each) for each in code]
-        self.size, self.extent = sum(self._sizes), len(code) * max(self._sizes)
-        self.is_dense = self.size == self.extent
-
-    @functools.cache
-    def layout(self) -> Layout:
-        from .layouts import contiguous, joined
-
-        widest = max(self._sizes)
-        alignment = widest // 2 if self.code in "FDG" else widest
-        fields = (contiguous(size, alignment) for size in self._sizes)
-        return joined(zip((0, widest), fields)).padded()
-
-
-@methods_from(
-    "derived_datatypes",
-    "Create_contiguous Create_vector Create_hvector Create_indexed Create_hindexed Dup Create_dup "
-    "Create_indexed_block Create_hindexed_block Create_struct Create_subarray Create_darray "
-    "Create_resized Resized",
-)
-@methods_from(
-    "datatype_decoding",
-    "Get_envelope Get_contents Match_size combiner contents decode envelope fromcode tocode "
-    "typechar typestr __reduce__",
-)
-@methods_from("packing", "Pack Pack_size Unpack")
 class Datatype(Attributes):
     _definition: Definition | None = None
 
@@ -179,6 +123,143 @@ class Datatype(Attributes):
     true_extent = property(lambda self: self.true_ub - self.true_lb)
     is_predefined = is_named = property(lambda self: not self or bool(definition_of(self).symbol))
 
+    def Dup(self) -> Datatype:
+        duplicate = _derive(self, "DUP", layout_of(self))
+        self._copy_attributes(duplicate)
+        return duplicate
+
+    def Create_contiguous(self, count: int) -> Datatype:
+        count = _count_of(count)
+        return _derive(self, "CONTIGUOUS", layout_of(self).repeated(count), count=count)
+
+    def Create_vector(self, count: int, blocklength: int, stride: int) -> Datatype:
+        return _vector(self, "VECTOR", self.extent, count, blocklength, stride)
+
+    def Create_hvector(self, count: int, blocklength: int, stride: int) -> Datatype:
+        return _vector(self, "HVECTOR", 1, count, blocklength, stride)
+
+    def Create_indexed(self, blocklengths: Iterable[int], displacements: Iterable[int]) -> Datatype:
+        return _indexed(self, "INDEXED", self.extent, blocklengths, displacements)
+
+    def Create_hindexed(
+        self, blocklengths: Iterable[int], displacements: Iterable[int]
+    ) -> Datatype:
+        return _indexed(self, "HINDEXED", 1, blocklengths, displacements)
+
+    def Create_indexed_block(self, blocklength: int, displacements: Iterable[int]) -> Datatype:
+        return _indexed_block(self, "INDEXED_BLOCK", self.extent, blocklength, displacements)
+
+    def Create_hindexed_block(self, blocklength: int, displacements: Iterable[int]) -> Datatype:
+        return _indexed_block(self, "HINDEXED_BLOCK", 1, blocklength, displacements)
+
+    @classmethod
+    def Create_struct(
+        cls, blocklengths: Iterable[int], displacements: Iterable[int],
+        datatypes: Iterable[Datatype],
+    ) -> Datatype:
+        definitions = list(map(definition_of, datatypes))
+        counts = list(map(_count_of, integers_of(blocklengths, len(definitions))))
+        shifts = integers_of(displacements, len(definitions))
+        members = list(zip(counts, definitions))
+        layout = joined(zip(shifts, (each.layout().repeated(count) for count, each in members)))
+        arguments = {"blocklengths": counts, "displacements": shifts}
+        return handle_of(Derived("STRUCT", arguments, layout, members), cls)
+
+    def Create_resized(self, lb: int, extent: int) -> Datatype:
+        lb, extent = integer_of(lb), integer_of(extent)
+        return _derive(self, "RESIZED", layout_of(self).resized(lb, extent), lb=lb, extent=extent)
+
+    def Create_subarray(
+        self, sizes: Iterable[int], subsizes: Iterable[int], starts: Iterable[int],
+        order: int = ORDER_C,
+    ) -> Datatype:
+        sizes = integers_of(sizes)
+        subsizes, starts = integers_of(subsizes, len(sizes)), integers_of(starts, len(sizes))
+        layout = subarray(layout_of(self), sizes, subsizes, starts, order)
+        return _derive(
+            self, "SUBARRAY", layout, sizes=sizes, subsizes=subsizes, starts=starts, order=order
+        )
+
+    def Create_darray(
+        self, size: int, rank: int, gsizes: Iterable[int], distribs: Iterable[int],
+        dargs: Iterable[int], psizes: Iterable[int], order: int = ORDER_C,
+    ) -> Datatype:
+        size, rank, gsizes = integer_of(size), integer_of(rank), list(map(_count_of, gsizes))
+        distribs, dargs = integers_of(distribs, len(gsizes)), integers_of(dargs, len(gsizes))
+        psizes = list(map(_count_of, integers_of(psizes, len(gsizes))))
+        layout = darray(layout_of(self), size, rank, gsizes, distribs, dargs, psizes, order)
+        return _derive(
+            self, "DARRAY", layout, size=size, rank=rank, gsizes=gsizes, distribs=distribs,
+            dargs=dargs, psizes=psizes, order=order,
+        )
+
+    Create_dup, Resized = Dup, Create_resized
+
+    def Get_envelope(self) -> tuple[int, ...]:
+        definition = definition_of(self)
+        if not isinstance(definition, Derived):
+            return 0, 0, 0, 0, constants.COMBINER_NAMED
+        integers, addresses, counts, datatypes = Datatype.Get_contents(self)
+        combiner = getattr(constants, f"COMBINER_{definition.combiner}")
+        return len(integers), len(addresses), len(counts), len(datatypes), combiner
+
+    def Get_contents(self) -> tuple[list[int], list[int], list[int], list[Datatype]]:
+        """The integers, addresses, large counts and datatypes, in the order of the C interface."""
+        definition = definition_of(self)
+        if not isinstance(definition, Derived):
+            raise MpiError(ERR_TYPE, "a predefined datatype has no contents")
+        integers, addresses = numbers_of(definition)
+        return integers, addresses, [], _members_of(definition)
+
+    def decode(self) -> tuple[Datatype, str, dict[str, Any]]:
+        definition = definition_of(self)
+        if not isinstance(definition, Derived):
+            return self, "NAMED", {}
+        arguments = {name: copy.copy(value) for name, value in definition.arguments.items()}
+        members = _members_of(definition)
+        if definition.combiner == "STRUCT":
+            return DATATYPES["DATATYPE_NULL"], "STRUCT", {**arguments, "datatypes": members}
+        return members[0], definition.combiner, arguments
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        symbol = definition_of(self).symbol if self else "DATATYPE_NULL"
+        if not symbol:
+            return _rebuilt, Datatype.decode(self)
+        original = DATATYPES[symbol]
+        return (_named, (symbol,)) if self is original else (Datatype, (original,))
+
+    def tocode(self) -> str:
+        if character_of(self._definition) in ("", "V"):
+            raise ValueError(f"cannot map {self!r} to a type code")
+        return character_of(self._definition)
+
+    @staticmethod
+    def fromcode(code: str) -> Datatype:
+        if code not in BY_CODE:
+            raise ValueError(f"cannot map the type code {code!r} to a datatype")
+        return BY_CODE[code]
+
+    @staticmethod
+    def Match_size(typeclass: int, size: int) -> Datatype:
+        datatype = DATATYPES.get(f"{_TYPECLASSES.get(typeclass)}{size}")
+        if not datatype:
+            raise MpiError(ERR_ARG, f"the type class {typeclass} has no datatype of {size} bytes")
+        return datatype
+
+    envelope, contents = property(Get_envelope), property(Get_contents)
+    combiner = property(lambda self: self.envelope[-1])
+    typechar = property(lambda self: character_of(self._definition))
+    typestr = property(lambda self: string_of(self._definition))
+
+    def Pack(self, inbuf: object, outbuf: object, position: int, comm: object) -> int:
+        return pack(layout_of(self), inbuf, outbuf, integer_of(position))
+
+    def Unpack(self, inbuf: object, position: int, outbuf: object, comm: object) -> int:
+        return unpack(layout_of(self), inbuf, integer_of(position), outbuf)
+
+    def Pack_size(self, count: int, comm: object) -> int:
+        return integer_of(count) * self.Get_size()
+
     def _attributes(self) -> dict[int, Any]:
         return definition_of(self).attributes
 
@@ -217,6 +298,56 @@ def code_of(datatype: Datatype) -> str:
     return "V" if basic is None else basic.code.translate(_SAME_CODES)
 
 
+def _derive(old: Datatype, combiner: str, layout: Layout, **arguments: Any) -> Datatype:
+    member = definition_of(old)
+    count = layout.size // member.size if member.size else 0
+    return handle_of(Derived(combiner, arguments, layout, [(count, member)]), type(old))
+
+
+def _vector(
+    old: Datatype, combiner: str, unit: int, count: int, blocklength: int, stride: int
+) -> Datatype:
+    count, blocklength, stride = _count_of(count), _count_of(blocklength), integer_of(stride)
+    layout = layout_of(old).repeated(blocklength).repeated(count, stride * unit)
+    return _derive(old, combiner, layout, count=count, blocklength=blocklength, stride=stride)
+
+
+def _indexed(
+    old: Datatype, combiner: str, unit: int, blocklengths: Iterable[int], shifts: Iterable[int]
+) -> Datatype:
+    counts = list(map(_count_of, blocklengths))
+    shifts, block_of = integers_of(shifts, len(counts)), functools.cache(layout_of(old).repeated)
+    layout = joined((shift * unit, block_of(count)) for shift, count in zip(shifts, counts))
+    return _derive(old, combiner, layout, blocklengths=counts, displacements=shifts)
+
+
+def _indexed_block(
+    old: Datatype, combiner: str, unit: int, blocklength: int, shifts: Iterable[int]
+) -> Datatype:
+    blocklength, shifts = _count_of(blocklength), integers_of(shifts)
+    block = layout_of(old).repeated(blocklength)
+    layout = joined((shift * unit, block) for shift in shifts)
+    return _derive(old, combiner, layout, blocklength=blocklength, displacements=shifts)
+
+
+def _count_of(given: int) -> int:
+    count = integer_of(given)
+    if count < 0:
+        raise MpiError(ERR_COUNT, f"a count is a number from 0, not {count}")
+    return count
+
+
+def _members_of(definition: Derived) -> list[Datatype]:
+    return [_own_handle(member) for _, member in definition.members]
+
+
+def _own_handle(member: Definition) -> Datatype:
+    """The program frees a derived member, which must not delete the original's attributes."""
+    if not isinstance(member, Derived):
+        return DATATYPES[member.symbol]
+    return handle_of(Derived(member.combiner, member.arguments, member.layout(), member.members))
+
+
 def _named(name: str) -> Datatype:
     """Stored pickles refer to this function."""
     return DATATYPES[name]
@@ -227,7 +358,7 @@ DATATYPES = dict.fromkeys(_NULL_NAMES.split(), Datatype())
 BY_CODE: dict[str, Datatype] = {}
 for _code, _names in _NAMES_BY_CODE.items():
     for _aliases in (each.split("=") for each in _names.split()):
-        DATATYPES.update(dict.fromkeys(_aliases, handle_of(_Predefined(_aliases[0], _code))))
+        DATATYPES.update(dict.fromkeys(_aliases, handle_of(Predefined(_aliases[0], _code))))
         BY_CODE.setdefault(_code, DATATYPES[_aliases[0]])
 BYTE = DATATYPES["BYTE"]
 

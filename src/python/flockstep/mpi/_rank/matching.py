@@ -52,6 +52,8 @@ class Operation:
         self.terms = ""
         # The ranks of the world without any one of which it cannot complete.
         self.peers: Sequence[int] = ()
+        # If only `--check` blocks it: the receiver of a send, or empty for a collective.
+        self.held_for: Sequence[int] | None = None
 
     def describe(self) -> str:
         return self._awaited

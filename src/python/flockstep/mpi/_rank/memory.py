@@ -7,7 +7,7 @@ from typing import Any
 
 from .addresses import address_of as address_of
 from .addresses import memory_at
-from .buffers import bytes_of
+from .exporters import bytes_of
 from .integers import integer_of
 
 # From Python's stable C interface.

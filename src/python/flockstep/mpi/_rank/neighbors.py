@@ -1,22 +1,19 @@
-"""`MPI.Topocomm`: the collectives among the neighbours on a grid."""
+"""The collectives among the neighbours on a grid."""
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from .._frames import Bytes
 from .buffer_collectives import methods_for
 from .buffer_steps import Parts, into_each
 from .buffers import blocks_of, buffer_of, typed_vector_of, vector_of
-from .communicators import Comm, Intracomm
 from .context import Context, posted
+from .handle import Handle
 from .matching import Receive
 from .pickling import dumped, loaded
 from .rounds import Steps, run
-
-if TYPE_CHECKING:
-    from .cartesian import Grid
 
 
 def _neighbors(context: Context) -> list[int]:
@@ -52,18 +49,7 @@ def _alltoall(parts_of: Parts, context: Context, sendbuf: object, recvbuf: objec
     return into_each(targets, _exchange(context, [source.read() for source in sources]))
 
 
-class Topocomm(Intracomm):
-    def __new__(cls, comm: Comm | None = None, *_: Any, **__: Any) -> Any:
-        self = super().__new__(cls, comm)
-        if self and self._context.grid is None:
-            raise TypeError("expecting a communicator with a topology")
-        return self
-
-    @property
-    def _grid(self) -> Grid:
-        assert self._context.grid is not None
-        return self._context.grid
-
+class NeighborCollectives(Handle):
     inedges = outedges = property(lambda self: _neighbors(self._context))
     indegree = outdegree = property(lambda self: len(self.inedges))
     inoutedges = property(lambda self: (self.inedges, self.outedges))

@@ -13,8 +13,8 @@ from typing import Any, NamedTuple
 from .._frames import Bytes
 from .buffers import operands_of
 from .constants import ERR_OP, ERR_TRUNCATE
-from .datatypes import HANDLES, Datatype, code_of, definition_of, layout_of
-from .deferred import load
+from .datatypes import Datatype, code_of, definition_of, layout_of
+from .definitions import HANDLES
 from .errors import MpiError, Refusing, Unsupported
 
 _INTEGERS = "bBhHiIlLqQ"
@@ -143,7 +143,7 @@ def _fold(combine: Callable[[Sequence[Bytes]], Bytes], values: Sequence[Bytes]) 
 
 
 def _by_program(function: Callable[..., Any], datatype: Datatype, values: Sequence[Bytes]) -> Bytes:
-    buffer = load("memory", "buffer")
+    from .memory import buffer
 
     def combine(left: Bytes, total: Bytes) -> None:
         function(buffer(left), buffer(total), datatype)

@@ -1,32 +1,49 @@
 """`Datatype.Pack` and `Unpack`. Packed data are the bytes of a message, without a header."""
 from __future__ import annotations
 
-from .buffers import Buffer, buffer_of, bytes_of
 from .constants import ERR_TRUNCATE
-from .datatypes import Datatype
 from .errors import MpiError
-from .integers import integer_of
+from .exporters import BOTTOM, bytes_of
+from .layouts import Layout
 
 
-def Pack(self: Datatype, inbuf: object, outbuf: object, position: int, comm: object) -> int:
-    source, position = _elements(inbuf, self, is_written=False), integer_of(position)
-    _part(bytes_of(outbuf, is_written=True), position, source.size)[:] = source.read()
-    return position + source.size
+def pack(element: Layout, inbuf: object, outbuf: object, position: int) -> int:
+    layout, memory, origin = _elements(inbuf, element, is_written=False)
+    _part(bytes_of(outbuf, is_written=True), position, layout.size)[:] = layout.pack(memory, origin)
+    return position + layout.size
 
 
-def Unpack(self: Datatype, inbuf: object, position: int, outbuf: object, comm: object) -> int:
-    target, position = _elements(outbuf, self, is_written=True), integer_of(position)
-    target.write(_part(bytes_of(inbuf), position, target.size))
-    return position + target.size
+def unpack(element: Layout, inbuf: object, position: int, outbuf: object) -> int:
+    layout, memory, origin = _elements(outbuf, element, is_written=True)
+    layout.unpack(memory, _part(bytes_of(inbuf), position, layout.size), origin)
+    return position + layout.size
 
 
-def Pack_size(self: Datatype, count: int, comm: object) -> int:
-    return integer_of(count) * self.Get_size()
+def located(
+    exporter: object, memory: memoryview, origin: int, layout: Layout
+) -> tuple[memoryview, int]:
+    low, high = origin + layout.true_lb, origin + layout.true_ub
+    if low >= 0 and high <= len(memory):
+        return memory, origin
+    from .addresses import locate
+
+    found = locate(exporter, origin, layout)
+    if found is not None:
+        return found
+    if exporter is BOTTOM:
+        raise ValueError("message: with BOTTOM, the displacements must come from Get_address")
+    raise ValueError(f"message: the bytes {low} to {high} exceed a buffer of {len(memory)} bytes")
 
 
-def _elements(exporter: object, datatype: Datatype, is_written: bool) -> Buffer:
-    count = len(bytes_of(exporter)) // datatype.extent if datatype.extent else 0
-    return buffer_of([exporter, count, datatype], is_written)
+def _elements(
+    exporter: object, element: Layout, is_written: bool
+) -> tuple[Layout, memoryview, int]:
+    memory = bytes_of(exporter, is_written)
+    count = len(memory) // element.extent if element.extent else 0
+    if count < 0:
+        raise ValueError(f"message: negative count {count}")
+    layout = element.repeated(count)
+    return (layout, *located(exporter, memory, 0, layout))
 
 
 def _part(packed: memoryview, position: int, size: int) -> memoryview:

@@ -9,7 +9,6 @@ from .context import Context, posted
 from .datatypes import Datatype
 from .errors import MpiError
 from .handle import Handle
-from .info import Info
 from .matching import Operation
 from .messages import buffer_for, wanted_into
 from .operations import Op
@@ -32,21 +31,19 @@ class Prequest(Request):
             Prequest.Start(request)
 
 
-def Send_init(self: Handle, buf: object, dest: int, tag: int = 0) -> Request:
-    return _sending(self._context, buf, dest, tag, is_synchronous=False)
+class PersistentMessages(Handle):
+    def Send_init(self, buf: object, dest: int, tag: int = 0) -> Request:
+        return _sending(self._context, buf, dest, tag, is_synchronous=False)
 
+    def Ssend_init(self, buf: object, dest: int, tag: int = 0) -> Request:
+        return _sending(self._context, buf, dest, tag, is_synchronous=True)
 
-def Ssend_init(self: Handle, buf: object, dest: int, tag: int = 0) -> Request:
-    return _sending(self._context, buf, dest, tag, is_synchronous=True)
+    Bsend_init = Rsend_init = Send_init
 
-
-Bsend_init = Rsend_init = Send_init
-
-
-def Recv_init(self: Handle, buf: object, source: int = ANY_SOURCE, tag: int = ANY_TAG) -> Request:
-    context, target = self._context, buffer_for(buf, source, is_written=True)
-    checked = context.wanted(source, tag)
-    return _request(lambda: posted(wanted_into(context, target, checked.source, checked.tag)))
+    def Recv_init(self, buf: object, source: int = ANY_SOURCE, tag: int = ANY_TAG) -> Request:
+        context, target = self._context, buffer_for(buf, source, is_written=True)
+        checked = context.wanted(source, tag)
+        return _request(lambda: posted(wanted_into(context, target, checked.source, checked.tag)))
 
 
 def collective(
@@ -54,6 +51,8 @@ def collective(
     named: dict[str, Any],
 ) -> Request:
     """It has a context of its own, because the ranks may start several in different orders."""
+    from .info import Info
+
     private = context.duplicate()
     arguments = [_retained(each) for each in arguments if not isinstance(each, Info)]
     named = {name: _retained(value) for name, value in named.items() if name != "info"}

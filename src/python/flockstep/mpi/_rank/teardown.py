@@ -25,9 +25,7 @@ from .finalizers import finalizers_of, objects_with_finalizers
 # The packages that this one imports within functions, or names in its pickles.
 _NEEDED_PACKAGES = ("array", "builtins", "copyreg", "ctypes", "flockstep", "mpi4py", "numpy")
 # The modules that are otherwise imported on first use.
-_DEFERRED = (
-    "cartesian datatype_decoding derived_datatypes files.file packing persistent windows.win"
-)
+_DEFERRED = ("files.file", "info", "windows.win")
 
 
 def after_exit_handlers(action: Callable[[], None]) -> None:
@@ -42,7 +40,7 @@ def after_finalizers(action: Callable[[], None]) -> None:
     if finalizers_of(gc.get_objects()) or f"{__package__}.windows.server" in sys.modules:
         # Python may be built without ctypes.
         with contextlib.suppress(ImportError):
-            for name in _DEFERRED.split():
+            for name in _DEFERRED:
                 importlib.import_module(f".{name}", __package__)
             actions = [_finalize_survivors, action]
     modules: dict[str, Any] = sys.modules

@@ -1,6 +1,7 @@
 """The environment variables by which libraries know a rank, and its share of the processors."""
 from __future__ import annotations
 
+import functools
 import json
 import os
 from collections.abc import Iterator, Mapping
@@ -17,19 +18,6 @@ _REPLACED_VARIABLE = "FLOCKSTEP_MPI_REPLACED"
 _Values = dict[str, Optional[str]]
 
 _OPENMP = "OMP_NUM_THREADS"
-# As in host/workers/thread-variables.ts: each variable, with the others that it would override.
-_THREAD_COUNTS = {
-    _OPENMP: (),
-    "OPENBLAS_NUM_THREADS": ("GOTO_NUM_THREADS", _OPENMP),
-    "MKL_NUM_THREADS": (_OPENMP,),
-    "BLIS_NUM_THREADS": ("BLIS_NT", _OPENMP),
-    "NUMEXPR_NUM_THREADS": ("NUMEXPR_MAX_THREADS", _OPENMP),
-    "NUMBA_NUM_THREADS": (),
-    "RAYON_NUM_THREADS": ("RAYON_RS_NUM_CPUS",),
-    "POLARS_MAX_THREADS": (),
-    "JULIA_NUM_THREADS": (),
-    "GOMAXPROCS": (),
-}
 _NUMEXPR_THREADS_MAX = 64
 # The rank's share of the processors, whatever the user has set.
 PROCESSORS_VARIABLE = "FLOCKSTEP_MPI_PROCESSORS"
@@ -145,6 +133,13 @@ def _launcher_groups(assignment: Assignment, inherited: Mapping[str, str]) -> It
         )
 
 
+@functools.cache
+def _thread_variables() -> dict[str, list[str]]:
+    """Each variable, with those that it would override. The job runner uses the same table."""
+    with open(os.path.join(os.path.dirname(__file__), "thread_variables.json"), "rb") as file:
+        return dict(json.load(file))
+
+
 def _thread_groups(processors: int, inherited: Mapping[str, str]) -> Iterator[_Values]:
     def is_chosen(name: str) -> bool:
         """PBS and HTCondor set some by themselves, to the processors of the whole job."""
@@ -155,7 +150,7 @@ def _thread_groups(processors: int, inherited: Mapping[str, str]) -> Iterator[_V
         is_of_condor = "_CONDOR_SLOT" in inherited and value == inherited.get("CUBACORES")
         return not ((is_of_pbs or is_of_condor) and value.isdecimal() and int(value) > processors)
 
-    for name, others in _THREAD_COUNTS.items():
+    for name, others in _thread_variables().items():
         if not any(map(is_chosen, (name, *others))):
             limit = _NUMEXPR_THREADS_MAX if name == "NUMEXPR_NUM_THREADS" else processors
             yield {name: str(min(processors, limit))}

@@ -12,7 +12,7 @@ import types
 import weakref
 from collections.abc import Iterable, Sequence
 
-from .._notices import CHECK_MARK, IN_VAIN_SECONDS, GivesUp, Running, TestFailed, Waiting
+from .._notices import IN_VAIN_SECONDS, GivesUp, Running, TestFailed, Waiting
 from .failed_tests import recent_failures
 from .matching import Operation
 from .pipe import Pipe
@@ -124,16 +124,17 @@ class Waits:
         if polls.are_hopeless and not self._waiting_threads():
             self._pipe.tell(GivesUp())
             return
-        text, is_certain = "polling", False
+        text, is_certain, held_for = "polling", False, None
         if not self.exited:
             text += f" {_describe(sys._getframe(), operations)}"
+            held_for = _held_for(operations)
             # A loop that works in short steps looks idle too, but its variables change.
             before, polls.variables = polls.variables, _program_variables()
-            if before is None or (before != polls.variables and CHECK_MARK not in text):
+            if before is None or (before != polls.variables and held_for is None):
                 return
             is_certain = before == polls.variables and not others and not _has_timer()
         valid_seconds = 2 * polls.last_interval_seconds
-        self._pipe.tell(Waiting(text, is_certain, self._pipe.bytes_read, valid_seconds))
+        self._pipe.tell(Waiting(text, is_certain, self._pipe.bytes_read, held_for, valid_seconds))
 
     def end_polls(self) -> None:
         self._polls = None
@@ -169,7 +170,13 @@ class Waits:
             return None
         texts = [_describe(frames[thread], self._operations[thread]) for thread in waiting]
         text = "waiting " + ", and ".join(dict.fromkeys(texts))
-        return Waiting(text, not active and not _has_timer(), self._pipe.bytes_read)
+        held_for = _held_for(each for thread in waiting for each in self._operations[thread])
+        return Waiting(text, not active and not _has_timer(), self._pipe.bytes_read, held_for)
+
+
+def _held_for(operations: Iterable[Operation]) -> list[int] | None:
+    held = [each.held_for for each in operations if each.held_for is not None and not each.is_done]
+    return sorted({rank for ranks in held for rank in ranks}) if held else None
 
 
 def _has_timer() -> bool:

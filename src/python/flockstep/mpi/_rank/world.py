@@ -3,7 +3,7 @@ from __future__ import annotations
 
 import os
 import sys
-from typing import TYPE_CHECKING
+from typing import Protocol
 
 from .._blocks import Blocks
 from .._notices import Collectives, Exits, Fails
@@ -14,8 +14,10 @@ from .errors import MpiError
 from .pipe import Pipe
 from .variables import RANK_VARIABLE, SIZE_VARIABLE
 
-if TYPE_CHECKING:
-    from .windows.server import Server
+
+class _WindowServer(Protocol):
+    def leave_thread(self) -> None: ...
+    def serve_until_all_end(self) -> None: ...
 
 
 class World:
@@ -29,7 +31,7 @@ class World:
         # A checksum of the kinds and roots of this rank's collectives on COMM_WORLD.
         self.collectives = 0
         # It is set while the rank serves a window.
-        self.window_server: Server | None = None
+        self.window_server: _WindowServer | None = None
         # Whether the interpreter is past its exit handlers, so that no other thread can run.
         self.is_exiting = False
         # Set by `mpi4py.run.set_abort_status`.

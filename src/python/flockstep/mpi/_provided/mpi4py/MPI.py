@@ -1,20 +1,22 @@
 """The names of `mpi4py.MPI` that flockstep.mpi provides. Any other is refused."""
 from __future__ import annotations
 
+import importlib as _importlib
 import os as _os
 import sys as _sys
 from typing import Any as _Any
 
-from flockstep.mpi._rank import buffers as _buffers
+from flockstep.mpi._rank import cartesian as _cartesian
 from flockstep.mpi._rank import communicators as _communicators
 from flockstep.mpi._rank import constants as _constants
 from flockstep.mpi._rank import datatypes as _datatypes
-from flockstep.mpi._rank import deferred as _deferred
 from flockstep.mpi._rank import environment as _environment
 from flockstep.mpi._rank import errors as _errors
+from flockstep.mpi._rank import exporters as _exporters
 from flockstep.mpi._rank import groups as _groups
 from flockstep.mpi._rank import messages as _messages
 from flockstep.mpi._rank import operations as _operations
+from flockstep.mpi._rank import persistent as _persistent
 from flockstep.mpi._rank import pickling as _pickling
 from flockstep.mpi._rank import refused as _refused
 from flockstep.mpi._rank import requests as _requests
@@ -22,8 +24,8 @@ from flockstep.mpi._rank import status as _status
 from flockstep.mpi._rank import variables as _variables
 
 _EXPORTED = {
-    _buffers: "BOTTOM IN_PLACE",
-    _communicators: "Comm Intracomm COMM_NULL COMM_SELF COMM_WORLD",
+    _cartesian: "Compute_dims",
+    _communicators: "Cartcomm Comm Intracomm Topocomm COMM_NULL COMM_SELF COMM_WORLD",
     _constants: " ".join(filter(str.isupper, vars(_constants))),
     _datatypes: "Datatype",
     _environment: (
@@ -32,9 +34,11 @@ _EXPORTED = {
         "Is_thread_main Query_thread Wtick Wtime get_vendor"
     ),
     _errors: "Get_error_class Get_error_string",
+    _exporters: "BOTTOM IN_PLACE",
     _groups: "Group GROUP_EMPTY GROUP_NULL",
     _messages: "Message MESSAGE_NO_PROC MESSAGE_NULL",
     _operations: "Op",
+    _persistent: "Prequest",
     _pickling: "Pickle pickle",
     _refused: "Errhandler ERRORS_ARE_FATAL ERRORS_RETURN",
     _requests: "Request",
@@ -43,12 +47,9 @@ _EXPORTED = {
 # These modules are imported when a program first uses one of their names.
 _LAZY = {
     "addresses": "Aint_add Aint_diff Get_address",
-    "cartesian": "Cartcomm Compute_dims",
     "files.file": "File FILE_NULL",
     "info": "Info INFO_ENV INFO_NULL",
     "memory": "Alloc_mem Free_mem buffer memory",
-    "neighbors": "Topocomm",
-    "persistent": "Prequest",
     "windows.win": "Win WIN_NULL",
 }
 _MODULE_OF = {name: module for module, names in _LAZY.items() for name in names.split()}
@@ -84,7 +85,8 @@ def __dir__() -> list[str]:
 
 def __getattr__(name: str) -> _Any:
     if name in _MODULE_OF:
-        return globals().setdefault(name, _deferred.load(_MODULE_OF[name], name))
+        module = _importlib.import_module(f"flockstep.mpi._rank.{_MODULE_OF[name]}")
+        return globals().setdefault(name, getattr(module, name))
     if name in _C_NAMES:
         raise _errors.UnsupportedName(_errors.refusal_text(*_refused.C_INTERFACE))
     raise _errors.refuse_name("MPI", name)
@@ -98,7 +100,9 @@ def _initialize(rc: _Any) -> None:
     if setting("errors") in ("abort", "fatal"):
         raise _errors.Unsupported(f"mpi4py.rc.errors = {setting('errors')!r}")
     if _variables.is_checking():
-        _deferred.load("checks", "install")(setting("irecv_bufsz"))
+        from flockstep.mpi._rank.checks import install
+
+        install(setting("irecv_bufsz"))
     if setting("initialize") not in off:
         level = "single" if setting("threads") in off else setting("thread_level")
         _environment.Init_thread(_NAMES[f"THREAD_{level.upper()}"])

@@ -7,7 +7,6 @@ from typing import Any
 from .. import constants
 from ..addresses import address_of
 from ..attributes import Attributes
-from ..buffers import bytes_of
 from ..communicators import COMM_SELF, Comm
 from ..constants import (
     ERR_DISP,
@@ -20,6 +19,7 @@ from ..constants import (
     WIN_FLAVOR_SHARED,
 )
 from ..errors import MpiError
+from ..exporters import bytes_of
 from ..integers import integer_of
 from ..memory import Exporter, buffer
 from ..resources import private_context
