@@ -87,7 +87,7 @@ describe('file calls of one master fail', { skip: shimMissing, concurrency: 2 },
       assert.equal(struck?.status, 69, struck?.stderr);
       assert.match(
         struck?.stderr ?? '',
-        /(EIO|EROFS).*tried again for ([4-9]|\d\d)(\.\d)? s.*\[E_STORE\]/,
+        /(EIO|EROFS).*retried for ([4-9]|\d\d)(\.\d)? s.*\[E_STORE\]/,
       );
     });
 });

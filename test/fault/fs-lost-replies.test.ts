@@ -223,7 +223,7 @@ describe('lost replies and late errors', { skip: shimMissing }, () => {
     }
     const fromMs = performance.now();
     const answer = make('mkdir fail EEXIST * epochs/a');
-    assert.ok(!answer.ok && /make directory .*epochs\/a.*EEXIST/.test(answer.message));
+    assert.ok(!answer.ok && /create directory .*epochs\/a.*EEXIST/.test(answer.message));
     assert.ok(performance.now() - fromMs >= 2_000, 'it was tried for two seconds');
   });
 

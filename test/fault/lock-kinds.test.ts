@@ -145,7 +145,7 @@ describe('kinds of lock between two mounts', { skip: lyingMissing, concurrency: 
     assert.match(warnings.join('\n'), /^this member has failed: .*E_CONTROL.*, failures 1$/);
 
     const why = await command(['why', here]);
-    assert.doesNotMatch(why.stdout, /goes\son/);
+    assert.doesNotMatch(why.stdout, /resumes\s(where|at)/);
     const [qualify = [], inspect = []] = [...why.stdout.matchAll(/^ {2}flockstep (.*)$/gm)].map(
       ([, line = '']) => line.split(' '),
     );
@@ -160,7 +160,7 @@ describe('kinds of lock between two mounts', { skip: lyingMissing, concurrency: 
     assert.match(`${status.status} ${status.stdout}`, /^1 .*: ended by a failure\n/);
     assert.equal((await command(['wait', here])).status, 70);
     const verified = await command(['verify', here]);
-    assert.match(`${verified.status} ${verified.stdout}`, /^0 .* but a proof has failed.*1 failed/);
+    assert.match(`${verified.status} ${verified.stdout}`, /^0 .* but a proof failed.*1 failed/);
   });
 
   const ADVICE: readonly (readonly [LyingSettings, string, number])[] = [

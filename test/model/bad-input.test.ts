@@ -237,7 +237,7 @@ for (const [what, first, second, cause] of [
     /2 of 3 masters of run test are here|gave up/,
   ],
   ['were told different sizes', {}, { size: 3 }, /--size [23]|gave up/],
-  ['were told different options', {}, { maxAttempts: 7 }, /other options|gave up/],
+  ['were told different options', {}, { maxAttempts: 7 }, /different options|gave up/],
 ] as const)
   test(`masters that ${what} all say so, and are not in the way of the next run`, () =>
     withJob(async (job) => {

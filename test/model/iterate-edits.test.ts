@@ -62,7 +62,7 @@ test('a run that has overtaken the computation before it goes on, and says so on
       assert.match(trial.notices.splice(0).join(), /this step .*\(round 2\), and not .* round 1;/);
     }
     await rerun(trial, addB, 4, { compareCode: false });
-    assert.deepEqual(trial.notices, ['the computation goes on from the stored state of round 3']);
+    assert.deepEqual(trial.notices, ['the computation resumes from the stored state of round 3']);
   }));
 
 test('another first state is named by its fields', () =>

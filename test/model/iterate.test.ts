@@ -53,7 +53,7 @@ test('a finished computation runs no round, and goes on if `until` wants more', 
     assert.equal(trial.notices.length, 2);
     assert.match(
       trial.notices.join(),
-      /round 4 is stored and is the last.*goes on from .* round 4$/,
+      /round 4 is stored and is the last.*resumes from .* round 4$/,
     );
     assert.ok(trial.files('.json').length <= 8);
   }));
@@ -77,7 +77,10 @@ test('another version begins anew and says so, and the former one is kept', () =
     const version = { data: Float64Array.of(1, 2) };
     trial.begun.length = 0;
     trial.assertWhole([await trial.run(await restart(trial), { version })]);
-    assert.match(trial.notices.join(), /^the computation begins anew, .* another version than/);
+    assert.match(
+      trial.notices.join(),
+      /^the computation restarts from scratch .* another version than/,
+    );
     assert.equal(trial.begun.splice(0).length, ROUNDS);
     trial.assertWhole([...outcomes, await trial.run(await restart(trial))]);
     assert.deepEqual(trial.begun, []);
@@ -133,7 +136,7 @@ for (const rank of [0, 2])
       );
       trial.onStep = () => {};
       trial.assertWhole(await trial.runAll());
-      assert.match(trial.notices.join(), /^the computation goes on from .* round 2$/);
+      assert.match(trial.notices.join(), /^the computation resumes from .* round 2$/);
     }));
 
 test('a round is not stored if a member throws after its last collective', () =>

@@ -132,7 +132,7 @@ test('a map cannot begin within a call', async (t) => {
     await cluster.sleep(1);
     return member.map([2], square);
   });
-  await assert.rejects(outer, /cannot begin another map/);
+  await assert.rejects(outer, /cannot start another map/);
 });
 
 test('several maps with one function and the same values do not mix, in a loop or at once', async (t) => {
@@ -223,7 +223,7 @@ test('a call that exceeds its time rejects the map with its index', async (t) =>
   const [member] = cluster.members as [TestMember];
   await assert.rejects(
     member.map([0, 1], (value) => (value === 0 ? value : new Promise(() => {}))),
-    { index: 1, message: /value 1 has failed: exceeded its time/ },
+    { index: 1, message: /value 1 failed: exceeded its time/ },
   );
 });
 

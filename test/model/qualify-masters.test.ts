@@ -271,7 +271,7 @@ test('masters of a job and of a qualification refuse each other by name', async 
     assert.ok(peer);
     const [outcome] = await ended([peer]);
     assert.equal(outcome?.exitCode, 69);
-    assert.match(outcome?.error?.message ?? '', /other options|gave up/);
+    assert.match(outcome?.error?.message ?? '', /different options|gave up/);
   });
 });
 

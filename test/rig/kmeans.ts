@@ -52,7 +52,7 @@ const runTrial = async (rig: Rig, project: string, [language, ranks]: Trial): Pr
   const ends = await launch([a, a, b], name, commandOf(project, language, death));
   if (ranks === ALL) ends.push(...(await launch([b, a], name, commandOf(project, language))));
   const points = readFileSync(join(project, 'points.txt'), 'utf8');
-  const resumed = 'flockstep: the computation goes on from the stored state of round 3\n';
+  const resumed = 'flockstep: the computation resumes from the stored state of round 3\n';
   assert.deepEqual(
     {
       name,

@@ -34,10 +34,10 @@ export const withRemedy = (reason: string, remedy: string): string =>
   reason.startsWith(UNKNOWN_VERSION) ? anotherReleaseText(reason) : `${reason}; ${remedy}`;
 
 const remedyFor = (path: string, reason: string): string => {
-  const restore = `put it back from a copy, or ${PURGE_REMEDY}`;
+  const restore = `restore it from a backup, or ${PURGE_REMEDY}`;
   if (reason === ABSENT) return `after a purge, ${restore}`;
   // The job record names the first segment of each shard, so the ledger cannot be read without it.
-  return path.endsWith('/job.json') ? restore : 'move the file away to go on';
+  return path.endsWith('/job.json') ? restore : 'move the file away to continue';
 };
 
 export const damagedRecord = (

@@ -52,7 +52,7 @@ export const isTransientStoreError = (error: unknown): boolean => mayBeTransient
 /** Adds to the error's message how long the operation was retried. */
 export const withRetryTime = (error: unknown, lastedMs: number): unknown => {
   if (!isFlockstepError(error) || lastedMs < DELAY_MS) return error;
-  const text = `${error.message}; tried again for ${(lastedMs / 1000).toFixed(1)} s`;
+  const text = `${error.message}; retried for ${(lastedMs / 1000).toFixed(1)} s`;
   return new FlockstepError(error.code, boundedText(text), {
     details: { ...error.details },
     cause: error,
@@ -154,7 +154,7 @@ export class RetryPolicy {
       if (!this.shouldRetry(error, sinceMs, failures))
         throw withRetryTime(error, clock.now() - sinceMs);
       if (failures === 1)
-        log.info({ error: (error as Error).message }, 'a file operation is repeated');
+        log.info({ error: (error as Error).message }, 'a file operation is being retried');
       return clock.sleep(Math.min(DELAY_MS * 2 ** (failures - 1), DELAY_MS_MAX), signal);
     });
   }

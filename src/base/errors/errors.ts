@@ -8,9 +8,9 @@
  */
 import { constants } from 'node:os';
 
-/** What `ERRORS` says about one code. */
+/** The entry in `ERRORS` for one code. */
 export interface ErrorEntry {
-  /** The exit status of a command that ends with this error. */
+  /** The exit status of a command that fails with this error. */
   readonly exitCode: number;
   /** What happened. */
   readonly cause: string;
@@ -22,12 +22,12 @@ export interface ErrorEntry {
 export const ERRORS = {
   E_USAGE: {
     exitCode: 2,
-    cause: 'The command line or an option is wrong.',
+    cause: 'The command line or an option is invalid.',
     remedy: 'See `flockstep --help`.',
   },
   E_COMMAND: {
     exitCode: 2,
-    cause: 'The command for the items cannot start here.',
+    cause: 'The command cannot be started on this host.',
     remedy:
       'Check its path, its length, and that it is executable on every host; long lists belong in a file.',
   },
@@ -44,13 +44,13 @@ export const ERRORS = {
   E_NOT_QUALIFIED: {
     exitCode: 65,
     cause:
-      'A starting master could not prove that a lock on the shared file system keeps other hosts out.',
+      'A starting master could not prove that a lock on the shared file system excludes other hosts.',
     remedy: 'Run `flockstep doctor DIR` on each host to see what to change.',
   },
   E_SLOW: {
     exitCode: 75,
     cause:
-      'The masters did not finish their test of the lock within --cluster-timeout. The lock did not fail.',
+      'The masters did not finish testing the lock within --cluster-timeout. The lock itself did not fail.',
     remedy: 'Run the same command again, with a longer --cluster-timeout.',
   },
   E_NO_CLOBBER: {
@@ -66,7 +66,7 @@ export const ERRORS = {
   E_DIRECTORY: {
     exitCode: 69,
     cause: 'The coordination or output directory cannot be used.',
-    remedy: 'Fix that, or use another directory.',
+    remedy: 'Fix the cause, or use another directory.',
   },
   E_IN_USE: {
     exitCode: 69,
@@ -75,13 +75,13 @@ export const ERRORS = {
   },
   E_RENDEZVOUS: {
     exitCode: 69,
-    cause: 'The masters did not all meet in time, or their options differ.',
+    cause: 'The masters did not all join in time, or their options differ.',
     remedy: 'Start every master with the same size, run id, options and directory.',
   },
   E_RECORD: {
     exitCode: 69,
     cause: 'A stored record is damaged, or from another release.',
-    remedy: 'Do what the message says about that file; never edit it in place.',
+    remedy: 'Follow the advice in the message. Never edit the file in place.',
   },
   E_STORE: {
     exitCode: 69,
@@ -92,7 +92,7 @@ export const ERRORS = {
   E_NO_SPACE: {
     exitCode: 75,
     cause: 'A disk, quota or file size limit is exhausted. No item is lost.',
-    remedy: 'Free space or inodes, then run the same command again: it resumes.',
+    remedy: 'Free space or inodes, then run the same command again to resume.',
   },
   E_LOCK: {
     exitCode: 70,
@@ -103,13 +103,13 @@ export const ERRORS = {
     exitCode: 70,
     cause:
       'The masters could not continue safely: the lock failed, or they disagreed about the job. ' +
-      'Or a file call hung, as when the file server does not answer, and the process killed itself (exit status 137).',
+      'Or a file call hung, as when the file server does not respond, and the process killed itself (exit status 137).',
     remedy:
-      'Fix the cause, then run the same command again. If the lock has failed, `flockstep why DIR` says what to try.',
+      'Fix the cause, then run the same command again. If the lock failed, `flockstep why DIR` suggests what to try.',
   },
   E_WORKERS: {
     exitCode: 70,
-    cause: "This master's worker process ended, for example for lack of memory.",
+    cause: "This master's worker process exited, for example because it ran out of memory.",
     remedy: 'Other masters or the next run take over its items.',
   },
   E_SETUP: {
@@ -124,7 +124,7 @@ export const ERRORS = {
   },
   E_BUILD: {
     exitCode: 69,
-    cause: 'A build with which the job ran its inputs is missing on this host.',
+    cause: 'A build that the job used is missing on this host.',
     remedy:
       'If it has moved, resume the job with its new path. Otherwise restore it, or use a host that has it.',
   },
@@ -136,8 +136,8 @@ export const ERRORS = {
   },
   E_BATCH: {
     exitCode: 69,
-    cause: 'The batch system refused a request, gave no answer, or could not start a master.',
-    remedy: 'Fix that, then submit again.',
+    cause: 'The batch system rejected a request, did not respond, or could not start a master.',
+    remedy: 'Fix the cause, then submit again.',
   },
   E_MEMBER_LOST: {
     exitCode: 75,
@@ -161,25 +161,24 @@ export const ERRORS = {
   },
   E_EXPORT: {
     exitCode: 1,
-    cause: 'The job has ended, but its --export is incomplete.',
-    remedy: 'Remove the cause, then run the same command again: it continues the export.',
+    cause: 'The job finished, but its --export is incomplete.',
+    remedy: 'Fix the cause, then run the same command again to resume the export.',
   },
   E_EARLIER_FAILED: {
     exitCode: 1,
-    cause: 'Items have failed in an earlier step (--from), so this step lacks them.',
+    cause: 'Items failed in an earlier step (--from), so they are missing from this step.',
     remedy: 'Complete that step, then run the later steps again.',
   },
   E_EARLIER_UNFINISHED: {
     exitCode: 75,
     cause: 'An earlier step (--from) has work left, or has changed since it was read.',
-    remedy: 'Run the steps again, in their order: each resumes.',
+    remedy: 'Run the steps again in order; each resumes where it stopped.',
   },
   E_EARLIER_GONE: {
     exitCode: 69,
-    cause:
-      'The job of --from does not exist, or was removed, renamed or replaced while it was read.',
+    cause: 'The --from job does not exist, or was removed, renamed or replaced while being read.',
     remedy:
-      'Run or submit the earlier step first, and give its output directory to --from or --with.',
+      'Run or submit the earlier step first, and pass its output directory to --from or --with.',
   },
   E_FINDING: {
     exitCode: 77,
@@ -188,12 +187,12 @@ export const ERRORS = {
   },
   E_LEASE: {
     exitCode: 75,
-    cause: 'The item was taken back from this program, for example because --timeout had passed.',
+    cause: 'The item was taken back from this program, for example because --timeout expired.',
     remedy: 'Another program gets the item. Raise --timeout if it needs longer.',
   },
   E_RANKS: {
     exitCode: 1,
-    cause: 'A run of `flockstep.mpi` has failed, or was stopped.',
+    cause: 'A run of `flockstep.mpi` failed or was stopped.',
     remedy:
       'See the output of the master of rank 0; `flockstep why` shows what the ranks did last.',
   },
@@ -206,25 +205,24 @@ export const ERRORS = {
   E_UNANSWERED: {
     exitCode: 75,
     cause:
-      'The job could not take a request, such as `add` or `cancel`, yet. The request was not stored.',
+      'The job is not ready to accept a request such as `add` or `cancel`. The request was not stored.',
     remedy: 'See `flockstep why`, then try again.',
   },
   E_OUTCOME_UNKNOWN: {
     exitCode: 76,
-    cause:
-      'A request was sent, but no confirmation came. It takes effect either once or not at all.',
+    cause: 'A request was sent but not confirmed. It takes effect either once or not at all.',
     remedy: 'Check `flockstep status` or `flockstep results --all`, or repeat the request.',
   },
   E_EXCHANGE: {
     exitCode: 75,
     cause:
-      'A collective or message has failed: the members have changed or disagree, or a deadline has passed.',
-    remedy: 'After a collective, let all members call `recover`, and repeat it.',
+      'A collective or message failed because the membership changed, the members disagree, or a deadline expired.',
+    remedy: 'After a collective, call `recover` on all members and retry.',
   },
   E_SHUTDOWN: {
     exitCode: 71,
-    cause: 'A worker or master did not end in time (--shutdown-grace).',
-    remedy: 'Published results stay. Run the same command again if items are left.',
+    cause: 'A worker or master did not exit in time (--shutdown-grace).',
+    remedy: 'Published results are kept. Run the same command again if items are left.',
   },
   E_PLATFORM: {
     exitCode: 69,
@@ -242,7 +240,7 @@ export const ERRORS = {
   E_INVARIANT: {
     exitCode: 70,
     cause: 'A bug in flockstep: one of its internal checks failed.',
-    remedy: 'Keep the directory of the job, and report the bug with this message.',
+    remedy: 'Keep the job directory and report the bug with this message.',
   },
 } as const satisfies Record<string, ErrorEntry>;
 
@@ -338,11 +336,11 @@ export type ErrorDetails = DeclaredDetails & Readonly<Record<string, unknown>>;
 export class FlockstepError extends Error {
   /** What went wrong. The codes are listed in docs/reference/errors.md. */
   readonly code: ErrorCode;
-  /** The status with which a command would end after this error. */
+  /** The status with which a command would exit after this error. */
   readonly exitCode: number;
-  /** Further facts. With `E_EXCHANGE`, `details.reason` is a `FailureReason`. */
+  /** Additional information. With `E_EXCHANGE`, `details.reason` is a `FailureReason`. */
   readonly details: ErrorDetails;
-  /** Makes an error with the exit code that `ERRORS` has for `code`. */
+  /** Creates an error with the exit code that `ERRORS` has for `code`. */
   constructor(
     code: ErrorCode,
     message: string,

@@ -82,7 +82,7 @@ const MOUNT_DIAGNOSES = {
     'This SMB client cannot open a new hard link for about a second (EINVAL), because it still ' +
       'holds the lease under the first name.',
     'Remount on every client with nolease (or closetimeo=0); otherwise publication is slow and ' +
-      'may end a master with 69 or 70.',
+      'may make a master exit with status 69 or 70.',
   ),
   'smb-version': entry('remark', 'This mount uses SMB 1.', 'Mount with vers=3.1.1.'),
   'lustre-localflock': entry(
@@ -103,7 +103,7 @@ const MOUNT_DIAGNOSES = {
   'gpfs-locks': entry(
     'remark',
     'GPFS (Storage Scale) is reported to keep flock on each node, while fcntl locks span the cluster.',
-    'Jobs change to fcntl by default; prove it with `flockstep qualify --lock fcntl` on two nodes.',
+    'Jobs switch to fcntl by default; prove it with `flockstep qualify --lock fcntl` on two nodes.',
   ),
   'beegfs-locks': entry(
     'remark',
@@ -189,7 +189,7 @@ const MOUNT_DIAGNOSES = {
   'mount-noexec': entry(
     'note',
     'The file system is mounted noexec.',
-    'Keep the command for the items elsewhere; coordination runs no programs from here.',
+    'Keep the job’s programs elsewhere; coordination runs no programs from here.',
   ),
 } as const satisfies Record<string, DiagnosisEntry>;
 
@@ -237,7 +237,7 @@ const PROBE_DIAGNOSES = {
   ),
   'no-space': entry(
     'unusable',
-    'The file system is full, or a quota is used up.',
+    'The file system is full, or a quota is exhausted.',
     'Free space or inodes, or have the quota raised.',
   ),
   'space-low': entry(
@@ -257,7 +257,7 @@ const PROBE_DIAGNOSES = {
   ),
   'lock-hangs': entry(
     'unusable',
-    'A lock call does not return: the lock service does not answer.',
+    'A lock call does not return: the lock service is not responding.',
     'NFSv3: start rpc.statd and rpcbind on client and server and let lockd through the ' +
       'firewall; FUSE: restart its daemon.',
   ),
@@ -374,7 +374,7 @@ const PEER_DIAGNOSES = {
   'peer-other-directory': entry(
     'unusable',
     'The second directory does not show files created in the first one.',
-    'Name one directory twice, through two mounts of the same file system.',
+    'Specify the same directory twice, through two mounts of the same file system.',
   ),
   'peer-same-client': entry(
     'remark',
@@ -385,7 +385,7 @@ const PEER_DIAGNOSES = {
   'peer-lock-not-exclusive': entry(
     'unfit',
     'Both mounts held one lock at the same time.',
-    'Mount on every client so that flock goes to the server; the other findings name the likely option.',
+    'Mount on every client so that flock goes to the server; the other findings point to the likely option.',
   ),
   'peer-lock-not-released': entry(
     'unfit',

@@ -1,10 +1,10 @@
 /** A structured log. A pino instance satisfies this interface. */
 export interface Log {
-  /** Logs a detail for finding faults. */
+  /** Logs debugging information. */
   debug(fields: Record<string, unknown>, message: string): void;
   /** Logs a normal event. */
   info(fields: Record<string, unknown>, message: string): void;
-  /** Logs a problem that does not end the work. */
+  /** Logs a non-fatal problem. */
   warn(fields: Record<string, unknown>, message: string): void;
   /** Logs a failure. */
   error(fields: Record<string, unknown>, message: string): void;

@@ -8,7 +8,7 @@ export interface MapCall {
   readonly shown: string;
 }
 
-/** How a call has ended. */
+/** How a call ended. */
 export interface MapOutcome {
   readonly index: number;
   readonly stdout: string;

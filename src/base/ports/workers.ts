@@ -128,7 +128,7 @@ export type Brought =
   | { readonly kind: 'refused'; readonly text: string };
 
 /**
- * What has become of an attempt. 'published' means that its result is stored, and 'duplicate' that
+ * The outcome of an attempt. 'published' means that its result is stored, and 'duplicate' that
  * another result came first. 'failed' is final, 'retried' gets another attempt, and 'stale' means that
  * the item has passed to another holder.
  */

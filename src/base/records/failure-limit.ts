@@ -43,6 +43,6 @@ export class FailureLimit {
         ? failures >= limit.count
         : ended >= ENDED_MIN && failures * 100 >= limit.percent * ended;
     if (!isReached || failures === 0) return '';
-    return `${failures} of ${ended} items that ended in this run have failed for good`;
+    return `${failures} of ${ended} items that finished in this run failed permanently`;
   }
 }

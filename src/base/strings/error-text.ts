@@ -72,5 +72,5 @@ export const timeText = (ms: number): string => {
 
 /** Ends the text about a batch job that has exceeded its memory. `why` shows it as the remedy. */
 export const MEMORY_REMEDY =
-  'submit the line with a --memory-per-item that is enough for an item, ' +
-  'or raise your own memory option if it has one';
+  'submit again with a --memory-per-item large enough for an item, or ' +
+  'raise your own memory option if you passed one';

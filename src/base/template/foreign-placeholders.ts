@@ -44,10 +44,10 @@ export const foreignPlaceholders = (
   const line = command.join(' ');
   const notices = FOREIGN.flatMap(([pattern, remedy]) => {
     const found = pattern.exec(line);
-    return found === null ? [] : [`GNU parallel’s ${found[0]} stays as it is: ${remedy}`];
+    return found === null ? [] : [`GNU parallel’s ${found[0]} is not replaced: ${remedy}`];
   });
   const position = positionBeyond(command, count);
   if (position !== undefined)
-    notices.push(`${position} stays as it is: ${positionRemedy(count, hasFile)}`);
+    notices.push(`${position} is not replaced: ${positionRemedy(count, hasFile)}`);
   return notices;
 };

@@ -32,8 +32,8 @@ export const sharedTargetText = (targets: readonly Target[]): string | null => {
     if (!isReplaced || isDeclared) continue;
     if (seen.has(name))
       return (
-        `several items write ${printable(escapeRawBytes(name))}, and each replaces what the others have ` +
-        'written; put the values of the item into its name, or append to it'
+        `several items write ${printable(escapeRawBytes(name))}, and each overwrites the others; put the ` +
+        "item's values in its name, or append to it"
       );
     seen.add(name);
   }

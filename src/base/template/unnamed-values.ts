@@ -12,7 +12,7 @@ export interface Multiplied {
 }
 
 export const HOW_TO_PASS =
-  "to pass ::: on to the command, write the whole of it as sh -c '… ::: …'";
+  "to pass ::: on to the command, write the whole command as sh -c '… ::: …'";
 
 /** No argument has a NUL character. */
 const markOf = (column: string): string => `\0${column}\0`;

@@ -226,7 +226,7 @@ export class Collectives {
     const { rosters } = this.context;
     this.progress.attempt = (this.progress.attempt ?? 0) + 1;
     this.expectation.notifiedView = rosters.view;
-    answer.reject(rosters.viewFailure(kind, expected, 'call recover() to go on with the others'));
+    answer.reject(rosters.viewFailure(kind, expected, 'call recover() to continue with the rest'));
   }
 
   /**
@@ -294,10 +294,10 @@ export class Collectives {
     const flags = survivors.map((survivor) => survivor.hasMissed);
     if (flags.includes(true) && flags.includes(false)) {
       const text =
-        `member ${flags.indexOf(true)} has missed the result of a collective that member ` +
-        `${flags.indexOf(false)} has completed`;
+        `member ${flags.indexOf(true)} missed the result of a collective that member ` +
+        `${flags.indexOf(false)} completed`;
       this.apply({ type: 'diverged', fault: { reason: 'broken', text } });
-      const remedy = 'call recover() again, and then let all members go on from the state of one';
+      const remedy = 'call recover() again, then continue everywhere from one member’s state';
       return answer.reject(groupFailure('mismatch', `recover: ${text}; ${remedy}`));
     }
     const members = survivors.map((survivor) => survivor.id);
@@ -359,7 +359,7 @@ export class Collectives {
 
   private ownFault(error: unknown): Fault {
     const { current, ownId } = this.context.rosters;
-    const text = `an operation has failed on ${nameIn(current, ownId)}: ${messageOf(error)}`;
+    const text = `an operation failed on ${nameIn(current, ownId)}: ${messageOf(error)}`;
     return { reason: 'broken', text: boundedText(text) };
   }
 

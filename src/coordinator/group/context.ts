@@ -45,5 +45,5 @@ export const callMember = async (
   if (!rosters.has(id) || signal?.aborted === true) return null;
   if (link.calls.isClosed) return new Promise(() => {});
   const text = result.kind === 'unknown' ? result.text : `${result.status} ${result.text}`;
-  throw groupFailure('unknown', `${procedure} has got no answer: ${text}`);
+  throw groupFailure('unknown', `${procedure} received no answer: ${text}`);
 };

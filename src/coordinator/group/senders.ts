@@ -139,7 +139,7 @@ export class Senders {
     const departures = await Promise.all(gone.map((id) => this.departures.of(id)));
     const lost = gone[departures.findIndex((departure) => losses.includes(departure))];
     if (lost === undefined) return null;
-    const how = `is gone without having called leave(), so its work may be undone; ${NEW_COMMUNICATOR}`;
+    const how = `is gone without calling leave(), so its work may be incomplete; ${NEW_COMMUNICATOR}`;
     return () => this.context.rosters.lossFailure(what, wanted, lost, how);
   }
 

@@ -37,7 +37,7 @@ export class Served {
     const { procedure: name } = declared;
     if (name.startsWith(OWN_PREFIX) || name === 'sequence' || CONTROL_STEPS.has(name))
       refuseUsage(`serve ${name}: the name is taken`);
-    if (this.procedures.has(name)) refuseUsage(`serve ${name}: it is served already`);
+    if (this.procedures.has(name)) refuseUsage(`serve ${name}: it is already served`);
     if (this.procedures.size >= PROCEDURES_MAX)
       refuseUsage(`serve ${name}: there are ${PROCEDURES_MAX} already`);
     this.procedures.set(name, declared);
@@ -49,7 +49,7 @@ export class Served {
     this.lastId += 1;
     const id = this.lastId;
     if (this.openRequests.size >= REQUESTS_MAX)
-      return { type: 'respond', id, ok: false, text: `${REQUESTS_MAX} requests are open already` };
+      return { type: 'respond', id, ok: false, text: `${REQUESTS_MAX} requests are already open` };
     const response = deferred<Response | null>();
     const stop = (): void => response.resolve(null);
     this.openRequests.set(id, response);

@@ -20,15 +20,15 @@ export interface LifecycleControl extends MemberControl {
    */
   readonly calls?: CallsControl;
   /**
-   * Gets a function that reads the master's counters at any time, also after its end. A master that
+   * Receives a function that reads the master's counters at any time, even after it exits. A master that
    * was dropped and joins again calls this again, and its counters restart at 0.
    */
   readonly onCounters?: (read: () => MasterCounters) => void;
   /** @internal Connects an agent, whose calls outlive views. */
   readonly member?: MemberHooks;
   /**
-   * Called before this master begins a run alone. If false, it ends as if asked to stop, so a
-   * master that arrives at the end of a run does not begin another. If it throws, the master ends
+   * Called before this master starts a run alone. If false, it exits as if asked to stop, so a
+   * master that arrives at the end of a run does not start another. If it throws, the master ends
    * with that error.
    */
   readonly mayFound?: () => boolean;

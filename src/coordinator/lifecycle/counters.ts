@@ -4,13 +4,13 @@ import type { RenewalTotals } from '../proof/prover.ts';
 
 /** The renewals of the lock's proof, summed over all views of a master. */
 export interface RenewalCounters {
-  /** The last generation that has ended. It restarts at 0 in each view. */
+  /** The last completed generation. It restarts at 0 in each view. */
   readonly generation: number;
-  /** How many renewals were begun. */
+  /** How many renewals were started. */
   readonly attempts: number;
-  /** How many renewals have succeeded. */
+  /** How many renewals succeeded. */
   readonly successes: number;
-  /** How many renewals have failed. */
+  /** How many renewals failed. */
   readonly failures: number;
   /** The duration of the last renewal. */
   readonly lastSeconds: number;

@@ -42,7 +42,7 @@ export interface QualificationOptions extends Pick<
   | 'memberTtlMs'
   | 'clusterTimeoutMs'
 > {
-  /** How often the proof is repeated after the first, without pause. */
+  /** How many times the proof is repeated after the first, without pause. */
   readonly renewals: number;
 }
 
@@ -70,7 +70,7 @@ export interface QualificationSummary {
   readonly elapsedMs: number;
 }
 
-/** How a proof of the lock has ended. `runQualification` resolves to it. */
+/** How a proof of the lock ended. `runQualification` resolves to it. */
 export interface QualificationOutcome extends Pick<MasterOutcome, 'exitCode' | 'error' | 'rank'> {
   /** Null when the masters did not meet. */
   readonly summary: QualificationSummary | null;

@@ -66,8 +66,8 @@ const endOfView = (ports: MemberPorts, view: View): LedgerCounts | string | null
   const [root] = frames;
   if (root?.probe?.verdict === 'commit' && root.work?.totals !== undefined) return root.work.totals;
   const failure = frames.find((frame) => frame?.failure && endsJob(frame.failure.code))?.failure;
-  if (failure) return `the job has failed meanwhile (${failure.text})`;
-  return frames.some((frame) => frame?.stop) ? 'the job was stopped meanwhile' : null;
+  if (failure) return `the job failed in the meantime (${failure.text})`;
+  return frames.some((frame) => frame?.stop) ? 'the job was stopped in the meantime' : null;
 };
 
 /** One further incarnation of a master whose last one ended with `dropped`. */
@@ -113,7 +113,7 @@ class Return {
   private async checkFounding(latest: View | null): Promise<void> {
     const { options, ports, configuration } = this.entry;
     const refusal = (why: string): FlockstepError => new FlockstepError('E_RENDEZVOUS', why);
-    if (latest === null) throw refusal('the job was removed meanwhile');
+    if (latest === null) throw refusal('the job was removed in the meantime');
     const isOwnRun = options.join?.anyRun === true || latest.run === options.run;
     if (!isOwnRun || latest.configuration !== configuration)
       throw refusal('another run has taken the job over');
@@ -126,7 +126,7 @@ class Return {
       throw refusal('the job is finished');
     }
     if ((await this.entry.lacksInputs?.(latest.epoch)) === true)
-      throw refusal('the others ended before all inputs were listed');
+      throw refusal('the others exited before all inputs were listed');
   }
 }
 

@@ -91,7 +91,7 @@ export type MasterEvent =
       readonly active: number;
       /** Commands running on all masters, as last reported to root. Omitted if unknown. */
       readonly running?: number;
-      /** Present if the job explores. */
+      /** Present if the job is an exploration. */
       readonly campaign?: Campaign;
       /**
        * Computes the position of the first open input in the shards that this master owns. Returns
@@ -123,7 +123,7 @@ export type MasterEvent =
       readonly said: string;
     }
   /**
-   * The exploration has found bugs. Each master emits this once it has read of them, and `isOwn` is
+   * The exploration found bugs. Each master emits this once it has read of them, and `isOwn` is
    * true for exactly one: the master that has recorded them.
    */
   | {
@@ -132,7 +132,7 @@ export type MasterEvent =
       readonly isOwn: boolean;
       readonly campaign: Campaign;
     }
-  /** Emitted for each stronger request. With `isImmediate`, the running commands are ended. */
+  /** Emitted for each stronger request. With `isImmediate`, the running commands are terminated. */
   | { readonly kind: 'draining'; readonly why: string; readonly isImmediate?: true }
   | { readonly kind: 'quiescent'; readonly elapsedMs: number };
 
@@ -153,7 +153,7 @@ export interface QuiescenceProof {
 export interface RunSummary {
   /** The id of the job. */
   readonly epoch: string;
-  /** The name under which the masters have met. */
+  /** The name under which the masters met. */
   readonly run: string;
   /** The number of the last view, which increases with each change of masters. */
   readonly view: number;
@@ -179,7 +179,7 @@ export interface RunSummary {
   readonly items: number;
   /** How many items are done, in this run or an earlier one. */
   readonly done: number;
-  /** How many items have failed for good. */
+  /** How many items have failed permanently. */
   readonly failed: number;
   /**
    * Open or failed items that this run does not select; `items` excludes them. Omitted if there are
@@ -190,7 +190,7 @@ export interface RunSummary {
   readonly earlier?: number;
   /** The run ended before all its inputs were listed. */
   readonly incomplete?: true;
-  /** Present if the job explores. */
+  /** Present if the job is an exploration. */
   readonly campaign?: Campaign;
   /** Up to 100 of the failed items. */
   readonly failedItems: readonly {
@@ -214,7 +214,7 @@ export const stoppedEarly = (stoppedBefore = 'work began'): FlockstepError =>
     details: { stoppedBefore } satisfies DeclaredDetails,
   });
 
-/** How a master has ended. `runMaster` resolves to it. */
+/** How a master exited. `runMaster` resolves to it. */
 export interface MasterOutcome {
   /** The status with which the command would exit. */
   readonly exitCode: number;

@@ -40,7 +40,7 @@ export interface MemberControl {
   readonly now: AbortSignal;
   /** @internal When the master's time limit ends, on its clock. Absent without a limit. */
   readonly endsAtMs?: number;
-  /** Gets the master's events. */
+  /** Receives the master's events. */
   readonly onEvent: (event: MasterEvent) => void;
   /** Called with the duration of each command. */
   readonly onRan?: (durationMs: number) => void;

@@ -13,14 +13,14 @@ export interface MembershipOptions {
   /** Refuses any job but the one with this id of 64 hex digits. Null, the default, accepts any job. */
   readonly epoch: string | null;
   /**
-   * Makes the master join those that are running in the directory, or begin alone if there are none.
+   * Makes the master join those that are running in the directory, or start alone if there are none.
    * With `anyRun`, it joins them even if they have another `run`.
    */
   readonly join?: { readonly anyRun: boolean };
   /** A lost master ends the run on all masters (75), instead of being evicted [P-183]. */
   readonly failFast?: boolean;
   /**
-   * How a master shows its state to the others: by rewriting one file, by writing new files, or both.
+   * How a master publishes its state to the others: by rewriting one file, by writing new files, or both.
    * The default, 'auto', measures which suits the file system.
    */
   readonly carrier?: CarrierOption;

@@ -140,11 +140,11 @@ export class OwnRegister {
     if (!this.isSilent) return;
     const silentMs = this.clock.now() - this.writtenAtMs;
     if (this.isFailing(silentMs)) return this.onError(withRetryTime(this.failure, silentMs));
-    const text = `this master gave no sign of life for ${(silentMs / 1000).toFixed(1)} s`;
+    const text = `this master sent no heartbeat for ${(silentMs / 1000).toFixed(1)} s`;
     // Report each silence once; the listener keeps the master suspended.
     this.writtenAtMs = this.clock.now();
     this.silenceListener?.onSilence(
-      new FlockstepError('E_EVICTED', `${text}: the others may go on without it`),
+      new FlockstepError('E_EVICTED', `${text}: the others may continue without it`),
     );
   }
 

@@ -191,7 +191,7 @@ const otherRelease = ({ directory }: RendezvousContext, other: string): Flockste
   const path = directory.hostPath(layout.marker);
   return new FlockstepError(
     'E_IN_USE',
-    `another release of flockstep works in ${parentOf(path)} (${other})`,
+    `another release of flockstep is running in ${parentOf(path)} (${other})`,
   );
 };
 

@@ -124,7 +124,7 @@ export class ViewMonitor {
     peers.get(lost).throwIfDamaged();
     throw new FlockstepError(
       'E_MEMBER_LOST',
-      `${nameOfRank(view, lost)} has given no sign of life for ${options.memberTtlMs / 1000} s`,
+      `${nameOfRank(view, lost)} has sent no heartbeat for ${options.memberTtlMs / 1000} s`,
     );
   }
 

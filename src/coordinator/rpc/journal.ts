@@ -138,7 +138,7 @@ export class Journal implements JournalPort {
     if (lives.length === 0 && segments.length > 0)
       throw this.#recordError(
         `holds a journal, but its lives/ is empty: the ids already used are unknown; ` +
-          `put lives/ back from a copy, or move the journal away and lose its sessions`,
+          `restore lives/ from a backup, or move the journal away and lose its sessions`,
       );
     const life = Math.max(lives.at(-1) ?? 0, segments.at(-1)?.life ?? 0) + 1;
     if (life > LIFE_MAX) throw this.#recordError(`has a life number above ${LIFE_MAX}`);

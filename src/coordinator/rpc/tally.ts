@@ -3,7 +3,7 @@ import { REPLIER_SETTINGS } from './replier-options.ts';
 
 /** What a master's calls have cost so far. */
 export interface CallCounters {
-  /** How often a call was sent again because no answer had come. */
+  /** How often a call was resent because no reply arrived. */
   readonly resent: number;
   /** How often the cached reply of a call was sent again, because its requester still asked for it. */
   readonly replayed: number;

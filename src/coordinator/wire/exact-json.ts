@@ -17,7 +17,7 @@ export const whyInexact = (json: string): string => {
   for (const [token] of json.matchAll(TOKEN)) {
     if (token === '"') isInString = !isInString;
     else if (!isInString && !isExact(token))
-      return `the number ${token.slice(0, DIGITS_SHOWN)} is too large to arrive unchanged: send it as a text`;
+      return `the number ${token.slice(0, DIGITS_SHOWN)} is too large to arrive unchanged: send it as a string`;
   }
   return '';
 };

@@ -69,8 +69,8 @@ const BASE64_LENGTH_MAX = 4 * Math.ceil(TEXT_BYTES_MAX / 3);
 
 /** Fields that carry content inline, with their limits and the alternative for larger content. */
 const LONG_TEXTS = {
-  content: { max: TEXT_BYTES_MAX, instead: 'give a path' },
-  contentBase64: { max: BASE64_LENGTH_MAX, instead: 'give a path' },
+  content: { max: TEXT_BYTES_MAX, instead: 'pass a path' },
+  contentBase64: { max: BASE64_LENGTH_MAX, instead: 'pass a path' },
   stdout: { max: TEXT_BYTES_MAX, instead: 'leave a file in `out`' },
   stdoutBase64: { max: BASE64_LENGTH_MAX, instead: 'leave a file in `out`' },
   stderr: { max: TEXT_BYTES_MAX, instead: 'leave a file in `out`' },
@@ -89,7 +89,7 @@ const whyTooLong = (request: object): string => {
 export const parseRequest = (line: string | null): ParsedRequest => {
   const refused = (reason: string): ParsedRequest => ({ ok: false, reason: boundedText(reason) });
   if (line === null)
-    return refused(`longer than ${AGENT_LINE_BYTES_MAX} bytes; for a long text, give a path`);
+    return refused(`longer than ${AGENT_LINE_BYTES_MAX} bytes; for a long text, pass a path`);
   line = withJoinedSurrogates(line);
   const unparsable = whyUnparsable(line);
   if (unparsable !== '') return refused(unparsable);

@@ -8,7 +8,7 @@ import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
 /** Limits how long an operation between members waits. */
 export interface WaitOptions {
-  /** Aborting ends the operation, which rejects with the signal's reason. */
+  /** Aborting cancels the operation, which rejects with the signal's reason. */
   readonly signal?: AbortSignal | undefined;
   /**
    * After this time, the operation rejects with `E_EXCHANGE` and the reason `deadline`. The time counts
@@ -18,12 +18,12 @@ export interface WaitOptions {
 }
 
 /**
- * Why an operation has failed with E_EXCHANGE, as `error.details.reason` has it.
+ * Why an operation failed with E_EXCHANGE, as reported in `error.details.reason`.
  *
  * - `view`: a member has joined or is gone, or nobody is left who could send.
- * - `deadline`, `cancelled`: this member has given the operation up.
- * - `mismatch`: the members have begun different operations, or have named different roots.
- * - `broken`: an earlier collective has failed on some member. All members must call `recover`.
+ * - `deadline`, `cancelled`: this member abandoned the operation.
+ * - `mismatch`: the members started different operations, or specified different roots.
+ * - `broken`: an earlier collective failed on some member. All members must call `recover`.
  * - `unknown`: a message may or may not have arrived.
  */
 export type FailureReason = 'deadline' | 'view' | 'cancelled' | 'mismatch' | 'broken' | 'unknown';

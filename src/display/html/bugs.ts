@@ -45,7 +45,7 @@ const reportOf = (bug: Bug, facts: BugFacts, isShown: boolean): Markup[] => {
   if (path === null) return [];
   const note = (...children: Child[]): Markup => tag('p class="quiet"', ...children);
   const command = commandOf(facts.place, bug.id);
-  if (!isShown) return [note('Its report is left out; ', command, ' prints it.')];
+  if (!isShown) return [note('Its report is omitted; ', command, ' prints it.')];
   const head = facts.readHead(path, REPORT_BYTES_SHOWN + 1);
   if (head === null) return [note('Its report ', tag('code', path), ' cannot be read.')];
   const cut = `These are its first ${REPORT_BYTES_SHOWN / 1024} KiB; the whole report is `;
@@ -96,7 +96,7 @@ export const bugsSection = (facts: BugFacts): string => {
   const { bugs, campaign, place } = facts;
   if (bugs.length === 0) return '';
   const shown = bugs.toSorted((a, b) => rankOf(a) - rankOf(b)).slice(0, BUGS_SHOWN);
-  const more = `${countText(bugs.length - shown.length)} more are left out; `;
+  const more = `${countText(bugs.length - shown.length)} more are omitted; `;
   return tag(
     'section id="bugs" aria-labelledby="bugs-title"',
     tag('h2 id="bugs-title"', 'Bugs'),

@@ -42,7 +42,7 @@ export interface Notice {
   readonly counts: { readonly done: number; readonly failed: number; readonly left: number };
   /** Null while the job continues. */
   readonly exitStatus: number | null;
-  /** Present if the job explores. */
+  /** Present if the job is an exploration. */
   readonly campaign?: Campaign | undefined;
 }
 
@@ -120,10 +120,10 @@ const runCommand = async (
   // A background process of the command may still hold this pipe.
   child.process.stderr?.destroy();
   if (startError !== null) return messageOf(startError);
-  if (timedOut) return `did not end within ${duration(limitMs / 1000)}`;
+  if (timedOut) return `did not exit within ${duration(limitMs / 1000)}`;
   if (status === 0) return '';
   const last = lastLine(child.stderrTail, Infinity);
-  const how = signal === null ? `ended with ${status}` : `was ended by ${signal}`;
+  const how = signal === null ? `exited with ${status}` : `was killed by ${signal}`;
   return `${how}${last === '' ? '' : `: ${last}`}`;
 };
 
@@ -156,7 +156,7 @@ export class Notifier {
     const environment = environmentOf(notice, this.settings);
     const text = `${notice.message}\n`;
     const why = await runCommand(this.command, environment, text, this.limitMs);
-    if (why !== '') this.print(`flockstep: warning: the command of --notify ${printable(why)}\n`);
+    if (why !== '') this.print(`flockstep: warning: the --notify command ${printable(why)}\n`);
   }
 
   /** Resolves when every command of `notify` has ended or timed out. */

@@ -17,7 +17,7 @@ const reasonsText = ({ reasons, startsAt }: Allocations): string => {
 
 export const allocationsText = (allocations: Allocations): string => {
   const { system, running, suspended = 0, waiting, trouble, lastEnd } = allocations;
-  if (trouble !== undefined) return `unknown (${system} gives no answer: ${trouble})`;
+  if (trouble !== undefined) return `unknown (${system} is not responding: ${trouble})`;
   if (allocations.isDeferred === true) return 'none until an earlier step asks for them';
   if (running + waiting === 0) return `none is left${lastEnd === undefined ? '' : `: ${lastEnd}`}`;
   const queued =
@@ -34,7 +34,7 @@ export const areAllStuck = ({ running, waiting, reasons }: Allocations): boolean
 const hasExceededMemory = ({ lastEnd }: Allocations): boolean =>
   lastEnd?.endsWith(MEMORY_REMEDY) === true;
 
-const GENERAL_REMEDY = 'Submit the line again with other limits.';
+const GENERAL_REMEDY = 'Submit again with different limits.';
 
 /** The batch jobs with such a reason do not start unless somebody acts. */
 const needsAction = ({ isStuck, remedy }: Allocations['reasons'][number]): boolean =>
@@ -54,7 +54,7 @@ export const stuckText = (allocations: Allocations): string => {
   const who = running === 0 && blocked.length === reasons.length ? 'the' : 'some';
   const how = blocked.every(({ isStuck }) => isStuck) ? 'never' : 'do not';
   const state = allocationsText(allocations);
-  return `${who} batch jobs ${how} start like this: ${state}. ${remedyOf(allocations)}`;
+  return `${who} batch jobs ${how} start as submitted: ${state}. ${remedyOf(allocations)}`;
 };
 
 /** The status of a submitted job before its first master has arrived. */
@@ -92,9 +92,9 @@ const afterRefusal = ({ system }: Allocations, adviceOf: ExcludeHostAdvice): str
   const option = adviceOf(system);
   const how =
     option === undefined
-      ? 'a --partition or --batch-option that leaves out the host at fault'
-      : `${option} for the host at fault`;
-  return `Its batch job is not replaced. Submit again with ${how}; if that host is at work, stop the job first.`;
+      ? 'a --partition or --batch-option that excludes the faulty host'
+      : `${option} for the faulty host`;
+  return `Its batch job is not replaced. Submit again with ${how}; if that host is in use, stop the job first.`;
 };
 
 /** A node that was refused before any job had begun is not among the absent hosts. */
@@ -124,7 +124,7 @@ const causeOf = (allocations: Allocations): Cause => {
     return {
       ...common,
       cause: 'queued',
-      remedy: `Ask again as the user who submitted them, on a host that reaches ${system}.`,
+      remedy: `Try again as the user who submitted them, on a host that can reach ${system}.`,
     };
   if (hasExceededMemory(allocations))
     return {
@@ -137,11 +137,10 @@ const causeOf = (allocations: Allocations): Cause => {
     return {
       ...common,
       cause: 'allocations-ended',
-      remedy:
-        'Submit the same line again, or use `flockstep resume`, which keeps the stored lists.',
+      remedy: 'Repeat the submit command, or use `flockstep resume`, which keeps the stored lists.',
     };
   const cause = reasons.some(needsAction) ? 'never-starts' : 'queued';
-  const verdict = reasons.some(({ isStuck }) => isStuck) ? 'They never start like this. ' : '';
+  const verdict = reasons.some(({ isStuck }) => isStuck) ? 'They cannot start as submitted. ' : '';
   return { ...common, cause, remedy: `${verdict}${remedyOf(allocations)}` };
 };
 
@@ -153,7 +152,7 @@ const withRemedy = (cause: Cause, allocations: Allocations, adviceOf: ExcludeHos
   const remedies: Partial<Record<Cause['cause'], string>> = {
     'refused-hosts': afterRefusal(allocations, adviceOf),
     'lost-hosts':
-      'The batch job of a failed node is replaced; the same submit line adds those that are missing.',
+      'The batch job of a failed node is replaced; the same submit command adds those that are missing.',
   };
   return { ...cause, remedy: remedies[cause.cause] ?? cause.remedy };
 };
@@ -167,7 +166,7 @@ const withRefusal = (causes: Cause[], { refusal }: Allocations): Cause[] => {
 /** `end` is why a submission has ended before any of its masters began, or ''. */
 export const whyWithEarlyEnd = (why: Why, end: string): Why => {
   if (end === '') return why;
-  const text = `The submission has ended before any node began: ${end.replace(/\.$/, '')}.`;
+  const text = `The submission ended before any node started: ${end.replace(/\.$/, '')}.`;
   const remedy = 'Submit it again.';
   const cause: Cause = { cause: 'allocations-ended', text, remedy, master: null, item: null };
   const others = why.causes.filter((each) => each.cause !== 'nobody-works');
@@ -184,7 +183,7 @@ const whyWithSuspension = (why: Why, allocations: Allocations): Why => {
     ...queued,
     text: `${system} has suspended ${plural(suspended, 'batch job')}. ${queued.text}`,
     remedy:
-      `Wait until ${system} resumes them, or submit the line with more --nodes. ${queued.remedy}`.trim(),
+      `Wait until ${system} resumes them, or submit again with more --nodes. ${queued.remedy}`.trim(),
   };
   const isExplained = why.causes.filter((each) => SILENT.has(each.cause)).length <= suspended;
   const others = why.causes.filter(
@@ -224,7 +223,7 @@ export const whyWithAllocations = (
     // Without an answer, the advice to start the job again may be wrong.
     return { ...why, causes: trouble === undefined ? [...causes, cause] : [cause, ...others] };
   }
-  const main = { ...cause, text: `It waits for its nodes. ${cause.text}` };
+  const main = { ...cause, text: `It is waiting for its nodes. ${cause.text}` };
   const exitCode = running === 0 && reasons.every(needsAction) ? 1 : 0;
   return { ...why, exitCode, causes: [main, ...others] };
 };

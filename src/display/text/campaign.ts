@@ -68,7 +68,7 @@ export const newBugsText = ({ count, id, title }: NewBugs): string =>
   `${count === 1 ? 'new bug' : `${count} new bugs, the last is`} ${id}: ${shownTitle(title)}`;
 
 const fuzzersLine = ({ instances, active, executions }: NonNullable<Status['fuzzers']>): string =>
-  `fuzz   ${active} of ${plural(instances, 'fuzzer')} at work, ${plural(executions, 'execution')}`;
+  `fuzz   ${active} of ${plural(instances, 'fuzzer')} running, ${plural(executions, 'execution')}`;
 
 /** Each line has a label of seven columns. */
 export const campaignLines = (campaign: Campaign, fuzzers?: Status['fuzzers']): string[] => {
@@ -94,18 +94,18 @@ export const campaignHints = (campaign: Campaign, executions: number): string[] 
   if (executions === 0) return [];
   if (kept + discarded + crashes + hangs === 0)
     return [
-      'no execution left a child: a target must be built with SymCC, run without',
-      'SYMCC_NO_SYMBOLIC_INPUT, and open {}; give --stdin only if it reads standard input instead.',
+      'no execution produced a child: a target must be built with SymCC, run without',
+      'SYMCC_NO_SYMBOLIC_INPUT, and open {}; pass --stdin only if it reads standard input instead.',
       'Any other executor must write into {out}.',
       'Once that is corrected, --rerun all runs the seeds again',
     ];
   if (edges > 0 && kept + imported + crashes + hangs === 0)
     return [
       'no child reached anything new. If all inputs look alike to the coverage build,',
-      "give it its arguments, as in --coverage './app-afl -x {}', or --stdin for standard input.",
+      "pass its arguments, as in --coverage './app-afl -x {}', or --stdin for standard input.",
       'Once that is corrected, --rerun all runs the seeds again',
     ];
   return edges === 0 && kept > 0
-    ? ['no child was measured, so every content was kept: give --coverage']
+    ? ['no child was measured, so every content was kept: pass --coverage']
     : [];
 };

@@ -10,7 +10,7 @@ const ROWS = [
   ['replaced', 'replaced results', '--yes --replaced'],
   ['attempts', 'unfinished attempts', '--yes'],
   ['logs', 'logs', '--yes --retire'],
-  ['bookkeeping', 'bookkeeping', '--yes --retire (the next run begins anew)'],
+  ['bookkeeping', 'bookkeeping', '--yes --retire (the next run starts from scratch)'],
 ] as const;
 
 const bytesText = (bytes: number): string =>
@@ -49,7 +49,7 @@ export const collectionText = (record: Collection): string => {
   const freed = freedLines(record);
   const things = actions.length + freed.length;
   const planned =
-    things === 0 ? 'nothing to remove' : `${plural(things, 'thing')} to do; give --yes to do so`;
+    things === 0 ? 'nothing to remove' : `${plural(things, 'thing')} to do; pass --yes to proceed`;
   const head = `flockstep: ${dryRun ? planned : `removed ${plural(removed, 'name')}`}`;
   const more = actions.length - ACTIONS_SHOWN;
   return [
@@ -58,7 +58,7 @@ export const collectionText = (record: Collection): string => {
     ...(more > 0 ? [`  and ${more} more`] : []),
     ...freed,
     ...failures.map(({ path, text }) => `  cannot remove ${path}: ${text}`),
-    ...(record.budgetEnded ? ['  the budget ended; run the same command again to go on'] : []),
+    ...(record.budgetEnded ? ['  the limit was reached; repeat the command to continue'] : []),
     ...spaceLines(record),
     '',
   ].join('\n');

@@ -173,8 +173,8 @@ const mountRows = (label: string, mount: Doctor['mount']): string[] => {
 
 const LOCK_ADVICE: Readonly<Record<LockKind, string>> = {
   flock: 'flock, which jobs use by default',
-  fcntl: 'fcntl: give `--lock fcntl` to `qualify`; jobs change to it if flock is local or missing',
-  names: 'names: give `--lock names` to `qualify` and to jobs, or change the mount',
+  fcntl: 'fcntl: pass `--lock fcntl` to `qualify`; jobs switch to it if flock is local or missing',
+  names: 'names: pass `--lock names` to `qualify` and to jobs, or change the mount',
 };
 
 const lockRows = ({ lock }: Doctor): string[] =>

@@ -73,7 +73,7 @@ const conditionOf = ({ state, silentSeconds }: Member, isPlural = false): string
     computes: isPlural ? 'compute' : 'computes',
     waits: isPlural ? 'wait' : 'waits',
     stopped: `${is} suspended by a signal`,
-    silent: `${has} given no sign of life${since}`,
+    silent: `${has} sent no heartbeat${since}`,
     ended: `${has} ended`,
     unknown: `${is} alive`,
   }[state];

@@ -230,11 +230,11 @@ const HELP: readonly string[] = [
   's                 sort the hosts by the next column, which is marked by *',
   'p                 pause the job, or resume it',
   'c                 cancel the slowest item of the chosen host; y confirms',
-  'q, ctrl-c         quit; the job goes on',
+  'q, ctrl-c         quit; the job continues',
   'ctrl-z            suspend',
   '',
-  'busy      commands that run, of so many workers',
-  'seen      since the last sign of life',
+  'busy      commands that are running, out of all workers',
+  'seen      since the last heartbeat',
   'slowest   the item that has been running for the longest time',
 ];
 

@@ -123,7 +123,7 @@ export const hostTable = (
 
 const textsOf = (row: HostRow): HostTexts => {
   const { host, masters, silent, slowest } = row;
-  const lost = masters === 1 ? 'no sign of life' : `${silent} of ${masters} masters are silent`;
+  const lost = masters === 1 ? 'no heartbeat' : `${silent} of ${masters} masters are silent`;
   const item =
     slowest === null ? '' : `${roughly(slowest.seconds)}  ${slowest.name || slowest.item}`;
   return {

@@ -71,12 +71,12 @@ const metricsOf = (facts: MetricsFacts): readonly Metric[] => {
     },
     {
       name: 'flockstep_items_ended_per_second',
-      help: 'Items of the whole job that ended in the last minute, for each second.',
+      help: 'Items of the whole job that finished per second over the last minute.',
       samples: one(recent === null || recent.ms === 0 ? null : (1000 * recent.ended) / recent.ms),
     },
     {
       name: 'flockstep_masters',
-      help: 'Masters that work on the job.',
+      help: 'Masters working on the job.',
       samples: one(figures.masters),
     },
     {
@@ -86,12 +86,12 @@ const metricsOf = (facts: MetricsFacts): readonly Metric[] => {
     },
     {
       name: 'flockstep_workers_busy',
-      help: 'Commands that this process runs now.',
+      help: 'Commands that this process is running.',
       samples: one(figures.busy),
     },
     {
       name: 'flockstep_command_failures_total',
-      help: 'Commands of this process that failed; an item may have several tries.',
+      help: 'Commands of this process that failed; an item may have several attempts.',
       samples: one(figures.failures),
     },
     {
@@ -106,12 +106,12 @@ const metricsOf = (facts: MetricsFacts): readonly Metric[] => {
     },
     {
       name: 'flockstep_ended',
-      help: 'Whether this process has ended its part of the job: 0 or 1.',
+      help: 'Whether this process has finished its part of the job: 0 or 1.',
       samples: one(exitStatus === null ? 0 : 1),
     },
     {
       name: 'flockstep_exit_status',
-      help: 'Exit status of this process, once it has ended its part of the job.',
+      help: 'Exit status of this process, once it has finished its part of the job.',
       samples: one(exitStatus),
     },
   ];
@@ -125,7 +125,7 @@ const renewalMetrics = ({ figures: { renewals } }: MetricsFacts): readonly Metri
   return [
     {
       name: 'flockstep_proof_generation',
-      help: 'The last proof of the lock that has ended, also a failed one. It restarts at 0 when the masters change.',
+      help: 'The last completed proof of the lock, successful or not. It restarts at 0 when the masters change.',
       samples: one(generation),
     },
     {
@@ -135,12 +135,12 @@ const renewalMetrics = ({ figures: { renewals } }: MetricsFacts): readonly Metri
     },
     {
       name: 'flockstep_renewal_successes_total',
-      help: 'Renewals that have proved the lock.',
+      help: 'Renewals that proved the lock.',
       samples: one(successes),
     },
     {
       name: 'flockstep_renewal_failures_total',
-      help: 'Renewals that have failed or timed out.',
+      help: 'Renewals that failed or timed out.',
       samples: one(failures),
     },
     {
@@ -166,7 +166,7 @@ const callMetrics = ({ figures: { calls } }: MetricsFacts): readonly Metric[] =>
   return [
     {
       name: 'flockstep_calls_resent_total',
-      help: 'Times that this process sent a call again because no answer had come.',
+      help: 'Times that this process resent a call because no reply arrived.',
       samples: one(calls.resent),
     },
     {

@@ -126,7 +126,7 @@ export const eventLine = (event: MasterEvent): string | null => {
     case 'waiting':
       return event.why;
     case 'joined':
-      return `${plural(event.size, 'master')} met: ${event.resumed ? 'going on with' : 'beginning'} the job`;
+      return `${plural(event.size, 'master')} met: ${event.resumed ? 'continuing with' : 'beginning'} the job`;
     case 'view': {
       const { joined, left, evicted } = event;
       const parts = [
@@ -162,7 +162,7 @@ export const eventLine = (event: MasterEvent): string | null => {
     case 'command-changed':
       return `${changeText(event)}; ${changeRemedy(event.misfits === undefined)}`;
     case 'attempt-failed': {
-      const verdict = event.final ? 'failed' : 'failed, and will be tried again';
+      const verdict = event.final ? 'failed' : 'failed, and will be retried';
       return `${printable(event.name ?? event.item.slice(0, 12))} ${verdict}: ${printable(event.reason)}`;
     }
     case 'resting': {
@@ -170,9 +170,9 @@ export const eventLine = (event: MasterEvent): string | null => {
       const cause = printable(said === '' ? reason : `${reason}: ${said}`);
       const what =
         failures > 1
-          ? `the last ${failures} commands on ${printable(host)} all failed at once`
+          ? `the last ${failures} commands on ${printable(host)} all failed immediately`
           : `a command on ${printable(host)} failed`;
-      return `${what} (${cause}): other hosts go on, this one tries an item now and then`;
+      return `${what} (${cause}): other hosts continue, and this one occasionally tries an item`;
     }
     case 'new-bugs':
       return newBugsText(event.bugs);

@@ -12,7 +12,7 @@ export const outsideLines = (
   return [
     ...(setAside === 0
       ? []
-      : [`set aside: ${items} ${unlisted ?? 'that the inputs no longer name'}`]),
+      : [`set aside: ${items} ${unlisted ?? 'that the inputs no longer include'}`]),
     ...(earlier === 0 ? [] : [`kept: ${results} ${unlisted ?? 'of earlier inputs or contents'}`]),
   ];
 };

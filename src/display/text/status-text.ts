@@ -23,10 +23,10 @@ import { stepLines } from './steps.ts';
 
 const STATES: Readonly<Record<Status['state'], string>> = {
   running: 'running',
-  queued: 'waits for allocations',
+  queued: 'waiting for allocations',
   done: 'done, nothing is left',
-  failed: 'ended by a failure; the command that began it resumes it',
-  resumable: 'nobody works on it; the command that began it resumes it',
+  failed: 'ended by a failure; the command that started it resumes it',
+  resumable: 'no master is working on it; the command that started it resumes it',
 };
 
 /** A sign of life younger than this is shown without its age. */
@@ -43,9 +43,9 @@ export const isGroupWithoutItems = ({ group, iteration, items }: Status): boolea
 
 const stateText = (status: Status): string => {
   const { state, paused } = status;
-  if (isStopping(status)) return 'stopping once its commands have ended';
+  if (isStopping(status)) return 'stopping once its commands have finished';
   if (state === 'resumable' && status.allocations?.trouble !== undefined)
-    return 'no master is at work, and whether batch jobs are queued is unknown';
+    return 'no master is running, and whether batch jobs are queued is unknown';
   if (status.group?.interrupted === true && !hasOpenItems(status))
     return 'interrupted before its programs had finished';
   if (state === 'failed' && status.items.items === 0) return 'ended by a failure';
@@ -119,7 +119,7 @@ const livenessText = ({ lifecycle, alive, silentSeconds, stopped }: Master): str
   if (alive) return lifecycle === 'running' || lifecycle === null ? 'at work' : lifecycle;
   if (lifecycle === 'failed') return 'has failed';
   const since = silentSeconds === undefined ? '' : ` for ${roughly(silentSeconds)}`;
-  return `${stopped === true ? 'suspended' : 'no sign of life'}${since}`;
+  return `${stopped === true ? 'suspended' : 'no heartbeat'}${since}`;
 };
 
 const masterLine = (master: Master): string => {

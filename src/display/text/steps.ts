@@ -86,8 +86,8 @@ export const whyWithSteps = (
     (allocations.isDeferred === true || (allocations.waiting > 0 && !areAllStuck(allocations)));
   if (first === undefined) return why;
   const cause = causeOf(
-    `It waits for ${listText(awaited)}.`,
-    `\`${shellWords(['flockstep', 'why', first.name])}\` says more.`,
+    `It is waiting for ${listText(awaited)}.`,
+    `\`${shellWords(['flockstep', 'why', first.name])}\` shows details.`,
   );
   if (!isQueued && why.causes[0]?.cause !== 'waits-for-inputs')
     return { ...why, causes: [...why.causes, cause] };

@@ -52,8 +52,8 @@ export const hangingRecord = (step: string, waitedMs: number): Why => ({
       cause: 'hanging-files',
       text:
         `The file system does not answer: ${printable(step)} has not returned for ` +
-        `${waitedMs / 1000} s, and was given up.`,
-      remedy: 'See whether its server is up, and whether this host reaches it.',
+        `${waitedMs / 1000} s, and was abandoned.`,
+      remedy: 'Check that its server is up and reachable from this host.',
       master: null,
       item: null,
     },

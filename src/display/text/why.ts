@@ -40,8 +40,8 @@ const silenceOf = ({ master, backMs }: Pick<Of<'dead-master'>, 'master' | 'backM
     held === 0
       ? 'It has no items.'
       : `It has ${plural(held, 'item')}; others get ${held === 1 ? 'it' : 'them'} ${whenReassigned(backMs)}.`;
-  const lock = locks === '' ? '' : `It holds a lock for which others wait (${locks}).`;
-  const silence = `Its last sign of life was ${seconds(silentMs)} ago.`;
+  const lock = locks === '' ? '' : `It holds a lock that others are waiting for (${locks}).`;
+  const silence = `Its last heartbeat was ${seconds(silentMs)} ago.`;
   return [silence, lock, items].filter((part) => part !== '').join(' ');
 };
 
@@ -54,7 +54,7 @@ const goneText = ([first, ...others]: readonly MasterFacts[]): string => {
   const more = others.length === 0 ? '' : ` ${plural(others.length, 'other master')} did too.`;
   return (
     `${nameOf(first)} exited without recording why, as if killed: there is no such process. ` +
-    `Its last sign of life was ${seconds(first.silentMs)} ago.${more}`
+    `Its last heartbeat was ${seconds(first.silentMs)} ago.${more}`
   );
 };
 
@@ -126,13 +126,13 @@ const failureOf = (
     return {
       text: `In iterate, ${exception}.`,
       remedy:
-        'Mend the cause, and run the program again. To keep the rounds after an edit of the step, ' +
-        'give compareCode: false (in Python, compare_code=False).',
+        'Fix the cause and run the program again. To keep the rounds after editing the step, ' +
+        'pass compareCode: false (in Python, compare_code=False).',
     };
   if (failedProof === undefined && !isFatal(code)) return null;
   const { exitCode, remedy } = ERRORS[knownCode(code)];
   if (failedProof === undefined)
-    return { text: `A master ended with exit status ${exitCode}: ${said} [${code}].`, remedy };
+    return { text: `A master exited with status ${exitCode}: ${said} [${code}].`, remedy };
   const { generation } = failedProof;
   const when = generation === '0' ? 'when the masters met' : `in renewal ${generation}`;
   const cause = said.replace(/^.*?proving the lock again failed[^:]*: /, '');
@@ -162,7 +162,7 @@ const slowClientText = ({ clients, masters, areAll, deadlineMs }: Of<'slow-clien
         : []),
       `Results wait if a renewal takes more than ${seconds(deadlineMs)}.`,
     ].join(' '),
-    remedy: `Look at the load, the network and the mount of ${someOf(hosts)}.`,
+    remedy: `Check the load, the network and the mount of ${someOf(hosts)}.`,
   };
 };
 
@@ -184,7 +184,7 @@ const workingRemedy = ({ group: { members } }: Of<'working-group'>): string => {
   const awaited = new Set(members.flatMap(({ waits }) => waits.flatMap(({ ranks }) => ranks)));
   const member = members.find(({ state, rank }) => state === 'computes' && awaited.has(rank));
   if (members.every(({ waits }) => waits.length === 0))
-    return 'If the programs should have ended: one in TypeScript lives until it calls leave().';
+    return 'If the programs should have exited: a TypeScript program keeps running until it calls leave().';
   return member === undefined
     ? ''
     : `If rank ${member.rank} should be done by now, look at its program: ` +
@@ -197,7 +197,7 @@ const SENTENCES: {
   deadlock: ({ group }) => ({
     text: groupText(group),
     remedy:
-      'End the program, and correct it: all members must call the collectives in the same order, ' +
+      'Stop the program and fix it: all members must call the collectives in the same order, ' +
       'and each receive needs a send that can come before it.',
   }),
   'held-up-group': (cause) => ({ text: groupText(cause.group), remedy: heldUpRemedy(cause) }),
@@ -211,20 +211,20 @@ const SENTENCES: {
     remedy:
       failed === 0
         ? ''
-        : `${command(lacksLogs ? 'results' : 'logs', '--failed', ...typed)} says why; --retry-failed runs them again.`,
+        : `${command(lacksLogs ? 'results' : 'logs', '--failed', ...typed)} shows why; --retry-failed runs them again.`,
   }),
   'disk-full': ({ path, said }) => ({
     text: [
       path === '' ? 'The disk was full.' : `The disk is full: there is no room in ${path}.`,
       ...(said === '' ? [] : [`A master said: ${said}.`]),
     ].join(' '),
-    remedy: 'Make room. If the job has ended, run the same command again.',
+    remedy: 'Free some space. If the job has stopped, run the same command again.',
   }),
   'nobody-works': (cause, place) => {
     if (cause.isRetired === true)
       return {
         text: 'The job was retired.',
-        remedy: 'The same command begins a new job, from the start.',
+        remedy: 'The same command starts a new job from scratch.',
       };
     const { left, code, said, gone, isCutShort, storedRound, hasNoItems = false } = cause;
     const failure = failureOf(cause, place);
@@ -232,11 +232,13 @@ const SENTENCES: {
     return {
       text: [
         ...(failure === null ? [] : [failure.text]),
-        left === 0 ? 'Nobody works on it.' : `Nobody works on it; ${plural(left, 'item')} left.`,
+        left === 0
+          ? 'No master is working on it.'
+          : `No master is working on it; ${plural(left, 'item')} left.`,
         ...(storedRound === undefined
           ? []
           : [
-              `Its computation has not finished, and goes on with round ${storedRound + 1}, ` +
+              `Its computation has not finished, and resumes at round ${storedRound + 1}, ` +
                 `from the state of round ${storedRound}.`,
             ]),
         ...(isCutShort ? ['It was still looking for inputs: new ones are not taken.'] : []),
@@ -245,15 +247,15 @@ const SENTENCES: {
       ].join(' '),
       remedy:
         failure?.remedy ??
-        `Run the same command again${hasNoItems ? '' : ': it goes on where it was'}.`,
+        `Run the same command again${hasNoItems ? '' : ': it resumes where it stopped'}.`,
     };
   },
   'masters-missing': ({ arrived, size }) => ({
-    text: `It waits for masters: ${arrived} of ${size} have come.`,
-    remedy: 'See whether the others were started, and name the same directory (--dir, --output).',
+    text: `It is waiting for masters: ${arrived} of ${size} have arrived.`,
+    remedy: 'Check that the others were started with the same directory (--dir, --output).',
   }),
   'earlier-run': ({ arrived }) => ({
-    text: `New masters (${arrived}) wait until those of the run before are certainly gone.`,
+    text: `New masters (${arrived}) wait until those of the previous run are known to be gone.`,
     remedy: 'Wait for one --member-ttl.',
   }),
   'dead-master': (cause) => ({
@@ -264,28 +266,28 @@ const SENTENCES: {
     cause.master.process === 'unknown'
       ? {
           text:
-            `${nameOf(cause.master)} gives no sign of life; ` +
+            `${nameOf(cause.master)} is not sending heartbeats; ` +
             `whether it is dead, stopped or cut off cannot be seen from here. ${silenceOf(cause)}`,
           remedy: `Ask ${command('why', dir)} on ${cause.master.host}.`,
         }
       : {
-          text: `${nameOf(cause.master)} gives no sign of life, though its process runs. ${silenceOf(cause)}`,
+          text: `${nameOf(cause.master)} is not sending heartbeats, though its process is running. ${silenceOf(cause)}`,
           remedy:
-            'See whether this host is overloaded. If this is a copy of a job, the master works in the original.',
+            'Check whether this host is overloaded. If this is a copy of a job, the master works in the original.',
         },
   'sleeping-master': (cause) => ({
-    text: `${nameOf(cause.master)} sleeps: its process was stopped by a signal. ${silenceOf(cause)}`,
-    remedy: `\`kill -CONT ${cause.master.pid}\` wakes it, \`kill -KILL ${cause.master.pid}\` ends it.`,
+    text: `${nameOf(cause.master)} is suspended: its process was stopped by a signal. ${silenceOf(cause)}`,
+    remedy: `\`kill -CONT ${cause.master.pid}\` resumes it, \`kill -KILL ${cause.master.pid}\` kills it.`,
   }),
   'hanging-master': (cause) => ({
     text:
       `${nameOf(cause.master)} hangs in a system call (${cause.master.waitsIn}), ` +
       `as when a file system does not answer. ${silenceOf(cause)}`,
-    remedy: `See whether the file systems that it uses answer on ${cause.master.host}.`,
+    remedy: `Check whether the file systems that it uses respond on ${cause.master.host}.`,
   }),
   'hanging-call': ({ note }) => ({
     text: `A file call hangs: ${noted(note)}.`,
-    remedy: `See whether the file system answers on ${note.host}.`,
+    remedy: `Check whether the file system responds on ${note.host}.`,
   }),
   'lock-held': ({ note }, { dir }) => ({
     text: `Masters wait for a lock that one of them does not release: ${noted(note)}.`,
@@ -297,8 +299,8 @@ const SENTENCES: {
           text:
             `The masters are proving that the lock works` +
             `${forMs === null ? '' : `, for ${seconds(forMs)} now`}. ` +
-            `New masters begin no command before that.`,
-          remedy: `If it takes long, ${command('doctor', dir)} says what the file system does.`,
+            `New masters start no commands until then.`,
+          remedy: `If it takes long, ${command('doctor', dir)} diagnoses the file system.`,
         }
       : {
           text:
@@ -309,27 +311,27 @@ const SENTENCES: {
   'slow-client': slowClientText,
   'failing-host': ({ master, isOnly }) => ({
     text: [
-      `All commands of master ${master.rank} on ${master.host} fail at once`,
+      `All commands of master ${master.rank} on ${master.host} fail immediately`,
       master.lastFailure === '' ? '.' : `, the last one with ${master.lastFailure}.`,
-      isOnly ? ' Other masters do better, and take its items.' : '',
+      isOnly ? ' Other masters are succeeding and take over its items.' : '',
     ].join(''),
-    remedy: `See whether the program and what it needs are there on ${master.host}.`,
+    remedy: `Check that the program and its dependencies are installed on ${master.host}.`,
   }),
   'lost-hosts': ({ hosts }) => ({
     text: `It has lost ${plural(hosts.length, 'master')}: ${hostList(hosts)}.`,
     remedy:
-      'A master that still lives joins again by itself; `flockstep master --join` replaces one.',
+      'A master that is still alive rejoins automatically; `flockstep master --join` replaces one.',
   }),
   'refused-hosts': ({ hosts }) => ({
     text: [
       `It has refused ${plural(hosts.length, 'host')}: ${hostList(hosts)}.`,
       lastMessage(hosts[0]?.said.replace(/\.$/, '') ?? '', ''),
     ].join(' '),
-    remedy: 'Correct that, and start the master again.',
+    remedy: 'Fix the cause and restart the master.',
   }),
   'long-item': ({ item, others, usualMs }, { typed }) => ({
     text: [
-      `It waits for ${item.name}${others === 0 ? ', the last item' : ` and ${plural(others, 'other item')}`}:`,
+      `It is waiting for ${item.name}${others === 0 ? ', the last item' : ` and ${plural(others, 'other item')}`}:`,
       `the command has run for ${seconds(item.runsMs)} on ${item.host} (master ${item.rank}).`,
       ...(usualMs === null
         ? []
@@ -337,11 +339,11 @@ const SENTENCES: {
     ].join(' '),
     remedy:
       `${command('logs', ...typed, item.word)} shows what it printed, ` +
-      `and ${command('cancel', ...typed, item.word)} ends it.`,
+      `and ${command('cancel', ...typed, item.word)} cancels it.`,
   }),
   'retry-delay': ({ item: { name, word, reason, delayMs, leftMs }, count }, { typed }) => ({
     text:
-      `It waits to try ${plural(count, 'item')} again (--retry-delay): ` +
+      `It is waiting to try ${plural(count, 'item')} again (--retry-delay): ` +
       `${name} failed (${reason}) and waits ${seconds(delayMs)}` +
       (leftMs === null
         ? '.'
@@ -352,45 +354,45 @@ const SENTENCES: {
   }),
   'slow-files': ({ readMs }, { dir }) => ({
     text: `The file system is slow: a small read takes ${readMs.toFixed(0)} ms from here (measured).`,
-    remedy: `${command('doctor', dir)} measures more and says what to change.`,
+    remedy: `${command('doctor', dir)} measures more and suggests what to change.`,
   }),
   'no-new-files': ({ done }) => ({
     text:
-      `It waits for new files (--watch): ` +
+      `It is waiting for new files (--watch): ` +
       (done === 0
-        ? 'none have come yet.'
-        : `the ${plural(done, 'item')} so far ${done === 1 ? 'has' : 'have'} ended.`),
+        ? 'none have arrived yet.'
+        : `the ${plural(done, 'item')} so far ${done === 1 ? 'has' : 'have'} finished.`),
     remedy:
-      'Add files to the input directory, or end it with TERM; --watch-idle ends it by itself.',
+      'Add files to the input directory, or stop the job with TERM; --watch-idle stops it automatically.',
   }),
   'waits-for-inputs': ({ items }) => ({
     text:
-      `It waits for inputs: the masters still look for them, and ` +
-      `${items === 0 ? 'have found none' : `the ${plural(items, 'item')} so far have ended`}.`,
+      `It is waiting for inputs: the masters are still looking for them, and ` +
+      `${items === 0 ? 'have found none' : `the ${plural(items, 'item')} so far have finished`}.`,
     remedy: 'A list on standard input ends when its writer closes it.',
   }),
   paused: ({ running }, { typed }) => ({
     text: `It is paused, so no command starts${running === 0 ? '' : `; ${running} still running`}.`,
-    remedy: `${command('resume', ...typed)} ends the pause.`,
+    remedy: `${command('resume', ...typed)} resumes it.`,
   }),
   ending: ({ stop }, { typed }) =>
     stop === undefined
       ? {
-          text: 'Nothing is left: the masters are about to end, unless they wait for the finds of AFL++.',
+          text: 'Nothing is left: the masters are about to exit, unless they are waiting for inputs from AFL++.',
           remedy: '',
         }
       : {
           text: `It is stopping, so no command starts; ${stop.running} still running.`,
-          remedy: `${command('stop', '--now', ...typed)} ends running commands.`,
+          remedy: `${command('stop', '--now', ...typed)} terminates running commands.`,
         },
   'goes-well': ({ left, running, perMinute, leftMs, isYoung }) => ({
     text: [
-      `It goes well: ${plural(left, 'item')} left, ${running} of them in progress.`,
+      `It is running normally: ${plural(left, 'item')} left, ${running} of them in progress.`,
       perMinute === null || leftMs === null
         ? isYoung
-          ? 'It is too early to tell the time left.'
-          : 'No item has ended lately, so the time left is not known.'
-        : `${perMinute.toFixed(perMinute < 10 ? 1 : 0)} end per minute: ${leftText(leftMs)}.`,
+          ? 'It is too early to estimate the time left.'
+          : 'No item has finished recently, so the time left is not known.'
+        : `${perMinute.toFixed(perMinute < 10 ? 1 : 0)} finish per minute: ${leftText(leftMs)}.`,
     ].join(' '),
     remedy: '',
   }),

@@ -213,7 +213,7 @@ const openDirectories = async (line: JobLine): Promise<Opened> => {
   const job = await findJob(directory);
   const command = job?.hasLedger() === true ? await lastCommand(job.ports, job.view.epoch) : '';
   if (command !== '' && !command.includes(RESIDENT_MARK))
-    refuseUsage(`${output} holds the job of a command: give the executor another directory`);
+    refuseUsage(`${output} holds the job of a command: use another directory for the executor`);
   await endRemovals(portsOf(directory), output);
   await makeDirectoriesDurable(join(output, PYTHON_FOLDER));
   await line.writeJoinScript();

@@ -81,7 +81,7 @@ export class JobLine {
       const keyword = `${name.replaceAll('-', '_')}=`;
       if (UNFIT.some((each) => each === name)) refuseUsage(`an executor does not take ${keyword}`);
       if (!this.hasNodes && isFlagOf('submit', name) && !isFlagOf('master', name))
-        refuseUsage(`${keyword} is for batch jobs: give nodes= too`);
+        refuseUsage(`${keyword} is for batch jobs: pass nodes= too`);
     }
     this.commandName = this.hasNodes ? 'submit' : 'master';
     const given = fromArguments(this.commandName, words);

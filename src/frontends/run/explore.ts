@@ -21,7 +21,7 @@ const BUILD_MEMORY_BYTES = 2 ** 31;
 
 const wordsOf = (flag: string, typed: string): string[] =>
   (existsSync(typed) ? [typed] : splitWords(typed)) ??
-  refuseUsage(`${flag}: a quote is not closed in ${typed}`);
+  refuseUsage(`${flag}: unterminated quote in ${typed}`);
 
 /** A name such as {}.out, for a file beside the input. */
 const DERIVED_NAME = new RegExp(String.raw`${AFL_INPUT}[\w.~-]`);
@@ -53,7 +53,7 @@ const coverageWords = (
 };
 
 const checkFlags = ({ values, given }: Parsed, settings: Settings, engine: string): void => {
-  if (settings.values !== null) refuseUsage('exploration needs files: give the seeds with --input');
+  if (settings.values !== null) refuseUsage('exploration needs files: pass the seeds with --input');
   if (settings.master.command.includes(AFL_INPUT))
     refuseUsage(`write {} for the input, not ${AFL_INPUT}`);
   if (given.has('workdir')) refuseUsage('--workdir does not work in an exploration');
@@ -63,13 +63,13 @@ const checkFlags = ({ values, given }: Parsed, settings: Settings, engine: strin
   if (given.has('sanitizer-build') && values.coverage === undefined)
     refuseUsage('--sanitizer-build needs --coverage');
   if (given.has('extension') && values.stdin === true)
-    refuseUsage('--extension and --stdin exclude each other');
+    refuseUsage('--extension and --stdin are mutually exclusive');
   if (given.has('reserve') && values.keep === 'all')
-    refuseUsage('--reserve and --keep all exclude each other');
+    refuseUsage('--reserve and --keep all are mutually exclusive');
   const isShell = /(?:^|\/)(?:ba|da|z)?sh$/.test(withoutWrappers(settings.master.command)[0] ?? '');
   if (isShell && engine === 'symcc' && /^\S+$/.test(values.coverage ?? ''))
     refuseUsage(
-      `the target is a script, so give --coverage its arguments: '${values.coverage} {}'`,
+      `the target is a script, so include its arguments in --coverage: '${values.coverage} {}'`,
     );
 };
 

@@ -34,7 +34,7 @@ export const exportResults = async (
   const omitted = missing + refused.length + run.losses.found.length;
   const known = run.counts.chosen - fresh.size - omitted;
   const parts = [
-    `${plural(fresh.size, 'result')} written to ${printable(typed)}, ${known} there already`,
+    `${plural(fresh.size, 'result')} written to ${printable(typed)}, ${known} already there`,
     removed > 0 &&
       `${plural(removed, 'result')} removed that ${removed === 1 ? 'is' : 'are'} not current`,
     mended > 0 && `${plural(mended, 'file')} there had been cut short`,
@@ -53,8 +53,8 @@ export const exportResults = async (
   const overwritten = await run.countOverwritten();
   if (overwritten > 0)
     printWarning(
-      `this has replaced ${plural(overwritten, 'result')} that another job had exported to ` +
-        `${printable(typed)}; give each job a directory of its own`,
+      `this replaced ${plural(overwritten, 'result')} that another job had exported to ` +
+        `${printable(typed)}; give each job its own directory`,
     );
   for (const text of [...refused, ...(await run.losses.conclude())])
     await printMessage(`flockstep: ${text}\n`);

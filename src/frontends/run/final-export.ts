@@ -32,11 +32,11 @@ export const checkExport = (typed: string, { output, dir, input }: Settings): vo
     join(output, name),
   );
   if ([dir, ...own].some((folder) => isWithin(root, folder) || isWithin(folder, root)))
-    refuseUsage(`--export: the job keeps its own files in ${root}; name another directory`);
+    refuseUsage(`--export: the job keeps its own files in ${root}; choose another directory`);
   for (const folder of [input ?? []].flat())
     if (isWithin(root, resolve(folder)))
       refuseUsage(
-        `--export: ${root} lies in --input, so the next run would take its files as inputs`,
+        `--export: ${root} is inside --input, so the next run would take its files as inputs`,
       );
   readManifest(root);
   withStoreError('export to', root, () =>

@@ -14,10 +14,11 @@ const causeOfEnd = (quietMs: number, overdueMs: number): string | null => {
   const call = blockingCall.current;
   if (quietMs >= deadlineMs && call !== null && (call.target.isWatched || read('masters') > 0))
     return hangText(call.name, call.target.path, quietMs);
-  if (quietMs >= deadlineMs && read('masters') > 0) return `this master is stuck for ${seconds} s`;
+  if (quietMs >= deadlineMs && read('masters') > 0)
+    return `this master has been stuck for ${seconds} s`;
   if (overdueMs < deadlineMs) return null;
   const pending = call === null ? '' : `, and ${hangText(call.name, call.target.path, quietMs)}`;
-  return `the program of this agent ended ${seconds} s ago${pending}`;
+  return `the program of this agent exited ${seconds} s ago${pending}`;
 };
 
 const never = new Int32Array(new SharedArrayBuffer(4));

@@ -26,11 +26,11 @@ export const hybridOf = (
   if (typed !== undefined && fuzzers === undefined) refuseUsage('--fuzzer-options needs --fuzzers');
   if (fuzzers === undefined && sync === undefined) return {};
   const fuzzerOptions =
-    splitWords(typed ?? '') ?? refuseUsage(`--fuzzer-options: a quote is not closed in ${typed}`);
+    splitWords(typed ?? '') ?? refuseUsage(`--fuzzer-options: unterminated quote in ${typed}`);
   const reserved = fuzzerOptions.find((word) => RESERVED.test(word));
-  if (reserved !== undefined) refuseUsage(`--fuzzer-options cannot have ${reserved}`);
+  if (reserved !== undefined) refuseUsage(`--fuzzer-options cannot include ${reserved}`);
   if (values.extension !== undefined && fuzzerOptions.some((word) => word.startsWith('-e')))
-    refuseUsage('--extension and -e in --fuzzer-options exclude each other');
+    refuseUsage('--extension and -e in --fuzzer-options are mutually exclusive');
   if ((fuzzers ?? 0) > 0) {
     if (values.coverage === undefined)
       refuseUsage('--fuzzers needs --coverage, the build that they run');

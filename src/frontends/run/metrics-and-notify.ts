@@ -62,7 +62,7 @@ export class MetricsAndNotify {
       const { done, failed, pending, running, campaign } = mergeFigures([...this.known.values()]);
       this.notifier?.notify({
         event: 'alone',
-        message: `flockstep: the masters of all other hosts were lost: ${message.lost}; the job goes on without them`,
+        message: `flockstep: the masters of all other hosts were lost: ${message.lost}; the job continues without them`,
         counts: { done, failed, left: pending + running },
         exitStatus: null,
         campaign,

@@ -49,8 +49,8 @@ export const requestedOutput = (values: FlagValues, isOnePlace: boolean): Output
   const { tag = false, 'keep-order': keepOrder = false, joblog = null } = values;
   const print = values.print === true || keepOrder;
   if (print && values.json === true)
-    refuseUsage('--print and --json exclude each other: both write to standard output');
-  if (tag && !print) refuseUsage('--tag says how --print prints; give --print too');
+    refuseUsage('--print and --json are mutually exclusive: both write to standard output');
+  if (tag && !print) refuseUsage('--tag requires --print');
   if (keepOrder && !isOnePlace)
     refuseUsage('--keep-order needs `run` on one host: elsewhere each master prints its own');
   return print || joblog !== null ? { print, keepOrder, tag, joblog } : null;

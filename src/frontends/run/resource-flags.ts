@@ -118,7 +118,7 @@ const mastersOf = (localMasters: number, launched: Launched): number => {
 const pinOptionsOf = (cpus: number | undefined, pooled: number): PinOptions => {
   const all = allowedProcessors(cpus === 1);
   if (all.length < (cpus ?? 1))
-    refuse(`--pin: each command needs ${cpus ?? 1} processors, and this master has ${all.length}`);
+    refuse(`--pin: each command needs ${cpus ?? 1} CPUs, and this master has ${all.length}`);
   const program = tasksetHere(process.env['PATH']);
   return { program, all, ...(cpus === undefined ? { pooled } : {}) };
 };

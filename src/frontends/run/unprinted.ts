@@ -33,7 +33,7 @@ export const unprintedWarning = (
   const left = published - earlier + failed - ofRun;
   if (left <= 0) return null;
   return (
-    `--print has left out ${left} of ${plural(items - earlier, 'item')}, which this run did not execute; ` +
+    `--print omitted ${left} of ${plural(items - earlier, 'item')}, which this run did not execute; ` +
     `\`${line}\` prints the whole output`
   );
 };

@@ -27,7 +27,7 @@ const DIRECTORIES_MAX = 64;
 
 export interface Checked {
   readonly items: number;
-  /** The items that have not ended. */
+  /** The items that have not finished. */
   readonly open: number;
   readonly failed: number;
   readonly refused: number;
@@ -75,7 +75,7 @@ export const checkOrder = async ({
   if (awaited.length === 0) for (const text of earlierProblems) warn(text);
   const found = { file: open.file, facts: factsOf(settings, preview) };
   if (workingDirectory() !== directory)
-    refuseUsage('the working directory has changed during submit: await it before you change that');
+    refuseUsage('the working directory changed during submit: await it before changing directory');
   // The addon keeps global state, so a program's worker thread must not load it.
   if (isMainThread) loadFlock();
   if (settings.clusterKey !== null) readClusterKey(settings.clusterKey);

@@ -36,9 +36,10 @@ const UNFIT_FLAG = /^(-h|--(dry-run|help|output|dir)?)(=|$)/;
 const specOf = (options: SubmitOptions, { paths, values }: GivenSources): JobSpec => {
   const { command, output, dir, nodes, time, include, exclude, flags = [] } = options;
   if (typeof output !== 'string') refuseUsage('submit needs the path of an output directory');
-  if (![command, flags].every(Array.isArray)) refuseUsage('command and flags are arrays of words');
+  if (![command, flags].every(Array.isArray))
+    refuseUsage('command and flags must be string arrays');
   const unfit = flags.find((word) => UNFIT_FLAG.test(word));
-  if (unfit !== undefined) refuseUsage(`flags must not have ${unfit}`);
+  if (unfit !== undefined) refuseUsage(`flags must not include ${unfit}`);
   const named: JobFlags = {
     output,
     dir,
@@ -55,7 +56,7 @@ const specOf = (options: SubmitOptions, { paths, values }: GivenSources): JobSpe
   };
   const words = [...flagArguments(named), ...flags, ...command];
   if (words.some((word) => typeof word !== 'string' || word.includes('\0')))
-    refuseUsage('the words of command and flags are texts without a NUL character');
+    refuseUsage('the elements of command and flags must be strings without a NUL character');
   const spec = fromArguments('submit', [...flags, '--', ...command]);
   return { ...spec, flags: joinFlags(named, spec.flags) };
 };
@@ -67,8 +68,8 @@ const specOf = (options: SubmitOptions, { paths, values }: GivenSources): JobSpe
  * The batch jobs get the working directory and the environment of your process, so await the call before
  * you change the directory.
  *
- * @throws `E_USAGE` if an option is wrong or unknown.
- * @throws `E_BATCH` if the batch system refuses the job.
+ * @throws `E_USAGE` if an option is invalid or unknown.
+ * @throws `E_BATCH` if the batch system rejects the job.
  *
  * @example
  * ```ts

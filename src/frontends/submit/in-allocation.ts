@@ -79,7 +79,7 @@ class Allocation {
     const maxInterruptions = fuzzers > 0 ? 0 : given;
     const history = historyOf(this.submission.marks, this.start.slot);
     const why = whyNoStart(history, { replacementsMax, maxInterruptions });
-    return why === '' ? '' : `this node is given up, because ${why}`;
+    return why === '' ? '' : `this node is released because ${why}`;
   }
 
   /** Resolves to null if the master may run, and otherwise to the exit status. */
@@ -101,7 +101,7 @@ class Allocation {
     const { submission, ticket } = this;
     // Without an answer the master runs, and follows the earlier step itself.
     if ((await submission.awaited().catch(onFailure([])))?.length === 0) return false;
-    await say('an earlier step goes on: this node is given back until it has ended');
+    await say('an earlier step is still running: this node is released until it finishes');
     await submission.mark(this.start, 'idle');
     await ticket.giveUp('due');
     await ticket.arrangeReplacement();

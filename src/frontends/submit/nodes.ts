@@ -78,8 +78,8 @@ const askForNodes = async (
   if (trouble === null) return submitted;
   if (count === 0) throw trouble;
   const part =
-    count < nodes ? `the job goes on with ${count} of ${nodes} nodes` : 'the queue is not known';
-  order.warn(`warning: ${part}: ${trouble.message}; the same line asks again`);
+    count < nodes ? `the job continues with ${count} of ${nodes} nodes` : 'the queue is not known';
+  order.warn(`warning: ${part}: ${trouble.message}; the same command retries`);
   return submitted;
 };
 

@@ -89,7 +89,7 @@ export const orderOf = async (
 ): Promise<Order> => {
   const { values } = parsed;
   if (values['fail-fast'] === true)
-    refuseUsage('--fail-fast does not fit submit, whose nodes come and go');
+    refuseUsage('--fail-fast cannot be used with submit, whose nodes come and go');
   requestedOutput({ ...values, json: false }, false);
   const environment = { ...(variables ?? exactEnvironment()), PWD: directory };
   const explored = await settingsOfNode(parsed, directory);

@@ -90,7 +90,7 @@ export const planOf = async (
   const { time: timeMs, partition, account, gpus } = values;
   const { sbatch = [], 'batch-option': native = [] } = values;
   if (sbatch.length > 0 && system.submitProgram !== 'sbatch')
-    refuseUsage(`--sbatch is for Slurm: give the options of ${system.name} with --batch-option`);
+    refuseUsage(`--sbatch is for Slurm: pass the options of ${system.name} with --batch-option`);
   const needs = await needsOfItems(settings, values);
   const more = [sbatch, native].flat();
   try {

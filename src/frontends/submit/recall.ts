@@ -56,7 +56,7 @@ export class Recall {
   private async recall(pending: number): Promise<void> {
     const { submission, options } = this;
     const recalls = Math.ceil(pending / options.workers);
-    const say = (id: string): void => options.say(`work has come back: submitted batch job ${id}`);
+    const say = (id: string): void => options.say(`there is new work: submitted batch job ${id}`);
     const wanted = await submission.wanted();
     if (wanted === null) return (await recallGivenBack(submission, recalls)).forEach(say);
     const { open, slots } = await submission.tickets.read();

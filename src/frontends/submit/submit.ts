@@ -48,12 +48,12 @@ const warnOfDropped = async (last: StoredSubmission, order: Order): Promise<void
   if ((await latestView(last)) !== null) return;
   if ((await readLogEnd(last, last.firstEpoch)).state.lastOnItems > 0)
     order.warn(
-      'warning: this line begins another job, so what you have added or cancelled before no longer applies',
+      'warning: this command starts a new job, so earlier additions and cancellations no longer apply',
     );
 };
 
 const crossed = ({ settings }: Order): FlockstepError =>
-  new FlockstepError('E_IN_USE', `another submit is at work in ${settings.outputAsTyped}`);
+  new FlockstepError('E_IN_USE', `another submit is running in ${settings.outputAsTyped}`);
 
 /** `seen` is the submission that this command has found before its checks. */
 const createSubmission = async (
@@ -170,7 +170,7 @@ const submitAnew = async (
       (exportTo !== null && 'export the results') ||
       (checked.restoresResults && 'end the interrupted rerun');
     if (task !== false) {
-      order.say(`one node is asked for to ${task}`);
+      order.say(`one node is requested to ${task}`);
       return { submission, ids: await askForFirstNodes(submission, order, { after, atLeast: 1 }) };
     }
     // Only a master can record what a step has found in the earlier ones.
@@ -198,7 +198,7 @@ const report = async (order: Order, { submission, ids }: Submitted): Promise<voi
   const shown = ids.length > IDS_SHOWN ? `${ids[0]} to ${ids.at(-1)}` : ids.join(', ');
   if (ids.length > 0) say(`submitted ${plural(ids.length, 'batch job')} as ${name}: ${shown}`);
   if (!submission.isClosed && (await submission.isPaused()))
-    order.warn('the job is paused: it asks for no node until `flockstep resume`');
+    order.warn('the job is paused: it requests no nodes until `flockstep resume`');
   else if (!submission.isClosed) {
     const allocations = await allocationsOf(submission, 0);
     if (stuckText(allocations) !== '') order.warn(`warning: ${stuckText(allocations)}`);

@@ -171,7 +171,7 @@ export const errorText = (
 
 /** Reports a write failure early, because the job may continue for days. */
 export const failureWarning = ({ message }: FlockstepError): string =>
-  `flockstep: warning: ${printable(message)}; the job goes on\n`;
+  `flockstep: warning: ${printable(message)}; the job continues\n`;
 
 /** Prints any failure as one line, unless `finishOutput` will, and returns its exit status. */
 export const reportFailure = async (error: unknown, command?: string): Promise<number> => {

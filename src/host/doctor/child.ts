@@ -122,7 +122,7 @@ const checkDirectory = (directory: string): Measured => {
   }
   if (!status.isDirectory())
     throw new ProbeFailure('not a directory', [
-      found('directory-absent', `${directory} is no directory`),
+      found('directory-absent', `${directory} is not a directory`),
     ]);
   try {
     accessSync(directory, constants.R_OK | constants.W_OK | constants.X_OK);

@@ -148,7 +148,7 @@ export const examineDirectory = async (options: ExamineOptions): Promise<Examina
   if (isSilent && !wasGivenUp)
     throw new FlockstepError(
       'E_INVARIANT',
-      `the examining process ended early (${startError?.message ?? signal ?? status})`,
+      `the examining process exited early (${startError?.message ?? signal ?? status})`,
     );
   const { mounts, readings, diagnoses } = session;
   return { mount: mounts.directory, peerMount: mounts.peer, readings, diagnoses };

@@ -211,7 +211,7 @@ const ownership = ({ left }: LocalContext): Measured => {
   return {
     figure,
     diagnoses: [
-      ...(isMapped ? [found('owner-mapped', `made by uid ${user}, belongs to uid ${uid}`)] : []),
+      ...(isMapped ? [found('owner-mapped', `created by uid ${user}, belongs to uid ${uid}`)] : []),
       ...(kept !== umasked
         ? [found('modes-ignored', `${umasked.toString(8)} became ${kept.toString(8)}`)]
         : []),
@@ -251,7 +251,7 @@ const listing = async ({ right }: LocalContext): Promise<Measured> => {
     const figure = `${listed()} of ${NAMES_LISTED} names ${state} after ${LISTING_DEADLINE_MS / 1000} s`;
     throw new ProbeFailure(figure, [found('listing-late', figure)]);
   }
-  const figure = `${NAMES_LISTED} names, made and removed: within ${milliseconds(Math.max(madeMs, goneMs))}`;
+  const figure = `${NAMES_LISTED} names, created and removed: within ${milliseconds(Math.max(madeMs, goneMs))}`;
   return { figure };
 };
 

@@ -39,7 +39,7 @@ export const readClusterKey = (path: string): Uint8Array => {
     if (status.size < min || status.size > max)
       throw refused(path, `has ${status.size} bytes; a key has ${min} to ${max}`);
     const key = readFileSync(descriptor);
-    if (key.length !== status.size) throw refused(path, 'changes while it is read');
+    if (key.length !== status.size) throw refused(path, 'changed while being read');
     return key;
   } finally {
     closeSync(descriptor);

@@ -290,7 +290,7 @@ export const makeDirectoryOnce = async (path: string): Promise<void> => {
     } catch (error) {
       if (isDirectory(path, await lookAt(path))) return;
       if (performance.now() >= untilMs || !isMkdirRace(error, path))
-        throw storeError('make directory', path, error);
+        throw storeError('create directory', path, error);
       await sleep(MKDIR_RETRY_MS);
     }
 };

@@ -68,7 +68,7 @@ const statusOf = (path: string): Stats | null => {
   } catch (error) {
     const errno = errnoOf(error);
     if (errno === 'ENOTDIR')
-      throw refuse(path, 'lies below something that is not a directory; name another path');
+      throw refuse(path, 'is below a path that is not a directory; choose another path');
     if (errno === 'EACCES')
       throw refuse(
         path,
@@ -83,14 +83,14 @@ const statusOf = (path: string): Stats | null => {
 const makeMissing = async (path: string, parents: boolean): Promise<void> => {
   const parent = dirname(path);
   if (statusOf(parent) === null) {
-    if (!parents) throw refuse(path, `does not exist, nor does ${parent}; make ${parent} first`);
+    if (!parents) throw refuse(path, `does not exist, nor does ${parent}; create ${parent} first`);
     await makeMissing(parent, parents);
   }
   try {
     await makeDirectoryDurable(path);
   } catch (error) {
     if (errnoOf((error as Error).cause) === 'EACCES')
-      throw refuse(path, `cannot be made: ${parent} is not writable by this user`);
+      throw refuse(path, `cannot be created: ${parent} is not writable by this user`);
     throw error;
   }
 };
@@ -123,28 +123,28 @@ const ignoresModes = (path: string): boolean => {
 
 const MODES_IGNORED =
   'is writable by everybody, because its mount ignores file modes, as exFAT and the Windows drives ' +
-  'of WSL do; name a directory on a Linux file system, such as one in your home';
+  'of WSL do; choose a directory on a Linux file system, such as one in your home';
 
 /** The most relevant reason why a directory is unusable, or null. */
 export const problemOf = (path: string, status: Stats): string | null => {
-  if (status.isSymbolicLink()) return 'is a symbolic link; name the directory itself';
-  if (!status.isDirectory()) return 'is not a directory; name another path';
+  if (status.isSymbolicLink()) return 'is a symbolic link; specify the directory itself';
+  if (!status.isDirectory()) return 'is not a directory; choose another path';
   const user = process.geteuid?.() ?? 0;
   if (user !== 0 && status.uid !== user)
     return (
       `belongs to another user (uid ${status.uid}, we are ${user}); ` +
-      'make one of your own, or continue its job in a copy (cp -a)'
+      'create one of your own, or continue its job in a copy (cp -a)'
     );
   if ((status.mode & 0o002) !== 0)
     return ignoresModes(path)
       ? MODES_IGNORED
-      : 'is writable by everybody; run chmod o-w on it, or make a directory inside it';
+      : 'is writable by everybody; run chmod o-w on it, or create a directory inside it';
   return accessProblem(path);
 };
 
 /** Resolves symbolic links in the parents, but never in the last component. */
 const canonicalParent = (path: string): string => {
-  if (path === '/') throw refuse(path, 'is the root of the file system; name a directory below it');
+  if (path === '/') throw refuse(path, 'is the root directory; choose a directory below it');
   // If this fails, statusOf reports the error.
   return unlessFailing(() => join(realpathSync(dirname(path)), basename(path))) ?? path;
 };
@@ -158,7 +158,7 @@ const checkedDirectory = async (given: string, options: OpenOptions): Promise<st
   let status = statusOf(path);
   if (status === null) {
     if (options.create !== true) {
-      const remedy = options.create === false ? 'make it, give the option `create`,' : 'make it,';
+      const remedy = options.create === false ? 'create it, pass `create`,' : 'create it,';
       throw refuse(path, `does not exist; ${remedy} or check the path`);
     }
     await makeMissing(path, options.parents ?? false);
@@ -214,7 +214,7 @@ const markDirectory = async (path: string): Promise<void> => {
   if (!isMarked && foreign.length > 0)
     throw refuse(
       path,
-      `is not a flockstep directory and not empty (it holds ${JSON.stringify(foreign[0])}); name an empty or new one`,
+      `is not a flockstep directory and not empty (it holds ${JSON.stringify(foreign[0])}); choose an empty or new one`,
     );
   // The temporary file goes beside the marker, so that no subdirectory needs to exist yet.
   const outcome = await createOnceAt({
@@ -246,7 +246,7 @@ export const openForReading = (path: string): RealDirectory => {
   const root = canonicalParent(resolve(path));
   const status = statusOf(root);
   if (status === null) throw refuse(root, 'does not exist; check the path');
-  if (!status.isDirectory()) throw refuse(root, 'is not a directory; name another path');
+  if (!status.isDirectory()) throw refuse(root, 'is not a directory; choose another path');
   return new RealDirectory(root);
 };
 

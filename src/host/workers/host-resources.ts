@@ -53,7 +53,7 @@ export interface ResourceOptions extends CommandSource {
   /** The processors of each command, unless its assignment says so. */
   readonly cpus?: number;
   readonly pin?: PinOptions;
-  /** The least time between two starts of the job's commands on this machine. */
+  /** The minimum time between two starts of the job's commands on this machine. */
   readonly delayMs?: number;
   /** Lets tests use a registry of their own. */
   readonly neighbours?: () => Neighbours;

@@ -276,7 +276,7 @@ export class HostedWorkerPool implements WorkerPool {
         .flatMap((assigned, index) => (assigned.some((each) => asked.has(each)) ? [index + 1] : []))
         .join(', ');
       if (workers === '') return;
-      this.fail(`the commands of worker ${workers} were not ended within ${boundMs / 1000} s`);
+      this.fail(`the commands of worker ${workers} were not terminated within ${boundMs / 1000} s`);
     }, boundMs);
     this.hostTimers.push(timer.unref());
   }

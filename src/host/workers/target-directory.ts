@@ -54,7 +54,7 @@ const linkEntries = (source: string, names: readonly string[], directory: string
     try {
       symlinkSync(below(source, name), below(directory, name));
     } catch (error) {
-      if (errnoOf(error) !== 'EEXIST') throw storeError('make a link in', directory, error);
+      if (errnoOf(error) !== 'EEXIST') throw storeError('create a link in', directory, error);
     }
   // Any change of the entries replaces this time.
   utimesSync(directory, 0, 0);

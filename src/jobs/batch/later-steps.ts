@@ -94,7 +94,7 @@ export const startLaterSteps = async (directory: RealDirectory): Promise<string[
     if (!(await submission.isOvertaken())) return { atLeast: Infinity };
     // Its command may be outdated. Left open, it would hold back the steps after it.
     const code = 'E_INTERRUPTED';
-    const text = 'a later run has taken the place of the submitted step';
+    const text = 'a later run replaced the submitted step';
     await submission.end({ batchJob: '', exitCode: ERRORS[code].exitCode, code, text });
     return null;
   });

@@ -9,7 +9,7 @@ export const refuseOption = (text: string): never => {
 };
 
 const AMOUNTS: Readonly<Record<keyof Resources, (amount: number) => string>> = {
-  cpus: (amount) => plural(amount, 'processor'),
+  cpus: (amount) => plural(amount, 'CPU'),
   memoryBytes: (amount) => `${sizeText(amount)} of memory`,
   gpus: (amount) => plural(amount, 'GPU'),
 };
@@ -24,7 +24,7 @@ export const shortageIn = (room: Partial<Resources>, needs: Resources): string |
 
 /** Splits a text at the spaces outside quotes, and removes the quotes. */
 export const wordsIn = (text: string): string[] =>
-  splitWords(text) ?? refuseOption(`a quote is not closed in ${text}`);
+  splitWords(text) ?? refuseOption(`unterminated quote in ${text}`);
 
 /** The name of an option, and its values. */
 export type Option = readonly [string, ...string[]];

@@ -56,7 +56,7 @@ export class OwnTicket {
 
   /** A `resume` may have counted this batch job just now, so its successor may be due at once. */
   async leaveForPause(): Promise<void> {
-    this.leaving.say('the job is paused: this node is given back until `flockstep resume`');
+    this.leaving.say('the job is paused: this node is released until `flockstep resume`');
     await this.giveUp('due');
     if (!(await this.isPaused())) await this.arrangeReplacement();
   }

@@ -78,9 +78,9 @@ export const summaryOf = (system: string, jobs: readonly BatchJob[]): Allocation
 const refusalText = ({ system }: StoredSubmission, cause: string): string => {
   const remedy =
     system.refusalKind(cause) === 'job-limit'
-      ? '`flockstep resume` asks again. A successor is submitted while its batch job still runs, ' +
+      ? '`flockstep resume` retries. A successor is submitted while its batch job still runs, ' +
         'so keep --nodes below that limit'
-      : '`flockstep resume` on a login node asks again';
+      : '`flockstep resume` on a login node retries';
   return `the last one was refused: ${printable(cause).slice(0, CAUSE_CHARACTERS_MAX)}; ${remedy}`;
 };
 
@@ -89,7 +89,7 @@ const outOfMemoryText = async (submission: StoredSubmission): Promise<string | n
   const { system, record, tickets } = submission;
   for (const { id } of (await tickets.read()).open.slice(-LOGS_READ_MAX))
     if (id !== null && (await system.ranOutOfMemory?.(record, id)) === true)
-      return `batch job ${printable(id)} has exceeded its memory limit in ${system.name}; ${MEMORY_REMEDY}`;
+      return `batch job ${printable(id)} exceeded its memory limit in ${system.name}; ${MEMORY_REMEDY}`;
   return null;
 };
 

@@ -45,7 +45,7 @@ export const stopAllocations = async (
 
 export const stoppedText = ({ cancelled, running, trouble }: StoppedAllocations): string => {
   if (trouble !== '')
-    return `no batch job could be cancelled (${trouble}); those that still start will end at once`;
+    return `no batch job could be cancelled (${trouble}); those that still start will exit immediately`;
   const rest = running === 0 ? '' : `, ${running} running will end with the job`;
   return `${plural(cancelled, 'batch job')} cancelled${rest}; none will be replaced`;
 };

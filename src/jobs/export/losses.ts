@@ -84,7 +84,7 @@ export class ExportLosses {
   async adviceForUnread(action: 'export' | 'print' = 'export'): Promise<string> {
     const liveness = await (await this.job())?.members();
     return liveness?.members.some(({ alive }) => alive) === false
-      ? `, and no master is alive: repeat the line that ran the job, then ${action} again`
+      ? `, and no master is alive: repeat the command that ran the job, then ${action} again`
       : ', try again';
   }
 

@@ -17,6 +17,6 @@ export const checkUnread = async (directory: RealDirectory): Promise<void> => {
   if (reader !== undefined)
     throw new FlockstepError(
       'E_IN_USE',
-      `the later step ${reader.replace(/\/\.flockstep$/, '')} has not ended, and may need these files`,
+      `the later step ${reader.replace(/\/\.flockstep$/, '')} has not finished, and may need these files`,
     );
 };

@@ -54,7 +54,7 @@ const inUse = (text: string): FlockstepError => new FlockstepError('E_IN_USE', t
 
 const overtaken = (): FlockstepError =>
   inUse(
-    'a run or another gc has begun meanwhile, so no further result is removed: repeat this afterwards',
+    'a run or another gc started in the meantime, so no more results are removed: try again afterwards',
   );
 
 /** Step 1. Resolves to the end of the log, as of which the survey holds. */
@@ -66,11 +66,11 @@ export const checkIdle = async (ports: StorePorts, found: Survey): Promise<LogEn
     );
   if ((await StoredSubmission.open(directory))?.isClosed === false)
     throw inUse(
-      'the job is submitted and has not ended: wait for it, or end it with `flockstep stop`',
+      'the job is submitted and has not finished: wait for it, or stop it with `flockstep stop`',
     );
   const states = found.ledger?.states ?? [];
   if ((found.requests?.lastOnItems ?? 0) > (states[0]?.applied ?? 0))
-    throw inUse('a stored request waits for the next run: repeat the line of the job first');
+    throw inUse("a stored request is waiting for the next run: rerun the job's command first");
   const ended = new Set(
     found.registers.filter(({ frame }) => hasEnded(frame)).map(({ incarnation }) => incarnation),
   );
@@ -85,8 +85,8 @@ export const checkIdle = async (ports: StorePorts, found: Survey): Promise<LogEn
     .find((member) => !ended.has(member.incarnation) && !ports.isMissing(member));
   if (silent !== undefined)
     throw inUse(
-      `the master on ${silent.host} has not ended in order, and could still store results: ` +
-        'repeat the line of the job first; you may stop that run once it has begun',
+      `the master on ${silent.host} did not exit cleanly, and could still store results: ` +
+        "repeat the job's command line first; you may stop that run once it has started",
     );
   const end = await readAt(ports, await listedPosition(directory));
   if (end.state.view > latest) throw overtaken();

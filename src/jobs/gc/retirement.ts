@@ -50,7 +50,7 @@ const inUse = (text: string): FlockstepError => new FlockstepError('E_IN_USE', t
 const noClobber = (directory: SharedDirectory, path: string): FlockstepError =>
   new FlockstepError(
     'E_NO_CLOBBER',
-    `${directory.hostPath(path)} exists already and is not replaced: remove it, or collect it first`,
+    `${directory.hostPath(path)} already exists and is not replaced: remove it, or collect it first`,
     { details: { path } },
   );
 
@@ -71,17 +71,17 @@ const checkRetirable = (directory: SharedDirectory, found: Survey, isForced: boo
   if (open > 0 && !isForced)
     throw inUse(
       `the job has ${plural(open, 'item')} left${aside > 0 ? ` (${aside} set aside)` : ''} and can be resumed; ` +
-        'give --unfinished to retire it all the same',
+        'pass --unfinished to retire it anyway',
     );
   if ((found.requests?.lastOnItems ?? 0) > (states[0]?.applied ?? 0) && !isForced)
     throw inUse(
-      'a stored request waits for the next run; give --unfinished to retire the job all the same',
+      'a stored request is waiting for the next run; pass --unfinished to retire the job anyway',
     );
   const iteration = found.job?.iterations().find(({ isLast, state }) => !isLast && state.round > 0);
   if (iteration !== undefined && !isForced)
     throw inUse(
       `a computation can be resumed after round ${iteration.state.round}; ` +
-        'give --unfinished to retire the job all the same',
+        'pass --unfinished to retire the job anyway',
     );
   if (committing > 0)
     throw inUse(
@@ -101,7 +101,7 @@ export const planFence = (plan: Plan, found: Survey, isForced: boolean): ViewBod
   const retirement = retirementAfter(found.job.view, random.hex(16));
   const held = found.ledger?.held ?? [];
   const leases = held.map(({ item, state }) => ({ item, token: state.grants }));
-  const overtaken = inUse(`a run or another gc has changed ${rootOf(directory)} meanwhile`);
+  const overtaken = inUse(`a run or another gc changed ${rootOf(directory)} in the meantime`);
   const entry = ({ view, lastOnItems }: RequestState): Entry => {
     if (view >= retirement.view || (!isForced && lastOnItems !== found.requests?.lastOnItems))
       throw overtaken;

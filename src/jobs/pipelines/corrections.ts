@@ -109,7 +109,7 @@ export class Corrections {
         printable(
           `this step keeps its results for ${namesText(names)}, where only columns have changed that ` +
             `its command does not name: ${namesText(columns)}; ` +
-            'if a program reads one as a variable, give --rerun all',
+            'if a program reads one as a variable, pass --rerun all',
         ),
       );
     }

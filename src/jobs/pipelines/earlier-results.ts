@@ -271,10 +271,10 @@ export class EarlierResults {
     if (kind === 'stuck') return 'has batch jobs that never start';
     if (!this.isCurrent && submission?.isUnlisted === true)
       return 'was submitted with other inputs and nothing to run; `flockstep run` with those inputs records them';
-    if (state === null || !this.isCurrent) return 'has stopped before it listed its inputs';
+    if (state === null || !this.isCurrent) return 'stopped before it listed its inputs';
     if (state.phase === 'done') return '';
     const left = openCount(state.items);
-    if (left === 0) return 'has stopped before it had all its inputs';
+    if (left === 0) return 'stopped before it had all its inputs';
     const names = this.follower
       .states()
       .flatMap(({ items, pending, leased, committing }) =>
@@ -284,7 +284,7 @@ export class EarlierResults {
           ),
         ),
       );
-    return `has stopped with ${plural(left, 'item')} left: ${namesText(names, left)}`;
+    return `stopped with ${plural(left, 'item')} left: ${namesText(names, left)}`;
   }
 
   private async missingBefore(): Promise<Iterable<Named>> {
@@ -322,7 +322,7 @@ export class EarlierResults {
     const index = new ContentIndex(directory, this.follower.epoch ?? '');
     if (mayWrite) await index.discard();
     const verify = `\`${shellWords(['flockstep', 'verify', name, '--contents'])}\` and then `;
-    return `${index.list().parts.length > 0 ? verify : ''}--rerun changed in that step makes them again`;
+    return `${index.list().parts.length > 0 ? verify : ''}--rerun changed in that step recreates them`;
   }
 
   /** Call this after the last poll. Throws E_EARLIER_GONE. */
@@ -331,7 +331,7 @@ export class EarlierResults {
     const { activity } = this;
     invariant(activity !== null, 'the earlier job was polled');
     if (activity.kind === 'missing')
-      throw goneError(name, 'holds no job: it was retired, or has never begun');
+      throw goneError(name, 'holds no job: it was retired, or never started');
     const lacking = [...this.keys].flatMap((key) =>
       this.rowsOf(key).filter(({ output }) => output === null),
     );

@@ -38,7 +38,7 @@ interface Notice {
 }
 
 export const withRemedy = ({ text, isDoubt }: Notice): string =>
-  printable(isDoubt ? text : `${text}; run the steps again in their order, with --rerun changed`);
+  printable(isDoubt ? text : `${text}; run the steps again in order, with --rerun changed`);
 
 const outdatedIn = async (earlier: NamedJob, limit: InputLimit): Promise<Notice[]> => {
   const job = await endedJobIn(earlier.directory);

@@ -62,7 +62,7 @@ export const refusalIn = async ({ job, isCurrent }: Activity): Promise<string | 
     job === null || !isCurrent ? null : await readRefusal(job.directory, job.view.epoch);
   if (first === null) return null;
   const example = first === '' ? '' : ` (${shortened(first, REFUSAL_BYTES_SHOWN, 'beginning')})`;
-  return `has refused an input${example}; correct or remove each refused input, and repeat its line`;
+  return `has refused an input${example}; correct or remove each refused input, and repeat its command line`;
 };
 
 /** Stays the same over a run that changes no item. It does not depend on the order of the items. */

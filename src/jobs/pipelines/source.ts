@@ -64,7 +64,7 @@ const valuesChecker = (
       'rel',
     ]);
     for (const word of unknown)
-      log.warn({}, `no column is called ${word}: {${word}} stays as it is`);
+      log.warn({}, `no column is called ${word}: {${word}} is not replaced`);
   };
 };
 

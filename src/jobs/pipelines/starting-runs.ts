@@ -60,6 +60,6 @@ export const awaitStartingRuns = async (
   for (const run of olderRuns().filter(({ dir }) => earlier.has(dir)))
     await announcing(
       awaitBegin(run),
-      `waiting for process ${run.pid} to begin its run in ${run.dir}`,
+      `waiting for process ${run.pid} to start its run in ${run.dir}`,
     );
 };

@@ -91,7 +91,7 @@ export class StepScan {
     if (storage !== null && ((await job?.countSelected?.()) ?? 0) > expected) {
       const names = step.from.map(({ name }) => name).join(' or ');
       this.problems.push(
-        problem('unfinished', `results of ${names} have changed while the next step read them`),
+        problem('unfinished', `results of ${names} changed while the next step read them`),
       );
     }
     const missing = this.missing.flatMap((each) => product.missingOf(each));

@@ -146,7 +146,7 @@ const checkNoCycle = async (
   if (directory.root === own) refuseUsage(`${option}: a job cannot read its own results`);
   const cycle = (await ancestorsOf(directory)).find((each) => each.path === own);
   if (cycle !== undefined)
-    refuseUsage(`${option} makes a cycle: ${name} reads ${cycle.names.join(', which reads ')}`);
+    refuseUsage(`${option} creates a cycle: ${name} reads ${cycle.names.join(', which reads ')}`);
 };
 
 export interface OwnDirectories {
@@ -224,7 +224,7 @@ export const openStep = async (options: StepOptions, own: OwnDirectories): Promi
       refuseUsage(`--from ${name}: a job cannot read its own results`);
     const job = await awaitJob(name);
     if (from.some(({ directory }) => directory.root === job.directory.root))
-      refuseUsage(`--from ${name}: this job is named twice`);
+      refuseUsage(`--from ${name}: this job is specified twice`);
     await checkNoCycle(job, own.directory, `--from ${name}`);
     from.push(job);
   }
@@ -259,8 +259,8 @@ export const continuedStep = async (dir: string): Promise<Step | null> => {
   if (record === null) return null;
   if ((record.with ?? record.multiplies) !== undefined)
     refuseUsage(
-      'which inputs? They cannot be left out, because the last run had --with, or values beside --from: ' +
-        'give the input options of that run',
+      'which inputs? They cannot be omitted because the last run had --with, or values beside --from: ' +
+        'pass the input options of that run',
     );
   return record.from.length === 0 ? null : stepOfRecord(directory, record);
 };

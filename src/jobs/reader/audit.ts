@@ -85,7 +85,7 @@ export interface Audit {
   readonly items: number;
   /** Entries of the coverage log. Present if the job explores. */
   readonly coverage?: number;
-  /** Present if the job explores. */
+  /** Present if the job is an exploration. */
   readonly kept?: KeptFiles;
   /** Whether the last run has named the item. Absent if the job has no ledger any more. */
   readonly isSelected?: (item: string) => boolean;
@@ -102,7 +102,7 @@ export const auditDirectory = ({ directory, output }: AuditSources): Audit => {
   if (latest === 0)
     throw new FlockstepError(
       'E_DIRECTORY',
-      `${directory.hostPath(layout.views)} holds no view: nothing was ever begun here`,
+      `${directory.hostPath(layout.views)} holds no view: nothing was ever started here`,
     );
   const chain = auditViews(
     latest,
@@ -265,7 +265,7 @@ const ledgerOf = (
   if (job.epoch !== epoch) findings.push({ path, text: `is of epoch ${job.epoch}` });
   for (const name of shardNames)
     if (!/^(0|[1-9][0-9]*)$/.test(name) || Number(name) >= job.shards)
-      findings.push({ path: `${layout.ledger(epoch)}/${name}`, text: 'is no shard of this job' });
+      findings.push({ path: `${layout.ledger(epoch)}/${name}`, text: 'is not a shard of the job' });
   for (let shard = 0; shard < job.shards; shard++) {
     const found = auditedShard(directory, { ...job, epoch }, { shard, views });
     findings.push(...found.findings);
@@ -297,7 +297,7 @@ const auditedShard = (
     const path = layout.segment(epoch, shard, segment);
     for (const name of (directory.listFresh(path) ?? []).filter(isOwnName))
       if (/^[1-9][0-9]{0,15}\.json$/.test(name)) known = Math.max(known, Number.parseInt(name, 10));
-      else foreign.push({ path: `${path}/${name}`, text: 'is no transaction' });
+      else foreign.push({ path: `${path}/${name}`, text: 'is not a transaction' });
     highest.set(segment, known);
     return known;
   };
@@ -390,7 +390,7 @@ const resultsOf = (
       const path = `${outputLayout.results}/${folder}/${name}`.replace(/\/$/, '');
       const item = name.replace(/\.json$/, '');
       if (!/^[0-9a-f]{64}\.json$/.test(name) || path !== outputLayout.result(item)) {
-        findings.push({ path, text: 'is no result' });
+        findings.push({ path, text: 'is not a result' });
         continue;
       }
       const found = resultFindings(output, path, { item, epoch, items, ...stored }, retired);

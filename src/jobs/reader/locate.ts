@@ -134,7 +134,7 @@ const examplesText = (): string =>
     return names.length === 0 ? '' : `, such as ${names.slice(0, JOBS_NAMED).join(' or ')}`;
   }) ?? '';
 
-const ADVICE = 'name the output directory of a run, or its coordination directory';
+const ADVICE = 'specify the output directory of a run, or its coordination directory';
 
 const noJob = (typed: string | undefined, advice = ADVICE): FlockstepError => {
   const denied =
@@ -144,7 +144,7 @@ const noJob = (typed: string | undefined, advice = ADVICE): FlockstepError => {
   if (denied !== null)
     return new FlockstepError(
       'E_DIRECTORY',
-      `permission denied: this user may not look into ${denied}`,
+      `permission denied: this user may not access ${denied}`,
       { details: { path: denied } },
     );
   const purge = (typed === undefined ? ['.', OUTPUT_DEFAULT] : [typed])
@@ -154,9 +154,9 @@ const noJob = (typed: string | undefined, advice = ADVICE): FlockstepError => {
   if (typed === undefined)
     return new FlockstepError(
       'E_DIRECTORY',
-      `there is no job here, nor in ${OUTPUT_DEFAULT}: name the output directory of a run${examplesText()}`,
+      `there is no job here, nor in ${OUTPUT_DEFAULT}: specify the output directory of a run${examplesText()}`,
     );
-  const absence = isLink(resolve(typed)) ? 'is a symbolic link to nothing' : 'does not exist';
+  const absence = isLink(resolve(typed)) ? 'is a dangling symbolic link' : 'does not exist';
   const why = existsNow(typed) ? 'holds no job' : absence;
   return new FlockstepError('E_DIRECTORY', `${typed} ${why}: ${advice}`);
 };
@@ -217,7 +217,7 @@ export const changeableDirs = (dirs: JobDirs): JobDirs => {
     throw new FlockstepError(
       'E_DIRECTORY',
       `${output} seems to be a copy: it leads to the job in ${dir}, whose output is ${original}; ` +
-        'name both directories of the job to change, with --dir and --output',
+        'specify both directories of the job to change, with --dir and --output',
     );
   const owner = coordinationOf(output);
   if (!isDirNamed || isSame(owner, dir)) return dirs;
@@ -239,10 +239,10 @@ export const locateResults = (typed: string | undefined, named: NamedDirs): Resu
     if (left === undefined) throw error;
     const denied = deniedAt(resolve(left));
     if (denied !== null)
-      named.warn?.(`this user may not look into ${denied}, so items without output are missing`);
+      named.warn?.(`this user may not access ${denied}, so items without output are missing`);
     return { dir: null, output: followed(left) };
   }
-  refuseUsage('where are its results? Give --output with the directory');
+  refuseUsage('where are its results? Pass --output with the directory');
 };
 
 /**

@@ -37,7 +37,7 @@ export interface JobProgress {
   readonly items: LedgerCounts;
   /** Items that ended in the last minute or less; null if no master is counting. */
   readonly recent: Overview['recent'] | null;
-  /** Present if the job explores. */
+  /** Present if the job is an exploration. */
   readonly campaign?: Campaign;
 }
 

@@ -46,5 +46,5 @@ export const undoDefaultBinding = (environment: Environment, launched: Launched)
   return bound >= all.length
     ? ''
     : `mpirun has bound the masters of this host and their commands to ${bound} of ${all.length} ` +
-        'processors; `mpirun --bind-to none` gives them all';
+        'CPUs; `mpirun --bind-to none` gives them all';
 };

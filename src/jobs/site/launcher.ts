@@ -216,7 +216,7 @@ const batchRun = (environment: Environment): string | null => {
 type Answer = Placement | { readonly refusal: Reason };
 
 const refuse = (launcher: Launcher, what: string): Answer => ({
-  refusal: (flag) => `the environment of ${launcher.name} is incomplete: ${what}; give ${flag}`,
+  refusal: (flag) => `the environment of ${launcher.name} is incomplete: ${what}; pass ${flag}`,
 });
 
 const firstSet = (environment: Environment, names: readonly string[]): string | undefined =>
@@ -242,14 +242,14 @@ const readLauncher = (launcher: Launcher, environment: Environment): Answer | nu
   const rank = count(rankText);
   const size = count(environment[sizeName]);
   if (rank === null)
-    return refuse(launcher, `${launcher.rank}=${rankText.slice(0, 40)} is no rank`);
+    return refuse(launcher, `${launcher.rank}=${rankText.slice(0, 40)} is not a rank`);
   if (size === null || size < 1 || size > MASTERS_MAX)
     return refuse(
       launcher,
       `${sizeName}=${environment[sizeName]?.slice(0, 40) ?? ''} is not a number from 1 to ${MASTERS_MAX}`,
     );
   if (rank < firstRank || rank - firstRank >= size)
-    return refuse(launcher, `${launcher.rank}=${rank} does not fit ${sizeName}=${size}`);
+    return refuse(launcher, `${launcher.rank}=${rank} does not match ${sizeName}=${size}`);
   return {
     launcher: name,
     rank: rank - firstRank,
@@ -260,7 +260,7 @@ const readLauncher = (launcher: Launcher, environment: Environment): Answer | nu
 };
 
 const describe = ({ launcher, rank, size }: Placement): string =>
-  `${launcher} says task ${rank} of ${size}`;
+  `${launcher} reports task ${rank} of ${size}`;
 
 /**
  * A shell inherits the variables of the launcher that started it: `srun` in a shell of `mpirun -n
@@ -319,8 +319,8 @@ export const placementOf = (inherited: Environment): Launched => {
     }
     if (chosen === null) chosen = answer;
     else if (contradicts(chosen, answer, launcher.isBatchSystem === true)) {
-      const what = `${describe(chosen)}, but ${describe(answer)}: one was inherited from around`;
-      return { kind: 'refused', reason: (flag) => `${what}; unset it, or give ${flag}`, run: job };
+      const what = `${describe(chosen)}, but ${describe(answer)}: one was inherited from an enclosing job`;
+      return { kind: 'refused', reason: (flag) => `${what}; unset it, or pass ${flag}`, run: job };
     } else hasOwnShare ||= isStartedBySrun(chosen, answer, environment);
   }
   if (chosen === null) return { kind: 'none', run: job };

@@ -45,7 +45,7 @@ export const whyTooLow = ({ masters, workers }: Needs, limits: Limits): string =
   const processes = masters * (PROCESSES_OF_MASTER * THREADS + workers + others);
   if (limits.processes < processes)
     return (
-      `this user may begin only ${limits.processes} more processes and threads here, ` +
+      `this user may start only ${limits.processes} more processes and threads here, ` +
       `and ${who} may need ${processes} (ulimit -u)`
     );
   return '';

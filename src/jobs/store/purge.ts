@@ -58,7 +58,7 @@ export const findPurge = async (dir: string): Promise<string | null> => {
 };
 
 export const purgeError = (text: string): FlockstepError =>
-  new FlockstepError('E_DIRECTORY', `${text}; put it back from a copy, or ${PURGE_REMEDY}`);
+  new FlockstepError('E_DIRECTORY', `${text}; restore it from a backup, or ${PURGE_REMEDY}`);
 
 export const refusePurged = async (dir: string): Promise<void> => {
   const text = await findPurge(dir);

@@ -19,7 +19,7 @@ const keptOf = (
     `${output}/${outputLayout.files}`,
   ];
   return [
-    { path: '.', what: 'the directory from which the line runs' },
+    { path: '.', what: 'the directory from which the command runs' },
     ...inputs.map((path) => ({ path, what: 'which is an input' })),
     ...Object.values(shared).map((path) => ({ path, what: 'which --with names', isWhole: true })),
     ...[output, ...(step?.from ?? [])].map((path) => ({ path, what: 'the directory of a job' })),

@@ -24,7 +24,7 @@ export type GivenMasterOptions = Optional<AcceptedMasterOptions> & Pick<MasterOp
 /** The options of `runQualification`. Every field is optional. */
 export type GivenQualificationOptions = Optional<QualificationOptions>;
 /**
- * How a program stops a running master, hears its events and serves procedures. Every field is
+ * How a program stops a running master, receives its events and serves procedures. Every field is
  * optional.
  */
 export type GivenControl = Optional<MasterControl>;

@@ -73,7 +73,7 @@ export interface QualificationHostOptions {
   readonly dir: string;
   /** The output directory, which is tested too. Default: a temporary directory inside `dir`. */
   readonly output?: string | null;
-  /** Creates the directories if they are absent. Default: false. */
+  /** Creates the directories if they are missing. Default: false. */
   readonly create?: boolean;
   /** The time limit for each child process that tests the lock on this host. Default: 5 s. */
   readonly probeTimeoutMs?: number;

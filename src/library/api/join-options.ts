@@ -29,22 +29,22 @@ const OPTIONS = {
   output: flag<string>('output'),
   /** Directories of input files, or files that list paths. By default, the members publish the items. */
   input: flag<string | readonly string[]>('input'),
-  /** Creates `dir` and `output` if they are absent. Default: false. */
+  /** Creates `dir` and `output` if they are missing. Default: false. */
   create: flag<boolean>('create', isTrue),
   /**
    * The number of members, who all meet before `join` resolves. Default: the number of tasks that a
-   * launcher such as mpirun, srun or torchrun has started. Without one, this member joins whoever is there.
+   * launcher such as mpirun, srun or torchrun started. Without one, this member joins whoever is there.
    */
   size: flag<number>('size'),
   /** This member's rank. Default: the launcher's rank. Without one, the members number themselves. */
   rank: flag<number>('rank'),
   /**
-   * Ignores the launcher: the program joins the members in the directory, or begins alone. It cannot be
+   * Ignores the launcher: the program joins the members in the directory, or starts alone. It cannot be
    * combined with `size`. Default: true if there is neither a launcher nor `size`.
    */
   join: flag<boolean>('join'),
   /**
-   * Ends all members as soon as one is lost or leaves (docs/reference/groups.md#when-a-member-fails).
+   * Stops all members as soon as one is lost or leaves (docs/reference/groups.md#when-a-member-fails).
    * Default: false.
    */
   failFast: flag<boolean>('fail-fast', isTrue),
@@ -52,27 +52,27 @@ const OPTIONS = {
   run: flag<string>('run-id'),
   /** Refuses any job but the one with this id. */
   epoch: flag<string>('epoch'),
-  /** The most items that this member holds or waits for at once. Default: 64. */
+  /** The maximum number of items that this member holds or waits for at once. Default: 64. */
   workers: flag<number>('workers'),
   /** An item that is not completed within this time is taken back. Default: no limit. */
   timeoutMs: flag<number>('timeout', seconds),
   /**
-   * The time limits that an item gets in turn, each after an attempt that ran out of time. It needs
+   * The successive time limits for retries after a timeout. It needs
    * `timeoutMs`.
    */
   laterTimeoutsMs: laterTimeouts,
   /** The number of attempts before an item, or a call of `map`, counts as failed. Default: 3. */
   maxAttempts: flag<number>('max-attempts'),
-  /** The failures that get another attempt. 'exit' stands for `item.fail`. Default: both. */
+  /** Which failures to retry. 'exit' stands for `item.fail`. Default: both. */
   retryOn: flag<readonly ('exit' | 'timeout')[]>('retry-on', list),
-  /** The waits before the second attempt, the third and so on. The last value repeats. Default: no wait. */
+  /** The delays before the second attempt, the third and so on. The last value repeats. Default: no delay. */
   retryDelaysMs: flag<readonly number[]>('retry-delay', (delays) => list(delays?.map(seconds))),
   /**
-   * Stops the job when this many items have failed for good, or this share: 100 or '10%'. Default: no
+   * Stops the job when this many items have failed permanently, or this percentage: 100 or '10%'. Default: no
    * limit.
    */
   maxFailures: flag<number | `${number}%`>('max-failures'),
-  /** Makes a new item of each file that is left in `item.out`. Default: false. */
+  /** Creates an item from each file that is left in `item.out`. Default: false. */
   feedback: flag<boolean>('feedback', isTrue),
   /** A member whose agent writes no heartbeat for this long counts as dead. Default: 30 s. */
   memberTtlMs: flag<number>('member-ttl', seconds),
@@ -91,7 +91,7 @@ const OPTIONS = {
   shutdownGraceMs: flag<number>('shutdown-grace', seconds),
   /** A file with a secret that authenticates calls and messages (docs/reference/calls.md#authentication). */
   clusterKey: flag<string>('cluster-key'),
-  /** A file that is kept up to date with this member's metrics, in the format of Prometheus. */
+  /** A file that is kept up to date with this member's metrics, in Prometheus format. */
   metrics: flag<string>('metrics'),
 };
 

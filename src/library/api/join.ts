@@ -69,7 +69,7 @@ const warnOfSecondMember = (options: JoinOptions<unknown>, { ended }: Cluster): 
   if ([...joinedDirectories].some(({ dir }) => dir === own.dir))
     process.emitWarning(
       `this process already has a member in ${own.dir}, and collectives wait for that one too; ` +
-        'call its leave() first, or give join: true if both are to take part',
+        'call its leave() first, or pass join: true if both are to take part',
       'SecondMemberWarning',
     );
   joinedDirectories.add(own);
@@ -154,7 +154,7 @@ class ProcessChannel implements AgentChannel {
  * met (docs/reference/groups.md#meeting). It installs no signal handler, and keeps the process alive
  * until the member ends. The program may block its event loop.
  *
- * @throws `E_USAGE` if an option has a wrong value. An unknown option only gives a warning.
+ * @throws `E_USAGE` if an option has an invalid value. An unknown option only causes a warning.
  * @throws `E_DIRECTORY` if a directory is missing or cannot be used.
  * @throws `E_IN_USE` if another group is running in the directory.
  * @throws `E_RENDEZVOUS` if the members do not meet within `joinTimeoutMs`, or their options conflict.
@@ -170,7 +170,7 @@ class ProcessChannel implements AgentChannel {
 export const join = async <P extends Procedures = Procedures>(
   options: JoinOptions<P>,
 ): Promise<Cluster<P>> => {
-  if (options.dir === '' || options.output === '') refuseUsage('dir and output are paths');
+  if (options.dir === '' || options.output === '') refuseUsage('dir and output must be paths');
   warnOfUnknownOptions(options);
   const member = { ...options, onEvent: options.onEvent ?? warnOfReuse() };
   try {
@@ -179,7 +179,7 @@ export const join = async <P extends Procedures = Procedures>(
     return cluster;
   } catch (error) {
     if (!isInUse(error) || !isPlacedByLauncher(options)) throw error;
-    const remedy = "a launcher's tasks begin a run of their own, unless they give join: true";
+    const remedy = "a launcher's tasks start their own run, unless they pass join: true";
     throw new FlockstepError('E_IN_USE', `${messageOf(error)}; ${remedy}`);
   }
 };

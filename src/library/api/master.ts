@@ -128,7 +128,7 @@ const hybridPort = async ({
  * Prepares the directories, locks and workers of a master on this host, for `runMaster`. A `pool` does
  * the work in place of commands.
  *
- * @throws `E_USAGE`, `E_COMMAND` or `E_DIRECTORY` if an option, the command or a path is wrong.
+ * @throws `E_USAGE`, `E_COMMAND` or `E_DIRECTORY` if an option, the command or a path is invalid.
  * @throws `E_RECORD` if a stored file is damaged, and `E_NATIVE` if the addon for locks cannot be
  * loaded.
  *
@@ -158,10 +158,10 @@ export const openHost = async (
 };
 
 /**
- * Compiles the schemas of a procedure that other masters may call. Give the result to `runMaster` in
+ * Compiles the schemas of a procedure that other masters may call. Pass the result to `runMaster` in
  * `calls.procedures` (docs/reference/calls.md#with-runmaster).
  *
- * @throws `E_USAGE` if the definition is wrong.
+ * @throws `E_USAGE` if the definition is invalid.
  *
  * @example
  * ```ts

@@ -52,7 +52,7 @@ export type ClusterEvent = AgentMessageOf<(typeof EVENTS)[number]>;
 export interface MemberOptions<P = Procedures> {
   /** What the other members may call, by name. Their types become those of `Cluster.call`. */
   readonly procedures?: P;
-  /** Gets every event, including those that come before `join` resolves. */
+  /** Receives every event, including those that come before `join` resolves. */
   readonly onEvent?: (event: ClusterEvent) => void;
   /** Aborting this signal makes the member leave. */
   readonly signal?: AbortSignal;
@@ -61,14 +61,14 @@ export interface MemberOptions<P = Procedures> {
 /** How a member has ended. */
 export interface ClusterEnd {
   /**
-   * It is 0 if the job has no item left, 1 if items have failed, and 75 if some items have not ended
+   * It is 0 if the job has no item left, 1 if items have failed, and 75 if some items have not finished
    * yet. If the member has failed, it is the exit code of `error`.
    */
   readonly exitCode: number;
-  /** Why the member has failed or was interrupted, or null. */
+  /** Why the member failed or was interrupted, or null. */
   readonly error: { readonly code: string; readonly message: string } | null;
   /**
-   * Present if the last proof of the lock has failed. `generation` identifies that proof, and the counts
+   * Present if the last proof of the lock failed. `generation` identifies that proof, and the counts
    * are those since the members last changed. The `details` of later errors have these values too.
    */
   readonly failedRenewal?: {
@@ -81,13 +81,13 @@ export interface ClusterEnd {
 
 /**
  * An input for `Cluster.publish`: its content or the path of a file, and optionally a name. A `content`
- * may have up to 1 MiB.
+ * may be up to 1 MiB.
  */
 export type NewInput = { readonly name?: string | null } & (
   { readonly content: string | Uint8Array } | { readonly path: string }
 );
 
-/** The group that `Cluster.recover` has formed, and how it differs from the one before. */
+/** The group that `Cluster.recover` formed, and how it differs from the one before. */
 export interface Recovery {
   /** This member's new rank. */
   readonly rank: number;
@@ -102,7 +102,7 @@ export interface Recovery {
 }
 
 /**
- * One member of a group of programs that share a directory. `join` makes one. In `Cluster<P>`, `P` is
+ * One member of a group of programs that share a directory. `join` creates one. In `Cluster<P>`, `P` is
  * the type of the option `procedures`, from which `call` takes its types.
  *
  * Every operation settles, at the latest when the member ends. Besides the errors that each method
@@ -125,7 +125,7 @@ export class Cluster<P = any> {
   epoch = '';
   /** Identifies the latest proof of the lock. It is null before the first proof. */
   generation: string | null = null;
-  /** Resolves when this member has ended. It rejects if the agent has died. */
+  /** Resolves when this member stops. It rejects if the agent dies. */
   readonly ended: Promise<ClusterEnd>;
   private readonly membership = new Membership();
   private readonly channel: AgentChannel;
@@ -225,8 +225,8 @@ export class Cluster<P = any> {
   }
 
   /**
-   * Resolves to this member's next item, which the member holds until you end it. It resolves to null
-   * once the job is over, the member has left, or a stop signal has come.
+   * Resolves to this member's next item, which the member holds until you finish it. It resolves to null
+   * once the job is over, the member has left, or a stop signal has arrived.
    *
    * @throws `E_USAGE` if the member would hold or wait for more than `workers` items.
    */
@@ -263,7 +263,7 @@ export class Cluster<P = any> {
    * Yields items until the job is over (docs/reference/groups.md#items). The end of the job ends this
    * member too, so use collectives before then.
    *
-   * If `break` or an exception leaves the loop, you have 5 s to end the last item, and then its attempt
+   * If `break` or an exception leaves the loop, you have 5 s to finish the last item, and then its attempt
    * fails. To keep an item for longer, take it with `claim`.
    *
    * @example
@@ -300,7 +300,7 @@ export class Cluster<P = any> {
    * variable, function or file that `fn` uses,** so put whatever may change into `version`. The rules
    * are in docs/reference/library.md#clustermap.
    *
-   * @throws A `MapError` on every member if a call has failed in all its `maxAttempts` attempts.
+   * @throws A `MapError` on every member if a call fails all `maxAttempts` attempts.
    * @throws `E_USAGE` inside a call of another map, or during `iterate`.
    * @throws `E_INTERRUPTED` after a stop signal.
    *
@@ -324,11 +324,11 @@ export class Cluster<P = any> {
    * collective, and `communicator()`. If a member joins or is gone, the current members repeat the
    * round.
    *
-   * Each state is stored, and the next run of the program goes on from it. **Other arguments or an
-   * edited main file only give a warning,** so put the data and the parameters into `version`. The rules
+   * Each state is stored, and the next run of the program resumes from it. **Other arguments or an
+   * edited main file only cause a warning,** so put the data and the parameters into `version`. The rules
    * are in docs/reference/iterate.md.
    *
-   * @throws An `IterationError` on every member if `step` or `until` throws. The stored state stays.
+   * @throws An `IterationError` on every member if `step` or `until` throws. The stored state is kept.
    *
    * @example
    * const last = await cluster.iterate(
@@ -346,7 +346,7 @@ export class Cluster<P = any> {
 
   /**
    * Adds an input to the job. `added` is false if an item with the same content exists. You can publish
-   * a name again with another content (docs/reference/agent.md#publishing-a-name-again).
+   * a name again with different content (docs/reference/agent.md#publishing-a-name-again).
    *
    * @example
    * await cluster.publish({ name: 'first', content: 'a line of text' });
@@ -440,11 +440,11 @@ export class Cluster<P = any> {
   }
 
   /**
-   * Resolves to `values[rank]` of the member `root`, which gives one value for each member. The others'
+   * Resolves to `values[rank]` of the member `root`, which passes one value for each member. The others'
    * `values` are ignored.
    *
    * @throws `E_EXCHANGE` if the round fails.
-   * @throws `E_USAGE` on the root, unless it gives an array with one value for each member.
+   * @throws `E_USAGE` on the root, unless it passes an array with one value for each member.
    *
    * @example
    * const starts = cluster.rank === 0 ? cluster.members.map((_, rank) => rank * 100) : null;
@@ -453,7 +453,7 @@ export class Cluster<P = any> {
   scatter<T>(values: readonly T[] | null, root = 0, options: WaitOptions = {}): Promise<T> {
     const contribution = (): { value: null } | { shares: readonly T[] } => {
       if (this.membership.current.rank !== root) return { value: null };
-      if (!Array.isArray(values)) refuseUsage('scatter: the root must give an array of values');
+      if (!Array.isArray(values)) refuseUsage('scatter: the root must pass an array of values');
       return { shares: values };
     };
     const round = this.group.exchange({ kind: 'scatter', root, contribution }, options);
@@ -481,7 +481,7 @@ export class Cluster<P = any> {
    *
    * For values above 32 KiB, a reducer that uses no variable or function of your program is faster,
    * because rank 0 can run it for all. The others then wait for rank 0's program, so await the result
-   * before you begin a long computation.
+   * before you start a long computation.
    *
    * @throws `E_EXCHANGE` if the round fails.
    * @throws If the reducer throws, you get that exception, and the group needs no recovery.
@@ -494,15 +494,15 @@ export class Cluster<P = any> {
   }
 
   /**
-   * Brings the members back into the same round after a collective has failed, so that they can repeat
+   * Brings the members back into the same round after a collective fails, so that they can repeat
    * it. It resolves when all current members have called it, even if further members die meanwhile. See
    * docs/reference/groups.md#recovery for the rules.
    *
    * If `recover` fails at its deadline, call it again. The others may have completed the recovery
-   * meanwhile, and the second call then returns the group that they have formed.
+   * meanwhile, and the second call then returns the group that they formed.
    *
-   * @throws `E_EXCHANGE` with the reason `mismatch` if one member has missed the result of a collective
-   * that the others have completed. Call `recover` again, and broadcast one member's state.
+   * @throws `E_EXCHANGE` with the reason `mismatch` if one member missed the result of a collective
+   * that the others completed. Call `recover` again, and broadcast one member's state.
    */
   recover(options: WaitOptions = {}): Promise<Recovery> {
     return this.group.recover(options);

@@ -150,7 +150,7 @@ export class GroupClient {
     try {
       options.signal?.throwIfAborted();
       if (root !== undefined && !(Number.isInteger(root) && root >= 0))
-        refuseUsage(`${kind}: the root is a rank, such as 0`);
+        refuseUsage(`${kind}: the root must be a rank, such as 0`);
       given = contribution();
       const values = 'value' in given ? [given.value ?? null] : given.shares;
       const bytesMax = INLINE_BYTES_MAX / values.length;

@@ -14,7 +14,7 @@ import { DETAILS_CHARACTERS_MAX, withoutMiddle } from '../../coordinator/wire/re
 
 /** What `Item.complete` stores beside the files in `out`. */
 export interface CompletionOptions {
-  /** The standard output of the result, up to 1 MiB. Write more into a file. Default: empty. */
+  /** The standard output of the result, up to 1 MiB. Write larger output to a file. Default: empty. */
   readonly stdout?: string | Uint8Array;
   /** The exit status of the attempt, as a command would have one. Default: 0. */
   readonly exitStatus?: number;
@@ -29,13 +29,13 @@ export const stacksOf = (error: Error): string => {
 };
 
 /**
- * One attempt at an item of the job. End it with `complete`, `fail` or `release`, each of which resolves
+ * One attempt at an item of the job. Finish it with `complete`, `fail` or `release`, each of which resolves
  * once the outcome is durable.
  */
 export class Item {
   /** The key of the item: the SHA-256 of its content, unless several inputs have that content. */
   readonly id: string;
-  /** How many times the item has been claimed. It tells this claim from other claims of the same item. */
+  /** How many times the item has been claimed. It distinguishes claims of the same item. */
   readonly token: number;
   /** The input's file name, or the name under which it was published. */
   readonly name: string | null;
@@ -90,7 +90,7 @@ export class Item {
   }
 
   /**
-   * Fails this attempt. Any member may try the item again, up to `maxAttempts` times in all. `flockstep
+   * Fails this attempt. Any member may retry the item, up to `maxAttempts` times in total. `flockstep
    * logs --failed` shows the reason, or the stack of an Error.
    *
    * @throws `E_LEASE` if this member no longer holds the item.

@@ -30,7 +30,7 @@ export const checkPeer = (what: string, peer: unknown, size: number): void => {
 
 export const checkTag = (what: string, tag: unknown): void => {
   if (!Number.isInteger(tag) || Number(tag) < 0)
-    refuseUsage(`${what}: the tag is a whole number from 0, not ${shown(tag)}`);
+    refuseUsage(`${what}: the tag must be a whole number from 0, not ${shown(tag)}`);
 };
 
 /** Throws E_USAGE if the filter may have been meant to name a sender, and does not. */
@@ -41,7 +41,7 @@ export const checkFilter = (what: string, filter: unknown): void => {
   if (unknown === undefined) return;
   const isOption = unknown === 'deadlineMs' || unknown === 'signal';
   const remedy = isOption
-    ? 'give it in a second argument of receive'
+    ? 'pass it in the second argument of receive'
     : 'a filter has `from` and `tag`';
   if (!isOption && !('from' in filter))
     refuseUsage(`${what}: \`${unknown}\` is unknown; ${remedy}`);

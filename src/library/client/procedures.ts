@@ -14,7 +14,7 @@ export interface ServedProcedure<Arguments = object, Result = unknown> {
   /** `none` only reads. `outside` has side effects, so a crash may leave the call's outcome unknown. */
   readonly effect: 'none' | 'outside';
   /**
-   * After this time, a `none` procedure is tried again, and an `outside` call ends as `unknown`.
+   * After this time, a `none` procedure is retried, and an `outside` call ends as `unknown`.
    * Default: no limit.
    */
   readonly deadlineMs?: number;
@@ -25,7 +25,7 @@ export interface ServedProcedure<Arguments = object, Result = unknown> {
   run(args: Arguments, from: string, caller: string): Promise<Result> | Result;
 }
 
-/** What a `journal` or `marked` procedure has decided. */
+/** What a `journal` or `marked` procedure decided. */
 export interface Decision<Result = unknown, Effect = unknown> {
   /** The reply. With `ok: false`, the caller gets the status `REFUSED_BY_PROCEDURE` and the text. */
   readonly outcome:
@@ -83,7 +83,7 @@ export interface MarkedProcedure<Arguments = object, Result = unknown, Effect = 
   /** The effect class (docs/reference/calls.md#effect-classes). */
   readonly effect: 'marked';
   /**
-   * The time limit of `prepare`, which is tried up to three times in all.
+   * The time limit of `prepare`, which is tried up to three times in total.
    * Default: no limit.
    */
   readonly deadlineMs?: number;
@@ -94,7 +94,7 @@ export interface MarkedProcedure<Arguments = object, Result = unknown, Effect = 
   ): Promise<Decision<Result, Effect>> | Decision<Result, Effect>;
   /** Performs the effect and stores the mark with it, atomically. If it throws, it is called again. */
   apply(effect: Effect, mark: string): Promise<void> | void;
-  /** Says whether this mark is stored. If so, `apply` is not called. */
+  /** Returns whether this mark is stored. If so, `apply` is not called. */
   isApplied(effect: Effect, mark: string): Promise<boolean> | boolean;
 }
 

@@ -125,5 +125,5 @@ export const splitLine = (words: readonly string[], warn?: (text: string) => voi
 /** `words` follow the name of the command. Throws E_USAGE. */
 export const fromArguments = (command: string, words: readonly string[]): JobSpec => {
   const line = splitLine([command, ...words]);
-  return line.kind === 'command' ? line.spec : refuseUsage('flags must not have --help');
+  return line.kind === 'command' ? line.spec : refuseUsage('flags must not include --help');
 };

@@ -96,13 +96,13 @@ const notForwarded = true;
 const INPUTS = {
   input: flag(
     path('DIR|FILE|-'),
-    'a directory (every file below it), a file with one path a line, or - for such a list on ' +
+    'a directory (every file below it), a file with one path per line, or - for such a list on ' +
       'standard input; may be repeated',
     { many: true, notForwarded },
   ),
   include: flag(
     text('PATTERN'),
-    'only files of a directory whose name or path matches, as "*.cnf" or "hard/**"; may be repeated',
+    'only files in a directory whose name or path matches, such as "*.cnf" or "hard/**"; may be repeated',
     { many: true },
   ),
   exclude: flag(
@@ -111,7 +111,7 @@ const INPUTS = {
     { many: true },
   ),
   null: toggle('paths and lines end with NUL, as `find -print0` writes them', { short: '0' }),
-  feedback: toggle('files that a command leaves in {out} become new items; equal files run once', {
+  feedback: toggle('files left in {out} become new items; identical files run once', {
     option: 'feedback',
   }),
   watch: toggle(
@@ -120,11 +120,11 @@ const INPUTS = {
   ),
   'watch-idle': flag(
     seconds(1, ITEM_SECONDS_MAX),
-    'with --watch: end when all is done and no input has arrived for this long',
+    'with --watch: exit when all items are done and no input has arrived for this long',
     { option: 'watchIdleMs' },
   ),
   'once-per-content': toggle(
-    'run files with equal contents once, whatever their names; only a job’s first run can choose ' +
+    'run files with identical contents once, regardless of their names; only a job’s first run can choose ' +
       'this (files from --feedback and fuzzer queues always run once)',
     { option: 'oncePerContent' },
   ),
@@ -159,31 +159,28 @@ const PARAMETERS = {
   sheet: flag(text('NAME|N'), 'the sheet of an .xlsx table, by name or by number from 1', {
     notForAgent,
   }),
-  'skip-hidden-rows': toggle(
-    'leave out the rows of an .xlsx table that are hidden or filtered out',
-    {
-      notForAgent,
-    },
-  ),
+  'skip-hidden-rows': toggle('skip the rows of an .xlsx table that are hidden or filtered out', {
+    notForAgent,
+  }),
   placeholder: flag(
     text('STRING'),
-    'STRING stands for {} in CMD, as in xargs, and all braces stay as they are',
+    'STRING stands for {} in CMD, as in xargs, and all braces are left unchanged',
     { option: 'placeholder', short: 'I', notForAgent },
   ),
   workdir: flag(
     path('DIR'),
-    'start each command in DIR, which is made if absent and may have placeholders, as {}, {out} or ' +
-      '{scratch}; the program and the paths of placeholders are still found from here',
+    'start each command in DIR, which is created if missing and may contain placeholders such as {}, {out} or ' +
+      '{scratch}; the program and placeholder paths are still resolved from the current directory',
     { option: 'workdir', notForAgent, notFromEnvironment: true },
   ),
   makes: flag(
     path('PATH'),
-    'the command writes this file or directory, as in thumbs/{rel.}.jpg; its parent is made, an ' +
-      'attempt that does not make it fails, and --rerun changed remakes it if it is removed or edited; may be repeated',
+    'declare a file or directory that the command writes, such as thumbs/{rel.}.jpg; its parent is created, ' +
+      'an attempt that does not write it fails, and --rerun changed remakes it if removed or edited; may be repeated',
     { many: true, notForAgent, notFromEnvironment: true },
   ),
   clean: toggle(
-    "clear an item's paths of --makes before each attempt; your files are kept as NAME.yours",
+    "clear an item's --makes paths before each attempt; your files are kept as NAME.yours",
     {
       notForAgent,
       notFromEnvironment: true,
@@ -191,7 +188,7 @@ const PARAMETERS = {
   ),
   'dry-run': toggle(
     'run nothing; print the first commands that would run and why, which paths are compared, and ' +
-      'which items have already ended ' +
+      'which items have already finished ' +
       '(--verbose prints all; --json prints a flockstep-dry-run-v1 object)',
     { notForAgent, notForwarded },
   ),
@@ -216,14 +213,14 @@ const PIPELINES = {
     notFromEnvironment: true,
   }),
   gather: toggle(
-    'with --from: make one item of all, once the earlier job is complete; {} has a subdirectory for each',
+    'with --from: combine all items into one once the earlier job is complete; {} has a subdirectory for each',
     { notForAgent },
   ),
   'group-by': flag(text('COLUMN'), 'like --gather, with one item for each value of this column', {
     notForAgent,
   }),
   'allow-failed': toggle(
-    'run a group without its items that have failed in an earlier step; the exit status is still 1',
+    'run a group without the items that failed in an earlier step; the exit status is still 1',
     { notForAgent },
   ),
 };
@@ -238,7 +235,7 @@ const EXPLORATION = {
   coverage: flag(
     path('BINARY'),
     'the target built with AFL++, which measures the coverage of children; the value may include ' +
-      'arguments, as "./app-afl -x {}" (default: the arguments of a SymCC target)',
+      'arguments, as in "./app-afl -x {}" (default: the arguments of a SymCC target)',
     { notForAgent },
   ),
   'sanitizer-build': flag(
@@ -278,7 +275,7 @@ const EXPLORATION = {
   ),
   'memory-limit': flag(
     memoryLimit(),
-    'end the executor or the --coverage build above this resident memory, or none; outside an ' +
+    'kill the executor or the --coverage build if it exceeds this resident memory, or none; outside an ' +
       'exploration, see --memory-per-item ' +
       '(default: 2G for the --coverage build, none for the executor)',
     { notForAgent },
@@ -286,9 +283,7 @@ const EXPLORATION = {
   plateau: flag(
     seconds(1, YEAR_SECONDS),
     'stop with exit status 75 (resumable) after this long without new coverage',
-    {
-      notForAgent,
-    },
+    { notForAgent },
   ),
   'stop-on-finding': toggle('stop with exit status 77 at a new crash or hang', { notForAgent }),
   'afl-sync': flag(
@@ -299,11 +294,9 @@ const EXPLORATION = {
   fuzzers: flag(
     integer('N', 0, 1024),
     'run N afl-fuzz instances of the --coverage build on each host',
-    {
-      notForAgent,
-    },
+    { notForAgent },
   ),
-  'fuzzer-options': flag(text('OPTIONS'), 'more options of afl-fuzz, as "-x words.dict"', {
+  'fuzzer-options': flag(text('OPTIONS'), 'extra options for afl-fuzz, such as "-x words.dict"', {
     notForAgent,
   }),
 };
@@ -312,13 +305,13 @@ const EXPLORATION = {
 export const EXPLORATION_FLAGS = Object.keys(EXPLORATION) as FlagName[];
 
 const RESULTS = {
-  output: flag(path('DIR'), 'output directory; `run` and --create make it if absent', {
+  output: flag(path('DIR'), 'output directory; created if missing by `run` or with --create', {
     fallback: 'flockstep-out',
     notForwarded,
   }),
   export: flag(
     path('DIR'),
-    'when the job ends, write the stdout, stderr and {out} files of each done item to DIR/NAME',
+    'when the job finishes, write the stdout, stderr and {out} files of each done item to DIR/NAME',
     { notForAgent, notForwarded, notFromEnvironment: true },
   ),
   results: flag(
@@ -328,8 +321,8 @@ const RESULTS = {
   ),
   'max-output': flag(
     bytes(),
-    'limit for a command’s stored stdout and for its stderr; longer output keeps this much of its ' +
-      'start, then a line that marks the cut, then its end; for {out}, see --max-out-bytes',
+    'size limit for each of a command’s stored stdout and stderr; longer output is truncated to ' +
+      'this size, followed by a marker line and the end of the output; for {out}, see --max-out-bytes',
     {
       option: 'outputBytesMax',
       fallback: `${MASTER_DEFAULTS.outputBytesMax / 2 ** 20}M`,
@@ -338,15 +331,15 @@ const RESULTS = {
   ),
   'max-out-bytes': flag(
     bytes(),
-    'an item that leaves more bytes in {out} fails without another attempt, and its files are kept; ' +
+    'an item that leaves more bytes in {out} fails without a retry, and its files are kept; ' +
       'for stdout and stderr, see --max-output (default: no limit)',
   ),
   'max-out-files': flag(
     integer('N', 1, OUTPUT_FILES_MAX),
-    'an item that leaves more files in {out} fails without another attempt, and its files are kept',
+    'an item that leaves more files in {out} fails without a retry, and its files are kept',
     { fallback: String(OUTPUT_FILES_MAX_DEFAULT) },
   ),
-  joblog: flag(path('FILE'), 'append a line for each ended item, in the columns of GNU parallel', {
+  joblog: flag(path('FILE'), 'append a line per finished item, in GNU parallel’s format', {
     notForAgent,
   }),
 };
@@ -358,14 +351,14 @@ const FAILURES = {
   }),
   'retry-on': flag(
     causes(),
-    'the failures that get another attempt: exit statuses, exit (any status), signal, timeout or ' +
+    'which failures to retry: exit statuses, exit (any status), signal, timeout or ' +
       'memory (default: all)',
     { option: 'retryOn' },
   ),
   'retry-delay': flag(
     delays(seconds(0, ITEM_SECONDS_MAX)),
-    'wait before another attempt, without holding a worker; a list such as 10s,5m gives the waits ' +
-      'in turn (default: no wait)',
+    'delay before a retry, without holding a worker; a list such as 10s,5m sets successive ' +
+      'delays (default: none)',
     { option: 'retryDelaysMs' },
   ),
   'accept-exit': flag(
@@ -376,19 +369,19 @@ const FAILURES = {
   ),
   'max-failures': flag(
     limit(),
-    'stop with exit status 75 (resumable) once N items have failed in this run, or P% of the ended ' +
-      'items; a percentage applies after 20 items have ended (default: never)',
+    'stop with exit status 75 (resumable) once N items have failed in this run, or P% of the finished ' +
+      'items; a percentage applies after 20 items have finished (default: never)',
     { option: 'maxFailures' },
   ),
-  'retry-failed': toggle('run failed items again, each with a new count of attempts'),
+  'retry-failed': toggle('rerun failed items, resetting their attempt counts'),
   rerun: flag(
     choice('WHICH', ['all', 'changed', 'failed']),
-    'run ended items again: all, those that are outdated or lost, or failed ones; ' +
+    'rerun finished items: all, those that are outdated or lost, or failed ones; ' +
       'the newest result counts',
   ),
   touch: toggle(
     'run nothing; accept outdated results and edited output as up to date, and adopt the existing ' +
-      'paths of --makes of items that have not run',
+      '--makes paths of items that have not run',
     { notForAgent, notForwarded, notFromEnvironment: true },
   ),
   epoch: flag(
@@ -414,13 +407,13 @@ const FAILURES = {
 const RESOURCES = {
   workers: flag(
     integer('N', 1, WORKERS_MAX),
-    'commands that each master runs at once (default: the processors that the host and the batch ' +
-      'system give, divided by the masters here)',
+    'commands that each master runs at once (default: the CPUs that the host and the batch system ' +
+      'allow, divided by the number of masters on the host)',
     { short: 'j', alias: 'jobs', notForwarded },
   ),
   timeout: flag(
     NEED_VALUES.timeout,
-    'time limit of one attempt; 0 = none; with a list such as 1h,4h, an item that runs out of time ' +
+    'time limit per attempt; 0 = none; with a list such as 1h,4h, an item that runs out of time ' +
       'gets the next value',
     { fallback: '0' },
   ),
@@ -432,17 +425,17 @@ const RESOURCES = {
   ),
   'max-interruptions': flag(
     integer('N', 0, 1_000_000),
-    'an item fails once it has been too long for a whole batch job or --max-time this many times; ' +
+    'fail an item once it has outlasted a whole batch job or --max-time this many times; ' +
       `0 = never (default: ${MASTER_DEFAULTS.maxInterruptions})`,
     { option: 'maxInterruptions', notForAgent },
   ),
   'cpus-per-item': flag(
     NEED_VALUES['cpus-per-item'],
-    'processors that one command uses; fewer commands run at once, and OMP_NUM_THREADS and similar ' +
+    'CPUs per command; fewer commands run at once, and OMP_NUM_THREADS and similar ' +
       'variables are set unless you have set them',
     { notForAgent },
   ),
-  pin: toggle('bind each command to processors of its own: one, or as many as --cpus-per-item', {
+  pin: toggle('bind each command to its own CPUs: one, or as many as --cpus-per-item', {
     notForAgent,
   }),
   'memory-per-item': flag(
@@ -453,18 +446,18 @@ const RESOURCES = {
     { notForAgent },
   ),
   'enforce-memory': toggle(
-    'end a command that takes more than its --memory-per-item, instead of warning',
+    'kill a command that exceeds its --memory-per-item, instead of warning',
     { option: 'enforceMemory', notForAgent },
   ),
   'gpus-per-item': flag(
     NEED_VALUES['gpus-per-item'],
-    'GPUs that one command has to itself, named in CUDA_VISIBLE_DEVICES and its equivalents; with ' +
+    'GPUs reserved for each command, listed in CUDA_VISIBLE_DEVICES and its equivalents; with ' +
       'a fraction such as 0.5, commands share a GPU, whose memory flockstep does not divide',
     { notForAgent },
   ),
   delay: flag(
     seconds(0, ITEM_SECONDS_MAX),
-    'let at least this time pass between two starts of commands on a host (default: none)',
+    'minimum delay between command starts on a host (default: none)',
     { notForAgent, notFromEnvironment: true },
   ),
   setup: flag(
@@ -477,9 +470,9 @@ const RESOURCES = {
   ),
   'shutdown-grace': flag(
     seconds(0, 3600),
-    'how long a master that stops waits for its workers to end; if you give it, it is also the ' +
+    'how long a stopping master waits for its workers to exit; if set, it is also the ' +
       'time between TERM and KILL for a command, which is otherwise 2 s, and a TERM to the master ' +
-      'reaches the commands at once',
+      'reaches the commands immediately',
     {
       option: 'shutdownGraceMs',
       fallback: String(MASTER_DEFAULTS.shutdownGraceMs / 1000),
@@ -524,7 +517,7 @@ const FILE_SYSTEM = {
   ),
   'cluster-timeout': flag(
     seconds(0.1, CLUSTER_TIMEOUT_MS_MAX / 1000),
-    'time limit of one proof of the lock',
+    'time limit for each proof of the lock',
     { option: 'clusterTimeoutMs', fallback: String(MASTER_DEFAULTS.clusterTimeoutMs / 1000) },
   ),
   'renew-interval': flag(
@@ -537,7 +530,7 @@ const FILE_SYSTEM = {
   ),
   'renew-jitter': flag(
     fraction(0, 0.5),
-    'delay each repeated proof by a random time, up to this share of --renew-interval',
+    'delay each repeated proof by a random time, up to this fraction of --renew-interval',
     {
       option: 'renewJitter',
       fallback: String(MASTER_DEFAULTS.renewJitter),
@@ -550,7 +543,7 @@ const FILE_SYSTEM = {
   ),
   carrier: flag(
     choice('HOW', CARRIER_OPTIONS),
-    'how a master shows its state to the others: by rewriting one file, by writing new files, or both; ' +
+    'how a master publishes its state to the others: by rewriting one file, by writing new files, or both; ' +
       'auto measures which suits the file system',
     { option: 'carrier', fallback: MASTER_DEFAULTS.carrier },
   ),
@@ -569,7 +562,7 @@ const FILE_SYSTEM = {
   'cluster-key': flag(
     path('FILE'),
     'file with a secret that authenticates requests to masters and their replies: 32 to 4096 bytes, ' +
-      'mode 0600, equal on all masters',
+      'mode 0600, identical on all masters',
   ),
   'call-journal': flag(
     path('state|DIR'),
@@ -580,12 +573,12 @@ const FILE_SYSTEM = {
 };
 
 const OUTPUT = {
-  print: toggle('print the whole output of each command when it has ended', { notForAgent }),
+  print: toggle('print the whole output of each command when it exits', { notForAgent }),
   'keep-order': toggle('print the outputs in the order of the inputs; implies --print', {
     short: 'k',
     notForAgent,
   }),
-  tag: toggle('with --print: the name of the input before each line', {
+  tag: toggle('with --print: prefix each line with the input’s name', {
     notForAgent,
     notForwarded,
   }),
@@ -598,7 +591,7 @@ const OUTPUT = {
     'shell command that runs when the job ends or needs attention; the message is its standard input',
     { notForAgent, anyBytes },
   ),
-  'notify-bugs': toggle('also run the command of --notify for each new bug of an exploration', {
+  'notify-bugs': toggle('also run the --notify command for each new bug of an exploration', {
     notForAgent,
   }),
   verbose: toggle('also report the job’s id, its lock and what each master did', { notForAgent }),
@@ -610,7 +603,7 @@ const OUTPUT = {
   ),
   progress: flag(
     choice('HOW', ['auto', 'live', 'lines', 'none']),
-    'how progress is shown: live rewrites one line, lines prints a line now and then, and auto is ' +
+    'how progress is shown: live rewrites one line, lines prints a line periodically, and auto is ' +
       'live on a terminal',
     { fallback: 'auto', notForAgent, notForwarded },
   ),
@@ -623,17 +616,17 @@ const PLACEMENT = {
     fallback: '1',
     notForwarded,
   }),
-  size: flag(integer('N', 1, MASTERS_MAX), 'masters in all (default: from the launcher)'),
+  size: flag(integer('N', 1, MASTERS_MAX), 'total number of masters (default: from the launcher)'),
   rank: flag(
     integer('R', 0, MASTERS_MAX - 1),
     'number of this master, from 0; master 0 coordinates the others (default: from the launcher, ' +
       'else the masters number themselves)',
   ),
   join: toggle(
-    'join the masters that are running in the directory, or begin alone if there are none; with ' +
+    'join the masters that are running in the directory, or start alone if there are none; with ' +
       '--run-id, join only that run',
   ),
-  create: toggle('create the output and coordination directories if absent (`run` always does)'),
+  create: toggle('create the output and coordination directories if missing (`run` always does)'),
   'leave-idle': flag(
     seconds(0, ITEM_SECONDS_MAX),
     'leave the job to the other masters, with status 0, after this long without work; 0 = never ' +
@@ -643,30 +636,30 @@ const PLACEMENT = {
 
 /** What `submit` asks of the batch system. */
 const ALLOCATIONS = {
-  nodes: flag(integer('N', 1, MASTERS_MAX), 'batch jobs of one node each', { fallback: '1' }),
-  time: flag(allocationTime(), 'time limit of each batch job, as 30m, 2h or 1-12:00:00'),
+  nodes: flag(integer('N', 1, MASTERS_MAX), 'number of single-node batch jobs', { fallback: '1' }),
+  time: flag(allocationTime(), 'time limit of each batch job, such as 30m, 2h or 1-12:00:00'),
   partition: flag(text('NAME'), 'the partition or queue of the batch jobs'),
-  account: flag(text('NAME'), 'the account that pays for the batch jobs'),
+  account: flag(text('NAME'), 'the account to charge for the batch jobs'),
   cpus: flag(
     integer('N', 1, 4096),
-    'processors of each batch job (default: the whole node; with --gpus, one for each GPU or ' +
+    'CPUs per batch job (default: the whole node; with --gpus, one for each GPU or ' +
       'each command that shares it, or what an item needs)',
   ),
-  gpus: flag(integer('N', 1, 64), 'GPUs of each batch job'),
+  gpus: flag(integer('N', 1, 64), 'GPUs per batch job'),
   'batch-system': flag(
     choice('NAME', ['auto', ...ENCLOSING_JOBS.map(({ flagValue }) => flagValue)]),
-    'the batch system; auto takes the one whose commands are installed',
+    'the batch system; auto selects the one whose commands are installed',
     { fallback: 'auto' },
   ),
   'batch-option': flag(
     text('OPTIONS'),
-    `more options of ${ANY_SUBMIT_PROGRAM}, as "--qos=long" or "-l arch=lx-amd64"; may be repeated`,
+    `extra options for ${ANY_SUBMIT_PROGRAM}, e.g. "--qos=long" or "-l arch=lx-amd64"; may be repeated`,
     { many: true },
   ),
-  sbatch: flag(text('OPTIONS'), 'as --batch-option, for Slurm only', { many: true }),
+  sbatch: flag(text('OPTIONS'), 'like --batch-option, for Slurm only', { many: true }),
   'max-replacements': flag(
     integer('N', 0, 10_000),
-    'how often a batch job is replaced if it ends while items are left',
+    'how many times a batch job is replaced if it ends while items are left',
     { fallback: '20' },
   ),
   allocation: flag(text('ID'), 'the submission and the slot that this master belongs to', {
@@ -680,14 +673,14 @@ const ALLOCATIONS = {
 
 /** The flags of the commands that run no job. */
 const OTHERS = {
-  csv: toggle('as CSV, for spreadsheets and programs'),
+  csv: toggle('print CSV, for spreadsheets and programs'),
   raw: toggle('with --csv: no apostrophe before what looks like a formula'),
-  jsonl: toggle('as JSON Lines: an object for each item'),
-  columns: flag(text('LIST'), 'these columns, separated by commas'),
+  jsonl: toggle('print JSON Lines, one object per item'),
+  columns: flag(text('LIST'), 'print these columns, separated by commas'),
   fields: toggle('add a column for each field of the JSON in the last line'),
-  failed: toggle('only items that have failed'),
+  failed: toggle('only failed items'),
   done: toggle('only items that are done'),
-  current: toggle('only items that the last run with input options named'),
+  current: toggle('only items that the last run with input options selected'),
   findings: toggle('the crashes and hangs of an exploration'),
   minimize: toggle('shrink the smallest input of the bug ID, or of each open bug'),
   'report-file': flag(path('FILE'), 'write the report to FILE; - is standard output', {
@@ -701,9 +694,9 @@ const OTHERS = {
     path('DIR2'),
     'the same directory through a second mount; measures locks and visibility between the two',
   ),
-  'probe-timeout': flag(seconds(1, 600), 'time limit of one probe', { fallback: '20' }),
-  now: toggle('end the running commands too, and wait until the masters have ended'),
-  'answer-timeout': flag(seconds(0.1, 86_400), 'time for the masters to answer', {
+  'probe-timeout': flag(seconds(1, 600), 'time limit per probe', { fallback: '20' }),
+  now: toggle('also terminate the running commands, and wait for the masters to exit'),
+  'answer-timeout': flag(seconds(0.1, 86_400), 'how long to wait for the masters to respond', {
     fallback: '120',
   }),
   yes: toggle('make the changes; without it, only print them'),
@@ -727,7 +720,7 @@ const OTHERS = {
     'the process that started this one: report to it alone, and drain when it is gone',
     { hidden: true },
   ),
-  follow: toggle('print the output as it comes, until the item has ended', { short: 'f' }),
+  follow: toggle('print the output as it is written, until the item finishes', { short: 'f' }),
   version: toggle('print the version', { short: 'V' }),
   help: toggle('print help; with a subject its options, with --all every option', { short: 'h' }),
 };

@@ -16,7 +16,7 @@ const MEANINGS: readonly (readonly [string, Partial<Record<FlagName, string>>])[
   ],
   [
     '--cpus-per-task --cpus --threads -c',
-    { 'cpus-per-item': 'the processors of one command', cpus: 'those of each batch job' },
+    { 'cpus-per-item': 'the CPUs of one command', cpus: 'those of each batch job' },
   ],
   [
     '--gres --gpus --gpus-per-task --gpus-per-node -G',
@@ -45,8 +45,7 @@ export const hintForOption = (
   const [, advice] = PARALLEL_OPTIONS.find(([names]) => names.split(' ').includes(name)) ?? [];
   if (advice === undefined || takesCommand !== true) return own;
   const named = Array.from(advice.matchAll(/(?<!\S)--([a-z-]+)/g), ([, flag]) => flag as FlagName);
-  if (!named.every((flag) => flags.includes(flag)))
-    return own ?? 'this command has nothing like it';
+  if (!named.every((flag) => flags.includes(flag))) return own ?? 'this command has no equivalent';
   const guess = `if you mean GNU parallel’s ${name}: ${advice}`;
   // For `submit`, a single letter is more likely an option of the batch system.
   if (flags.includes('batch-option') && name.length === 2)

@@ -17,7 +17,7 @@ export const withHome = (path: string, source: string, environment: Environment)
   if (start === undefined || existsSync(start)) return path;
   if (start !== '~')
     refuseUsage(
-      `${source} ${printable(path)}: only a shell knows ${start}, so write the whole path`,
+      `${source} ${printable(path)}: only a shell expands ${start}, so use the full path`,
     );
   return (environment['HOME'] || homedir()) + path.slice(start.length);
 };

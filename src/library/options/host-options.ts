@@ -57,17 +57,17 @@ export interface HostOptions {
   /**
    * Where the journal of calls is kept. 'state' (the default) keeps it with the job, so that any
    * host can take over. Any other value is the path of a local directory, which is created if
-   * absent.
+   * missing.
    */
   readonly callJournal?: string;
   /** The setup of this host, and the resources of each command. */
   readonly equipment?: {
     /** A shell command that runs once on each host before its first item. */
     readonly setup?: string;
-    /** The processors of each command, for its thread variables and for `pin`. */
+    /** The CPUs of each command, for its thread variables and for `pin`. */
     readonly cpus?: number;
     readonly pin?: PinOptions;
-    /** The least time between two starts of the job's commands on this host. */
+    /** The minimum time between two starts of the job's commands on this host. */
     readonly delayMs?: number;
     /**
      * Each command has `perItem` of these devices, or that fraction of one. With `pooled`, the master

@@ -18,7 +18,7 @@ export const limitOptionsOf = (
       'an exploration limits memory with --memory-limit, and takes one --memory-per-item',
     );
   if (enforces && values['memory-per-item'] === undefined)
-    refuseUsage('--enforce-memory needs --memory-per-item, which says how much a command may take');
+    refuseUsage('--enforce-memory needs --memory-per-item, which sets the limit');
   const isSearch = isExploring(parsed) || (values.feedback && parsed.command.name !== 'agent');
   if (laterTimeoutsMs.length > 0 && isSearch === true)
     refuseUsage('--timeout takes one value here: a search that reaches its limit has not failed');

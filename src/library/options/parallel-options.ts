@@ -23,13 +23,13 @@ export const PARALLEL_OPTIONS: readonly (readonly [spellings: string, advice: st
   [
     '--pipe --spreadstdin --pipepart --pipe-part --block --block-size --block-timeout --recstart --recend ' +
       '--regexp --remove-rec-sep --rrs --round-robin --round --cat --fifo --tee --shard --bin',
-    'flockstep does not split a stream; make files with split, and give their directory as --input',
+    'flockstep does not split a stream; create files with split, and pass their directory as --input',
   ],
   [
     '-E -e --eof --filter --shuf --trim',
     'flockstep has no such option; prepare the list with another tool, and pipe it to --each-line -',
   ],
-  ['-r --no-run-if-empty', 'leave it out, because no command runs for an empty line or list'],
+  ['-r --no-run-if-empty', 'omit it, because no command runs for an empty line or list'],
 
   // The command
   ['-i --replace', '{} needs no option, and -I STRING chooses another placeholder'],
@@ -37,8 +37,8 @@ export const PARALLEL_OPTIONS: readonly (readonly [spellings: string, advice: st
     '--plus --rpl --parens --bnr --bner --dnr --er',
     `flockstep has no further placeholders; edit the value in a shell, as in sh -c 'echo "\${1%.fq.gz}"' sh {}`,
   ],
-  ['-q --quote', 'leave it out, because flockstep starts no shell'],
-  ['--env --record-env --session', 'leave it out, because commands inherit all exported variables'],
+  ['-q --quote', 'omit it, because flockstep starts no shell'],
+  ['--env --record-env --session', 'omit it, because commands inherit all exported variables'],
   ['--process-slot-var', 'a command has its slot, counted from 1, in $FLOCKSTEP_WORKER'],
   ['--nice', 'put nice before the command, as in nice -n 10 CMD'],
   [
@@ -58,16 +58,16 @@ export const PARALLEL_OPTIONS: readonly (readonly [spellings: string, advice: st
     '--halt --halt-on-error',
     '--max-failures 1 stops the run after a failed item; no option stops it after a success',
   ],
-  ['--resume', 'leave it out, because a repeated line runs only the unfinished items'],
+  ['--resume', 'omit it, because a repeated command runs only the unfinished items'],
   ['--resume-failed', '--retry-failed runs the failed and the unfinished items'],
   ['--termseq --term-seq', '--shutdown-grace sets the time between TERM and KILL'],
-  ['--wait', '`flockstep wait JOB` waits until a job has ended'],
+  ['--wait', '`flockstep wait JOB` waits until a job has finished'],
 
   // Output
-  ['--group', '--print prints the whole output of each command when it has ended'],
+  ['--group', '--print prints the whole output of each command when it exits'],
   [
     '-u --ungroup --line-buffer --line-buffered --linebuffer --lb --latest-line --ll',
-    '--print prints the output of a command when it has ended, and `flockstep logs -f JOB ITEM` while it runs',
+    '--print prints the output of a command when it exits, and `flockstep logs -f JOB ITEM` while it runs',
   ],
   [
     '--tagstring --tag-string --ctag --ctagstring',
@@ -88,7 +88,7 @@ export const PARALLEL_OPTIONS: readonly (readonly [spellings: string, advice: st
   ],
   [
     '--will-cite --no-notice --citation --gnu --plain --silent --no-keep-order',
-    'leave it out, because flockstep does not need it',
+    'omit it, because flockstep does not need it',
   ],
 
   // Other hosts
@@ -107,14 +107,13 @@ export const PARALLEL_OPTIONS: readonly (readonly [spellings: string, advice: st
   [
     '-J --profile --semaphore --id --fg --bg --shebang --compress --color --color-failed --template --tmpl ' +
       '--arg-sep --arg-file-sep --show-limits --number-of-cores --number-of-cpus --number-of-threads',
-    'flockstep has nothing like this option',
+    'flockstep has no equivalent option',
   ],
 ];
 
 /** For a refused value of a flag that GNU parallel has too, with other values. */
 export const hintForValue = (name: FlagName, value: string): string | null => {
   if (name === 'results') return '--export DIR writes the output of each item to files';
-  if (name === 'workers' && /^\+|%$/.test(value))
-    return 'without -j, one command runs on each processor';
+  if (name === 'workers' && /^\+|%$/.test(value)) return 'without -j, one command runs per CPU';
   return null;
 };

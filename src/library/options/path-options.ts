@@ -38,12 +38,12 @@ const checkDeclaration = (
 
 const checkCleaned = (makes: readonly string[], placeholder: string | undefined): void => {
   if (makes.length === 0)
-    refuseUsage('--clean removes the paths of --makes, and the line has none');
+    refuseUsage('--clean removes the paths of --makes, and the command line has none');
   const common = makes.find(
     (text) => slotsIn(parseMakes({ placeholder, makes: [text] })).length === 0,
   );
   if (common !== undefined)
-    refuseUsage(`--clean does not fit --makes ${common}, which has no placeholder`);
+    refuseUsage(`--clean cannot be used with --makes ${common}, which has no placeholder`);
 };
 
 /** The path relative to `here` if it lies below it, and otherwise absolute, as `{}` is in --makes. */
@@ -62,7 +62,9 @@ export const pathOptionsOf = (
   if (makes.length > DECLARATIONS_MAX)
     refuseUsage(`--makes may be given at most ${DECLARATIONS_MAX} times`);
   if (makes.length > 0 && (isExploring(parsed) || values.feedback === true))
-    refuseUsage('--makes does not fit --feedback or an exploration, whose commands write to {out}');
+    refuseUsage(
+      '--makes conflicts with --feedback or an exploration, whose commands write to {out}',
+    );
   for (const text of makes) checkDeclaration(text, values.placeholder, context);
   if (values.clean === true) checkCleaned(makes, values.placeholder);
   const usesRel = [...operands, ...makes, values.workdir ?? ''].some((it) => it.includes('{rel'));

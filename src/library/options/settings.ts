@@ -88,7 +88,7 @@ const membershipOfJoiner = (values: FlagValues, launched: Launched): Membership 
   for (const name of ['size', 'rank'] as const)
     if (values[name] !== undefined)
       return refuseUsage(
-        `--join and --${name} exclude each other: who joins is taken in as it comes`,
+        `--join and --${name} are mutually exclusive: joining masters are admitted as they arrive`,
       );
   const task = launched.kind === 'task' ? launched.placement : null;
   const run = values['run-id'] ?? 'default';
@@ -105,7 +105,7 @@ export const membershipOfMaster = (values: FlagValues, launched: Launched): Memb
   const size = sizeGiven ?? task?.size;
   if (size === undefined)
     return refuseUsage(
-      'how many masters are there? Give --size N, or start this with srun, mpirun or alike',
+      'how many masters are there? Pass --size N, or start this with srun, mpirun or a similar launcher',
     );
   // A launcher whose size differs from --size describes another run.
   const fits = task !== null && task.size === size ? task : null;
@@ -124,7 +124,7 @@ const membershipOfRun = (parsed: Parsed, launched: Launched, host: HostFacts): M
     const { launcher, size } = launched.placement;
     if (given.has('masters') && values.masters !== size)
       return refuseUsage(
-        `--masters ${values.masters} does not fit: ${launcher} started ${size} tasks, each of which is one master`,
+        `--masters ${values.masters} is not allowed: ${launcher} started ${size} tasks, each of which is one master`,
       );
     return membershipOfMaster(values, launched);
   }
@@ -163,15 +163,15 @@ const checkGlob = (input: string | undefined, operands: readonly string[]): void
   const isAlike = extname(input) !== '' && extname(input) === extname(program);
   if (!isAlike && dirname(program) === '.') return;
   refuseUsage(
-    `${JSON.stringify(program)} stands before -- as if it were the command: ` +
-      `the shell has expanded a pattern; write --input DIR --include 'PATTERN'`,
+    `${JSON.stringify(program)} appears before -- as if it were the command: ` +
+      `the shell expanded a pattern; write --input DIR --include 'PATTERN'`,
   );
 };
 
 const tableOptionsOf = (values: FlagValues): TableOptions => {
   const { table, sheet, 'header-line': line, 'no-header': hasNoHeader = false } = values;
   if (hasNoHeader && line !== undefined)
-    refuseUsage('--no-header and --header-line exclude each other');
+    refuseUsage('--no-header and --header-line are mutually exclusive');
   const header = hasNoHeader ? 'none' : line;
   if (table === undefined && (header ?? sheet) !== undefined)
     refuseUsage('--no-header, --header-line and --sheet need --table');
@@ -223,7 +223,7 @@ export const sourcesOfItems = (parsed: Parsed): Sources => {
     ...(values.from === undefined || inputs.length === 0 ? [] : ['--from']),
   ];
   if (given.length > 1)
-    return refuseUsage(`${given.join(' and ')} exclude each other: items come from one of them`);
+    return refuseUsage(`${given.join(' and ')} are mutually exclusive: choose one`);
   checkGlob(inputs.at(-1), operands);
   const { command, combinations } = splitOperands(parsed);
   checkGroups(parsed, combinations);
@@ -248,11 +248,11 @@ const checkNoInputs = (values: FlagValues, holdsJob: boolean): void => {
   );
   if (!holdsJob || narrows)
     refuseUsage(
-      'which inputs? Give --input with a directory or a list of paths, ' +
+      'which inputs? Pass --input with a directory or a list of paths, ' +
         '--each-line or --table with a file, or ::: and values after the command',
     );
   if (values.rerun === 'all' || values.rerun === 'changed')
-    refuseUsage(`--rerun ${values.rerun} needs the inputs: give the input options too`);
+    refuseUsage(`--rerun ${values.rerun} needs the inputs: pass the input options too`);
 };
 
 /** Several paths stay as they were typed, because the names of their inputs begin with them. */
@@ -340,7 +340,7 @@ const checkWatch = (values: FlagValues, items: Sources): void => {
   if (values.watch === true && isReadOnce)
     refuseUsage('--watch needs a directory as --input: a list is read once');
   if (values['watch-idle'] !== undefined && values.watch !== true)
-    refuseUsage('--watch-idle says when --watch ends; give --watch too');
+    refuseUsage('--watch-idle requires --watch');
 };
 
 export const settingsOf = (parsed: Parsed, launched: Launched, host: HostFacts): Settings => {
@@ -353,7 +353,7 @@ export const settingsOf = (parsed: Parsed, launched: Launched, host: HostFacts):
   const items = sourcesOfItems(parsed);
   const { inputs } = items;
   if (isAgent && inputs.includes('-'))
-    return refuseUsage('--input - cannot be: standard input is the client’s');
+    return refuseUsage('--input - is not allowed: standard input is reserved for the client');
   checkWatch(values, items);
   const outputAsTyped = present(values.output, '--output');
   const output = resolve(host.directory, outputAsTyped);

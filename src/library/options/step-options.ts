@@ -26,7 +26,9 @@ const sharedOf = (parsed: Parsed): NonNullable<StepOptions['shared']> => {
     if (PLACEHOLDERS.has(name) || shared.has(name))
       refuseUsage(`--with ${name}: {${name}} already has a meaning, so choose another name`);
     if (isExploring(parsed) || parsed.values.feedback === true)
-      refuseUsage('--with does not fit --feedback or an exploration: name the file in the command');
+      refuseUsage(
+        '--with conflicts with --feedback or an exploration: name the file in the command',
+      );
     shared.set(name, given);
   }
   return [...shared].map(([name, given]) => ({ name, given }));
@@ -44,13 +46,13 @@ const fromOptionsOf = (parsed: Parsed): StepOptions | undefined => {
       : refuseUsage(`--${alone} needs --from with the earlier job`);
   }
   if (isExploring(parsed))
-    refuseUsage('--from does not fit an exploration, whose inputs are files');
+    refuseUsage('--from cannot be used with an exploration, whose inputs are files');
   for (const name of ['feedback', 'watch', 'once-per-content'] as const)
     if (values[name] === true)
-      refuseUsage(`--from and --${name} exclude each other: the earlier job decides the items`);
+      refuseUsage(`--from and --${name} are mutually exclusive: the earlier job decides the items`);
   if (groupBy === undefined) return { from, gathers: gather, allowsFailed };
   if (groupBy.length > COLUMN_CHARACTERS_MAX)
-    refuseUsage('--group-by: no column has so long a name');
+    refuseUsage('--group-by: no column has such a long name');
   return { from, gathers: true, groupBy, allowsFailed };
 };
 
@@ -67,7 +69,7 @@ export const stepOptionsOf = (parsed: Parsed, hasValues: boolean): StepOptions |
       refuseUsage('--name needs --table, --each-line, ::: or --from: a file keeps its own name');
     if (input === undefined)
       refuseUsage(
-        '--with adds to the inputs: give --input, --table, --each-line, ::: or --from too',
+        '--with adds to the inputs: pass --input, --table, --each-line, ::: or --from too',
       );
   }
   if ((nameTemplate?.length ?? 0) > NAME_CHARACTERS_MAX)

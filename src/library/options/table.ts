@@ -57,8 +57,8 @@ const TERMS: Topic = {
     the command on them, usually one on each host. Its workers run one command each at a time.
 
     Masters share their state through the coordination directory, by default .flockstep in the output
-    directory. To prove the lock is to test that a file lock which one host holds there keeps the
-    other hosts out.`),
+    directory. Proving the lock means testing that a file lock held there by one host excludes
+    the other hosts.`),
   reference: '[Terms](terms.md) defines words such as item, job and master.',
 };
 
@@ -71,13 +71,13 @@ const PLACEHOLDERS: Topic = {
     its SHA-256. {rel} is its path below the directory of --input, and {rel.} that without the
     extension. {out} is an empty directory: the files that the command leaves there become part of
     its result. {scratch} is an empty directory on the local disk that is removed afterwards. If CMD
-    has no placeholder, the path is appended to it. Other braces stay as they are.
+    has no placeholder, the path is appended to it. Other braces are left unchanged.
 
     With --each-line, --table or :::, an item consists of values instead of a file. {} is then its
-    value; if it has several, each is an argument of its own. \`CMD ::: a b ::: 1 2\` runs all four
+    value; if it has several, each is a separate argument. \`CMD ::: a b ::: 1 2\` runs all four
     combinations, as GNU parallel does, and {1} and {2} are the first and the second value. \`::::
     FILE\` takes the values from the lines of a file. \`:::+\` pairs values instead of combining
-    them: \`::: a b :::+ 1 2\` runs only \`a 1\` and \`b 2\`. Beside --input, --table or
+    them: \`::: a b :::+ 1 2\` runs only \`a 1\` and \`b 2\`. Together with --input, --table or
     --each-line, each item runs once for each combination; with --input, {} is still the file.
 
     With --from, {} is a directory with the stdout and the files of the earlier item, whose name and
@@ -92,7 +92,7 @@ const PLACEHOLDERS: Topic = {
     inserted without quotes. Braces after a dollar sign belong to the shell.
 
     If CMD needs a literal {}, choose another placeholder: with \`-I %\`, % stands for the input and
-    all braces stay as they are. {out} is then not replaced either, so write FLOCKSTEP_OUT in the
+    all braces are left unchanged. {out} is then not replaced either, so write FLOCKSTEP_OUT in the
     command line to get that directory.`),
   reference: '[How commands run](running-commands.md#placeholders) has the placeholders of CMD.',
 };
@@ -104,29 +104,29 @@ const VARIABLES: Topic = {
     A command inherits the environment of its master. It also gets FLOCKSTEP_INPUT (the input’s path,
     or the item’s text), FLOCKSTEP_NAME (the item’s name), FLOCKSTEP_ITEM (the same as {id}),
     FLOCKSTEP_ATTEMPT (the number of the attempt, from 1), FLOCKSTEP_WORKER (a number from 1 that no
-    other running command on this host has), FLOCKSTEP_TOKEN (a number that grows each time a master
-    takes the item) and FLOCKSTEP_HOST (a mark by which flockstep finds the command’s processes, not
+    other running command on this host has), FLOCKSTEP_TOKEN (a number that increases each time a master
+    takes the item) and FLOCKSTEP_HOST (a marker that flockstep uses to find the command’s processes, not
     a host name).
 
     FLOCKSTEP_OUT is set if the command gets {out}, and FLOCKSTEP_SCRATCH if the command line has
     {scratch} or that variable’s name. With --setup, FLOCKSTEP_HOST_SCRATCH is the directory that the
-    setup command has filled.`),
+    setup command populated.`),
   reference: '[Environment](environment.md) lists the variables that each command gets.',
 };
 
 const JOB_DIRECTORY: Topic = {
   title: 'Naming a job',
   paragraphs: paragraphs(`
-    A command that reads or steers a job takes its directory, DIR. That is either the output
-    directory or the coordination directory; --output and --dir name one of them each. Symbolic
+    A command that reads or controls a job takes its directory, DIR. That is either the output
+    directory or the coordination directory; --output and --dir specify them separately. Symbolic
     links are followed. --dir on the command line takes precedence over DIR, and DIR over
-    FLOCKSTEP_DIR and FLOCKSTEP_OUTPUT. If no directory is named, flockstep looks for a job in the
+    FLOCKSTEP_DIR and FLOCKSTEP_OUTPUT. If no directory is specified, flockstep looks for a job in the
     working directory and then in flockstep-out.
 
-    Exit status 69 means that DIR is unusable or holds no job: none was begun or submitted,
-    or \`gc --retire\` has removed it. After \`gc --retire\`, \`results\` and \`report\` still read
+    Exit status 69 means that DIR is unusable or holds no job: none was started or submitted,
+    or \`gc --retire\` removed it. After \`gc --retire\`, \`results\` and \`report\` still read
     the result files. If an input was edited and ran again, they can no longer tell which of its
-    results is the latest. \`why\` and \`verify\` also work before a job has begun, on the files
+    results is the latest. \`why\` and \`verify\` also work before a job has started, on the files
     that its masters have written so far.`),
 };
 
@@ -171,9 +171,9 @@ const STEERS_JOB = {
       paragraphs: paragraphs(`
         \`stop\`, \`pause\`, \`resume\`, \`cancel\` and \`add\` first store their request in the
         job. If masters are running, they then wait until the masters confirm it. If the masters
-        were started with --cluster-key, give the same key.
+        were started with --cluster-key, pass the same key.
 
-        Exit status: 0 the request has taken effect; 1 it is stored but not confirmed, or was
+        Exit status: 0 the request took effect; 1 it is stored but not confirmed, or was
         carried out only in part; 2 (usage), 69 (no usable job) and 75 (try again) nothing was
         stored; 76 it is unknown whether the request was stored.`),
       reference: '[Requests](requests.md) covers `stop`, `pause`, `resume`, `cancel` and `add`.',
@@ -188,7 +188,7 @@ const STEERING_COMMANDS: readonly CommandSpec[] = [
   {
     ...STEERS_JOB,
     name: 'stop',
-    summary: 'stop a job once its running commands end; it can be resumed later',
+    summary: 'stop a job once its running commands finish; it can be resumed',
     description: [
       'All masters exit with status 75 (resumable), and the batch jobs of `submit` end with them. ' +
         'The job’s command line resumes it. If the job was paused, the next run is not.',
@@ -206,7 +206,7 @@ const STEERING_COMMANDS: readonly CommandSpec[] = [
   {
     ...STEERS_JOB,
     name: 'resume',
-    summary: 'end a pause',
+    summary: 'resume a paused job',
     description: [
       'It starts no master. To resume a job that has stopped, repeat its command line.',
     ],
@@ -219,9 +219,9 @@ const STEERING_COMMANDS: readonly CommandSpec[] = [
     minOperands: 1,
     maxOperands: Infinity,
     wants: 'at least one item',
-    summary: 'mark running or waiting items as failed, and end their commands',
+    summary: 'mark running or waiting items as failed, and kill their commands',
     description: [
-      'Name each ITEM as for `logs`. To run a cancelled item after all, give --retry-failed to `run` or `add`.',
+      'Specify each ITEM as for `logs`. To run a cancelled item after all, pass --retry-failed to `run` or `add`.',
     ],
     examples: [{ line: 'flockstep cancel case-4.txt case-9.txt', what: 'two hung items' }],
   },
@@ -246,7 +246,7 @@ const STEERING_COMMANDS: readonly CommandSpec[] = [
       'each-line': 'each line of a file is an item',
       table: 'each row of a CSV file is an item',
       'retry-failed':
-        'run the named inputs again if they have failed; if none is named, all failed items',
+        'retry the specified inputs if they failed; without inputs, retry all failed items',
       output: JOB_MEANINGS.output,
     },
     examples: [
@@ -267,25 +267,25 @@ export const COMMANDS: readonly CommandSpec[] = [
       that file locks work in the coordination directory. If a launcher such as srun or mpirun
       starts \`run\` as several tasks, each task is one master of the same job.
 
-      CMD runs only on the items that this command line names. If the job has other unfinished or
+      CMD runs only on the items that this command line selects. If the job has other unfinished or
       failed items from earlier runs, they are set aside: they do not run until a later command line
-      names them again. Without an input option, the run continues with the items of the last run.
+      selects them again. Without an input option, the run continues with the items of the last run.
 
       After the first TERM or INT (Ctrl-C), no new command starts and the running ones finish. A
-      second signal ends them. The exit status is 75 (resumable), and the same command line resumes
+      second signal terminates them. The exit status is 75 (resumable), and the same command line resumes
       the job.`),
     flags: ['masters', 'touch', ...JOB_FLAGS],
     basics: {
       input: 'a directory, a file of paths, or - to read paths',
       table: 'each row of a CSV file is an item, and {column} its value',
       output: 'where results go (default: flockstep-out)',
-      makes: 'a file that the command writes, as out/{/.}.png',
-      workdir: 'where each command starts, as runs/{#}',
-      workers: 'commands run at once (default: one for each processor)',
-      timeout: 'time limit of one command, as 90, 10m or 2h',
-      'accept-exit': 'exit statuses besides 0 that are a success, as 10,20',
-      'max-attempts': 'tries before an item has failed (default: 3)',
-      rerun: 'run ended items again: failed, changed or all',
+      makes: 'a file that the command writes, such as out/{/.}.png',
+      workdir: 'where each command starts, such as runs/{#}',
+      workers: 'commands to run at once (default: one per CPU)',
+      timeout: 'time limit per command, such as 90, 10m or 2h',
+      'accept-exit': 'nonzero exit statuses to accept, such as 10,20',
+      'max-attempts': 'attempts before an item fails (default: 3)',
+      rerun: 'rerun finished items: failed, changed or all',
       print: 'print the output of each command',
       'dry-run': 'show what would run',
     },
@@ -314,7 +314,7 @@ export const COMMANDS: readonly CommandSpec[] = [
       A SymCC target may exit with any status. In the output directory, corpus/ has the inputs that
       were kept, and crashes/ and hangs/ have the findings.
 
-      \`run\` and \`master\` explore too if they get any option of the group Exploration.`),
+      \`run\` and \`master\` also explore if you pass any option from the Exploration group.`),
     flags: ['masters', ...JOB_FLAGS],
     basics: {
       input: 'the seeds: a directory, or a file of paths',
@@ -324,8 +324,8 @@ export const COMMANDS: readonly CommandSpec[] = [
       stdin: 'the target reads standard input',
       keep: 'new: inputs with new coverage (default), or all',
       fuzzers: 'also run N afl-fuzz instances on each host',
-      timeout: 'time limit of one execution (default: 90)',
-      'max-time': 'time limit of the run; the next run goes on',
+      timeout: 'time limit per execution (default: 90)',
+      'max-time': 'time limit of the run; the next run resumes',
       plateau: 'stop after this long without new coverage',
       'stop-on-finding': 'stop at a new crash or hang, with status 77',
     },
@@ -340,7 +340,7 @@ export const COMMANDS: readonly CommandSpec[] = [
   {
     ...RUNS_COMMAND,
     name: 'master',
-    summary: 'be one master of a run; what a launcher starts on each host',
+    summary: 'run one master of a job; a launcher starts this on each host',
     description: paragraphs(`
       The size is the number of masters, and the rank is this master’s number among them, from 0.
       Both come from --size and --rank, or else from the launcher’s environment (srun, mpirun,
@@ -365,14 +365,14 @@ export const COMMANDS: readonly CommandSpec[] = [
       'stored-input',
     ],
     basics: {
-      size: 'masters in all, if no launcher gives the number',
+      size: 'total number of masters, unless a launcher sets it',
       rank: 'rank of this master (default: automatic)',
-      join: 'join the running masters, or begin alone',
-      create: 'create the directories if absent',
+      join: 'join the running masters, or start alone',
+      create: 'create the directories if missing',
       input: 'as for run; the other options of run apply too',
       output: 'where results go, the same on every host',
       dir: 'where the masters meet (default: .flockstep in the output)',
-      'run-id': 'name of the run, if no launcher gives one',
+      'run-id': 'name of the run, if no launcher sets one',
       'stopped-ok': 'exit with 0 instead of 75 when asked to stop',
     },
     examples: [
@@ -382,7 +382,7 @@ export const COMMANDS: readonly CommandSpec[] = [
       },
       {
         line: 'flockstep master --size 3 --run-id night --input in --output out -- ./solve {}',
-        what: 'the same line on each of three hosts',
+        what: 'the same command on each of three hosts',
       },
       {
         line: 'flockstep master --join --create --input in --output out -- ./solve {}',
@@ -400,8 +400,8 @@ export const COMMANDS: readonly CommandSpec[] = [
       many batch jobs as are missing from --nodes. Their logs are in allocations/ in the output
       directory.
 
-      Each batch job gets at least what the largest item needs by --cpus-per-item, --memory-per-item
-      and --gpus-per-item. Options that give it less are refused.`),
+      Each batch job gets at least what the largest item needs according to --cpus-per-item, --memory-per-item
+      and --gpus-per-item. Options that request less are rejected.`),
     flags: [
       'nodes',
       'time',
@@ -424,14 +424,14 @@ export const COMMANDS: readonly CommandSpec[] = [
     },
     schema: 'flockstep-submit-v1',
     basics: {
-      nodes: 'batch jobs of one node each (default: 1)',
-      time: 'time limit of each batch job, as 30m, 2h or 1-12:00:00',
+      nodes: 'number of single-node batch jobs (default: 1)',
+      time: 'time limit of each batch job, such as 30m, 2h or 1-12:00:00',
       partition: 'their partition or queue',
-      account: 'the account that pays for them',
-      cpus: 'processors of each (default: the whole node)',
-      gpus: 'GPUs of each',
-      'batch-option': `more options of ${ANY_SUBMIT_PROGRAM}, as "--qos=long"`,
-      'max-replacements': 'how often one that ends early is replaced (default: 20)',
+      account: 'the account to charge',
+      cpus: 'CPUs per batch job (default: the whole node)',
+      gpus: 'GPUs per batch job',
+      'batch-option': `extra options for ${ANY_SUBMIT_PROGRAM}, e.g. "--qos=long"`,
+      'max-replacements': 'times to replace one that ends early (default: 20)',
       input: 'as for run; the other options of run apply too',
       'dry-run': 'print the batch script',
     },
@@ -445,12 +445,12 @@ export const COMMANDS: readonly CommandSpec[] = [
   {
     ...READS_JOB,
     name: 'wait',
-    summary: 'wait until a job has ended, and exit with its status',
+    summary: 'wait for a job to finish, and exit with its status',
     description: paragraphs(`
       After \`submit\`, it also waits while the batch jobs are queued. Interrupting \`wait\` does
       not affect the job.
 
-      Exit status: 0 all items are done; 1 items have failed; 75 items are left, but no master is
+      Exit status: 0 all items are done; 1 some items failed; 75 items are left, but no master is
       running or queued. If an error ended the job, \`wait\` exits with the status of that error.`),
     flags: ['output', 'dir', 'progress', 'quiet', 'json'],
     schema: 'flockstep-status-v1',
@@ -459,13 +459,13 @@ export const COMMANDS: readonly CommandSpec[] = [
   {
     ...NO_OPERANDS,
     name: 'agent',
-    summary: 'be one master whose work is done by the program that started it, in any language',
+    summary: 'run a master that hands items to its parent program, written in any language',
     description: paragraphs(`
-      Reads requests from standard input and writes messages to standard output, one JSON object on
-      each line; docs/reference/agent.md describes them. If one master of a job is an agent, all must be
+      Reads requests from standard input and writes messages to standard output, one JSON object per
+      line; docs/reference/agent.md describes them. If one master of a job is an agent, all must be
       agents with the same options.
 
-      When standard input ends, the agent gives its unfinished items back to the job and exits with
+      When standard input ends, the agent returns its unfinished items to the job and exits with
       the status that \`master\` would have.`),
     flags: [
       'size',
@@ -483,9 +483,9 @@ export const COMMANDS: readonly CommandSpec[] = [
       quiet: 'print nothing on standard error',
     },
     basics: {
-      size: 'masters in all, if no launcher gives the number',
-      join: 'join the running masters, or begin alone',
-      create: 'create the directories if absent',
+      size: 'total number of masters, unless a launcher sets it',
+      join: 'join the running masters, or start alone',
+      create: 'create the directories if missing',
       dir: 'where the masters meet (default: .flockstep in the output)',
       output: 'where results go, the same on every host',
       input: 'initial inputs (default: none)',
@@ -503,10 +503,10 @@ export const COMMANDS: readonly CommandSpec[] = [
   {
     ...NO_OPERANDS,
     name: 'qualify',
-    summary: 'prove the lock of a directory across hosts, and nothing else',
+    summary: 'test that a directory’s file locks work across hosts',
     description: paragraphs(`
       Start it on two or more hosts at once; size and rank are as for \`master\`. The masters test
-      that a lock which one of them holds keeps the others out, and measure how soon each sees the
+      that a lock held by one of them excludes the others, and measure how soon each sees the
       others’ writes. A job in the directory is not touched. Under a launcher, only the master of
       rank 0 prints the report.
 
@@ -534,12 +534,12 @@ export const COMMANDS: readonly CommandSpec[] = [
       dir: 'the directory to test',
       lock: 'kind of lock to prove (default: flock); auto tries flock, then fcntl, as a job does',
       output: 'output directory to probe (default: a new one inside --dir)',
-      create: 'create the directory if absent',
+      create: 'create the directory if missing',
     },
     basics: {
       dir: 'the directory to test, on the shared file system',
-      create: 'create it if absent',
-      size: 'masters in all, if no launcher gives the number',
+      create: 'create it if missing',
+      size: 'total number of masters, unless a launcher sets it',
       rank: 'rank of this master (default: automatic)',
       renew: 'repeat the proof K times',
       json: 'print one JSON object on standard output',
@@ -552,7 +552,7 @@ export const COMMANDS: readonly CommandSpec[] = [
       },
       {
         line: 'flockstep qualify --create --dir /shared/check --size 2 --renew 100',
-        what: 'the same line on each of two hosts',
+        what: 'the same command on each of two hosts',
       },
     ],
   },
@@ -562,7 +562,7 @@ export const COMMANDS: readonly CommandSpec[] = [
     minOperands: 1,
     maxOperands: 1,
     wants: 'one directory',
-    summary: 'say whether a directory suits several hosts, and what to change',
+    summary: 'check whether a directory suits several hosts, and what to change',
     description: paragraphs(`
       Checks the mount options and times each operation that masters need, in a temporary directory
       inside DIR. One host cannot prove the lock: use \`qualify\` for that.
@@ -583,10 +583,10 @@ export const COMMANDS: readonly CommandSpec[] = [
     name: 'logs',
     operands: '[DIR] ITEM',
     maxOperands: 2,
-    wants: 'an item, and before it possibly the directory of a job',
-    summary: 'print what the command wrote on an item, or on those that failed',
+    wants: 'an item, optionally preceded by a job directory',
+    summary: 'print the output of an item, or of the failed items',
     description: paragraphs(`
-      ITEM names an item in one of these ways: its name or the last part of it ("case-4.txt"), its
+      ITEM identifies an item in one of these ways: its name or the last part of it ("case-4.txt"), its
       first values ("1 fast"), its position among the inputs ("#7"), at least 4 characters of its
       id, or the path of its input. If the first argument is the directory of a job, it is taken as
       DIR.
@@ -595,8 +595,8 @@ export const COMMANDS: readonly CommandSpec[] = [
       last attempt of at most 10 failed items.
 
       With --follow, it waits for the item to start, and prints the output of its attempts as it
-      comes. The exit status is then 0 if the item is done, 1 if it has failed, was cancelled or is
-      unknown, and 75 if the job has stopped before the item was done.`),
+      is written. The exit status is then 0 if the item is done, 1 if it failed, was cancelled or is
+      unknown, and 75 if the job stopped before the item was done.`),
     flags: ['follow', 'failed', 'output', 'dir', 'epoch', 'json'],
     schema: 'flockstep-logs-v1',
     examples: [
@@ -609,10 +609,10 @@ export const COMMANDS: readonly CommandSpec[] = [
     ...READS_JOB,
     name: 'results',
     wants: 'at most one directory',
-    summary: 'list what became of each input, or export the outputs',
+    summary: 'list the outcome of each input, or export the outputs',
     description: paragraphs(`
       Lists items in the order of the inputs. A terminal gets a table. A pipe or file gets
-      tab-separated lines without a heading, with the columns input, status, exit, duration and
+      tab-separated lines without a header, with the columns input, status, exit, duration and
       last, and with - for an empty value. The command works while the job runs. If .flockstep was
       removed, it reads results/ and failures/ alone.
 
@@ -627,8 +627,8 @@ export const COMMANDS: readonly CommandSpec[] = [
       built-in column. Without these marks, a name from input to path in the list above, such as
       status, means the built-in column. A later name, such as timeout, means your parameter or field.
 
-      With --csv, text that begins with =, +, -, @, a tab or a carriage return gets an apostrophe
-      before it, because a spreadsheet would run it as a formula. Negative numbers get none. --raw
+      With --csv, text that begins with =, +, -, @, a tab or a carriage return is prefixed with
+      an apostrophe, because a spreadsheet would run it as a formula. Negative numbers are exempt. --raw
       turns this off.
 
       The results of earlier runs stay in the list. If an input file was edited, the list has the
@@ -653,7 +653,7 @@ export const COMMANDS: readonly CommandSpec[] = [
     ],
     meanings: {
       ...JOB_MEANINGS,
-      all: 'also items that are running or waiting',
+      all: 'include items that are running or waiting',
       print: 'the stored output of the items, in the order of the inputs',
       export: 'write each input’s stdout, stderr and {out} files to DIR/NAME',
     },
@@ -673,7 +673,7 @@ export const COMMANDS: readonly CommandSpec[] = [
     summary: 'list the bugs of an exploration, or show how to reproduce one',
     description: paragraphs(`
       Lists the open bugs, then the hangs, the crashes that were not reproduced, and what is fixed.
-      With ID, or a unique beginning of it, it prints the stored report of that bug and a command
+      With ID, or a unique prefix of it, it prints the stored report of that bug and a command
       that reproduces it. It works while the job runs.
 
       --minimize runs the job’s builds on this host, and stores a smaller input that still shows the
@@ -698,12 +698,12 @@ export const COMMANDS: readonly CommandSpec[] = [
     ...READS_JOB,
     name: 'report',
     wants: 'at most one directory',
-    summary: 'make one HTML file that shows a job: progress, failures, hosts, times, items',
+    summary: 'write an HTML report of a job: progress, failures, hosts, times, items',
     description: paragraphs(`
       The file has each item’s name and last line of output, but no other output. If that line is a
       JSON object, the file also has its first 24 fields. Results that are not current are listed as
       "earlier", and not counted. An earlier report of the same name is
-      replaced in one step. Like \`results\`, the command works while the job runs, and after
+      replaced atomically. Like \`results\`, the command works while the job runs, and after
       .flockstep was removed.`),
     flags: ['report-file', 'yes', 'output', 'dir'],
     meanings: { ...JOB_MEANINGS, yes: 'replace FILE even if it is not a report' },
@@ -712,11 +712,11 @@ export const COMMANDS: readonly CommandSpec[] = [
   {
     ...READS_JOB,
     name: 'verify',
-    summary: 'check that the stored records of a job are whole and consistent',
+    summary: 'check that the stored records of a job are intact and consistent',
     description: paragraphs(`
       Checks what the masters have stored: the evidence of their proofs of the lock, the lists of
       masters (views), the record of each item (the ledger) and an exploration’s coverage log. If
-      you name the output directory, it also checks every result. A running job may appear
+      you pass the output directory, it also checks every result. A running job may appear
       unfinished.
 
       Stored files are checked by their size, and with --contents by their digest. Only --contents
@@ -736,7 +736,7 @@ export const COMMANDS: readonly CommandSpec[] = [
     summary: 'explain a stored record and check it',
     description: paragraphs(`
       Describes any record that flockstep writes, and checks its text, schema, digests and name. It
-      looks at each file alone; \`verify\` checks the records of a job against each other.
+      checks each file in isolation; \`verify\` checks the records of a job against each other.
 
       Exit status: 0 all records are valid; 1 one is not; 69 a file is unreadable or is not a
       record.`),
@@ -752,15 +752,15 @@ export const COMMANDS: readonly CommandSpec[] = [
   {
     ...READS_JOB,
     name: 'status',
-    summary: 'say how far a job is, and which masters work on it',
+    summary: 'show a job’s progress and its masters',
     description: paragraphs(`
       Reads the summary that a running job keeps up to date, or the stored state of the items if no
       master is alive. It needs only read access. A master counts as alive if it has just written
-      its heartbeat, so one that was killed may seem alive for some seconds.
+      its heartbeat, so one that was killed may seem alive for a few seconds.
 
-      It also shows the job’s last command line and its working directory. That line resumes the job.
+      It also shows the job’s last command line and its working directory. That command resumes the job.
 
-      Exit status: 0 the job runs, is queued or is complete; 1 work is left and no master is alive.`),
+      Exit status: 0 the job is running, queued or complete; 1 work is left and no master is alive.`),
     flags: ['output', 'dir', 'json', 'follow'],
     hides: 'follow',
     schema: 'flockstep-status-v1',
@@ -782,12 +782,12 @@ export const COMMANDS: readonly CommandSpec[] = [
   {
     ...READS_JOB,
     name: 'why',
-    summary: 'say why a job does nothing or is slow, and what to do',
+    summary: 'explain why a job is stalled or slow, and what to do',
     description: paragraphs(`
-      Names the main cause first: a master that is dead, stopped or hung, a lock that is not
+      Reports the main cause first: a master that is dead, stopped or hung, a lock that is not
       released, a full disk, a long command, a host where all commands fail, a slow or failed
-      proof of the lock, missing masters or inputs, or a file system that does not answer within
-      15 s. It also names a client that is slow to see the others' writes. For a master on another
+      proof of the lock, missing masters or inputs, or a file system that does not respond within
+      15 s. It also reports a client that is slow to see the others' writes. For a master on another
       host, it cannot tell whether that master is dead or has only lost its connection to the file
       system. It needs only read access.
 
@@ -803,17 +803,17 @@ export const COMMANDS: readonly CommandSpec[] = [
     operands: 'list|release [DIR] [ITEM]',
     minOperands: 1,
     maxOperands: 3,
-    wants: 'list or release, and possibly a directory of a job and an item',
-    summary: 'say which master has which item, or take items back',
+    wants: 'list or release, and optionally a job directory and an item',
+    summary: 'show which master holds which item, or take items back',
     description: paragraphs(`
       A lease is one master’s exclusive right to run an item. \`list\` shows each leased item with
-      that master and the lease’s token, a number that grows each time the item is leased.
+      that master and the lease’s token, a number that increases each time the item is leased.
 
       \`release\` takes back the lease of one ITEM (named as for \`logs\`), the leases of one master
       (--master), or all leases (--all), so that the items can run again. It also works on a stopped
       job, but not on an item whose result is already recorded. The attempt does not count towards
-      --max-attempts. A running command is not ended, so the item may run twice at once; only the
-      later attempt’s result counts. Only the owner of the directory or the superuser may give
+      --max-attempts. A running command is not terminated, so the item may run twice at once; only the
+      later attempt’s result counts. Only the owner of the directory or the superuser may pass
       --yes; other users get exit status 69.
 
       Exit status: 0 done; 1 an item has no lease, or its lease could not be taken back; 2 there is
@@ -828,30 +828,30 @@ export const COMMANDS: readonly CommandSpec[] = [
   {
     ...READS_JOB,
     name: 'gc',
-    summary: 'show the space that a job takes, and free it',
+    summary: 'show a job’s disk usage, and free space',
     description: paragraphs(`
       Shows the bytes and inodes of current results, replaced results, logs and bookkeeping, unless
-      you give --max-files or --max-seconds. Without --yes it changes nothing.
+      you pass --max-files or --max-seconds. Without --yes it changes nothing.
 
       It removes the state files of former masters, old lock files, temporary files and the remains of
-      retired jobs. If you name the output directory, it also removes the files of this job’s
+      retired jobs. If you pass the output directory, it also removes the files of this job’s
       unfinished attempts. It never touches a running job. If a master did not exit
-      in an orderly way, \`gc\` first waits for one --member-ttl, by default the job’s, to be sure
+      cleanly, \`gc\` first waits for one --member-ttl, by default the job’s, to be sure
       that it is dead. Before \`gc\` removes the files of an attempt, it takes the item back, so a
       master that had only stalled runs that item again.
 
       Only two options remove results. --replaced removes earlier attempts, the results for earlier
-      contents of an input, stored files and pickles that no result names, and the states that
+      contents of an input, stored files and pickles that no result refers to, and the states that
       \`iterate\` has stored for earlier programs. --files removes the files from {out} and output
       above 64 KiB. Its items stay done, as do those of later steps, and --rerun all remakes the
       files. If a run starts meanwhile, \`gc\` stops with status 69.
 
-      --retire removes the job itself. The next run then begins a new job, which runs all items
+      --retire removes the job itself. The next run then starts a new job, which runs all items
       again. An item that left neither output nor files has no result file and is forgotten, so save
       the output of \`results\` first. If a run starts while the job is being retired, either that
-      run continues the old job and \`gc\` exits with status 69, or it begins the new job.
+      run continues the old job and \`gc\` exits with status 69, or it starts the new job.
 
-      Only the owner of the directory or the superuser may give --yes. Other users get exit status
+      Only the owner of the directory or the superuser may pass --yes. Other users get exit status
       69, even with write access.
 
       Exit status: 69 the directory is in use; 66 a file could not be removed; 68 --max-files or
@@ -875,13 +875,13 @@ export const COMMANDS: readonly CommandSpec[] = [
       yes: 'make the changes; without it, only print them',
       replaced: 'also remove results that newer ones have replaced',
       files: 'also remove output files; their items stay done',
-      retire: 'also remove the finished job: the next run begins a new one',
+      retire: 'also remove the finished job: the next run starts a new one',
       unfinished: 'retire the job even if items are left',
       'max-files': 'remove at most N files and directories',
       'max-seconds': 'stop removing after this time',
     },
     examples: [
-      { line: 'flockstep gc out', what: 'what takes the space' },
+      { line: 'flockstep gc out', what: 'show disk usage' },
       { line: 'flockstep gc out --yes --replaced', what: 'keep only the newest results' },
       { line: 'flockstep gc out --yes --retire --max-seconds 600', what: 'once the run is over' },
     ],
@@ -892,7 +892,7 @@ export const COMMANDS: readonly CommandSpec[] = [
     minOperands: 0,
     maxOperands: 1,
     wants: 'at most one error code or exit status',
-    summary: 'say what an error code or exit status means and what to do',
+    summary: 'explain an error code or exit status, and what to do',
     description: ['Without CODE, lists every code.'],
     flags: ['json'],
     schema: 'flockstep-explain-v1',
@@ -906,7 +906,7 @@ export const COMMANDS: readonly CommandSpec[] = [
     wants: 'the name of a shell: bash, zsh or fish',
     summary: 'print a completion script for a shell',
     description: paragraphs(`
-      Source the output in your shell’s start file, or save it as _flockstep in zsh’s $fpath or as
+      Source the output in your shell’s startup file, or save it as _flockstep in zsh’s $fpath or as
       ~/.config/fish/completions/flockstep.fish.`),
     flags: [],
     examples: [

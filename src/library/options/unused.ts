@@ -104,7 +104,7 @@ const RULES: readonly Rule[] = [
   },
   {
     flags: ['csv', 'raw', 'jsonl', 'columns', 'fields', 'all'],
-    why: 'with --export, which writes the outputs of ended items',
+    why: 'with --export, which writes the outputs of finished items',
     holds: (values) => values.export !== undefined,
   },
   { flags: ['notify-bugs'], why: 'without --notify', holds: ({ notify }) => notify === undefined },

@@ -33,7 +33,7 @@ export const orGrowing = (
   { example, needsUnits }: { readonly example: string; readonly needsUnits: boolean },
 ): ValueKind<number | readonly number[]> => ({
   ...kind,
-  accepts: `${kind.accepts}, or a list of growing values such as ${example}`,
+  accepts: `${kind.accepts}, or a list of increasing values such as ${example}`,
   read: (text) => {
     if (!text.includes(',')) return kind.read(text);
     const values = amountsIn(text, kind, needsUnits);

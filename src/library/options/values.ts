@@ -33,7 +33,7 @@ export const fileExtension: ValueKind<string> = {
 
 export const text = (placeholder: string): ValueKind<string> => ({
   placeholder,
-  accepts: 'a non-empty text without NUL',
+  accepts: 'a non-empty string without NUL',
   read: (value) => (value === '' || value.includes('\0') ? undefined : value),
 });
 

@@ -36,7 +36,7 @@ const ofScripts = (command: readonly string[], shared: readonly string[]): strin
   if (word === undefined) return [];
   return [
     `the script looks for ${word} in its --workdir; for the file here, ` +
-      `give --with NAME=${word} and write {NAME}`,
+      `pass --with NAME=${word} and write {NAME}`,
   ];
 };
 

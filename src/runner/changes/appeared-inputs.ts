@@ -17,7 +17,7 @@ export const appearedText = (
   return printable(
     escapeRawBytes(
       `${files} appeared among the inputs during this run, and the next run takes ${them} as input; ` +
-        `if the command writes ${them}, add ${shellWords(['--makes', ...value])} to the line`,
+        `if the command writes ${them}, add ${shellWords(['--makes', ...value])} to the command line`,
     ),
   );
 };

@@ -113,7 +113,7 @@ export class DeclaredOwners {
           return {
             wasAttempted,
             notice: printable(
-              `${made} (--makes) is overwritten; it was made for ${name}, which the inputs no longer name`,
+              `${made} (--makes) is overwritten; it was made for ${name}, which the inputs no longer include`,
             ),
           };
         return {
@@ -121,7 +121,7 @@ export class DeclaredOwners {
             `--makes ${template}: ${made} is the output of ${name}; ` +
               (tidy(name) === tidy(item.name ?? '')
                 ? 'spell the value as before, because another spelling is another item'
-                : 'give each item a path of its own, or move that one away'),
+                : 'give each item its own path, or move that one away'),
           ),
         };
       }

@@ -36,6 +36,6 @@ export const newerNeighbours = async (
   if (first === undefined) return null;
   return (
     `not compared, but newer than results that are kept: ${fewNames(newer.map(({ name }) => escapeRawBytes(name)))}; ` +
-    `if ${fewNames([escapeRawBytes(first.script)])} reads such a file, name it in --with`
+    `if ${fewNames([escapeRawBytes(first.script)])} reads such a file, pass it to --with`
   );
 };

@@ -64,7 +64,7 @@ export class WrittenPaths {
     const first = firstOf(gone.map(({ name }) => name));
     return (
       first &&
-      `${first}, which a command has made, is missing; to remake it, declare it with --makes and give --rerun changed`
+      `${first}, which a command created, is missing; to remake it, declare it with --makes and pass --rerun changed`
     );
   }
 }
@@ -129,6 +129,6 @@ export const restoredText = async (
   return (
     first &&
     `${first} has an earlier content again and keeps that result, but what its command writes outside {out} ` +
-      'is of the later content; to remake that, declare it with --makes and give --rerun changed'
+      'is of the later content; to remake that, declare it with --makes and pass --rerun changed'
   );
 };

@@ -117,7 +117,7 @@ export class ResultFiles {
     if (opened?.ok === true) return opened.value.item === item ? opened.value : null;
     if (opened?.reason.startsWith(UNKNOWN_VERSION) !== true) return null;
     const hostPath = this.#files.hostPath(path);
-    throw new FlockstepError('E_RECORD', `${hostPath}: ${opened.reason}; move it away to go on`, {
+    throw new FlockstepError('E_RECORD', `${hostPath}: ${opened.reason}; move it away to proceed`, {
       details: { path: hostPath, reason: opened.reason },
     });
   }

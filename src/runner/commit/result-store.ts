@@ -321,7 +321,7 @@ export class ResultStore implements ResultPort {
    */
   #damaged(sealed: string, reason: string): FlockstepError {
     const path = this.#files.hostPath(sealed);
-    const text = `${path}: ${reason}; put the right one back from a copy to go on`;
+    const text = `${path}: ${reason}; restore the correct file from a backup to continue`;
     return new FlockstepError('E_RECORD', text, { details: { path, reason } });
   }
 }

@@ -40,7 +40,7 @@ const REPORT_MS = { least: 5_000, most: 60_000, partOfRun: 1 / 20 };
 const FILES_AT_ONCE = 1024;
 /** Executors give the children of all inputs the same names, so a name begins with this much of the id. */
 const ID_CHARACTERS = 12;
-const ILLEGAL_INSTRUCTION = 'the executor died of SIGILL, as one does that needs a newer processor';
+const ILLEGAL_INSTRUCTION = 'the executor died of SIGILL, which suggests that it needs a newer CPU';
 /** The exit statuses of a script whose program has died of ABRT, BUS, FPE or SEGV. */
 const STATUSES_OF_CRASHES: readonly number[] = [134, 135, 136, 139];
 

@@ -49,7 +49,7 @@ const lastNumber = async (ports: ReadPorts, epoch: string): Promise<number> => {
 };
 
 const damaged = ({ directory }: ReadPorts, path: string, reason: string): FlockstepError => {
-  const remedy = 'restore it from a copy, or explore corpus/ into a new output directory';
+  const remedy = 'restore it from a backup, or explore corpus/ into a new output directory';
   return new FlockstepError(
     'E_RECORD',
     `${directory.hostPath(path)}: ${withRemedy(reason, remedy)}`,

@@ -183,7 +183,7 @@ export class JobWork {
         const isKilling = control.now.aborted || stopOf(this.lifecycle.state) === 'now';
         const code = isKilling ? 'E_INTERRUPTED' : 'E_WORKERS';
         this.hooks.fatal(
-          cause ?? new FlockstepError(code, `the process that runs the commands ended: ${reason}`),
+          cause ?? new FlockstepError(code, `the process that runs the commands exited: ${reason}`),
         );
       },
     });

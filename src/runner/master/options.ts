@@ -11,7 +11,7 @@ interface RunOptions {
   readonly shards: number | null;
   /** The number of transactions between two snapshots of a shard. Default: 1024. */
   readonly snapshotEvery: number;
-  /** For a new job: inputs with equal contents are one item, whatever their names. */
+  /** For a new job: inputs with identical contents are one item, whatever their names. */
   readonly oncePerContent?: boolean;
   /** Runs failed items again, with a fresh count of attempts. */
   readonly retryFailed?: boolean;
@@ -30,7 +30,7 @@ interface RunOptions {
    * master.
    */
   readonly submission?: string;
-  /** How long a master that stops waits for its workers to end. Default: 30 s. */
+  /** How long a stopping master waits for its workers to exit. Default: 30 s. */
   readonly shutdownGraceMs: number;
 }
 

@@ -39,7 +39,7 @@ export class StartNotices {
     if (options.rerun !== undefined && options.rerun !== revision.revisions.at(-1)?.rerun)
       ports.log.warn(
         {},
-        `--rerun ${options.rerun} ${noEffect}; give it again when that run has ended`,
+        `--rerun ${options.rerun} ${noEffect}; pass it again when that run has finished`,
       );
   }
 

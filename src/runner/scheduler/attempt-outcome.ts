@@ -257,7 +257,7 @@ export class AttemptOutcome {
     if (result.hasLostChildren === true) return this.releaseAttempt(lease, result, 'overrun');
     const next = isLast
       ? 'the input is done (--max-interruptions)'
-      : 'the input runs again; give more time, or a --timeout that fits into a run';
+      : 'the input runs again; allow more time, or a --timeout that fits into a run';
     this.warnOnce(
       'overrun',
       `the execution of ${printable(lease.name ?? lease.item)} was too long for this run: ` +

@@ -7,13 +7,13 @@ import type { ItemNeeds } from '../../base/records/items/needs.ts';
 import { STREAM_BYTES_MAX_DEFAULT } from '../../base/records/limits.ts';
 
 export interface TaskOptions {
-  /** How many commands run at once. Default: the number of processors. */
+  /** How many commands run at once. Default: the number of CPUs. */
   readonly workers: number;
   /** The program and its arguments, with placeholders such as `{}` and `{out}`. */
   readonly command: readonly string[];
   /** Stands for {} in `command`, as with `xargs -I`. Braces then have no meaning. */
   readonly placeholder?: string;
-  /** The directory in which each command starts, with placeholders. It is made if absent. */
+  /** The directory in which each command starts, with placeholders. It is created if missing. */
   readonly workdir?: string;
   /** With `workdir`: the working directory of the master, which need not be given. */
   readonly here?: string;
@@ -38,13 +38,13 @@ export interface TaskOptions {
   readonly shared?: Readonly<Record<string, string>>;
   /** Environment variables that commands inherit, and that an item's values never override. */
   readonly inherited?: ReadonlySet<string>;
-  /** Makes a new item of each file that a command leaves in `{out}`. Default: false. */
+  /** Creates an item from each file that a command leaves in `{out}`. Default: false. */
   readonly feedback: boolean;
   /** Selects which of those files become items, as `flockstep explore` does. It requires `feedback`. */
   readonly explore?: ExploreOptions;
   /** The time limit of one attempt. Default: 0, which means no limit. */
   readonly timeoutMs: number;
-  /** The time limits that an item gets in turn, each after an attempt that ran out of time. */
+  /** The successive time limits for retries after a timeout. */
   readonly laterTimeoutsMs?: readonly number[];
   /** The memory of a command. An item gets the next value after an attempt that ran out of it. */
   readonly memoryPerItemBytes?: readonly number[];
@@ -54,7 +54,7 @@ export interface TaskOptions {
    * memory. Otherwise there is no limit by default.
    */
   readonly memoryCapacityBytes?: number;
-  /** Ends a command that takes more than its memory. By default it is named in a warning. */
+  /** Kills a command that exceeds its memory. By default, that only causes a warning. */
   readonly enforceMemory?: boolean;
   /** How much is kept of each output stream of one attempt. Default: 64 MiB. */
   readonly outputBytesMax: number;
@@ -62,7 +62,7 @@ export interface TaskOptions {
   readonly maxAttempts: number;
   /** The exit statuses and causes after which an item gets another attempt. Default: all. */
   readonly retryOn?: readonly (number | FailureCause)[];
-  /** The waits before the second attempt, the third and so on. The last value repeats. */
+  /** The delays before the second attempt, the third and so on. The last value repeats. */
   readonly retryDelaysMs?: readonly number[];
   /**
    * Exit statuses that count as success besides 0. 'any' accepts every status, not signals. With
@@ -70,7 +70,7 @@ export interface TaskOptions {
    */
   readonly acceptExit: AcceptedEnds;
   /**
-   * Stops the job once this many items have failed for good: `{ count: 100 }` or `{ percent: 10 }`.
+   * Stops the job once this many items have failed permanently: `{ count: 100 }` or `{ percent: 10 }`.
    * Default: no limit.
    */
   readonly maxFailures?: MaxFailures;
@@ -83,11 +83,11 @@ export interface TaskOptions {
   /** The time between TERM and KILL for a command. Default: 2 s. */
   readonly killGraceMs?: number;
   /**
-   * An item fails once `maxTime` has ended this many attempts that each had the whole time. With 0, it
+   * An item fails once `maxTime` has interrupted this many attempts that each had the whole time. With 0, it
    * never does. Default: 3.
    */
   readonly maxInterruptions: number;
-  /** The resources and time limits of single items. */
+  /** The resources and time limits of individual items. */
   readonly needs?: ItemNeeds;
   /** With watched inputs, ends the job after it has been idle for this long [P-152]. */
   readonly watchIdleMs?: number | null;

@@ -34,7 +34,7 @@ const RETRY_MS = 250;
 
 /** The masters have ended without the request, even if one was seen alive. */
 const ON_STORED = { isLive: false };
-const RETIRED = { trouble: 'the job was retired meanwhile' };
+const RETIRED = { trouble: 'the job was retired in the meantime' };
 
 export interface ConfirmOptions {
   readonly key: ClusterKey;

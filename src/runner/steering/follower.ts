@@ -80,7 +80,7 @@ export class RequestFollower {
     } catch (error) {
       if (!isFlockstepError(error) || error.code !== 'E_RECORD') throw error;
       this.damagedAt = position;
-      ports.log.warn({ error: error.message }, 'the job takes no further request');
+      ports.log.warn({ error: error.message }, 'the job accepts no more requests');
       await this.readUntil(ports, position - 1);
     }
   }

@@ -98,7 +98,7 @@ describe('hung groups', { skip: missingCloudpickle, concurrency: 3 }, () => {
     );
     await whyBecomes('held-up-group', `${start}is suspended by a signal.`);
     signal(slow, 'SIGSTOP');
-    const why = await whyBecomes('held-up-group', `${start}has given no sign of life for TIME.`);
+    const why = await whyBecomes('held-up-group', `${start}has sent no heartbeat for TIME.`);
     assert.equal(why.exitCode, 1);
   });
 });

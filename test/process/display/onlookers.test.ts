@@ -122,7 +122,7 @@ describe('onlookers', { concurrency: 3 }, () => {
     const failing = work('sleep 0.5; echo no licence >&2; exit 3');
     const { status, stderr } = await run(t, fixture, [...failures, ...failing]).ended;
     assert.equal(status, 75, stderr);
-    assert.match(stderr, /have failed for good; .*exit status 3: no licence.*\[E_FAILURES\]/);
+    assert.match(stderr, /failed permanently; .*exit status 3: no licence.*\[E_FAILURES\]/);
     const time = ['--max-time', '15', '--workers', '1', '--retry-failed'];
     const late = run(t, fixture, [...time, ...work('sleep 3600')]);
     assert.equal((await late.ended).status, 75);
@@ -147,7 +147,7 @@ describe('onlookers', { concurrency: 3 }, () => {
     assert.equal(fixture.executions().length, 2);
     assert.match(stderr, /^flockstep: write the metrics to \S+job\.prom: ENOENT .*\[E_STORE\]\n$/m);
     assert.ok(stderr.split('warning: write the metrics').length <= 2, 'at most one warning before');
-    assert.match(stderr, /^flockstep: warning: the command of --notify ended with 3: no mail$/m);
+    assert.match(stderr, /^flockstep: warning: the --notify command exited with 3: no mail$/m);
   });
 
   test('a notice that takes too long is ended, with all that it started', async (t) => {

@@ -168,7 +168,7 @@ test('a job that is done, and directories that hold none', async (t) => {
     const asStranger = [asUser, NOBODY, 'status', fixture.output];
     const { status, stderr } = spawnSync(process.execPath, asStranger, { encoding: 'utf8' });
     assert.equal(status, 69);
-    assert.ok(stderr.includes(`permission denied: this user may not look into ${fixture.output}.`));
+    assert.ok(stderr.includes(`permission denied: this user may not access ${fixture.output}.`));
   }
   const empty = await command(['status', fixture.input]);
   assert.equal(empty.status, 69);

@@ -45,7 +45,7 @@ test('a resumed run names the line that prints all items in their present order'
     ['c b a', 3],
   ] as const) {
     const { stderr } = await run('--quiet --print --tag', values);
-    const [, count, line = ''] = /left out (\d) of 3 items.*`flockstep (.*)`/.exec(stderr) ?? [];
+    const [, count, line = ''] = /omitted (\d) of 3 items.*`flockstep (.*)`/.exec(stderr) ?? [];
     assert.equal(Number(count), left);
     const stdout = values.replaceAll(/(\w) ?/g, '$1\t$1\n');
     assert.deepEqual(await typed(line), { status: 0, stdout, stderr: '' });

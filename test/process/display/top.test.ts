@@ -127,7 +127,7 @@ test('the terminal after a signal, and of a job whose masters were killed', { sk
   top(terminal);
   await terminal.until(/run night: running/);
   for (const rank of [0, 1]) process.kill(masterOf(running.child, rank) ?? 0, 'SIGKILL');
-  await terminal.until(/run night: nobody works on it/);
+  await terminal.until(/run night: no master is working on it/);
 });
 
 test(

@@ -137,7 +137,7 @@ describe('why', { concurrency: 3 }, () => {
     assert.equal(missing.cause, 'masters-missing');
     assert.match(missing.text, /1 of 2/);
     const status = await flockstep(t, ['status', dirOf(fixture)]).ended;
-    assert.match(status.stderr, /1 of 2 have come/);
+    assert.match(status.stderr, /1 of 2 have arrived/);
   });
 
   staged('a colleague who may only read; nothing is written', async (t) => {

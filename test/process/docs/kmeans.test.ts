@@ -206,7 +206,10 @@ describe('programs without MPI', { skip, concurrency: true }, () => {
       const job = ['--quiet', '--wait', '--ntasks=2', '--output=said', `--wrap=${script}`];
       assert.equal((await start(['sbatch', ...job])).status, 0);
       const { stdout } = await start(['cat', 'said']);
-      assert.equal(stdout.replace(/^flockstep: .* begins anew.*\n/m, ''), expected(1).repeat(2));
+      assert.equal(
+        stdout.replace(/^flockstep: .* restarts from scratch.*\n/m, ''),
+        expected(1).repeat(2),
+      );
     },
   );
 

@@ -107,7 +107,7 @@ describe('a hung call', { concurrency: true, timeout: 120_000 }, () => {
     const script = `guard.guardExit(); for (;;) fs.statSync('job')`;
     const { end, stderr } = await start(t, directories(t), script).ended;
     assert.equal(end, 'SIGKILL');
-    assert.match(stderr, /the program of this agent ended 3 s ago/);
+    assert.match(stderr, /the program of this agent exited 3 s ago/);
   });
 });
 

@@ -35,7 +35,7 @@ const AS_OTHER_USER = 'setpriv --reuid=61234 --regid=61234 --clear-groups';
 
 for (const [limit, named, who] of [
   ['-n 64', /^flockstep: only 64 files may be open at once here.*\[E_LIMIT\]/m, ''],
-  ['-u 30', /^flockstep: this user may begin only \d+ more processes.*\[E_LIMIT\]/m, AS_OTHER_USER],
+  ['-u 30', /^flockstep: this user may start only \d+ more processes.*\[E_LIMIT\]/m, AS_OTHER_USER],
 ] as const)
   for (const workers of ['1', '64'])
     test(`run with ulimit ${limit} and ${workers} workers: 78 in one line`, (t) => {

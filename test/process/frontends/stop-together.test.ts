@@ -34,5 +34,5 @@ test('each tells its end in a few lines, and with --stopped-ok the status is 0',
   assert.ok(lengths.filter((length) => length === 1).length >= MASTERS - 1, said);
   assert.ok(Math.max(...lengths) <= 4, said);
   for (const { stderr } of ends)
-    assert.match(stderr, /^flockstep: (left|stopped)\b.*\b\d+ .*left|others go on/);
+    assert.match(stderr, /^flockstep: (left|stopped)\b.*\b\d+ .*left|others continue/);
 });

@@ -83,11 +83,7 @@ test('add refuses a row that fits no batch job, until the batch jobs are larger'
   await submit(2);
   golden(context, await call('flockstep add --table wide.csv', 2));
   run('begin 1');
-  assert.match(
-    await call('flockstep add --table wide.csv', 2),
-    /needs 4 processors/,
-    'after the end',
-  );
+  assert.match(await call('flockstep add --table wide.csv', 2), /needs 4 CPUs/, 'after the end');
   await submit(4);
   assert.match(
     await call('flockstep add --table wide.csv'),
@@ -122,8 +118,8 @@ test("another user's status, why and wait say that private batch jobs are unknow
   const untilSaid = 'until grep -qs PrivateData waited; do sleep 0.1; done';
   for (const command of ['status', 'why']) {
     const said = run(`${asOther} ${command}`, 1).replaceAll(/\s+/g, ' ');
-    assert.match(said, /unknown \(Slurm gives no answer: .*PrivateData/);
-    assert.doesNotMatch(said, /cancelled|nobody works|same (command|line)/i);
+    assert.match(said, /unknown \(Slurm is not responding: .*PrivateData/);
+    assert.doesNotMatch(said, /cancelled|no master is working|same (command|line)/i);
   }
   run(`${asOther} wait 2>waited & ${untilSaid}; begin-listed 1; wait $!`);
 });

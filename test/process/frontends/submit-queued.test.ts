@@ -116,7 +116,7 @@ test('a damaged copy is an error, and nothing runs', async (context) => {
   assert.match(run(`chmod +w ${copy}; echo 2 >${copy}; ! begin 1`), /copy of list is damaged/);
   assert.match(run(`rm ${copy}; ! begin 2`), /copy of list is missing/);
   assert.equal(ran(), '');
-  assert.match(await call('flockstep why', 1), /^Batch job 2 could not begin/);
+  assert.match(await call('flockstep why', 1), /^Batch job 2 could not start/);
 });
 
 test('every reader takes a queued job for a job', async (context) => {
@@ -127,7 +127,7 @@ test('every reader takes a queued job for a job', async (context) => {
   assert.match(await call('flockstep status'), /items {2}2 waiting\n/);
   assert.match(
     await call('flockstep results'),
-    /^flockstep: no master has begun yet: 2 items waiting/,
+    /^flockstep: no master has started yet: 2 items waiting/,
   );
   assert.match(
     await call('flockstep results --all --columns input,status'),
@@ -137,9 +137,9 @@ test('every reader takes a queued job for a job', async (context) => {
   assert.match(await call('flockstep report -o -'), /Queued: 0 done, 2 left/);
   assert.match(
     await call('flockstep logs 2', 1),
-    /no master has begun yet, and nothing was run on "2"/,
+    /no master has started yet, and nothing was run on "2"/,
   );
-  assert.match(await call('flockstep why'), /^It waits for its nodes.*2 left of 2/s);
+  assert.match(await call('flockstep why'), /^It is waiting for its nodes.*2 left of 2/s);
   await call('flockstep gc');
   await call('flockstep inspect flockstep-out/.flockstep/submissions/1/submission.json');
   run('begin 1');

@@ -98,7 +98,7 @@ test('wait does not end with 0 while added work is left, and resume asks for its
   assert.match((await call('flockstep wait', 75)).stderr, /`flockstep resume` asks for nodes/);
   wrap(fixture, 'sbatch', '[ ! -e full ] || { echo "sbatch: error: full" >&2; exit 1; }');
   run('touch full');
-  assert.match((await call('flockstep resume', 1)).stdout, /not all nodes could be asked for/);
+  assert.match((await call('flockstep resume', 1)).stdout, /not all nodes could be requested/);
   run('rm full');
   await call('flockstep resume');
   run('begin 2');
@@ -225,7 +225,7 @@ test('options that the batch system refuses change nothing, and a refusal is nam
   await call(lineOf('--output other --partition typo'), 69);
   assert.match(
     (await call('flockstep why other', 1)).stdout,
-    /before any node began: .*invalid partition/,
+    /before any node started: .*invalid partition/,
   );
   assert.match((await call('flockstep add other ::: b', 75)).stderr, /submit it again first/);
 });
@@ -276,7 +276,7 @@ test('another line warns that it drops the requests for a job that has not begun
   await call('flockstep add ::: x');
   await call('flockstep stop');
   const { stderr } = await call(lineOf('', 'b'));
-  assert.match(stderr, /what you have added or cancelled before no longer applies/);
+  assert.match(stderr, /earlier additions and cancellations no longer apply/);
 });
 
 test('a paused job refuses a line with another command, and a renamed one gets no node', async (context) => {

@@ -61,7 +61,10 @@ test('a queued job: the missing nodes are added, status and why ask once, and wa
     // The length of a measured time decides where its line is broken.
     golden(context, maskRun(stdout.replace(/; the file system answers[^]*/, '')));
   }
-  assert.match((await call('flockstep findings')).stderr, /^flockstep: no master has begun yet\n$/);
+  assert.match(
+    (await call('flockstep findings')).stderr,
+    /^flockstep: no master has started yet\n$/,
+  );
   clearInterval(renewal);
   assert.ok(lines('asked').length <= asked + 1, 'readers share an answer');
   run('cp -r flockstep-out copy');
@@ -185,7 +188,7 @@ test('a batch job that Slurm has killed for its memory is named, with the remedy
     const log = `${'progress\n'.repeat(999)}slurmstepd: error: ${message}\n`;
     writeFileSync(join(root, '100%j/allocations/1.log'), log);
     const why = (await call('flockstep why 100%j', 1)).stdout.replaceAll(/\s+/g, ' ');
-    assert.match(why, /batch job 1 has exceeded its memory limit.*--memory-per-item/);
+    assert.match(why, /batch job 1 exceeded its memory limit.*--memory-per-item/);
     assert.doesNotMatch(why, /same (line|command)/);
   }
 });
@@ -202,7 +205,7 @@ const LOCALFLOCK = `NODE_OPTIONS=--import=${join(import.meta.dirname, '../target
 
 test('a node with local locks leaves the job to the others, and is named', async (context) => {
   const { run, call, lines } = setUp(context);
-  const refusal = /host \S+ may not begin a job[^]*\(localflock\)/;
+  const refusal = /host \S+ may not start a job[^]*\(localflock\)/;
   await call(`flockstep submit --nodes 2 --input in -- sh -c 'echo {/} >>ran'`);
   assert.match(run(`${LOCALFLOCK} begin 1`, 65).stderr, refusal);
   assert.deepEqual([lines('ran'), lines('queue').length], [[], 1]);
@@ -244,7 +247,7 @@ test('a queued job takes a pause and added items before its first master, and st
   const added = await call('flockstep add --input more');
   const paused = await call('flockstep pause');
   golden(context, added.stdout + paused.stdout);
-  assert.match((await call('flockstep status')).stdout, /waits for allocations; paused until/);
+  assert.match((await call('flockstep status')).stdout, /waiting for allocations; paused until/);
   run('begin 1');
   await call('flockstep stop');
   assert.deepEqual([lines('ran'), lines('queue'), lines('submitted').length], [[], [], 2]);
@@ -336,7 +339,7 @@ test('a queued rerun hides no result, and a node ends an interrupted one that wa
   assert.equal(states(), '-\nup-to-date\n');
   assert.match(
     run(`flockstep submit ${line}`).stderr,
-    /one node is asked for to end the interrupted rerun/,
+    /one node is requested to end the interrupted rerun/,
   );
   run('begin-listed 2; ! flockstep wait');
   assert.equal(run('flockstep results --all --columns status').stdout, 'failed\ndone\n');

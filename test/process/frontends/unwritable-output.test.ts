@@ -238,7 +238,7 @@ test('a closed pipe is no failure, and neither is a remark that cannot be writte
   // The next run reports no gap in the output, but only what it has not executed itself.
   assert.match(
     (await inProcess(printing, { cwd: path })).stderr,
-    /^[^\n]*has left out 2 of 2 items[^\n]*\n$/,
+    /^[^\n]*omitted 2 of 2 items[^\n]*\n$/,
   );
   const options = { cwd: path, before: 'exec 2>/dev/full' };
   assert.equal((await flockstep(t, ['report', 'out'], options).ended).status, 0);

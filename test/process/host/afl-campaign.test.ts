@@ -125,12 +125,12 @@ test(
     await until('the solution', () => isQueued('flockstep-', /^MGICIGAMa/));
     signalEach(pids, 'SIGCONT');
     await until('a crash to be reported', () => job.list('out/crashes').length > 0);
-    assert.match((await job.call(0, 'status out')).stdout, /fuzz +1 of 1 fuzzer at work/);
+    assert.match((await job.call(0, 'status out')).stdout, /fuzz +1 of 1 fuzzer running/);
     await job.call(0, 'stop out');
     assert.equal((await first.ended).status, 75);
     assert.match(
       (await job.call(1, 'status out')).stdout,
-      /resumes it\n.* 0 left of[^]*fuzz +0 of 1 fuzzer at work, [1-9]\d+ executions/,
+      /resumes it\n.* 0 left of[^]*fuzz +0 of 1 fuzzer running, [1-9]\d+ executions/,
     );
     assert.deepEqual([job.fuzzers(), job.list('tmp')], [[], []]);
 
@@ -271,9 +271,7 @@ test(
 
     const { pid = 0 } = job.fuzzers().find(({ role }) => role === '-S 1-1') ?? {};
     process.kill(pid, 'SIGKILL');
-    await until('the warning', () =>
-      /1-1 has ended \(SIGKILL\), and resumes in/.test(second.words()),
-    );
+    await until('the warning', () => /1-1 exited \(SIGKILL\), and resumes in/.test(second.words()));
     await expect('-M 0-0,-S 0-1,-S 1-0,-S 1-1');
 
     await job.call(0, 'pause out');

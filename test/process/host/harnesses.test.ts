@@ -306,7 +306,7 @@ test('a build that is replaced during the run is a warning', { skip }, async (t)
   const job = prepare(t, 'cp app new; echo >>new; mv new app');
   fs.copyFileSync(built('file'), job.path('app'));
   const warnings = await job.explore('./app', '-- ./executor {} {out}');
-  assert.match(warnings.join('\n'), /^[^\n]*\/app has changed during the run[^\n]*$/);
+  assert.match(warnings.join('\n'), /^[^\n]*\/app changed during the run[^\n]*$/);
 });
 
 test('an empty input that the driver skips is a warning', { skip }, async (t) => {
@@ -360,10 +360,10 @@ for (const [name, mode] of [
 test('a wrong quote or extension is one line', async (t) => {
   const job = prepare(t, '');
   for (const [words, message] of [
-    [['--coverage', "./app 'a b"], /--coverage: a quote is not closed in \.\/app 'a b/],
-    [['--fuzzers', '0', '--fuzzer-options', '-x "a'], /--fuzzer-options: a quote is not closed/],
+    [['--coverage', "./app 'a b"], /--coverage: unterminated quote in \.\/app 'a b/],
+    [['--fuzzers', '0', '--fuzzer-options', '-x "a'], /--fuzzer-options: unterminated quote/],
     [['--extension', '../png'], /--extension.*such as png/],
-    [['--extension', 'png', '--stdin'], /exclude each other/],
+    [['--extension', 'png', '--stdin'], /are mutually exclusive/],
   ] as const) {
     const { status, stderr } = await job.call(...words, '--', './executor', '{}');
     assert.equal(status, 2);

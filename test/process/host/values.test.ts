@@ -141,7 +141,7 @@ test('files times values: only new values and edited files run, and a later step
   const refused = await inProcess(['add', 'out', '--header', ':', ':::', 'seed', '3'], {
     cwd: path,
   });
-  assert.match(refused.stderr, /give both --input and :::/);
+  assert.match(refused.stderr, /pass both --input and :::/);
   const step = ['--from', 'out', '--group-by', 'file', '--output', 'all', '--print', '--quiet'];
   const grouped = await run([...step, '--', 'sh', '-c', 'echo $(cat {}/*/stdout)']);
   assert.deepEqual(grouped.stdout.trim().split('\n').toSorted(), [

@@ -88,7 +88,7 @@ test('--current removes only what this job has exported, and another job is not 
   const said = await call('results', 'own', '--current', '--export', 'ex');
   assert.match(
     said,
-    /^flockstep: 0 results written to ex, 2 there already; 2 results removed.*\n.*of another job.*: ex\/theirs\n$/,
+    /^flockstep: 0 results written to ex, 2 already there; 2 results removed.*\n.*of another job.*: ex\/theirs\n$/,
   );
   const left = ['.flockstep-export', '.flockstep-export~', 'both', 'noted', 'theirs'];
   assert.deepEqual(fs.readdirSync(at('')).toSorted(), left);
@@ -290,7 +290,7 @@ test(
       '--export',
       join(client, 'final'),
     ]);
-    assert.equal(stderr, `flockstep: 3 results written to ${client}/final, 1 there already\n`);
+    assert.equal(stderr, `flockstep: 3 results written to ${client}/final, 1 already there\n`);
     const texts = paths.map((path) => fs.readFileSync(join(server, path), 'utf8'));
     assert.deepEqual(texts, ['x\n', 'y\n', 'z\n']);
   },

@@ -81,7 +81,7 @@ test('an exploration without builds', async (t) => {
       await job.call(0, 'run --output plain -- echo ::: 1');
       assert.match(
         (await job.call(2, 'findings plain')).stderr,
-        /^flockstep: .*does not explore.*\n$/,
+        /^flockstep: .*is not an exploration.*\n$/,
       );
       mkdirSync(job.path('out/results'), { recursive: true });
       rmSync(job.path('out/.flockstep'), { recursive: true });

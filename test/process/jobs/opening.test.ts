@@ -110,7 +110,7 @@ test('all readers refuse a place without a job in the same line', async (t) => {
   const causes = {
     absent: /absent does not exist/,
     empty: /empty holds no job/,
-    dangling: /dangling is a symbolic link to nothing/,
+    dangling: /dangling is a dangling symbolic link/,
   };
   for (const [name, cause] of Object.entries(causes)) {
     for (const place of name === 'empty' ? [name, `--dir=${name}`] : [name]) {
@@ -212,6 +212,6 @@ test('another user reads a job as far as its modes allow', { skip }, (t) => {
   for (const [name, reader] of readers) {
     const { status, stderr } = ask(reader);
     assert.equal(status, reader.readsResultsAlone ? 0 : 69, name);
-    assert.match(stderr, /this user may not look into .*\.flockstep/, name);
+    assert.match(stderr, /this user may not access .*\.flockstep/, name);
   }
 });

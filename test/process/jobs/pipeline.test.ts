@@ -70,7 +70,7 @@ test('with one slow item in the first step, the others finish the second step be
   assert.match((await shell.expect(0, 'status b')).stdout, /waits for a \(running\)/);
   // While a busy host delays a master's heartbeat, `why` rightly names that master instead.
   await waitUntil(
-    async () => (await shell.expect(0, 'why b')).stdout.includes('waits for a (running)'),
+    async () => (await shell.expect(0, 'why b')).stdout.includes('is waiting for a (running)'),
     'why to name the earlier step',
   );
   shell.remove('hold');

@@ -12,10 +12,7 @@ test(
   async (context) => {
     const site = await Site.open(context, { nodes: 1, items: 2 });
     await site.submit('--cpus 17');
-    assert.match(
-      (await site.run('flockstep wait', 69)).stderr,
-      /Partition[^]*less time, processors/,
-    );
+    assert.match((await site.run('flockstep wait', 69)).stderr, /Partition[^]*less time, CPUs/);
     site.cluster.administer('create', 'PartitionName=brief', 'Nodes=ALL', 'MaxTime=20');
     await site.submit('--partition short,brief --time 1h');
     assert.match((await site.run('flockstep wait', 69)).stderr, /Partition(TimeLimit|Config)/);

@@ -39,7 +39,7 @@ test(
     );
     await shell.untilLines('began', 1);
     const refused = await shell.start('gc a --files --yes').ended;
-    assert.match(refused.stderr, /later step .*unrelated has not ended/);
+    assert.match(refused.stderr, /later step .*unrelated has not finished/);
     shell.before = 'exec strace -Ao calls -e trace=%file "$@"';
     await shell.expect(0, 'run --from b --output c', 'cat {}/stdout');
     await shell.expect(0, 'gc b --files --yes');

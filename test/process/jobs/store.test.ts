@@ -131,7 +131,7 @@ test('P-280: gc removes nothing that a silent master or another job may need', a
   };
   const found = await survey(ports, 0);
   await checkIdle(ports, found);
-  await assert.rejects(checkIdle(ports, { ...found, registers: [] }), /has not ended in order/);
+  await assert.rejects(checkIdle(ports, { ...found, registers: [] }), /did not exit cleanly/);
   await expect(0, 'run --dir other --output o SCRIPT ::: ann', 'echo other >{out}/f');
   await expect(69, 'gc o --replaced --yes');
   assert.equal(sh('cat o/files/*/* | sort'), 'ann\nother');

@@ -34,7 +34,7 @@ test('a replaced result is no loss, and that of another batch needs its own line
   await run('second');
   shell.remove(record);
   const ofBatch = await shell.expect(1, 'verify out --contents');
-  assert.match(ofBatch.stderr, /^[^\n]*the line that named them with --rerun changed\n$/);
+  assert.match(ofBatch.stderr, /^[^\n]*the command that selected them with --rerun changed\n$/);
   await run('first');
   await shell.expect(0, 'verify out --contents');
 });

@@ -150,12 +150,12 @@ const TAMPERINGS: readonly (readonly [string, (job: Job) => void, RegExp])[] = [
   [
     'a foreign file in a shard',
     (job) => writeFileSync(join(busyShard(job).folder, 'notes.txt'), 'x'),
-    /notes\.txt is no transaction/,
+    /notes\.txt is not a transaction/,
   ],
   [
     'a job of other shards',
     ({ state }) => rewrite(state('job.json'), (record) => ({ ...record, shards: 3 })),
-    /ledger\/3 is no shard of this job/,
+    /ledger\/3 is not a shard of the job/,
   ],
   ['a job that is gone', ({ state }) => rmSync(state('job.json')), /job\.json is missing/],
   ['a result that is gone', (job) => rmSync(firstResult(job)), /is missing, the ledger says done/],
@@ -200,7 +200,7 @@ const TAMPERINGS: readonly (readonly [string, (job: Job) => void, RegExp])[] = [
       mkdirSync(join(job.output, 'results/zz'));
       copyFileSync(join(job.output, first), join(job.output, 'results/zz', first.slice(11)));
     },
-    /results\/zz\/[0-9a-f]{64}\.json is no result/,
+    /results\/zz\/[0-9a-f]{64}\.json is not a result/,
   ],
   [
     'a content that is gone',

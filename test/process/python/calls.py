@@ -247,7 +247,7 @@ class Calls(unittest.TestCase):
         self.assertEqual(flockstep.open("other").results()[0]["n"], 7)
         for options, text in [
             ({"output": "other"}, "job of a command"),
-            ({"time": "2h"}, "give nodes="),
+            ({"time": "2h"}, "pass nodes="),
             ({"wokers": 2}, "wokers"),
         ]:
             self.assertRaisesRegex(flockstep.FlockstepError, text, flockstep.Executor, **options)

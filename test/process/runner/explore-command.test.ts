@@ -370,7 +370,7 @@ test('the advice on an executor without children works, and --coverage is missed
     '[ -z "$SYMCC_INPUT_FILE" ] || exit 1; printf "$(head -c 5)x" | head -c 6 >"$SYMCC_OUTPUT_DIR/0"',
   );
   const { stderr } = await job.call(0, `${EXPLORE} -- ./executor`);
-  assert.match(stderr, /warning: without --coverage[^]*give --stdin[^]*--rerun all/);
+  assert.match(stderr, /warning: without --coverage[^]*pass --stdin[^]*--rerun all/);
   await job.call(0, `${EXPLORE} --stdin --rerun all -- ./executor`);
   assert.deepEqual(job.contents('out/corpus'), ['seed', 'seedx', 'seedxx']);
   const { stdout } = await job.call(0, 'results out --columns input');
@@ -414,7 +414,7 @@ test(
     assert.ok(said.includes(` on ${hostname()} `), said);
     assert.match(
       said,
-      /the executor did not start \(exit status 127\): .*libruntime.*other hosts go on/,
+      /the executor did not start \(exit status 127\): .*libruntime.*other hosts continue/,
     );
   },
 );
@@ -459,7 +459,7 @@ test('a program that rewrites its input changes neither a seed nor a stored file
   await job.call(0, 'verify out --contents');
   for (const path of [stored, job.path(`out/corpus/${b}`)]) rmSync(path);
   const lost = await job.call(1, 'verify out --contents');
-  assert.match(lost.stdout, /is missing; no run makes it again/);
+  assert.match(lost.stdout, /is missing; no run recreates it/);
   assert.doesNotMatch(lost.stderr, /--rerun/);
 });
 

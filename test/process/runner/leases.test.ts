@@ -71,7 +71,7 @@ test('a lease of a running job: taken back, run again, the old completion refuse
   assert.deepEqual(one.leases, [target]);
   const dry = await flockstep(t, ['leases', 'release', dir, target.name ?? '']).ended;
   assert.equal(dry.status, 0, dry.stderr);
-  assert.match(dry.stdout, /1 lease to release; give --yes/);
+  assert.match(dry.stdout, /1 lease to release; pass --yes/);
   const unchanged = recordIn(await leases('list', dir, '--json'));
   assert.deepEqual(unchanged.leases, listed.leases, 'and nothing was changed');
   const done = recordIn(await leases('release', dir, target.item.slice(0, 8), '--yes', '--json'));
@@ -126,7 +126,7 @@ test('leases of a dead job: listed, decided ones kept, the others given back unc
     listed.leases.every(({ alive, lifecycle }) => alive === false && lifecycle === 'running'),
     'what their registers say is no sign of life',
   );
-  assert.match((await leases('list', dir)).stdout, /by master 0 \(.*, no sign of life\)/);
+  assert.match((await leases('list', dir)).stdout, /by master 0 \(.*, no heartbeat\)/);
   const table = await command(['results', fixture.output, '--dir', dir, '--all']);
   assert.match(table.stdout, /waiting/);
   assert.doesNotMatch(table.stdout, /running/, 'nobody runs them any more');

@@ -60,7 +60,7 @@ for (const masters of isLong ? ['1', '2'] : ['2'])
     assert.equal((await command(advice.split(' '), { cwd: fixture.path })).stdout, '1\n2\n3\n4\n');
     const third = await start(t, fixture, ['--masters', masters]).ended;
     assert.deepEqual([third.status, third.stdout], [0, '']);
-    assert.match(third.stderr, /^flockstep: warning: --print has left out 4 of 4 items.*\n$/);
+    assert.match(third.stderr, /^flockstep: warning: --print omitted 4 of 4 items.*\n$/);
   });
 
 test('a run that goes on without a killed master reports the gap itself', async (t) => {
@@ -85,7 +85,7 @@ test('a run that is stopped prints what it held back, and leaves no gap', async 
   fixture.allow();
   const resumed = await start(t, fixture, []).ended;
   assert.deepEqual([resumed.status, resumed.stdout], [0, '1\n']);
-  assert.match(resumed.stderr, /^flockstep: warning: --print has left out 3 of 4 items.*\n$/);
+  assert.match(resumed.stderr, /^flockstep: warning: --print omitted 3 of 4 items.*\n$/);
   assert.deepEqual(
     logged(fixture)
       .map(([place]) => place)

@@ -46,7 +46,7 @@ test('an incomplete last entry does not end a running job', async (t) => {
   const run = job.work('run --input in');
   await job.untilBegun(1);
   writeFileSync(join(job.path, RECORDS, 'requests/2.json'), '{"schema":');
-  await waitUntil(() => run.words().includes('takes no further request'), 'the warning');
+  await waitUntil(() => run.words().includes('accepts no more requests'), 'the warning');
   job.allow();
   assert.equal((await run.ended).status, 0);
 });

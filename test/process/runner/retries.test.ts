@@ -87,12 +87,12 @@ while sys.argv[1] == 'long' and not os.path.exists('go'): time.sleep(0.05)`;
     'quick',
     'long',
   );
-  await waitUntil(() => run.words().includes('long took'), 'the warning');
+  await waitUntil(() => run.words().includes('long used'), 'the warning');
   allow();
   const { status, stderr } = await run.ended;
   assert.equal(status, 0, stderr);
   const named = stderr.match(
-    /\w+(?= took \d+ MiB of memory, more than its 50 MiB \(--memory-per-item\))/g,
+    /\w+(?= used \d+ MiB of memory, more than its 50 MiB \(--memory-per-item\))/g,
   );
   assert.deepEqual(named?.toSorted(), ['long', 'quick']);
 });
@@ -122,7 +122,7 @@ test('status and why explain a wait, which a stop does not sit out', async (t) =
   const why = await call('why');
   assert.match(
     why.stdout.replace(/\s+/g, ' '),
-    /It waits to try 1 item again \(--retry-delay\): a failed \(exit status 3\) and waits .*, of which .* are left/,
+    /It is waiting to try 1 item again \(--retry-delay\): a failed \(exit status 3\) and waits .*, of which .* are left/,
   );
   run.child.kill('SIGTERM');
   assert.equal((await run.ended).status, 75);

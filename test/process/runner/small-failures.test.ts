@@ -63,7 +63,7 @@ describe('small failures', { concurrency: 2 }, () => {
       ),
     );
     await waitUntil(
-      () => masters[1]?.words().includes('all failed at once') === true,
+      () => masters[1]?.words().includes('all failed immediately') === true,
       'its notice',
     );
     fixture.allow();
@@ -74,7 +74,7 @@ describe('small failures', { concurrency: 2 }, () => {
     assert.equal(reportIn(root).published, 40);
     assert.match(
       lacking.stderr,
-      /the last \d+ commands on .+ all failed at once \(exit status 127: .*not found\)/,
+      /the last \d+ commands on .+ all failed immediately \(exit status 127: .*not found\)/,
     );
   });
 });

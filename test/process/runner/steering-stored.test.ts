@@ -71,7 +71,7 @@ test('readers do not call a job done while a stored add waits, and the next run 
   assert.equal(wait.status, 75, wait.stderr);
   assert.match(dry.stdout, /more\/x/);
   assert.deepEqual(new Set(listed()), before, 'no reader has applied the request');
-  assert.match(await job.ask('gc --yes --retire', 69), /a stored request waits/);
+  assert.match(await job.ask('gc --yes --retire', 69), /a stored request is waiting/);
   await finish(job, `${MASTER} --input in`);
   assert.deepEqual(namesOf(job), ['0.txt', 'x']);
   await job.ask('wait');

@@ -124,7 +124,7 @@ test('values are added too, but not a table that lacks a column of the command',
   golden(t, await job.ask('add --table next.csv'));
   golden(t, await job.ask('add --table wrong.csv', 2));
   golden(t, await job.ask('add', 2));
-  assert.match(await job.ask(line), /^3\+4\nflockstep: warning: --print has left out 1 of 2 /);
+  assert.match(await job.ask(line), /^3\+4\nflockstep: warning: --print omitted 1 of 2 /);
 });
 
 test('`add --retry-failed` brings a cancelled item back into the live job', async (t) => {

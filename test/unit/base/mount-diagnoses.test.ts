@@ -264,7 +264,7 @@ describe('the likely cause of a refused lock', () => {
       withLikelyCause(`master 1 failed: ${reported}`, facts),
       `master 1 failed: ${reported}`,
     );
-    for (const other of ['the file system is full', 'master 1 has given no sign of life for 30 s'])
+    for (const other of ['the file system is full', 'master 1 has sent no heartbeat for 30 s'])
       assert.equal(withLikelyCause(other, facts), other);
   });
 

@@ -76,7 +76,7 @@ test('a text above 1 MiB is refused by its length, with the way out', (t) => {
     assert.equal(said(request), '');
   assert.equal(
     said({ ...publish, content: `${long}x` }),
-    'publish: content is longer than 1 MiB, give a path',
+    'publish: content is longer than 1 MiB, pass a path',
   );
   golden(t, said({ ...publish, contentBase64: `${base64}xxxx` }));
   golden(t, said({ ...complete, stdout: `${long}x` }));

@@ -180,7 +180,7 @@ test('P-24: options that masters must share are refused by their names, and no o
     for (const text of judged(announced(1, change as Partial<typeof options>)))
       assert.match(
         text,
-        new RegExp(`^E_RENDEZVOUS .* other options than this master: ${names} must be equal$`),
+        new RegExp(`^E_RENDEZVOUS .* different options than this master: ${names} must be equal$`),
       );
   const proving = (renewals: number) => qualificationDigest({ ...limits, renewals });
   const refusals = judged({ ...self, configuration: proving(0) });

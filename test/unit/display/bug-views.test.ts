@@ -184,8 +184,8 @@ test('the report bounds its bugs and their reports, and says what it leaves out'
   assert.equal(countOf('<article'), BUGS_SHOWN);
   assert.equal(countOf(`<pre>${'x'.repeat(REPORT_BYTES_SHOWN)}</pre>`), REPORTS_SHOWN);
   assert.equal(countOf('the whole report is <code>bugs/r.txt'), REPORTS_SHOWN);
-  assert.equal(countOf('Its report is left out'), BUGS_SHOWN - REPORTS_SHOWN);
-  assert.match(html, /7 more are left out; <code>flockstep findings out</);
+  assert.equal(countOf('Its report is omitted'), BUGS_SHOWN - REPORTS_SHOWN);
+  assert.match(html, /7 more are omitted; <code>flockstep findings out</);
   assert.match(
     sectionOf([bugOf()], () => null),
     /bugs\/r\.txt<\/code> cannot be read/,

@@ -350,7 +350,7 @@ test('after exit status 70 the cause comes first, and then the commands to run',
   const bug = { rank: 0, code: 'E_INVARIANT', text: 'a check failed' };
   assert.match(
     textsOf({ ...BROKEN_LOCK, abort: bug }),
-    /^A master ended with exit status 70: a check failed .*\n.*report the bug/,
+    /^A master exited with status 70: a check failed .*\n.*report the bug/,
   );
   const stop = { rank: 0, code: 'E_MEMBER_LOST', text: 'master 1 is silent' };
   assert.match(textsOf({ ...BROKEN_LOCK, abort: stop }), /\nRun the same command again/);
@@ -456,5 +456,5 @@ test('a submitted job is not advised to start a master by hand', (t) => {
 
 test('a retired job is not said to go on', () => {
   const [cause] = causesOf(seen({}, { job: null, isRetired: true }));
-  assert.match(describeCause(cause!, { typed: [], dir: 'job' }).remedy, /begins a new job/);
+  assert.match(describeCause(cause!, { typed: [], dir: 'job' }).remedy, /starts a new job/);
 });

@@ -29,5 +29,5 @@ test('a new file gets the declaration that derives it from its input', () => {
 
 test('with -I, the warning has no braces', () => {
   const appeared = { first: 'a.log', count: 1, declaration: '{.}.log' };
-  assert.match(appearedText(appeared, { placeholder: '%' }), /add --makes to the line$/);
+  assert.match(appearedText(appeared, { placeholder: '%' }), /add --makes to the command line$/);
 });

@@ -54,7 +54,7 @@ test('each row, line or file runs with each combination', async (t) => {
       words.map((each) => `echo ${each}`),
       line,
     );
-    assert.doesNotMatch(stderr, /warning|stays as it is|has no \{/, line);
+    assert.doesNotMatch(stderr, /warning|is not replaced|has no \{/, line);
   }
 });
 
@@ -65,8 +65,8 @@ test('the run says what becomes of values and placeholders that do not meet', as
     ['--each-line lines -- echo {} ::: x', 'echo p x', /no \{2\}.* after the other values/],
     ['--quiet --table grid.csv -- echo {n} ::: x', 'echo 10', /no \{1\}.* does not get them/],
     ['--input in --header : -- echo {/} ::: s x', "echo 'a b.txt'", /only as the variable s/],
-    ['-- echo {rate} {} ::: x', "echo '{rate}' x", /\{rate\} stays as it is; with --header :/],
-    ['--input in -- echo {1} {2} ::: x', "echo x '{2}'", /\{2\} stays as it is/],
+    ['-- echo {rate} {} ::: x', "echo '{rate}' x", /\{rate\} is not replaced; with --header :/],
+    ['--input in -- echo {1} {2} ::: x', "echo x '{2}'", /\{2\} is not replaced/],
     ['--each-line lines -- echo parallel {} ::: x', 'echo parallel p ::: x', /GNU parallel/],
     ['--input in -- sh wrapper {1} ::: x', 'sh wrapper x', /wrapper seems to start GNU.* sh -c /],
   ];
@@ -81,7 +81,7 @@ test("the placeholders that a Python executor's calls fill in cause no notice", 
   const worker = 'echo x/_worker.py out --flockstep-resident {python-function} {python-arguments}';
   const { status, stderr } = await fixture(t)(`--each-line lines -- ${worker}`);
   assert.equal(status, 0, stderr);
-  assert.doesNotMatch(stderr, /stays as it is/);
+  assert.doesNotMatch(stderr, /is not replaced/);
 });
 
 test('groups that cannot be named or combined are refused', async (t) => {
@@ -90,12 +90,12 @@ test('groups that cannot be named or combined are refused', async (t) => {
     '--header : -- echo ::: 0.1 0.5': /"0.1" of source 1 cannot be/,
     '--header : -- echo ::: rate': /has no values/,
     '--header : -- echo :::: grid.csv': /--table/,
-    '--header : -- echo {1} :::: pairs.tsv': /says \{1\}, and the columns are called x, y/,
+    '--header : -- echo {1} :::: pairs.tsv': /uses \{1\}, and the columns are called x, y/,
     '--header : --table grid.csv -- echo ::: n 1': /two columns are called "n"/,
     '--header : --input in -- echo ::: file 1': /two columns are called "file"/,
     '--header 2 --table grid.csv -- echo': /--header-line/,
     '--table grid.csv -- echo :::+ 1': /cannot pair/,
-    '--input in --feedback -- echo ::: 1': /does not fit --feedback/,
+    '--input in --feedback -- echo ::: 1': /conflicts with --feedback/,
     '--input - -- echo :::: -': /only one list/,
   };
   for (const [line, said] of Object.entries(expected)) {

@@ -81,7 +81,7 @@ describe('the request', () => {
     );
     assert.equal(await optionsFor({ cpus: 1, account: 'other' }), '-A other');
     await refuses({ partition: 'none' }, /the queue none has no host/);
-    await refuses({ least: { cpus: 9 } }, /needs 9 processors.*at most 8/);
+    await refuses({ least: { cpus: 9 } }, /needs 9 CPUs.*at most 8/);
   });
 
   it('takes hosts of several sizes whole only with an exclusive resource', async (t) => {
@@ -117,7 +117,7 @@ describe('the request', () => {
     assert.equal(await optionsFor({ gpus: 2 }), '-pe node 2 -R y -l gpu=1');
     assert.equal(await optionsFor({ least: { gpus: 2 } }), '-pe node 8 -R y -l gpu=0.25');
     withGpus('gpu gpu RSMAP <= YES YES');
-    await refuses({ gpus: 1, cpus: 2 }, /give --cpus 1/);
+    await refuses({ gpus: 1, cpus: 2 }, /pass --cpus 1/);
     withGpus('gpu_a100 a100 INT <= YES JOB');
     assert.equal(await optionsFor({ gpus: 1, more: ['-l a100=1'] }), '-l a100=1');
     await refuses({ gpus: 2, more: ['-l a100=1'] }, /fewer than 2 GPUs/);
@@ -169,7 +169,7 @@ describe('the request', () => {
   it('refuses options with which qsub would not queue the script once and return', async (t) => {
     const recorded = site(t, cluster(instanceOf(1)));
     for (const option of ['-sync y', '-t 1-3', '-verify', '-w v', '-b yes', '-@ file', '-now y'])
-      await refuses({ more: [option] }, /does not fit/);
+      await refuses({ more: [option] }, /is not supported/);
     for (const option of ['x', '-V x', '-l a b', '-l', '-pe smp', '--mem=1G'])
       await refuses({ more: [option] }, /option|value|slots/);
     assert.equal(await optionsFor({ more: ['-sync n -p -5'] }), '-sync n -p -5');

@@ -67,7 +67,7 @@ const CASES: Readonly<Record<string, readonly [readonly (Program | null)[], stri
   ],
   'a silent member, although it has begun the collective': [
     [IN_ALLREDUCE, { ...IN_ALLREDUCE, isSilent: true }],
-    'Rank 0 has waited 4 min in allreduce for rank 1 (node1), which has given no sign of life for 12 s.',
+    'Rank 0 has waited 4 min in allreduce for rank 1 (node1), which has sent no heartbeat for 12 s.',
   ],
   'a suspended program': [
     [receives(1), { program: 'stopped' }],

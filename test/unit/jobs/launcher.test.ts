@@ -196,17 +196,17 @@ const CONTRADICTIONS = [
       OMPI_COMM_WORLD_RANK: '0',
       OMPI_COMM_WORLD_SIZE: '1',
     },
-    'Open MPI says task 0 of 1, but Slurm says task 1 of 2',
+    'Open MPI reports task 0 of 1, but Slurm reports task 1 of 2',
   ],
   [
     'mpiexec.hydra in a shell of mpirun',
     { ...wholeOf('mpirun on one host'), ...wholeOf('mpiexec.hydra on one host'), PMI_SIZE: '3' },
-    'Open MPI says task 1 of 2, but PMI says task 1 of 3',
+    'Open MPI reports task 1 of 2, but PMI reports task 1 of 3',
   ],
   [
     'equal sizes, other ranks',
     { ...wholeOf('mpirun on one host'), PMI_RANK: '0', PMI_SIZE: '2' },
-    'Open MPI says task 1 of 2, but PMI says task 0 of 2',
+    'Open MPI reports task 1 of 2, but PMI reports task 0 of 2',
   ],
   [
     'Flux in a shell of jsrun',
@@ -217,7 +217,7 @@ const CONTRADICTIONS = [
       JSM_NAMESPACE_RANK: '5',
       JSM_NAMESPACE_SIZE: '6',
     },
-    'jsrun says task 5 of 6, but Flux says task 0 of 2',
+    'jsrun reports task 5 of 6, but Flux reports task 0 of 2',
   ],
 ] as const;
 
@@ -227,7 +227,7 @@ for (const [name, environment, expected] of CONTRADICTIONS)
     assert.equal(answer.kind, 'refused');
     assert.equal(
       answer.reason('--size'),
-      `${expected}: one was inherited from around; unset it, or give --size`,
+      `${expected}: one was inherited from an enclosing job; unset it, or pass --size`,
     );
     assert.equal(answer.run, 'SLURM_JOB_ID' in environment ? environment.SLURM_JOB_ID : null);
   });
@@ -449,7 +449,7 @@ for (const [name, environment] of REFUSED)
     assert.equal(answer.kind, 'refused');
     if (answer.kind === 'refused') {
       golden(t, answer.reason('--size'));
-      assert.match(answer.reason('--masters'), /give --masters$/);
+      assert.match(answer.reason('--masters'), /pass --masters$/);
       assert.ok(!answer.reason('--size').includes('\n'));
     }
   });
@@ -506,7 +506,7 @@ test('a member takes the place from torchrun, whatever has started that', () => 
     assert.deepEqual([rank, size], [1, 2]);
   }
   assert.equal(isInSlurmShell({ ...SLURM, ...TORCHRUN, SLURM_PTY_PORT: '1' }, true), false);
-  assert.throws(() => underTorchrun({ RANK: '2' }), /torchrun.*RANK=2 does not fit/);
+  assert.throws(() => underTorchrun({ RANK: '2' }), /torchrun.*RANK=2 does not match/);
   assert.equal(underTorchrun({ ...SLURM, RANK: '0', WORLD_SIZE: '1' }).size, 4);
   assert.equal(memberPlacementOf({ RANK: '1', WORLD_SIZE: '2' }).kind, 'none');
   assert.equal(placementOf(TORCHRUN).kind, 'none', 'a master ignores it');

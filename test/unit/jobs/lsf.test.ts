@@ -108,7 +108,7 @@ test('a part of a node has what the flags and the native options say', async (t)
     ['-n|6|-W|9|-rn|-o|log|-R|type==any span[hosts=1]', false],
   );
   const least = { ...NO_NEEDS, cpus: 4 };
-  await assert.rejects(plan({ least, more: ['-n 2'] }), /an item needs 4 processors/);
+  await assert.rejects(plan({ least, more: ['-n 2'] }), /an item needs 4 CPUs/);
 });
 
 test('memory is left to the native options, with a warning if they lack it', async (t) => {

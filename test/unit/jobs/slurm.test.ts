@@ -119,7 +119,7 @@ test('options and variables that give less than an item needs are refused', asyn
   imitate(context);
   const least = { cpus: 4, memoryBytes: 8 * GIB, gpus: 2 };
   const refused = {
-    '2 processors': ['-c2', '--cpus-per-t 2', '-n2', '-c8 -c2'],
+    '2 CPUs': ['-c2', '--cpus-per-t 2', '-n2', '-c8 -c2'],
     '4.0 GiB of memory': ['--mem=4G', '--mem 4096', '-c4 --mem-per-cpu=1g'],
     '1 GPU': [
       '--gres=gpu',

@@ -59,7 +59,7 @@ test('a placeholder of GNU parallel that stays as it is causes a warning', () =>
   for (const [line, text] of lines) {
     const warnings = placeholderWarnings(parsed(line));
     assert.equal(warnings.length, 1, line);
-    assert.ok(warnings[0]?.includes(`${text} stays as it is`), line);
+    assert.ok(warnings[0]?.includes(`${text} is not replaced`), line);
   }
   assert.match(placeholderWarnings(parsed('--input d c {1} {2} ::: a')).join(), /the file is \{\}/);
 });

@@ -33,7 +33,10 @@ test('~ is the home directory at the start of a path, also for other masters', (
   );
   assert.deepEqual([flags.workdir, flags.output], [['/people/me/runs/{}'], ['/people/me/out']]);
   assert.equal(read({ table: '~$sheet.xlsx' }).values.table, '~$sheet.xlsx');
-  assert.throws(() => read({ export: '~bob/x' }), failsWith('E_USAGE', /only a shell knows ~bob/));
+  assert.throws(
+    () => read({ export: '~bob/x' }),
+    failsWith('E_USAGE', /only a shell expands ~bob/),
+  );
 });
 
 test('every option that is shown as a path is read as one', () => {

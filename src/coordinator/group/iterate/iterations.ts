@@ -73,7 +73,7 @@ export class Iterations {
     if (type === 'recover') refuseUsage('recover: iterate recovers by itself; let the step throw');
     if (running.action !== 'step')
       return type === 'exchange'
-        ? refuseUsage('during iterate, only its step may begin a collective')
+        ? refuseUsage('during iterate, only its step may start a collective')
         : perform();
     return running.computation.inStep(wait, perform);
   }
@@ -88,7 +88,7 @@ export class Iterations {
     if (!isRunning || this.calls > this.finished.count) throw error;
     throw new FlockstepError(
       error.code,
-      'this member has begun a collective before iterate, but the members that it has joined are ' +
+      'this member started a collective before iterate, but the members that it joined are ' +
         'already in iterate; let each member load its data itself, or move the collective into the step',
       { details: error.details },
     );

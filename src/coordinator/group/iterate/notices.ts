@@ -8,10 +8,10 @@ const CHANGES_SHOWN_MAX = 3;
 
 export const finishedNotice = (round: number): string =>
   `the state of round ${round} is stored and is the last, so no round runs; ` +
-  'after a change of other code or data, give another version';
+  'if other code or data changed, pass a new version';
 
 export const resumedNotice = (round: number): string =>
-  `the computation goes on from the stored state of round ${round}`;
+  `the computation resumes from the stored state of round ${round}`;
 
 /** Undefined if the program has not described the fields of its first state. */
 const fieldsOfFirst = ({ caller }: Identity): NonNullable<Identity['caller']>['firstParts'] => {
@@ -42,15 +42,15 @@ export const beginsAnewNotice = (own: Identity, records: readonly Iteration[]): 
   const parts = closest === undefined ? [] : differingParts(own, closest);
   if (closest === undefined || parts.length === 0) return null;
   const notice =
-    `the computation begins anew, because it has ${differenceOf(own, closest)} than the stored one` +
+    `the computation restarts from scratch because it has ${differenceOf(own, closest)} than the stored one` +
     (parts.includes('first') ? changesOfFirst(own, closest) : '');
   const { round } = closest.state;
   const isEdit = parts.every((part) => part === 'first' || part === 'step');
   if (!isEdit || round === 0 || own.caller === undefined) return notice;
   const advice = parts.includes('first')
-    ? `give the former first state, and let the step make the change, with ${OPTION}`
+    ? `pass the former first state, and let the step make the change, with ${OPTION}`
     : `stop this run before that round, and run the same step with ${OPTION}`;
-  return `${notice}; to go on from the state of round ${round} instead, ${advice}`;
+  return `${notice}; to resume from the state of round ${round} instead, ${advice}`;
 };
 
 /** The lines about the other computations in `records`, for a program that continues `program`. */

@@ -158,7 +158,7 @@ export class StateStore {
     const files = this.context.directory.hostPath(this.valuePath('*'));
     return new FlockstepError(
       'E_RECORD',
-      `every stored state is damaged; put ${files} back from a copy, or remove these files to begin anew`,
+      `every stored state is damaged; restore ${files} from a backup, or remove these files to restart from scratch`,
     );
   }
 

@@ -65,7 +65,7 @@ export class UsedValueCheck {
     this.compare(used, {
       withTexts: (other) => `was ${other} when this state was stored`,
       withoutTexts: 'has changed since this state was stored',
-      purpose: 'to begin anew',
+      purpose: 'to restart from scratch',
       ofOtherStep: 'the step function was edited, and the rounds before the edit are kept',
     });
   }

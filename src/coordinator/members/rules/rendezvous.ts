@@ -83,7 +83,7 @@ const who = (roster: Roster): string =>
 
 /** A killed master cannot report its end, so only the TTL reveals it. */
 const awaitsEnd = (member: Member, { run }: View): string =>
-  `waiting, for --member-ttl at most, to see whether ${describeMember(member)} of run ${run} is alive`;
+  `waiting up to --member-ttl to see whether ${describeMember(member)} of run ${run} is alive`;
 
 const otherEpoch = (held: string, wanted: string): string =>
   `--epoch ${wanted} is not the job of this directory, which is ${held}`;
@@ -110,11 +110,11 @@ type Key = Pick<Roster, 'clusterKey'>;
 const otherKey = (roster: Key, self: Key): string => {
   if (roster.clusterKey === '') return 'was started without --cluster-key, this one with it';
   if (self.clusterKey === '') return 'was started with --cluster-key, this one without it';
-  return 'has another cluster key than this master: the files must hold the same bytes';
+  return 'has a different cluster key than this master: the files must hold the same bytes';
 };
 
 const otherOptions = (options: string): string =>
-  `was started with other options than this master: ${options} must be equal`;
+  `was started with different options than this master: ${options} must be equal`;
 
 const otherLock = (theirs: LockOption = 'flock', own: LockOption = 'flock'): string =>
   `uses the lock ${theirs} and this master ${own}: all need the same --lock`;
@@ -133,7 +133,7 @@ const judgeAgreement = (self: Roster, others: readonly Candidate[]): Judgement |
     if (!locksAgree(roster.lock, self.lock))
       return refuse('E_RENDEZVOUS', `${who(roster)} ${otherLock(roster.lock, self.lock)}`);
     if (roster.epoch !== self.epoch)
-      return refuse('E_RENDEZVOUS', `${who(roster)} was started with another --epoch`);
+      return refuse('E_RENDEZVOUS', `${who(roster)} was started with a different --epoch`);
     if ((roster.rank === null) !== (self.rank === null))
       return refuse('E_RENDEZVOUS', `${who(roster)}: either all masters get a rank or none`);
   }
@@ -188,7 +188,7 @@ export const judgeJoin = ({
     return refuse('E_RENDEZVOUS', `${they} ${otherKey(member, self)}`);
   if (lock !== null && !locksAgree(self.lock, lock))
     return refuse('E_RENDEZVOUS', `${they} ${otherLock(lock, self.lock)}`);
-  return { kind: 'wait', why: `waiting to be taken in by the masters of run ${view.run}` };
+  return { kind: 'wait', why: `waiting to be admitted by the masters of run ${view.run}` };
 };
 
 export interface JoinerStatus {
@@ -263,7 +263,7 @@ export const judgeRendezvous = (snapshot: RendezvousSnapshot): Judgement => {
     return { kind: 'wait', why };
   }
   if (self.rank !== null && self.rank !== 0)
-    return { kind: 'wait', why: 'waiting for rank 0 to begin' };
+    return { kind: 'wait', why: 'waiting for rank 0 to start' };
   const ordered =
     self.rank === null
       ? // Without ranks, any master may propose, and incarnations give the order [P-25].

@@ -113,13 +113,13 @@ export const describeOutbox = (bytes: Uint8Array, context: InspectContext): Desc
   const recovered = recoverOutbox({ epoch, endpoint, peer }, lines, isCut);
   if (recovered.kind === 'fresh')
     return {
-      headline: `${whose}: nothing to go on with`,
+      headline: `${whose}: nothing to resume`,
       facts,
       findings:
         recovered.reason === ''
           ? []
           : [
-              `a requester would begin anew, and not learn what became of its calls: ${recovered.reason}`,
+              `a requester would restart from scratch and not learn what became of its calls: ${recovered.reason}`,
             ],
     };
   const { record, out } = recovered;

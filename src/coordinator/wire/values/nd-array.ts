@@ -64,11 +64,11 @@ export class NdArray<Data extends NumericArray = NumericArray> {
   /** The element type. Default: that of `data`. */
   readonly dtype: ElementType;
 
-  /** Throws E_USAGE if `data` does not fit the shape or the element type. */
+  /** Throws E_USAGE if `data` does not match the shape or the element type. */
   constructor(data: Data, shape: readonly number[], dtype?: ElementType) {
     const type = dtype ?? elementTypeOf(data);
     if (!isElementType(type) || !(data instanceof ELEMENTS[type][0]))
-      refuseUsage(`NdArray: its data is no typed array for ${dtype ?? 'numbers'}`);
+      refuseUsage(`NdArray: its data is not a typed array for ${dtype ?? 'numbers'}`);
     const length = shape.reduce((product: number, each) => product * each, ELEMENTS[type][1]);
     if (length !== data.length || !shape.every((each) => Number.isSafeInteger(each) && each >= 0))
       refuseUsage(`NdArray: ${data.length} numbers do not fit the shape [${shape.join(', ')}]`);

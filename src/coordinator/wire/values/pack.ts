@@ -122,8 +122,8 @@ class Walk {
 
   private refuse(value: unknown): never {
     refuseUsage(
-      `${describePath(this.path.slice(this.wrappers))} is ${nameOf(value)}, which would not arrive as it is: ` +
-        'send plain objects, arrays, typed arrays, texts and numbers',
+      `${describePath(this.path.slice(this.wrappers))} is ${nameOf(value)}, which would not arrive unchanged: ` +
+        'send plain objects, arrays, typed arrays, strings and numbers',
     );
   }
 }

@@ -29,9 +29,9 @@ const header = (data: ReportData, totals: Totals): HTMLElement[] => {
   const began = wallMs === 0 ? '' : `From ${momentText(from)} to ${momentText(from + wallMs)}. `;
   const notes: Readonly<Record<ReportData['state'], string>> = {
     finished: '',
-    queued: 'The job waits for its nodes. ',
-    running: 'The job is still running: the charts omit commands that have not ended. ',
-    stopped: 'No master was running when this report was made; the same command resumes the job. ',
+    queued: 'The job is waiting for its nodes. ',
+    running: 'The job is still running: the charts omit commands that have not finished. ',
+    stopped: 'No master was running when this report was written; the same command resumes it. ',
     unknown: 'Only its results are left, so the masters are not shown. ',
   };
   return [
@@ -40,7 +40,7 @@ const header = (data: ReportData, totals: Totals): HTMLElement[] => {
     el(
       'p',
       { class: 'quiet' },
-      `${began}${notes[state]}Report made ${momentText(madeAt)} (${zoneText(madeAt)}).`,
+      `${began}${notes[state]}Report generated ${momentText(madeAt)} (${zoneText(madeAt)}).`,
     ),
     el(
       'dl',

@@ -181,7 +181,7 @@ const legend = (): HTMLElement =>
     { class: 'legend' },
     ...['done', 'failed', 'retried'].flatMap((kind) => [
       el('span', { class: `key ${kind}`, 'aria-hidden': 'true' }),
-      `${kind === 'retried' ? 'failed, and tried again' : kind} `,
+      `${kind === 'retried' ? 'failed and retried' : kind} `,
     ]),
   );
 

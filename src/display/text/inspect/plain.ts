@@ -37,7 +37,7 @@ export const describeMarker = (bytes: Uint8Array): Description | string => {
 
 export const describeMemberState = (bytes: Uint8Array): Description | string => {
   const state = parseJson(textOf(bytes));
-  if (!isMemberState(state)) return 'it does not fit its schema';
+  if (!isMemberState(state)) return 'it does not match its schema';
   const waits = state.waits.map(({ type, name }) => name ?? type).join(', ');
   return {
     headline: `state of a member's program: ${state.program}`,
@@ -47,7 +47,7 @@ export const describeMemberState = (bytes: Uint8Array): Description | string => 
 
 export const describeMpiRanks = (bytes: Uint8Array): Description | string => {
   const ranks = parseJson(textOf(bytes));
-  if (!isMpiRanks(ranks)) return 'it does not fit its schema';
+  if (!isMpiRanks(ranks)) return 'it does not match its schema';
   return {
     headline: `one of ${plural(ranks.masters, 'master')}`,
     facts: ranks.lines.map((line, index) =>
@@ -82,7 +82,7 @@ const parseAppendOnly = <T extends { readonly kind: string }>(
 export const describeLog = (bytes: Uint8Array): Description => {
   const { whole, facts, findings } = parseAppendOnly<LogRecord>(bytes, isLogRecord);
   const starts = whole.filter(({ kind }) => kind === 'start').length;
-  const headline = `log of a master: ${plural(starts, 'execution')}`;
+  const headline = `log of a master: ${plural(starts, 'attempt')}`;
   return { headline, facts: [...facts, fact('more', 'flockstep logs ITEM')], findings };
 };
 
@@ -102,7 +102,7 @@ export const describeListing = (bytes: Uint8Array): Description | string => {
   const opened = openRecord(bytes.subarray(0, end), STORED_LISTING);
   if (!opened.ok) return opened.reason;
   const { shards, sha256 } = opened.value;
-  if (contentDigest(bytes.subarray(end)) !== sha256) return 'its checksum does not fit its content';
+  if (contentDigest(bytes.subarray(end)) !== sha256) return 'its checksum does not match';
   const transactions = shards.reduce((sum, { number }) => sum + number, 0);
   return { headline: `the rows of \`results\` after ${plural(transactions, 'transaction')}` };
 };
@@ -120,7 +120,7 @@ export const describeSnapshot = (bytes: Uint8Array): Description | string => {
     while (start < body.length) start = form.read(body, start, sum)?.end ?? Infinity;
     return start === body.length && sum.digest('hex') === sha256;
   });
-  if (!isWhole) return 'its checksum does not fit its content';
+  if (!isWhole) return 'its checksum does not match';
   const what = since === undefined ? 'the items' : 'the changed items';
   return { headline: `${what} of shard ${shard} after ${plural(number, 'transaction')}` };
 };

@@ -8,7 +8,7 @@ export const completion = async ({ operands: [shell = ''] }: Parsed): Promise<nu
   const script = Object.hasOwn(COMPLETIONS, shell) ? COMPLETIONS[shell] : undefined;
   if (script === undefined)
     refuseUsage(
-      `no completion for ${JSON.stringify(shell)}; there is: ${Object.keys(COMPLETIONS).join(', ')}`,
+      `no completion for ${JSON.stringify(shell)}; supported shells: ${Object.keys(COMPLETIONS).join(', ')}`,
     );
   await printData(script());
   return 0;

@@ -57,7 +57,7 @@ export const gc = async (parsed: Parsed): Promise<number> => {
   // A coordination directory that was named directly may be a copy, which need not match the output.
   const isOutputNamed = !dirs.isDirNamed && dirs.output !== null;
   if ((replaced || files) && !isOutputNamed)
-    refuseUsage('--replaced and --files remove results: name the output directory of the job');
+    refuseUsage('--replaced and --files remove results: specify the output directory of the job');
   if (replaced || files) await refusePurged(dirs.dir);
   const directory = isDry ? openCoordinationForReading(dirs.dir) : await openForWriting(dirs);
   const output =

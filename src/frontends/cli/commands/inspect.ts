@@ -62,7 +62,7 @@ const readFileAt = (path: string): Uint8Array | Inspection | string => {
     ignoreFailure(error);
     const errno = errnoOf(error);
     if (errno === 'ENOENT') return 'does not exist';
-    if (errno === 'ENOTDIR') return 'lies below something that is not a directory';
+    if (errno === 'ENOTDIR') return 'is below a path that is not a directory';
     if (errno === 'ELOOP') return 'is reached by symbolic links that form a loop';
     const failure = isFlockstepError(error) ? error : storeError('read', path, error);
     return `cannot be read: ${failure.message}`;
@@ -129,7 +129,7 @@ const lineOf = ({ path, headline }: FileRecord): string =>
 
 export const inspectFiles = async ({ operands, values }: Parsed): Promise<number> => {
   if (operands.filter((path) => path === '-').length > 1)
-    refuseUsage('standard input (-) can be read once only');
+    refuseUsage('standard input (-) can be read only once');
   if (operands.includes('')) refuseUsage('the name of a file is empty');
   const keyPath = values['cluster-key'];
   const clusterKey = keyPath === undefined ? null : readClusterKey(resolve(keyPath));

@@ -52,7 +52,7 @@ const requestOf = (parsed: Parsed): Request => {
   const { master, all = false } = values;
   if (words.includes('')) refuseUsage('the item argument is empty');
   if (action === 'list' && (all || values.yes === true))
-    refuseUsage('--all and --yes belong to leases release');
+    refuseUsage('--all and --yes apply only to leases release');
   const { dirs, rest } = locateAmong(words, namedDirs(parsed));
   const [item] = rest;
   const ways = [item !== undefined, master !== undefined, all].filter(Boolean).length;
@@ -82,7 +82,7 @@ const selectLeases = (
   const [any] = found;
   if (any === undefined)
     refuseUsage(
-      `the job has no item ${quoted}: give its name, its id, or at least ${ID_CHARACTERS_MIN} characters of it`,
+      `the job has no item ${quoted}: specify its name, its id, or at least ${ID_CHARACTERS_MIN} characters of it`,
     );
   const keys = new Set(found.map((one) => one.item));
   held = held.filter((lease) => keys.has(lease.item));
@@ -91,10 +91,10 @@ const selectLeases = (
   if (first === undefined)
     throw new FlockstepError(
       'E_RELEASE',
-      `item ${any.item} is ${any.state.phase}: nobody holds a lease of it`,
+      `item ${any.item} is ${any.state.phase}: nobody holds a lease on it`,
     );
   if (held.length > 1)
-    refuseUsage(`${plural(held.length, 'leased item')} fit ${quoted}; say more of its name or id`);
+    refuseUsage(`${plural(held.length, 'leased item')} match ${quoted}; use a longer name or id`);
   if (first.state.phase === 'committing')
     throw new FlockstepError(
       'E_RELEASE',
@@ -153,7 +153,7 @@ const leasesOf = async (
 /** A register that says "running" is no sign of life: a killed master leaves it that way. */
 const livenessText = ({ lifecycle, alive }: Lease): string => {
   if (lifecycle === null) return 'no register';
-  return alive === true || hasEnded({ lifecycle }) ? lifecycle : 'no sign of life';
+  return alive === true || hasEnded({ lifecycle }) ? lifecycle : 'no heartbeat';
 };
 
 const lineOf = (lease: Lease): string => {
@@ -186,7 +186,7 @@ const textOf = (record: Leases): string => {
     action === 'list'
       ? `${plural(leasesCount, 'lease')}: ${job}`
       : dryRun
-        ? `${plural(count('releasable'), 'lease')} to release; give --yes to do so: ${job}`
+        ? `${plural(count('releasable'), 'lease')} to release; pass --yes to proceed: ${job}`
         : `${plural(count('released'), 'lease')} of ${leasesCount} released: ${job}`;
   const more = leasesCount - LEASES_SHOWN;
   const shown = leases.slice(0, LEASES_SHOWN).map(lineOf);

@@ -39,7 +39,7 @@ const settingsOf = (
   launched: Launched,
   current: string,
 ): QualifySettings => {
-  const dir = needed(values.dir, 'which directory? Give --dir, on the shared file system');
+  const dir = needed(values.dir, 'which directory? Pass --dir, on the shared file system');
   const { run, size, rank } = membershipOfMaster(values, launched);
   // The defaults of these two flags are meant for commands that run a job.
   const output = given.has('output') ? values.output : undefined;

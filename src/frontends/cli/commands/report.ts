@@ -130,7 +130,7 @@ const targetOf = (typed: string, mayReplace: boolean): string => {
     throw storeError('read', path, error);
   }
   refuseUsage(
-    `${path} exists and is not a flockstep report: name another file with -o, or replace it with --yes`,
+    `${path} exists and is not a flockstep report: choose another file with -o, or replace it with --yes`,
   );
 };
 

@@ -51,7 +51,8 @@ export const openExploration = async ({ output, dir }: ResultsDirs): Promise<Job
     );
   if ((await QueuedJob.open(openCoordinationForReading(dir)))?.job === null) return null;
   const job = await openJob(dir, 'findings');
-  if (!job.explores()) refuseUsage(`the job in ${output} does not explore, so it has no findings`);
+  if (!job.explores())
+    refuseUsage(`the job in ${output} is not an exploration and has no findings`);
   return job;
 };
 
@@ -60,7 +61,7 @@ export const findingsTable = async (
   { values, given }: Parsed,
 ): Promise<{ rows: FoundInput[]; columns: Column<FoundInput>[] }> => {
   const other = FLAGS_OF_ITEMS.find((name) => given.has(name) && values[name] !== false);
-  if (other !== undefined) refuseUsage(`--findings and --${other} exclude each other`);
+  if (other !== undefined) refuseUsage(`--findings and --${other} are mutually exclusive`);
   const all = columnsIn(dirs.output);
   const names = all.map(({ name }) => name);
   const isData = values.csv === true || values.jsonl === true;

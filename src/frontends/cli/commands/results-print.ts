@@ -39,11 +39,11 @@ const ROW_BYTES = 1024;
 /** FLOCKSTEP_PRINT is meant for runs, and must not replace the list that a script reads. Throws E_USAGE. */
 export const wantsPrint = ({ values, typed }: Parsed): boolean => {
   if (values.print !== true || !typed.has('print')) {
-    if (typed.has('tag')) refuseUsage('--tag says how --print prints; give --print too');
+    if (typed.has('tag')) refuseUsage('--tag requires --print');
     return false;
   }
   const other = OTHER_FORMS.find((name) => typed.has(name));
-  if (other !== undefined) refuseUsage(`--print and --${other} exclude each other`);
+  if (other !== undefined) refuseUsage(`--print and --${other} are mutually exclusive`);
   return true;
 };
 
@@ -174,9 +174,7 @@ export const warnOfUndone = async (
     else if (row.current) counts.open += 1;
   if (counts.failed > 0 && !failed) {
     const items = plural(counts.failed, 'failed item');
-    printWarning(
-      done ? `--done has left out ${items}` : `the output of ${items} may be incomplete`,
-    );
+    printWarning(done ? `--done omitted ${items}` : `the output of ${items} may be incomplete`);
   }
   if (counts.open > 0) printWarning(`the output lacks ${plural(counts.open, 'unfinished item')}`);
   if (job === null) return;

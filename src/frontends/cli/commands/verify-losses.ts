@@ -35,8 +35,8 @@ export const judgeLosses = async (
     advice.push(`to remake what is lost, ${remakeAdvice(job, 'the job', 'lost')}`);
   if (earlier.some((item) => !replaced.has(item)))
     advice.push(
-      'to remake the results that the last run has not named, ' +
-        'repeat the line that named them with --rerun changed',
+      'to remake the results that the last run did not select, ' +
+        'repeat the command that selected them with --rerun changed',
     );
   if (earlier.some((item) => replaced.has(item)))
     advice.push(

@@ -61,14 +61,14 @@ const textOf = (record: Verification, roots: Readonly<Record<string, string>>): 
   const intact =
     lastProofError === undefined
       ? 'everything holds'
-      : 'the records are intact, but a proof has failed';
+      : 'the records are intact, but a proof failed';
   const verdict =
     record.findingsCount === 0 ? intact : `${plural(record.findingsCount, 'statement')} not true`;
   return [
     `flockstep: ${verdict}: job ${record.epoch.slice(0, 12)}, ${checked}`,
     ...(lastProofError === undefined
       ? []
-      : [`  the last proof of the lock has failed: ${printable(lastProofError)}`]),
+      : [`  the last proof of the lock failed: ${printable(lastProofError)}`]),
     ...shown.map(({ root, path, text }) => `  ${roots[root] ?? root}/${path}: ${text}`),
     ...(more > 0 ? [`  and ${more} more`] : []),
     '',
@@ -112,7 +112,7 @@ export const verify = async (parsed: Parsed): Promise<number> => {
   };
   const { contents = false } = parsed.values;
   if (contents && output === null)
-    refuseUsage('--contents checks results: name the output directory of the job');
+    refuseUsage('--contents checks results: specify the output directory of the job');
   const retired = contents && output !== null && job === null ? await auditRetired(output) : null;
   const audit = retired ?? auditDirectory({ directory, output: measured });
   const isRead = contents && output !== null;

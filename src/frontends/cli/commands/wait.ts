@@ -37,7 +37,7 @@ const failureHint = async (dir: string, parsed: Parsed): Promise<string> => {
     .then((job) => job?.ledger())
     .catch(onFailure(undefined));
   const reader = ledger === undefined || hasFailedCommand(ledger.states) ? 'logs' : 'results';
-  return `; \`${shellWords(['flockstep', reader, '--failed', ...typedDirs(parsed)])}\` says why`;
+  return `; \`${shellWords(['flockstep', reader, '--failed', ...typedDirs(parsed)])}\` shows why`;
 };
 
 export const wait = async (parsed: Parsed): Promise<number> => {

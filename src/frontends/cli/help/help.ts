@@ -140,7 +140,7 @@ const furtherHelp = (command: CommandSpec, width: number): string[] => {
   const help = `flockstep ${command.name} --help`;
   const subjects = subjectsOf(command);
   return subjects.length === 0
-    ? [`Everything about it: ${help} --all`]
+    ? [`Full help: ${help} --all`]
     : [
         `More: ${help} SUBJECT, or ${help} --all`,
         ...wrap(`Subjects: ${subjects.join(', ')}`, width),
@@ -209,7 +209,7 @@ export const overview = (width = COLUMNS): string => {
     ...rows(commandRows(daily), width),
     ...wrap(`Also: ${others.join(', ')}`, width),
     '',
-    'flockstep COMMAND --help    the options that most people need, and an example',
+    'flockstep COMMAND --help    the most common options and an example',
     'flockstep --help --all      every command, and what exit statuses mean',
     '',
   ].join('\n');
@@ -228,7 +228,7 @@ export const fullOverview = (width = COLUMNS): string =>
       width,
     ),
     '',
-    'flockstep COMMAND --help --all    everything about one command',
+    'flockstep COMMAND --help --all    full help for one command',
     'flockstep --version               the version',
     '',
   ].join('\n');

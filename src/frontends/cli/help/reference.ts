@@ -101,7 +101,7 @@ const commandSection = (command: CommandSpec): string[] => {
 };
 
 const CONVENTIONS = paragraphs(`
-  Options stand before \`--\`, and the command for the items (CMD) after it. Data goes to standard
+  Options go before \`--\`, and the command to run (CMD) after it. Data goes to standard
   output. Progress, errors and the report of \`run\` go to standard error.
   \`flockstep COMMAND --help --all\` and \`man flockstep\` describe each command in full, with examples.
 
@@ -111,11 +111,11 @@ const CONVENTIONS = paragraphs(`
   Inside a command that flockstep runs, \`FLOCKSTEP_INPUT\` is the item’s path, so a
   flockstep that is started there does not read it as \`--input\`.
 
-  If an option that takes one value is repeated, the last value counts; those of \`--rerun\` add up.
+  If an option that takes one value is repeated, the last value wins; values of \`--rerun\` accumulate.
   An option on the command line that has no effect causes a warning, but no error.
 
   If standard output or a requested file cannot be written, the command exits with status 75 if the
-  disk is full, and otherwise with 69. A closed pipe, as in \`| head\`, is no error.`);
+  disk is full, and otherwise with 69. A closed pipe, as in \`| head\`, is not an error.`);
 
 const VALUES =
   'S is a time in seconds, or as 10m, 2h, 1d or 1:30:00. BYTES is a size such as 500M, 1.5G or 4GB.';
@@ -150,8 +150,8 @@ export const cliMarkdown = (): string =>
     '## Exit status',
     '',
     ...prose(
-      'The most severe status comes first. If `run` has started several masters, it exits with the ' +
-        'most severe of their statuses; a master that a signal ended counts as 75.',
+      'The most severe status comes first. If `run` started several masters, it exits with the ' +
+        'most severe of their statuses; a master killed by a signal counts as 75.',
     ),
     '',
     ...EXIT_STATUSES.map(({ code, meaning }) => `- ${code}: ${meaning}`),
@@ -164,9 +164,9 @@ export const errorsMarkdown = (): string =>
     '',
     '# Errors',
     '',
-    'Every error has one of these codes. It stands at the end of the message, in `error.code` of the ' +
+    'Every error has one of these codes. It appears at the end of the message, in `error.code` of the ' +
       'JSON report, and in `code` of an error that the library throws. A script should test the code, ' +
-      'because the text may change. `flockstep explain CODE` says what to do about it. ' +
+      'because the text may change. `flockstep explain CODE` suggests a remedy. ' +
       'The number after each code is its [exit status](cli.md#exit-status).',
     '',
     ...Object.entries<ErrorEntry>(ERRORS).flatMap(([code, { exitCode, cause }]) =>

@@ -17,14 +17,14 @@ export const add = async (parsed: Parsed): Promise<number> => {
   const hasInputs = inputs.length > 0 || values !== null;
   if (!hasInputs && !retryFailed)
     refuseUsage(
-      'add which inputs? Give --input, --each-line, --table, ::: and values, or --retry-failed',
+      'add which inputs? Pass --input, --each-line, --table, ::: and values, or --retry-failed',
     );
   if (words.length > 1)
     refuseUsage(
-      `add takes one kind of inputs and no command, but ${JSON.stringify(words[1])} follows`,
+      `add takes one kind of input and no command, but ${JSON.stringify(words[1])} follows`,
     );
   const dirs = changeableDirs(locateJob(words[0], namedDirs(parsed)));
-  if (dirs.output === null) refuseUsage('add needs the output directory of the job: give --output');
+  if (dirs.output === null) refuseUsage('add needs the output directory of the job: pass --output');
   const files = fileOptionsOf(inputs, parsed.values, workingDirectory());
   const host = { ...files, dir: dirs.dir, output: dirs.output, values };
   return steer(parsed, dirs, (job) => addItems(job, hasInputs ? host : null, retryFailed));

@@ -48,7 +48,7 @@ export const FLOCK_ERRNOS: Readonly<Record<string, string>> = {
     'the descriptor is not open for writing, or the server dropped the lock (NFSv4 and SMB map ' +
     'flock to a byte-range lock; MooseFS says so after a lost session)',
   ENOLCK:
-    'no locks available: the lock service does not answer or its table is full (NFSv3: rpc.statd ' +
+    'no locks available: the lock service is not responding or its table is full (NFSv3: rpc.statd ' +
     'and lockd on client and server; mount option nolock hides it by local locks)',
   ENOSYS:
     'this mount has no flock (Lustre: mount with -o flock, not -o noflock; FUSE: the file system ' +
@@ -56,7 +56,7 @@ export const FLOCK_ERRNOS: Readonly<Record<string, string>> = {
   EOPNOTSUPP:
     'this mount has no flock (Lustre: mount with -o flock; 9p and old clients: not supported)',
   EIO: 'the server or the connection failed, or the lock was revoked (NFSv4: lease expired)',
-  EINTR: 'interrupted again and again while waiting for the lock server',
+  EINTR: 'interrupted repeatedly while waiting for the lock server',
   ESTALE: 'the lock file or the export is gone on the server: mount it again',
   ENOTCONN: 'the file system is disconnected (FUSE daemon or server gone): mount it again',
   EROFS: 'the file system is mounted read-only',

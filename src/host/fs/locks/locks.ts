@@ -195,7 +195,7 @@ const takeOrThrow = async (lock: LockDescriptor, name: string): Promise<void> =>
   if (outcome.kind === 'contended')
     throw new FlockstepError(
       'E_IN_USE',
-      `${name} is locked by another process: another run works in this directory, or the server ` +
+      `${name} is locked by another process: another run is using this directory, or the server ` +
         'still keeps the lock of a client that vanished',
       { details: { path: name } },
     );

@@ -69,7 +69,7 @@ export const createFrameFiles = (path: string, syncMode: () => SyncMode): TrailW
     mkdirSync(path, { mode: DIRECTORY_MODE });
   } catch (error) {
     // The name includes a random incarnation, so EEXIST means that our own mkdir lost its reply.
-    if (errnoOf(error) !== 'EEXIST') throw storeError('make directory', path, error);
+    if (errnoOf(error) !== 'EEXIST') throw storeError('create directory', path, error);
   }
   return new FrameFiles(path, syncMode);
 };

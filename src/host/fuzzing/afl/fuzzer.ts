@@ -37,7 +37,7 @@ const REMEDIES: readonly (readonly [RegExp, string])[] = [
     /core_pattern/,
     'as root, write "core" to /proc/sys/kernel/core_pattern, or set AFL_I_DONT_CARE_ABOUT_MISSING_CRASHES=1',
   ],
-  [/No instrumentation|shell script|not an ELF/, 'give --coverage a binary built with afl-cc'],
+  [/No instrumentation|shell script|not an ELF/, 'set --coverage to a binary built with afl-cc'],
   [/invalid option|requires an argument|Bad syntax|Multiple -/, 'see --fuzzer-options'],
 ];
 const ERROR_LINE =
@@ -137,7 +137,7 @@ export class Fuzzer {
       // The signal that has ended the fuzzer may be about to stop the master too, so the warning waits.
       await clock.sleep(POLL_MS, this.#stop.signal);
       if (hasFuzzed && !this.#isStopped)
-        warn(`${name} has ended (${end.why}), and resumes in ${timeText(pauseMs)}`);
+        warn(`${name} exited (${end.why}), and resumes in ${timeText(pauseMs)}`);
       await clock.sleep(pauseMs - POLL_MS, this.#stop.signal);
     }
   }

@@ -36,7 +36,7 @@ export class BuildWatch {
       if (isUnchanged(before, now)) continue;
       this.#versions.delete(path);
       this.#warn(
-        `${printable(path)} has changed during the run, so edges and bugs of two builds may be mixed; ` +
+        `${printable(path)} changed during the run, so edges and bugs of two builds may be mixed; ` +
           'the next run measures the corpus and the findings again',
       );
     }

@@ -448,7 +448,7 @@ export class Inputs {
     this.hasRemarked = true;
     for (const text of unmatched) this.options.remark(text);
     if (hidden > 0) this.options.remark(`hidden files and directories left out: ${hidden}`);
-    if (made > 0) this.options.remark(`files that fit --makes left out: ${made}`);
+    if (made > 0) this.options.remark(`files that match --makes left out: ${made}`);
     if (yours !== undefined)
       this.options.remark(`names that end in .yours left out, such as ${shortened(yours)}`);
     if (jobDirectories.length === 0) return;

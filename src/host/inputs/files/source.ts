@@ -31,7 +31,7 @@ export type InputSource =
 const NO_LIST = '/dev/null';
 
 const refuse = (typed: string, why: string): never =>
-  refuseUsage(`--input ${shortened(typed)}: ${why}; give a directory, a list file, or -`);
+  refuseUsage(`--input ${shortened(typed)}: ${why}; pass a directory, a list file, or -`);
 
 /** Checks the beginning of the file, so that a wrong file is refused before the masters meet. */
 const checkList = (typed: string, path: string, isNull: boolean, copy?: Copy): void => {

@@ -46,7 +46,7 @@ export const whyNoList = (head: Buffer, isNull = false): string => {
 const noList = (what: string, why: string): FlockstepError =>
   new FlockstepError(
     'E_USAGE',
-    `${shortened(what)}: this is not a list of paths: ${why}; give a directory, a file that lists paths, or -`,
+    `${shortened(what)}: this is not a list of paths: ${why}; pass a directory, a file that lists paths, or -`,
   );
 
 /** Reads the whole stream, and checks the limits on the way. */

@@ -108,7 +108,7 @@ const hasOnlyWorkdir = (path: string, { listing }: Look, workdir: string | undef
   isAtOrBelow(resolve(workdir), resolve(path)) &&
   [...(listing?.keys() ?? [])].every((below) => isAtOrBelow(relative(path, workdir), below));
 
-const CLEAN_ADVICE = 'repeat the line with --clean --rerun all';
+const CLEAN_ADVICE = 'repeat the command with --clean --rerun all';
 
 /** Null if nothing suggests that the path still has a part of what was there before the command. */
 const leftoverIn = async (
@@ -125,7 +125,7 @@ const leftoverIn = async (
   // `--clean` would take a hand-written input away from the command.
   const advice = isForeign
     ? 'if that is your own, declare only the files that the command writes; ' +
-      'if you have edited it while the command ran, also give --rerun all once'
+      'if you edited it while the command ran, also pass --rerun all once'
     : `if that is old output, ${CLEAN_ADVICE}`;
   if (first !== undefined)
     return `still has ${plural(kept.length, 'file')} from before its command, such as ${first}; ${advice}`;

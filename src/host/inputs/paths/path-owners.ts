@@ -79,7 +79,7 @@ export class PathOwners {
       const other = this.claim(resolve(path), item);
       if (other !== undefined)
         return printable(
-          `--makes ${template}: ${other.name} and ${name} would both write ${path}; give each a path of its own`,
+          `--makes ${template}: ${other.name} and ${name} would both write ${path}; give each its own path`,
         );
     }
     return null;

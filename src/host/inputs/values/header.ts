@@ -90,7 +90,7 @@ const commentedHeader = (comment: Row, { above, row, below }: Split): number => 
   return refuseLine(
     comment.line,
     'it may be a comment or the names of the columns: ' +
-      `give --header-line ${row.line} or --header-line ${comment.line}`,
+      `pass --header-line ${row.line} or --header-line ${comment.line}`,
   );
 };
 
@@ -111,7 +111,7 @@ const checkTitles = ({ above, row, below }: Split): void => {
   refuseLine(
     first.line,
     `it has one value, and line ${row.line} has ${countOf(row)}: name column ${unnamed + 1}, ` +
-      `put values that contain the separator in quotes, or give --header-line ${row.line} ` +
+      `put values that contain the separator in quotes, or pass --header-line ${row.line} ` +
       'if that line has the names',
   );
 };
@@ -161,7 +161,7 @@ const checkPartialHeader = (
   if (hasGap || new Set(names).size < names.length)
     refuseLine(
       header.line,
-      `it may be a title or the names of the columns: give --header-line ${next.line} or --header-line ${header.line}`,
+      `it may be a title or the names of the columns: pass --header-line ${next.line} or --header-line ${header.line}`,
     );
 };
 
@@ -179,8 +179,8 @@ export const findHeader = (rows: readonly Row[], command: readonly string[]): nu
     if (word !== undefined)
       refuseLine(
         header.line,
-        `the command says {${word}}, which is on line ${row.line} and not on this one: ` +
-          `give --header-line ${row.line} if that line has the names`,
+        `the command uses {${word}}, which is on line ${row.line} and not on this one: ` +
+          `pass --header-line ${row.line} if that line has the names`,
       );
   }
   const value = valueIn(header, below);
@@ -188,7 +188,7 @@ export const findHeader = (rows: readonly Row[], command: readonly string[]): nu
     refuseLine(
       header.line,
       `${quoted(value)} looks like a value, not like the name of a column: ` +
-        `give --no-header, or the line that has the names, such as --header-line ${header.line}`,
+        `pass --no-header, or the line that has the names, such as --header-line ${header.line}`,
     );
   checkPartialHeader(header, below, isNamed);
   return at;

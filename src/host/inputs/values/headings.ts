@@ -62,7 +62,7 @@ const refuseShifted = (header: Row, rows: readonly Row[]): void => {
     refuse(
       header.line,
       `column ${width} has no name, and a value on line ${first.line}: ${remedy}, ` +
-        'or give --header-line N if another line has the names',
+        'or pass --header-line N if another line has the names',
     );
   if (mayHaveRowNames(header, rows))
     refuse(

@@ -156,12 +156,13 @@ const unknownAmong = (
   for (const placeholder of unknown) {
     const meant = columns.find((name) => keyOf(name) === keyOf(placeholder));
     if (meant !== undefined)
-      refuseUsage(`the command says {${placeholder}}, and the column is called ${meant}`);
+      refuseUsage(`the command uses {${placeholder}}, and the column is called ${meant}`);
   }
   return unknown;
 };
 
-const staysText = (word: string): string => `no column is called ${word}: {${word}} stays as it is`;
+const staysText = (word: string): string =>
+  `no column is called ${word}: {${word}} is not replaced`;
 
 /** Returns a notice for each placeholder of the command that names no column. */
 const checkPlaceholders = (placeholders: Placeholders, columns: readonly string[]): string[] => {
@@ -171,7 +172,7 @@ const checkPlaceholders = (placeholders: Placeholders, columns: readonly string[
     const name = columns[Number.parseInt(placeholder, 10) - 1];
     return name === undefined
       ? notice
-      : `${notice}; write {${name}}, or give --no-header if the first line has values`;
+      : `${notice}; write {${name}}, or pass --no-header if the first line has values`;
   });
 };
 
@@ -338,7 +339,7 @@ const checkCombined = (
   const numbered = columns.filter((name, at) => name === `${at + 1}`).length;
   const position = hasHeader && positionBeyond(placeholders.command, numbered);
   if (position !== undefined && placeholders.hasOtherColumns !== true)
-    refuseUsage(`the command says ${position}, and the columns are called ${columns.join(', ')}`);
+    refuseUsage(`the command uses ${position}, and the columns are called ${columns.join(', ')}`);
   return unknownAmong(placeholders, columns).map(staysText);
 };
 
@@ -346,7 +347,7 @@ const checkCombined = (
 const refuseUnreadName = (unknown: readonly string[], loaded: readonly Column[]): void => {
   const name = unknown.find((word) => loaded.some(({ values }) => values[0] === word));
   if (name !== undefined && !/^\d/.test(name))
-    refuseUsage(`the command says {${name}}: give --header : to make the value ${name} a name`);
+    refuseUsage(`the command uses {${name}}: pass --header : to make the value ${name} a name`);
 };
 
 const loadCombinations = async (

@@ -83,10 +83,10 @@ export const findSection = (
   if (part === undefined)
     return refuseLine(
       first.line,
-      'which section has the rows? Give --header-line N with the line of its column names',
+      'which section has the rows? Pass --header-line N with the line of its column names',
     );
   const choice =
-    other === undefined ? '' : `; for ${other.title}, give --header-line ${other.head?.line}`;
+    other === undefined ? '' : `; for ${other.title}, pass --header-line ${other.head?.line}`;
   return {
     firstLine: headerLine ?? part.line + 1,
     endLine: part.endLine,

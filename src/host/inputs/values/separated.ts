@@ -97,7 +97,7 @@ class Splitter {
     if (close < 0) return isTyped ? null : 'a quote that opens here is never closed';
     const end = this.after(this.blanks, close + 1);
     if (this.after(this.plain, end) > end)
-      return isTyped ? null : 'a quoted value goes on after its closing quote';
+      return isTyped ? null : 'a quoted value continues after its closing quote';
     const inside = text.slice(open + 1, close);
     // These may be two stray quotes in two rows, such as ditto marks.
     if (isTyped && /[\r\n]/.test(inside))

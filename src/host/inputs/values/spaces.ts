@@ -26,7 +26,7 @@ export const checkSpaces = (
     names.includes(word.replace(/[/.]+$/, '')),
   );
   const placeholder = slot?.text ?? positionBeyond(command, 1);
-  if (placeholder !== undefined) refuseUsage(`the command says ${placeholder}, but ${REMEDY}`);
+  if (placeholder !== undefined) refuseUsage(`the command uses ${placeholder}, but ${REMEDY}`);
   const variable = [...command.join(' ').matchAll(/\$\{?(\w+)/g)].find(([, name = '']) =>
     names.includes(name),
   );

@@ -102,7 +102,7 @@ const hiddenRowsOf = (rows: readonly Row[], areSkipped: boolean): string[] => {
   const isOne = more.length === 0;
   const which = `line ${first.line} ${isOne ? 'is' : `and ${more.length} more are`} hidden`;
   if (areSkipped) return [`${which}, and ${isOne ? 'was' : 'were'} skipped`];
-  return [`${which}, and ${isOne ? 'runs' : 'run'} unless you give --skip-hidden-rows`];
+  return [`${which}, and ${isOne ? 'runs' : 'run'} unless you pass --skip-hidden-rows`];
 };
 
 /**
@@ -278,8 +278,8 @@ const parseTable = async (
       ),
     );
   }
-  if (sheet !== undefined) refuseUsage('it is no .xlsx file, so --sheet does not apply');
-  if (skipsHiddenRows) refuseUsage('it is no .xlsx file, so --skip-hidden-rows does not apply');
+  if (sheet !== undefined) refuseUsage('it is not an .xlsx file, so --sheet does not apply');
+  if (skipsHiddenRows) refuseUsage('it is not an .xlsx file, so --skip-hidden-rows does not apply');
   const begin = content.trimStart();
   if (begin.includes('\0')) refuse(1, BINARY_TABLE);
   if (/^\[\s*[[{\]]/.test(begin)) refuse(1, 'a JSON array: write each of its objects on a line');

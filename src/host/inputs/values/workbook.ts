@@ -35,7 +35,7 @@ const mainPartOf = (archive: Archive): string => {
   if (archive.has('content.xml')) refuseUsage(`.ods files cannot be read: ${SAVE_AGAIN}`);
   if (archive.has('xl/workbook.bin')) refuseUsage(`.xlsb files cannot be read: ${SAVE_AGAIN}`);
   const main = archive.relationsOf('').find(({ type }) => type === 'officeDocument');
-  return main?.part ?? refuseUsage(`it is a ZIP archive, but no .xlsx file: ${SAVE_AGAIN}`);
+  return main?.part ?? refuseUsage(`it is a ZIP archive, but not an .xlsx file: ${SAVE_AGAIN}`);
 };
 
 const openWorkbook = async (bytes: Buffer): Promise<Workbook> => {
@@ -96,7 +96,7 @@ export const readSheet = async (bytes: Buffer, choice: Choice): Promise<Row[]> =
   if (sheet === undefined) return [];
   if (sheet.type === '') refuseDamaged(`its list of parts lacks the sheet ${quoted(sheet.name)}`);
   if (sheet.type !== 'worksheet')
-    refuseUsage(`the sheet ${quoted(sheet.name)} is a chart, a dialog or a macro, and no table`);
+    refuseUsage(`the sheet ${quoted(sheet.name)} is a chart, a dialog or a macro, not a table`);
   const rows = readRows(archive, sheet.part, textOf).filter(({ line }) => line >= choice.firstLine);
   for (const { line, cells, isHidden = false } of rows)
     if (cells.includes(NO_RESULT) && !(isHidden && choice.skipsHiddenRows))

@@ -38,9 +38,9 @@ export class MemoryWarnings {
     if (bytes <= reservedBytes || this.isSilent || this.named.has(item)) return;
     this.named.add(item);
     this.warn(
-      `${(name ?? item).slice(0, NAME_CHARACTERS_MAX)} took ${sizeText(bytes)} of memory, more than its ` +
+      `${(name ?? item).slice(0, NAME_CHARACTERS_MAX)} used ${sizeText(bytes)} of memory, more than its ` +
         `${sizeText(reservedBytes)} (--memory-per-item)` +
-        (this.isSilent ? '; this master names no further items' : ''),
+        (this.isSilent ? '; this master reports no further items' : ''),
     );
   }
 }

@@ -74,7 +74,7 @@ export const whyNoStart = (
   }: { readonly replacementsMax: number; readonly maxInterruptions: number },
 ): string => {
   if (maxInterruptions > 0 && fruitless > Math.max(FRUITLESS_MIN, maxInterruptions))
-    return `no command has ended in its last ${fruitless} allocations`;
+    return `no command finished in its last ${fruitless} allocations`;
   if (interrupted <= replacementsMax) return '';
   return `it has had ${plural(replacementsMax, 'replacement')} (--max-replacements)`;
 };

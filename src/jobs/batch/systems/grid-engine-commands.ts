@@ -81,7 +81,9 @@ export const namedIn = (xml: string, tag: string): Map<string, string> =>
 export const qstat = async (words: readonly string[]): Promise<string> => {
   const xml = (await ask(['qstat', '-xml', ...words])).join('\n');
   if (/<\/job_info>\s*<\/job_info>|<job_info\/>\s*<\/job_info>/.test(xml)) return xml;
-  throw batchError(`qstat gave no whole list: ${xml.trim().slice(0, 200) || 'it printed nothing'}`);
+  throw batchError(
+    `qstat gave a partial list: ${xml.trim().slice(0, 200) || 'it printed nothing'}`,
+  );
 };
 
 /** A time of sge_types(1): seconds, or h:m:s with parts that may be empty. Null for INFINITY. */

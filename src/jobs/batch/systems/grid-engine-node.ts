@@ -156,7 +156,7 @@ const plainInstances = async (wanted: Wanted): Promise<Instance[]> => {
   const most = Math.max(...fitting.map(({ slots }) => slots));
   if (most < wanted.slots)
     refuseUsage(
-      `a batch job needs ${wanted.slots} processors, and ${where} has at most ${most} on a fitting host`,
+      `a batch job needs ${wanted.slots} CPUs, and ${where} has at most ${most} on a suitable host`,
     );
   return fitting;
 };
@@ -187,8 +187,7 @@ const typedSlots = async (wanted: Wanted, [name = '', range = '']: string[]): Pr
   const { cpus, least } = wanted.request;
   if (cpus !== undefined && range !== String(cpus))
     refuseOption(`${typed} contradicts --cpus ${cpus}`);
-  if (min < least.cpus)
-    refuseOption(`${typed} is too small: an item needs ${least.cpus} processors`);
+  if (min < least.cpus) refuseOption(`${typed} is too small: an item needs ${least.cpus} CPUs`);
   const rule = /^[\w.-]+$/.test(name) && range !== '1' ? await ruleOf(name) : '$pe_slots';
   if (rule !== '$pe_slots' && rule !== range)
     refuseOption(`${typed} may spread a batch job over several hosts (allocation_rule ${rule})`);
@@ -239,7 +238,7 @@ const slotsOf = async (wanted: Wanted): Promise<Slots> => {
     'no parallel environment keeps the slots of a job on one host (allocation_rule $pe_slots)';
   if (slots > 1)
     refuseUsage(
-      `a batch job needs ${slots} processors, but ${lack}: name one, as in --batch-option="-pe NAME ${slots}"`,
+      `a batch job needs ${slots} CPUs, but ${lack}: name one, as in --batch-option="-pe NAME ${slots}"`,
     );
   return {
     ...single,
@@ -263,8 +262,8 @@ const gpuOptions = (wanted: Wanted, { min, instances }: Slots): Option[] => {
   }
   if (gpus % shares !== 0 && gpu.type === 'RSMAP')
     refuseUsage(
-      `this site counts ${gpu.name} for each slot, so ${plural(gpus, 'GPU')} cannot go with ${min} slots: ` +
-        `give --cpus ${gpus}`,
+      `this site counts ${gpu.name} for each slot, so ${plural(gpus, 'GPU')} cannot be used with ${min} slots: ` +
+        `pass --cpus ${gpus}`,
     );
   // Rounded down, so that the shares never add up to more than the host has.
   return [['-l', `${gpu.name}=${Math.floor((1e6 * gpus) / shares) / 1e6}`]];

@@ -25,19 +25,19 @@ const checkValues = ([name, ...values]: Option): void => {
 export const typedOptions = (texts: readonly string[]): Option[] => {
   const words = texts.flatMap(wordsIn);
   const foreign = words.find((word) => word.startsWith('--'));
-  if (foreign !== undefined) refuseOption(`${foreign} is no option of Grid Engine's qsub`);
+  if (foreign !== undefined) refuseOption(`${foreign} is not an option of Grid Engine's qsub`);
   const options = grouped(words);
   for (const option of options) {
     checkValues(option);
     if (new RegExp(`^${UNFIT.source}( |$)`).test(option.join(' ')))
       refuseOption(
-        `${option.join(' ')} does not fit: submit queues its own script once for each of --nodes, and returns`,
+        `${option.join(' ')} is not supported: submit queues its own script once for each of --nodes, and returns`,
       );
   }
   const unfit = defaultOption('sge_request', UNFIT_DEFAULT);
   if (unfit !== null && valuesOf(options, '-clear') === undefined)
     refuseOption(
-      `${unfit.option} in ${unfit.path} does not fit submit: ` +
+      `${unfit.option} in ${unfit.path} cannot be used with submit: ` +
         'remove it, or drop all defaults with --batch-option=-clear',
     );
   return options;

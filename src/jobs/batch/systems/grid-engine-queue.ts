@@ -58,7 +58,7 @@ const inError = async (id: string): Promise<Waiting> => {
   return {
     reason: bounded(cause === undefined ? 'Eqw' : `Eqw: ${cause}`),
     isStuck: true,
-    remedy: 'Remove the cause, and submit again or clear the error with `qmod -cj`.',
+    remedy: 'Fix the cause, and submit again or clear the error with `qmod -cj`.',
   };
 };
 

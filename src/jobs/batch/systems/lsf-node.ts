@@ -96,7 +96,7 @@ export const wholeNode = async (
     return {
       options: [['-n', `${least}`]],
       notice:
-        `warning: LSF names no host with at least ${plural(least, 'slot')}, so each batch job ` +
+        `warning: LSF reports no host with at least ${plural(least, 'slot')}, so each batch job ` +
         'asks for that many instead of a whole node; --cpus sets the number',
     };
   return { options: [['-n', [...new Set([slots[0], slots.at(-1)])].join()], ...exclusive] };

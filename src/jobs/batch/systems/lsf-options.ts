@@ -31,15 +31,15 @@ const checkOption = ([name, ...values]: Option): void => {
   const maySpread = name === '-R' && /span *\[(?! *hosts *= *1 *\])/.test(value);
   if (name === '-t')
     refuseOption(
-      '-t does not fit: a batch job that it ends would be replaced; `flockstep stop` ends the job',
+      '-t is not supported: a batch job that it ends would be replaced; `flockstep stop` ends the job',
     );
   if (UNFIT.test(name) || isArray || maySpread)
     refuseOption(
-      `${[name, ...values].join(' ')} does not fit: ` +
-        'submit makes one batch job on one host for each of --nodes, and returns',
+      `${[name, ...values].join(' ')} is not supported: ` +
+        'submit creates one batch job on one host for each of --nodes, and returns',
     );
   const wanted = WITHOUT_VALUE.test(name) ? 0 : 1;
-  if (values.length < wanted) refuseOption(`${name} needs a value, as a word of its own`);
+  if (values.length < wanted) refuseOption(`${name} needs a value, as a separate argument`);
   if (values.length > wanted)
     refuseOption(`${JSON.stringify(values[wanted])} is neither an option nor its value`);
 };
@@ -48,7 +48,7 @@ const checkOption = ([name, ...values]: Option): void => {
 const typedOptions = (texts: readonly string[]): Option[] => {
   const words = texts.flatMap(wordsIn);
   const foreign = words.find((word) => word.startsWith('--'));
-  if (foreign !== undefined) refuseOption(`${foreign} is no option of bsub`);
+  if (foreign !== undefined) refuseOption(`${foreign} is not an option of bsub`);
   const options = grouped(words);
   for (const option of options) checkOption(option);
   return options;
@@ -76,7 +76,7 @@ const memoryNotice = (bytes: number | undefined, typed: readonly Option[]): stri
   typed.some(([name, text = '']) => name === '-M' || (name === '-R' && /\bmem\b/.test(text)))
     ? undefined
     : `warning: a batch job needs at least ${sizeText(bytes)} of memory, but LSF is not told, because sites ` +
-      'count it differently; give -M or -R rusage[mem=…] in --batch-option';
+      'count it differently; pass -M or -R rusage[mem=…] in --batch-option';
 
 const optional = (name: string, value: string | number | undefined): Option[] =>
   value === undefined ? [] : [[name, `${value}`]];

@@ -28,7 +28,7 @@ export const pairOf = (text: string): [string, string] => {
 export const chunkIn = (select: string): Map<string, string> => {
   const parts = select.replace(/^0*1(:|$)/, '').split(':');
   if (select.includes('+') || /^\d+$/.test(parts[0] ?? ''))
-    refuseOption(`select=${select} does not fit: each batch job has one chunk; use --nodes`);
+    refuseOption(`select=${select} is not supported: each batch job has one chunk; use --nodes`);
   return new Map(parts.filter((part) => part !== '').map(pairOf));
 };
 

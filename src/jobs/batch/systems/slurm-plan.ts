@@ -10,7 +10,7 @@ import { withNeeds } from './slurm-needs.ts';
 import { optionOf, optionsIn, valueIn, without } from './slurm-options.ts';
 
 const REFUSED: readonly (readonly [names: RegExp, why: string])[] = [
-  [/^(nodes|array|wrap|wait)$/, 'submit makes one batch job for each of --nodes, and returns'],
+  [/^(nodes|array|wrap|wait)$/, 'submit creates one batch job for each of --nodes, and returns'],
   [/^(test-only|help|usage|version|autocomplete|external)$/, 'sbatch would not queue the script'],
   [/^uid$/, 'submit follows only the batch jobs of its own user'],
 ];
@@ -29,11 +29,11 @@ export const plan = async (request: AllocationRequest): Promise<AllocationPlan> 
   const more = request.more.flatMap(optionsIn);
   for (const word of more) {
     const [, why] = REFUSED.find(([names]) => names.test(optionOf(word).name)) ?? [];
-    if (why !== undefined) refuseOption(`${word} does not fit: ${why}`);
+    if (why !== undefined) refuseOption(`${word} is not supported: ${why}`);
   }
   const cluster = chosenCluster(more);
   if (cluster !== undefined && !/^(?=.{1,256}$)[\w.-]{1,40}(,[\w.-]{1,40})*$/.test(cluster))
-    refuseUsage(`${JSON.stringify(cluster)} is no list of clusters`);
+    refuseUsage(`${JSON.stringify(cluster)} is not a list of clusters`);
   // In a file name pattern, a backslash cannot be escaped and turns %j off.
   const scriptOpensLog = logs.includes('\\');
   const valued = {

@@ -25,7 +25,7 @@ const REASONS: readonly (readonly [reason: RegExp, kind: Kind, remedy: string])[
     /^Partition(Config|NodeLimit)$/,
     'partition',
     'The partition has no usable node for this request. ' +
-      'Submit again with less time, processors or memory, or with another --partition.',
+      'Submit again with less time, CPUs or memory, or with another --partition.',
   ],
   [
     /^MaxMemPerLimit$/,
@@ -35,7 +35,7 @@ const REASONS: readonly (readonly [reason: RegExp, kind: Kind, remedy: string])[
   [
     /^BadConstraints$/,
     'partition',
-    'No node has what was asked for. Submit again with other constraints, or another --partition.',
+    'No node has the requested resources. Submit again with other constraints, or another --partition.',
   ],
   [
     /^(QOS|Assoc)Max(WallDuration|\w+Minutes)PerJob/,

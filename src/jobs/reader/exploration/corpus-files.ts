@@ -12,7 +12,7 @@ import { outputLayout } from '../../../base/records/output-layout.ts';
 import { shellWords } from '../../../base/strings/words.ts';
 import { IS_DAMAGED, IS_MISSING } from '../../store/damage.ts';
 
-const NO_COPY = 'no run makes it again, so restore it from a backup';
+const NO_COPY = 'no run recreates it, so restore it from a backup';
 
 /** Throws if the file system has failed, because that says nothing about the file. */
 const faultOf = async (path: string, sha256: string): Promise<string | null> => {

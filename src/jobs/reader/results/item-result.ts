@@ -12,7 +12,7 @@ export interface ResultField {
   readonly json: string;
 }
 
-/** What became of one item. `readResults` yields it. */
+/** The outcome of one item. `readResults` yields it. */
 export interface ItemResult extends Measured {
   /** Key of the item, under which its result is published. '' while a submitted job has not listed it. */
   readonly item: string;
@@ -21,7 +21,7 @@ export interface ItemResult extends Measured {
   /** Name of the input; null for an adopted file, or if the name was not stored. */
   readonly name: string | null;
   /**
-   * Distinguishes files with equal names: the name of the input directory as the job first saw it,
+   * Distinguishes files with identical names: the name of the input directory as the job first saw it,
    * then the path below it. Null if the item is not an input file, and in jobs of formats 1 and 2.
    */
   readonly origin: string | null;
@@ -37,7 +37,7 @@ export interface ItemResult extends Measured {
   /** `running` means that a live master has claimed the item. */
   readonly status: 'done' | 'failed' | 'running' | 'waiting';
   /**
-   * Why the item has failed, or ''. In an exploration, a done item has a reason if its executor
+   * Why the item failed, or ''. In an exploration, a done item has a reason if its executor
    * exceeded the memory limit.
    */
   readonly reason: string;
@@ -47,7 +47,7 @@ export interface ItemResult extends Measured {
   readonly stateReason?: string;
   /** The exit status of the last attempt, if it had one. */
   readonly exitStatus: number | null;
-  /** The signal that ended the command, if any. */
+  /** The signal that killed the command, if any. */
   readonly signal: string | null;
   /** Whether the command reached its time limit. */
   readonly timedOut: boolean;
@@ -60,9 +60,9 @@ export interface ItemResult extends Measured {
   readonly memoryPerItemBytes: number | null;
   /** The time limit of the last attempt, if any. */
   readonly timeoutMs: number | null;
-  /** It is 'crash' if an exploration has found that the input crashes its target. */
+  /** It is 'crash' if an exploration found that the input crashes its target. */
   readonly finding: 'crash' | null;
-  /** When the last attempt began, in Unix milliseconds by the clock of its host. */
+  /** When the last attempt started, in Unix milliseconds by the clock of its host. */
   readonly startedAt: number | null;
   /** How long the last attempt ran. */
   readonly durationMs: number | null;
@@ -98,7 +98,7 @@ export interface ResultsOptions {
   readonly output: string;
   /** Coordination directory. Default: that of the last job that published in `output`. */
   readonly dir?: string;
-  /** Also return the items that have not ended. */
+  /** Also return the items that have not finished. */
   readonly unfinished?: boolean;
   /** If false, the ends of long outputs are not read, and their `lastLine` is ''. */
   readonly lastLines?: boolean;

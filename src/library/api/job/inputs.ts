@@ -18,7 +18,7 @@ export interface GivenSources {
 /** No compiler checks a JavaScript caller, whose misspelled option would silently do nothing. */
 export const checkOptionNames = (options: object, known: readonly string[]): void => {
   if (typeof options !== 'object' || options === null || Array.isArray(options))
-    refuseUsage(`give an object with some of the options ${known.join(', ')}`);
+    refuseUsage(`pass an object with some of the options ${known.join(', ')}`);
   const unknown = Object.keys(options).find((name) => !known.includes(name));
   if (unknown !== undefined)
     refuseUsage(`unknown option ${JSON.stringify(unknown)}: the options are ${known.join(', ')}`);
@@ -27,7 +27,7 @@ export const checkOptionNames = (options: object, known: readonly string[]): voi
 const textOf = (value: unknown, where: string): string =>
   ['string', 'number', 'boolean', 'bigint'].includes(typeof value)
     ? String(value)
-    : refuseUsage(`${where} is not a text, a number or a boolean`);
+    : refuseUsage(`${where} is not a string, a number or a boolean`);
 
 const lineOfValue = (value: unknown, at: number): string => {
   const text = textOf(value, `values[${at}]`);
@@ -58,8 +58,7 @@ const valuesOf = ({ eachLine, table, values, rows }: JobInputs): GivenSources['v
 /** Throws E_USAGE. */
 export const sourcesOf = (inputs: JobInputs): GivenSources => {
   const given = KINDS.filter((kind) => inputs[kind] !== undefined);
-  if (given.length > 1)
-    refuseUsage(`${given.join(' and ')} exclude each other: items come from one of them`);
+  if (given.length > 1) refuseUsage(`${given.join(' and ')} are mutually exclusive: choose one`);
   for (const name of ['values', 'rows', 'include', 'exclude'] as const)
     if (!Array.isArray(inputs[name] ?? [])) refuseUsage(`${name} is not an array`);
   if (inputs.input?.length === 0) refuseUsage('input is empty');

@@ -62,7 +62,7 @@ const hostOf = (inputs: JobInputs, dirs: { dir: string; output: string }): HostO
   if (first === undefined && values === null)
     return retryFailed
       ? null
-      : refuseUsage('add which inputs? Give input, eachLine, table, values, rows or retryFailed');
+      : refuseUsage('add which inputs? Pass input, eachLine, table, values, rows or retryFailed');
   const input = first === undefined ? null : paths.length > 1 ? paths : resolve(first);
   const copies = new Map([['-', { sha256: contentDigest(list), read: () => list }]]);
   return { ...dirs, input, include, exclude, values, copies };
@@ -70,7 +70,7 @@ const hostOf = (inputs: JobInputs, dirs: { dir: string; output: string }): HostO
 
 /**
  * Opens the job that has `directory` as its output or coordination directory. The job may be queued,
- * running or over.
+ * running or finished.
  *
  * @throws `E_DIRECTORY` if there is no job.
  * @throws `E_USAGE` if an option is unknown.
@@ -125,7 +125,7 @@ export const openJob = async (directory: string, options: OpenJobOptions = {}): 
     cancel: async (items, given) => {
       const queries = [items].flat();
       if (queries.length === 0 || queries.some((query) => typeof query !== 'string'))
-        refuseUsage('cancel which items? Give their names as texts; stop() ends the whole job');
+        refuseUsage('cancel which items? Pass their names as strings; stop() ends the whole job');
       return steer((job) => cancelItems(job, queries), given);
     },
     pause: (given) => steer((job) => setPaused(job, true), given),

@@ -12,12 +12,12 @@ export interface OpenJobOptions {
   readonly clusterKey?: string;
   /** How long a request waits for the masters. Default: two minutes. */
   readonly answerTimeoutMs?: number;
-  /** Gets each line that the command line would print for people, such as a refused input. */
+  /** Receives each line that the command line would print for the user, such as a refused input. */
   readonly onMessage?: (text: string) => void;
 }
 
 /**
- * The inputs for `submit` or `job.add`. Give at most one of `input`, `eachLine`, `table`, `values` and
+ * The inputs for `submit` or `job.add`. Pass at most one of `input`, `eachLine`, `table`, `values` and
  * `rows`.
  */
 export interface JobInputs {
@@ -31,16 +31,16 @@ export interface JobInputs {
   readonly eachLine?: string;
   /** A file with an item in each row. */
   readonly table?: string;
-  /** An item for each value. The command has it as `{}`. */
+  /** An item for each value. The command receives it as `{}`. */
   readonly values?: readonly (string | number)[];
-  /** An item for each row. The command has its columns as `{name}`. */
+  /** An item for each row. The command receives its columns as `{name}`. */
   readonly rows?: readonly Readonly<Record<string, string | number | boolean>>[];
-  /** Runs these inputs again if they have failed; without inputs, all failed items. */
+  /** Retries these inputs if they failed; without inputs, all failed items. */
   readonly retryFailed?: boolean;
 }
 
 /**
- * The command, the inputs and the nodes of a job for `submit`. Give at most one of `input`, `eachLine`,
+ * The command, the inputs and the nodes of a job for `submit`. Pass at most one of `input`, `eachLine`,
  * `table`, `values` and `rows`.
  */
 export interface SubmitOptions extends JobInputs, OpenJobOptions {
@@ -56,12 +56,12 @@ export interface SubmitOptions extends JobInputs, OpenJobOptions {
   readonly flags?: readonly string[];
 }
 
-/** An item that has ended, with what its last attempt has left. */
+/** A finished item, with the output of its last attempt. */
 export interface EndedResult extends ItemResult {
-  /** How the item has ended. */
+  /** How the item finished. */
   readonly status: 'done' | 'failed';
   /**
-   * The files of `{out}`. Items with equal files share a `path`, so do not change it. With `isLink`, the
+   * The files of `{out}`. Items with identical files share a `path`, so do not change it. With `isLink`, the
    * file was a symbolic link, and the content of `path` is its target.
    */
   readonly files: readonly {
@@ -80,30 +80,30 @@ export interface EndedResult extends ItemResult {
 }
 
 export interface Abortable {
-  /** Aborting ends the wait. */
+  /** Aborting cancels the wait. */
   readonly signal?: AbortSignal;
 }
 
 /** The options of `job.follow`. */
 export interface FollowOptions extends Abortable {
   /**
-   * If false, only the items that have ended so far are yielded. Results of an earlier run may be
+   * If false, only the items that have finished so far are yielded. Results of an earlier run may be
    * missing until all inputs are listed, which is when `status()` no longer has `incomplete`.
    * Default: true.
    */
   readonly wait?: boolean;
-  /** Gives each result its `fields`. Default: false. */
+  /** Includes `fields` in each result. Default: false. */
   readonly fields?: boolean;
 }
 
-/** How a job has ended. `job.wait` resolves to it. */
+/** How a job ended. `job.wait` resolves to it. */
 export interface JobEnd {
   /**
    * The exit status of `flockstep wait`: 0 if all items are done, 1 if some have failed, and usually 75
    * if work is left.
    */
   readonly exitCode: number;
-  /** Why the job has ended with work left, or null. */
+  /** Why the job stopped with work left, or null. */
   readonly error: FlockstepError | null;
   /** The status of the job at its end. */
   readonly status: Status;
@@ -116,7 +116,7 @@ export interface JobEnd {
  *
  * `add`, `cancel`, `pause`, `resume` and `stop` store a request in the job, like the commands of those
  * names (docs/reference/requests.md). The `exitCode` of their outcome is 1 if the request was done only
- * in part, or was not confirmed in time. Once the request is stored, aborting only ends the wait for its
+ * in part, or was not confirmed in time. Once the request is stored, aborting only cancels the wait for its
  * confirmation. They reject with `E_DIRECTORY` if `root` calls them on another user's job.
  */
 export interface Job {
@@ -133,7 +133,7 @@ export interface Job {
    */
   status(): Promise<Status>;
   /**
-   * Yields the items of the job's selection that have ended, and then each further item as it ends,
+   * Yields the items of the job's selection that have finished, and then each further item as it finishes,
    * until the job ends. It also waits for items that you add from within the loop. A failed item is
    * yielded like any other, and an item that runs again is yielded again.
    *
@@ -146,7 +146,7 @@ export interface Job {
    *   if (status === 'failed') console.log(name, reason);
    */
   follow(options?: FollowOptions): AsyncGenerator<EndedResult, void, void>;
-  /** Resolves when no master is alive and no batch job will bring one. */
+  /** Resolves when no master is alive and no batch job will start one. */
   wait(options?: Abortable & { readonly onStatus?: (status: Status) => void }): Promise<JobEnd>;
   /**
    * Adds items to the job. A submitted job gets a node for them, even if it had ended. If any other job
@@ -156,7 +156,7 @@ export interface Job {
    */
   add(inputs: JobInputs, options?: Abortable): Promise<Steering>;
   /**
-   * Cancels items. Each item is given by its name, `#N`, the path of its input or its key.
+   * Cancels items. Each item is identified by its name, `#N`, the path of its input or its key.
    *
    * @throws `E_USAGE` if no item is given.
    */
@@ -165,6 +165,6 @@ export interface Job {
   pause(options?: Abortable): Promise<Steering>;
   /** Continues a paused job. */
   resume(options?: Abortable): Promise<Steering>;
-  /** Stops the job once the running commands have finished. `now` ends those commands too. */
+  /** Stops the job once the running commands have finished. `now` terminates those commands too. */
   stop(options?: Abortable & { readonly now?: boolean }): Promise<Steering>;
 }

@@ -45,7 +45,7 @@ export const readQueuedFacts = async (directory: RealDirectory): Promise<QueuedF
   return {
     counts,
     missing: submission.record.checked?.directories.find(isMissing) ?? '',
-    failure: isOwn ? `Batch job ${end.batchJob} could not begin: ${end.text}` : '',
+    failure: isOwn ? `Batch job ${end.batchJob} could not start: ${end.text}` : '',
   };
 };
 
@@ -65,7 +65,7 @@ export const whyWithQueued = (given: Why, facts: QueuedFacts | null): Why => {
   const remedy =
     missing !== '' && isWaiting
       ? 'Restore it before a node starts, or run `flockstep stop`.'
-      : 'Correct that, and submit the same line again.';
+      : 'Fix the cause and submit again.';
   const cause: Cause = {
     cause: isWaiting ? 'never-starts' : 'allocations-ended',
     text: `${printable(text).replace(/\.$/, '')}.`,

@@ -33,8 +33,8 @@ const joiningText = async (
   const size = arrived[0]?.size;
   if (size === undefined) return null;
   return arrived.length < size
-    ? `a new run waits for masters: ${arrived.length} of ${size} have come`
-    : 'a new run waits to begin: all its masters have come';
+    ? `a new run is waiting for masters: ${arrived.length} of ${size} have arrived`
+    : 'a new run is waiting to start: all its masters have arrived';
 };
 
 /** Null if a job was submitted and has not begun. Throws E_DIRECTORY if there is no job at all. */
@@ -45,7 +45,7 @@ export const openUnlessQueued = async (directory: RealDirectory): Promise<JobRea
   const joining = job?.hasLedger() === true ? null : await joiningText(directory, job);
   if (joining !== null)
     throw new FlockstepError('E_DIRECTORY', `${directory.root}: ${joining}`, {
-      details: { remedy: 'It has a status once it has begun.' },
+      details: { remedy: 'It has a status once it has started.' },
     });
   return requireJob(job, directory.root, 'status');
 };
@@ -62,7 +62,7 @@ const outdatedIn = async (
   if (state === 'running' || items.done + items.failed === 0) return [];
   if (!mayBeStep(job.directory) && !(await mayBeOutdated(job))) return [];
   if (items.items > COMPARED_ITEMS_MAX)
-    return ['not compared: The job is large. `flockstep why` says whether results are outdated.'];
+    return ['not compared: The job is large. `flockstep why` shows whether results are outdated.'];
   const { readOutdatedTexts } = await import('./outdated.ts');
   return readOutdatedTexts(job, output, COMPARED_BYTES_MAX);
 };

@@ -47,7 +47,7 @@ const failure = (code: string, text: string, isFinal = false): WaitOutcome => {
 
 const outcomeOfJob = ({ state, items, abort, epoch, group }: Status): WaitOutcome => {
   if (state === 'done') return { exitCode: items.failed > 0 ? 1 : 0, error: null, isFinal: true };
-  if (epoch === null) return failure('E_DIRECTORY', 'no job has begun in this directory');
+  if (epoch === null) return failure('E_DIRECTORY', 'no job has started in this directory');
   if (abort !== null) return failure(abort.code, abort.text);
   if (group?.interrupted === true)
     return failure('E_INTERRUPTED', 'no member is alive, and their programs had not finished');
@@ -74,7 +74,7 @@ const stuckStepOf = ({ from }: Status): string | undefined =>
 const outcomeOfExport = async (submission: StoredSubmission): Promise<WaitOutcome | null> => {
   const { running, trouble } = await allocationsOf(submission);
   if (running > 0 || trouble !== undefined) return null;
-  return failure('E_EXPORT', 'all items have ended, but the batch job ended during the export');
+  return failure('E_EXPORT', 'all items have finished, but the batch job ended during the export');
 };
 
 /** Null while allocations may still do the work. */
@@ -93,7 +93,7 @@ const outcomeOfSubmission = async (
     if (hasRunSince || wasStoppedTooLate) return outcomeOfJob(status);
     if (end.code !== '') return failure(end.code, end.text, true);
     if (await hasWorkAfter(submission, end, status))
-      return failure('E_INTERRUPTED', `work has come after the last allocation; ${ASKS_AGAIN}`);
+      return failure('E_INTERRUPTED', `work arrived after the last allocation; ${ASKS_AGAIN}`);
     return {
       exitCode: isDone && status.items.failed > 0 ? 1 : end.exitCode,
       error: null,

@@ -84,7 +84,7 @@ const checkFilesWithValues = async (
       ? existsNow(directory.hostPath(capabilityMark('file-values')))
       : queued.values.input !== undefined && splitOperands(queued).combinations.length > 0;
   if (isMultiplied && items.some(({ parameters }) => inputFileOf(parameters) === undefined))
-    refuseUsage('this job runs each file with values: give both --input and :::');
+    refuseUsage('this job runs each file with values: pass both --input and :::');
 };
 
 /** Refuses items that the flags of the submission, or else of the last run, could not read or run. */
@@ -135,7 +135,7 @@ export const addItems = async (
     refuseUsage('this job takes its items from an earlier step (--from): add them there');
   if (step !== null)
     refuseUsage(
-      'this job has --with or --name: add the items to its inputs, and run its line again',
+      'this job has --with or --name: add the items to its inputs, and run its command line again',
     );
   const stored = new StoredLogs();
   const target = await targetOf(steerable, stored);

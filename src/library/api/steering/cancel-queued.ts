@@ -9,7 +9,7 @@ import type { StoredRequest } from '../../../base/records/record-kinds.ts';
 import { printable } from '../../../base/strings/words.ts';
 import { confirm, type Steerable } from './request.ts';
 
-const BEGUN = 'a master has begun meanwhile, and may have missed it: cancel the items again';
+const BEGUN = 'a master started in the meantime, and may have missed it: cancel the items again';
 
 const outcomeOf = ({ status, reason }: ItemResult): CancelOutcome => {
   if (status === 'done') return 'done';
@@ -26,7 +26,7 @@ const checkUnique = (names: ReadonlySet<string>, results: Iterable<ItemResult>):
     const other = seen.get(name);
     if (other !== undefined)
       refuseAmbiguous(
-        `${JSON.stringify(printable(name))} until a master has begun`,
+        `${JSON.stringify(printable(name))} until a master has started`,
         [other, result].map(({ origin }) => origin ?? name),
       );
     seen.set(name, result);

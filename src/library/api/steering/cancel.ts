@@ -30,13 +30,13 @@ import {
 import { sha256OfFile } from '../../../host/fs/content.ts';
 
 const TEXTS: Readonly<Record<CancelOutcome | 'requested', string>> = {
-  requested: 'will be cancelled, unless it ends first',
-  'cancelled-running': 'is cancelled, and its command is being ended',
+  requested: 'will be cancelled, unless it finishes first',
+  'cancelled-running': 'is cancelled, and its command is being terminated',
   'cancelled-waiting': 'is cancelled; it was waiting',
-  'cancelled-before': 'was cancelled already',
+  'cancelled-before': 'was already cancelled',
   done: 'is not cancelled: it is done',
-  failed: 'is not cancelled: it has failed already',
-  withdrawn: 'is not cancelled: its input has another content now, which is another item',
+  failed: 'is not cancelled: it has already failed',
+  withdrawn: 'is not cancelled: its input changed, so it is now a different item',
 };
 
 const OF_DEAD_HOLDER = 'is cancelled; its master had died or fallen silent';
@@ -58,7 +58,7 @@ const itemOf = (fitting: readonly FoundItem<ItemResult>[], query: string): ItemR
   const [item] = found;
   if (item === undefined)
     refuseUsage(
-      `the job has no item ${quoted}: give its name, #N, ` +
+      `the job has no item ${quoted}: specify its name, #N, ` +
         `the path of its input or ${ID_CHARACTERS_MIN} characters of its id`,
     );
   if (found.length === 1) return item;

@@ -23,7 +23,7 @@ export interface NodeChange {
   readonly fields: { readonly batchJobsSubmitted?: number; readonly batchJobsCancelled?: number };
 }
 
-const AGAIN = '`flockstep resume` tries again, and the submit line can change the options';
+const AGAIN = '`flockstep resume` tries again, and the submit command can change the options';
 
 const failure = (text: string): NodeChange => ({
   lines: [printable(text)],
@@ -44,8 +44,8 @@ const change = async (
   const { submitted, cancelled, trouble } = await reconcile(submission, options);
   await forgetQueue(submission);
   const failed = (await submission.isPaused())
-    ? `waiting batch jobs may be left, and will end as they start: ${trouble?.message}`
-    : `not all nodes could be asked for: ${trouble?.message}; ${AGAIN}`;
+    ? `waiting batch jobs may be left, and will exit as soon as they start: ${trouble?.message}`
+    : `not all nodes could be requested: ${trouble?.message}; ${AGAIN}`;
   const lines = [
     ...(cancelled === 0 ? [] : [`${plural(cancelled, 'waiting batch job')} cancelled`]),
     ...(submitted.length === 0 ? [] : [`${plural(submitted.length, 'batch job')} submitted`]),
@@ -78,7 +78,7 @@ export const whyTooLarge = async (
     const found = needs.of(parameters);
     const shortage = 'refusal' in found ? null : shortageIn(room, raisedNeeds(found, Infinity));
     if (shortage !== null)
-      return `${shortage} (${JSON.stringify(name)}): repeat the submit line with larger batch jobs first`;
+      return `${shortage} (${JSON.stringify(name)}): repeat the submit command with larger batch jobs first`;
   }
   return null;
 };

@@ -23,7 +23,7 @@ interface Situation {
 
 const lineOf = ({ paused, changed, isLive, isQueued, hasNodes }: Situation): string => {
   if (!isLive && hasNodes && paused && changed)
-    return 'the job is paused: it asks for no node until `flockstep resume`';
+    return 'the job is paused: it requests no nodes until `flockstep resume`';
   if (!isLive && hasNodes) return lineOf({ paused, changed, isLive: true, isQueued, hasNodes });
   const queued = paused ? 'start no command until `flockstep resume`' : 'are not paused';
   if (!isLive && isQueued) return `${NOT_BEGUN}; the queued allocations ${queued}`;
@@ -34,7 +34,7 @@ const lineOf = ({ paused, changed, isLive, isQueued, hasNodes }: Situation): str
   if (!paused) return changed ? 'the job is resumed' : 'the job was not paused';
   return changed
     ? 'the job is paused: running commands finish, and none starts until `flockstep resume`'
-    : 'the job was paused already';
+    : 'the job was already paused';
 };
 
 export const setPaused = async (steerable: Steerable, paused: boolean): Promise<Answer> => {

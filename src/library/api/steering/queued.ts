@@ -14,7 +14,7 @@ import { storedArguments } from '../../../jobs/batch/arguments.ts';
 import { fromArguments } from '../../options/arguments.ts';
 import type { JobSpec } from '../../options/job-spec.ts';
 
-export const NOT_BEGUN = 'no master has begun yet';
+export const NOT_BEGUN = 'no master has started yet';
 
 interface QueuedCommand {
   readonly epoch: string;

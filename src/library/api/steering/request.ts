@@ -57,7 +57,7 @@ export const tooEarly = ({ dirs, directory }: Steerable): FlockstepError => {
   const where = dirs.output ?? dirs.dir;
   const hasEnded = closedSubmissions(directory).includes(lastSubmissionNumber(directory));
   const text = hasEnded
-    ? `the submission in ${where} has ended before any node began, so the request had no effect: submit it again first`
+    ? `the submission in ${where} ended before any node started, so the request had no effect: submit it again first`
     : `no master has opened the job in ${where} yet, so the request had no effect`;
   return new FlockstepError('E_UNANSWERED', text);
 };
@@ -68,7 +68,7 @@ export const checkRelease = async ({ job, withinAnswerTimeout }: Steerable): Pro
   if (await withinAnswerTimeout((signal) => hasEarlierMasters(job.ports, job.view, signal)))
     throw new FlockstepError(
       'E_IN_USE',
-      'the masters are of an earlier release: steer them with that release, or stop them first',
+      'the masters run an earlier release: steer them with that release, or stop them first',
     );
 };
 

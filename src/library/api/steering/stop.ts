@@ -12,17 +12,17 @@ import { confirm, NO_MASTER, answerOf, type Answer, type Steerable } from './req
 import { stopLaterSteps } from '../../../jobs/batch/later-steps.ts';
 
 const SILENT =
-  'a master has been silent for the --member-ttl; if it only hangs, its commands may run until it goes on and stops';
-const RESUMES = 'the command that began it resumes it';
+  'a master has been silent for the --member-ttl; if it only hangs, its commands may run until it wakes up and stops';
+const RESUMES = 'the command that started it resumes it';
 
 const linesOf = ({ isLive, isSilent, hasEnded, trouble }: Confirmation, now: boolean): string[] => {
   if (trouble !== '') return [];
   if (isSilent === true && (now || !isLive)) return [SILENT];
   if (!isLive) return [`${NO_MASTER}, so nothing runs`];
-  if (!now) return ['the job stops once its running commands have finished; --now ends them'];
+  if (!now) return ['the job stops once its running commands have finished; --now terminates them'];
   return hasEnded === true
     ? [`the job has stopped; ${RESUMES}`]
-    : ['the job is stopping: its masters are still ending their commands'];
+    : ['the job is stopping: its masters are still terminating their commands'];
 };
 
 /** Masters of formats 1 to 4 read no stored request, and take a stop only as a call. */
@@ -40,7 +40,7 @@ const stopEarlierMasters = (
       const hasEnded = args.kind === 'now' && (await awaitEnd(job.ports, job.view, signal));
       return { isLive: true, trouble: '', unconfirmed: 0, hasEnded };
     }
-    const text = 'the masters are of an earlier release, and did not confirm the stop';
+    const text = 'the masters run an earlier release, and did not confirm the stop';
     throw new FlockstepError('E_OUTCOME_UNKNOWN', text);
   });
 

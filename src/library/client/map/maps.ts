@@ -52,11 +52,11 @@ const caller = new AsyncLocalStorage<Maps>();
 const usage = (text: string): FlockstepError => new FlockstepError('E_USAGE', `map: ${text}`);
 
 const checkArguments = (fn: unknown, { concurrency = 1, version = '' }: MapOptions): void => {
-  if (typeof fn !== 'function') throw usage('the second argument is a function');
+  if (typeof fn !== 'function') throw usage('the second argument must be a function');
   if (!Number.isInteger(concurrency) || concurrency < 1 || concurrency > CONCURRENCY_MAX)
-    throw usage(`concurrency is a whole number from 1 to ${CONCURRENCY_MAX}`);
+    throw usage(`concurrency must be a whole number from 1 to ${CONCURRENCY_MAX}`);
   if (typeof version !== 'string' && typeof version !== 'number')
-    throw usage('version is a text or a number');
+    throw usage('version must be a string or a number');
 };
 
 export class Maps {
@@ -81,7 +81,7 @@ export class Maps {
     checkArguments(fn, options);
     // All members must begin the same maps. An inner map would be begun only by the member that runs the
     // outer call.
-    if (caller.getStore() === this) throw usage('a call of a map cannot begin another map');
+    if (caller.getStore() === this) throw usage('a call of a map cannot start another map');
     const { concurrency = 1, version, signal } = options;
     const values = [...given];
     const identity = this.history.begin(Function.prototype.toString.call(fn), version);

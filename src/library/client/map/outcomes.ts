@@ -19,11 +19,11 @@ import {
   unpack,
 } from '../../../coordinator/wire/values/pack.ts';
 
-/** The error with which a map rejects if a call has failed. */
+/** The error with which a map rejects if a call fails. */
 export interface MapError extends Error {
-  /** The position of the first value whose call has failed. */
+  /** The position of the first value whose call failed. */
   readonly index: number;
-  /** The `code` of the thrown error, if it is a text. */
+  /** The `code` of the thrown error, if it is a string. */
   readonly code?: string;
 }
 
@@ -80,7 +80,7 @@ const textOf = (thrown: unknown): string =>
 /** A call that has not thrown, such as one that ran out of time, has only its reason. */
 export const errorOf = ({ index, stdout, failure }: MapOutcome): MapError => {
   const { reason = '', stderr = '' } = failure ?? {};
-  const error = new Error(`the call for value ${index} has failed: ${reason}`);
+  const error = new Error(`the call for value ${index} failed: ${reason}`);
   if (stderr !== '') error.stack = stderr.slice(0, stderr.trimEnd().lastIndexOf('\n'));
   return Object.assign(error, parseJson(stdout) as object | undefined, { index });
 };

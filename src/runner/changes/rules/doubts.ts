@@ -11,7 +11,7 @@ export const doubtsTexts = ({ doubted, unlisted, gone }: Doubts, line = 'the lin
         `with --makes, and if it was edited, repeat ${line} with --rerun all`,
     unlisted.length > 0 &&
       `not compared: flockstep does not look into ${fewNames(unlisted)}, which has more than ` +
-        `${DIRECTORY_NAMES_MAX} names or too many changes; give input to --with, and output to --makes`,
+        `${DIRECTORY_NAMES_MAX} names or too many changes; pass input to --with, and output to --makes`,
     gone.length > 0 &&
       `missing or a dangling link: ${fewNames(gone)}; the results that were made from it are kept`,
   ].filter((text) => text !== false);

@@ -3,19 +3,19 @@ import { fewNames } from '../../../base/strings/words.ts';
 
 const NOT_COMPARED = {
   'working-directory':
-    'the line runs in or below it; name the files that the command reads, or give them to --with',
-  'job-directory': 'it belongs to a job; give it to --with or --from',
+    'the command runs in or below it; name the files that the command reads, or pass them to --with',
+  'job-directory': 'it belongs to a job; pass it to --with or --from',
   'public-directory': 'anybody may write to it; name the files that the command reads',
-  'large-directory': 'it has too many names; give it to --with',
+  'large-directory': 'it has too many names; pass it to --with',
   'special-file': 'it is a pipe, a device or a file of the kernel',
   prefix:
-    'the line names only the beginning of the name; give such files, or their directory, to --with',
-  wildcard: 'it has a wildcard; give its directory to --with',
-  expanded: 'the script computes the name; give the file to --with',
-  searched: 'the program comes from PATH and differs from item to item; give its path as the value',
+    'the command line contains only the beginning of the name; pass such files, or their directory, to --with',
+  wildcard: 'it has a wildcard; pass its directory to --with',
+  expanded: 'the script computes the name; pass the file to --with',
+  searched: 'the program comes from PATH and differs from item to item; pass its path as the value',
   'like-output':
     'it has a name that an item could write; move it or the output to another directory',
-  unrecorded: 'the results have no record of it; --rerun all makes one',
+  unrecorded: 'the results have no record of it; --rerun all creates one',
 } as const;
 
 const SETUP_NOT_COMPARED =
@@ -36,13 +36,13 @@ const OUTPUT = {
   declared: '--makes declares it',
   common: '--makes declares it without a placeholder, so no item is lost without it',
   written: 'the script writes it',
-  created: 'a command has made or filled it',
+  created: 'a command created or filled it',
 } as const;
 
 const REASONS = {
   ...COMPARED,
   ...OUTPUT,
-  doubted: 'it has changed while a command ran',
+  doubted: 'it changed while a command ran',
   ...NOT_COMPARED,
 };
 

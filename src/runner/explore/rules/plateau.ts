@@ -16,5 +16,5 @@ export const plateauText = (
     return `stopped without new coverage${time} (--plateau)`;
   }
   const added = edges > 0 ? plural(edges, 'new edge') : plural(features, 'new hit count');
-  return `stopped by --plateau, but the work that was still running then found ${added}; give a longer --plateau`;
+  return `stopped by --plateau, but the work that was still running then found ${added}; use a longer --plateau`;
 };

@@ -166,7 +166,7 @@ export function* parseSnapshot(
     start = line.end;
     yield;
   }
-  if (sum.digest('hex') !== header.sha256) return 'its checksum does not fit its content';
+  if (sum.digest('hex') !== header.sha256) return 'its checksum does not match';
   return reason === '' ? { ...lines, header } : reason;
 }
 

@@ -61,7 +61,7 @@ export const keptResults = (
       else hasOthers = true;
     }
   const text =
-    `this line keeps ${plural(count, 'result')} that the last --rerun all has not replaced; ` +
+    `this run keeps ${plural(count, 'result')} that the last --rerun all has not replaced; ` +
     '--rerun all runs every item again';
   return { count, hasOthers, text: count > reported ? text : null };
 };

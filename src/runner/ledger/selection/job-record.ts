@@ -61,8 +61,8 @@ export const warnOfUnusedIdentity = (
   if (oncePerContent === true && job.items === 'named')
     log.warn(
       ABOUT_OPTION,
-      '--once-per-content has no effect on a job that began without it; ' +
-        '`flockstep gc --retire` or another --output begins a new job',
+      '--once-per-content has no effect on a job that started without it; ' +
+        '`flockstep gc --retire` or another --output starts a new job',
     );
 };
 

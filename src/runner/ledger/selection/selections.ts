@@ -50,7 +50,7 @@ export const checkContinued = ({ selection, isIncomplete }: JobSelection): void 
     ? 'the last run ended before it had listed all its inputs'
     : 'no run has recorded the inputs of this job';
   refuseUsage(
-    `which inputs? They cannot be left out, because ${why}: give the input options of that run`,
+    `which inputs? They cannot be omitted because ${why}: pass the input options of that run`,
   );
 };
 

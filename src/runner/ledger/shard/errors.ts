@@ -21,7 +21,7 @@ export const damagedTransaction = (
       `${boundedText(reason)}${also}`,
       reason === MISSING_TRANSACTION
         ? `after a purge, ${PURGE_REMEDY}`
-        : 'put the right one back from a copy (the last of a shard may be moved away instead: ' +
+        : 'restore the correct file from a backup (the last of a shard may be moved away instead: ' +
             'what it says is then done again)',
     )}`,
     { details: { path, reason } },

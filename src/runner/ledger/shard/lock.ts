@@ -89,7 +89,7 @@ export const acquireShardLock = async (
       const seconds = lockTimeoutMs / 1000;
       ports.log.info(
         { isLockHeld: true, path },
-        `another process held a lock of the job for ${seconds} s; gone on without it`,
+        `another process held a lock of the job for ${seconds} s; continuing without it`,
       );
       break;
     }
