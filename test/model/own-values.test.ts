@@ -1,6 +1,8 @@
 /** A member gets its own large value from memory, as a copy that only the result has. */
 import assert from 'node:assert/strict';
+import { hash } from 'node:crypto';
 import { test } from 'node:test';
+import { Unpacker } from '../../src/coordinator/wire/values/pack.ts';
 import { startCluster, type TestMember } from '../../src/testing/index.ts';
 
 const filled = (value: number): Float64Array => new Float64Array(9_000).fill(value);
@@ -27,6 +29,36 @@ test('a member does not read the file of its own value', async (context) => {
     await b.gather(null);
     assert.deepEqual(await gathered, [value, null]);
   }
+});
+
+test('rank 0 takes a new state from memory, as a copy, and stores only its SHA-256', async (context) => {
+  const cluster = await startCluster({ masters: 1 });
+  context.after(() => cluster.close());
+  assert.ok(cluster.world !== null);
+  const { files } = cluster.world;
+  const [member] = cluster.members as [TestMember];
+  const unpacked = context.mock.method(Unpacker.prototype, 'push');
+  const returned = filled(1);
+  const last = await member.iterate<Float64Array | null>(null, () => returned, {
+    until: (state) => state !== null,
+  });
+  returned.fill(9);
+  assert.deepEqual(last, filled(1));
+  assert.ok(
+    unpacked.mock.calls.every(({ arguments: [part] }) => part.length < returned.byteLength),
+  );
+
+  const folder = `shared/epochs/${files.pristineNames('shared/epochs')?.[0]}/iterations`;
+  const newest = (suffix: string): Buffer => {
+    const name = files
+      .pristineNames(folder)
+      ?.toSorted()
+      .findLast((each) => each.endsWith(suffix));
+    return Buffer.from(files.pristine(`${folder}/${name}`) ?? assert.fail(`no ${suffix} file`));
+  };
+  const record = newest('.json').toString();
+  assert.ok(record.includes(`"sha256":"${hash('sha256', newest('.value'))}"`), record);
+  assert.doesNotMatch(record, /crc32/);
 });
 
 for (const masters of [2, 3])

@@ -509,8 +509,8 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'value-with-another-digest-is-delivered',
     file: 'coordinator/wire/values/transfer.ts',
-    text: "if (hash.digest('hex') !== sha256)",
-    replacement: "if (hash.digest('hex') === '')",
+    text: 'verifier.finish();',
+    replacement: '',
     tests: ['model/groups'],
     pattern: /whose file is changed/,
   },
@@ -525,7 +525,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'python-takes-a-value-with-another-digest',
     file: 'python/flockstep/_member/unpack.py',
-    text: 'if sha256 not in (None, digest.hexdigest()):',
+    text: 'if checksums.fields()[name] != expected[name]:',
     replacement: 'if False:',
     tests: ['unit/python/python-packing'],
     pattern: /rules of values/,

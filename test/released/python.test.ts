@@ -184,6 +184,29 @@ test(
   },
 );
 
+for (const releasedRank of [0, 1])
+  test(
+    `a client that knows only SHA-256 exchanges large values with the package, as rank ${releasedRank}`,
+    { skip: missingCloudpickle, timeout: GROUP_TIMEOUT_MS },
+    async (context) => {
+      const path = temporaryDirectory(context);
+      const options = { dir: join(path, 'coordination'), output: join(path, 'out'), create: true };
+      const run = async (rank: number): Promise<void> => {
+        const own = temporaryDirectory(context);
+        copyFileSync(join(folder, 'large-values.py'), join(own, 'member.py'));
+        if (rank === releasedRank)
+          copyFileSync(join(folder, 'flockstep-f7d93e7.py'), join(own, 'flockstep.py'));
+        const plan = [[process.execPath, main], { ...options, size: 2, rank, renew_interval: 0 }];
+        const words = [PYTHON, '-B', join(own, 'member.py'), JSON.stringify(plan)];
+        const member = start(context, words, { PYTHONPATH: PACKAGE_PATH });
+        const { status, stdout, stderr } = await member.ended;
+        assert.equal(status, 0, stderr);
+        assert.equal(stdout, 'E_RECORD\n');
+      };
+      await Promise.all([run(0), run(1)]);
+    },
+  );
+
 test(
   'the calls of an executor keep their keys and names',
   { skip: missingCloudpickle },

@@ -9,8 +9,8 @@ import { projectRoot } from './files.ts';
 
 /** Change a digest only after reading the schema's diff: a published field is a promise. */
 const PUBLISHED: Readonly<Record<string, string>> = {
-  'agent-message': 'fab89f4f7d7bcdecb11191a81904848277bd7bc932cdc1d471acad02b33127aa',
-  'agent-request': '33e2c635c8dc6b33ab880aa38bd0af6b8910791fa481a68378fb34a05798c4b9',
+  'agent-message': '9136585c3c498687d50cfc02c0994ebb8586c3c0ebd4783d61303abec0814c54',
+  'agent-request': '6363cf202455ce373f47d0cb1682e29f7f1c36511cf01b34786287f078717bfe',
   'packed-header': '708ad0b7f8c342451a4cee25c2847cd1d17630e3bf2296b8d8974bc4d43b272c',
   report: '6607da9ce8bc827528d230d051cf05e5af0500633e094d0a3715f93f3a85acf1',
   result: '1bfd58683df7baf855c4d09ca9d80bc11dd074f70332946b57c115e964df026e',

@@ -50,6 +50,7 @@ import traceback
 import types
 import typing
 import warnings
+import zlib
 from typing import (
     Any, Callable, Dict, Iterable, Iterator, Mapping, NamedTuple, NoReturn, Sequence, TypeVar, Union
 )
@@ -604,15 +605,39 @@ class FileCall:
 
 # --- Rebuilds a value from its packed form. Each array is read into the memory that it keeps.
 
-def unpack(stream: io.BufferedIOBase, size: int, sha256: str | None = None) -> Any:
-    """Raises E_RECORD unless the stream is a packed value with this size and digest."""
-    digest = hashlib.sha256()
+class Checksums:
+    """Computes the named checksums of a value's file: `crc32`, `sha256` or both."""
+
+    def __init__(self, names: Sequence[str]) -> None:
+        self._names, self._crc32, self._sha256 = names, 0, hashlib.sha256()
+
+    def update(self, chunk: bytes | memoryview) -> None:
+        # zlib restarts from 0 at a null pointer, which an empty buffer may have.
+        if "crc32" in self._names and len(chunk) > 0:
+            self._crc32 = zlib.crc32(chunk, self._crc32)
+        if "sha256" in self._names:
+            self._sha256.update(chunk)
+
+    def fields(self) -> Json:
+        values = {"crc32": self._crc32, "sha256": self._sha256.hexdigest()}
+        return {name: values[name] for name in self._names}
+
+
+def unpack(stream: io.BufferedIOBase, size: int, expected: Json | None = None) -> Any:
+    """Raises E_RECORD unless the stream is a packed value with this size and checksum.
+
+    If `expected` has both checksums, only the cheaper one is verified.
+    """
+    if expected is None:
+        return _read_value(_Source(stream, lambda chunk: None), size, lambda: None)
+    name = "crc32" if "crc32" in expected else "sha256"
+    checksums = Checksums([name])
 
     def check_digest() -> None:
-        if sha256 not in (None, digest.hexdigest()):
-            raise ValueError("its SHA-256 differs from the sender's")
+        if checksums.fields()[name] != expected[name]:
+            raise ValueError("it does not match its sender's checksum")
 
-    return _read_value(_Source(stream, digest.update), size, check_digest)
+    return _read_value(_Source(stream, checksums.update), size, check_digest)
 
 
 def copy_of(
@@ -796,23 +821,24 @@ class Transfer:
 
     def fields_of_parts(
         self, name: str, parts: Parts, bytes_max: int = _INLINE_BYTES_MAX,
-        copies: Copies | None = None,
+        copies: Copies | None = None, with_sha256: bool = False,
     ) -> Json:
         self._lines.check_process()
         needs_object = name in ("arguments", "result")
         if parts.is_exact_json(bytes_max) and (isinstance(parts.json, dict) or not needs_object):
             return {name: parts.json}
-        packed = self.carry(parts.packed(), bytes_max, copies)
+        packed = self.carry(parts.packed(), bytes_max, copies, with_sha256)
         return {name: {} if needs_object else None, "packed": packed}
 
     def carry(
         self, chunks: Sequence[bytes | memoryview], bytes_max: int = _INLINE_BYTES_MAX,
-        copies: Copies | None = None,
+        copies: Copies | None = None, with_sha256: bool = False,
     ) -> Json:
-        """The field `packed` of a request."""
+        """The field `packed` of a request. A value that may be stored needs `with_sha256`."""
         if sum(map(len, chunks)) <= bytes_max:
             return {"base64": base64.b64encode(b"".join(chunks)).decode()}
-        return self._write(chunks, copies)
+        checksums = Checksums(["crc32", "sha256"] if with_sha256 else ["crc32"])
+        return self._write(chunks, copies, checksums)
 
     def shares(self, values: Sequence[object], own_rank: int, copies: Copies) -> list[Json]:
         shares: list[Json] = []
@@ -862,12 +888,14 @@ class Transfer:
             if "receipt" in answer:
                 self._lines.say(None, type="read", receipt=answer["receipt"], **receipt)
 
-    def _write(self, chunks: Sequence[bytes | memoryview], copies: Copies | None) -> Json:
-        path, digest = f"{self.prefix}{next(self._numbers)}.value", hashlib.sha256()
+    def _write(
+        self, chunks: Sequence[bytes | memoryview], copies: Copies | None, checksums: Checksums
+    ) -> Json:
+        path = f"{self.prefix}{next(self._numbers)}.value"
         size = sum(map(len, chunks))
 
         def append(chunk: bytes | memoryview) -> None:
-            digest.update(chunk)
+            checksums.update(chunk)
             file.write(chunk)
 
         try:
@@ -883,7 +911,7 @@ class Transfer:
         except OSError as error:
             code = "E_NO_SPACE" if error.errno in _NO_SPACE else "E_STORE"
             raise FlockstepError(code, f"cannot write {path}: {error.strerror}") from error
-        return {"path": path, "bytes": size, "sha256": digest.hexdigest()}
+        return {"path": path, "bytes": size, **checksums.fields()}
 
 
 def value_of(inline: object, packed: Json | None) -> Any:
@@ -895,7 +923,7 @@ def value_of(inline: object, packed: Json | None) -> Any:
         return unpack(io.BytesIO(data), len(data))
     try:
         with FileCall("read", packed["path"], packed["bytes"]), open(packed["path"], "rb") as file:
-            return unpack(file, packed["bytes"], packed["sha256"])
+            return unpack(file, packed["bytes"], packed)
     except OSError as error:
         text = f"cannot read the value {packed['path']}: {error.strerror}"
         raise FlockstepError("E_RECORD", text) from error
@@ -2912,9 +2940,11 @@ class Iterations:
                     report, returned = self._run_step(instruction, functools.partial(step, state))
                     continue
                 if action == "send":
-                    report = {"payload": None, "packed": self._transfer.carry([held])}
+                    packed = self._transfer.carry([held], with_sha256=True)
+                    report = {"payload": None, "packed": packed}
                     continue
-                # The former state is freed before the next one is read.
+                # The former state is freed before the next one is read. Rank 0 reads its own state
+                # back too, because keeping a copy would double its peak memory.
                 state, held = None, returned if instruction.get("isHeld") else first
                 state = _read_state(instruction.get("state"), held)
                 is_reading = False
@@ -2942,7 +2972,7 @@ class Iterations:
         parts = self._encode(following)
         if instruction.get("hold"):
             return {}, b"".join(parts.packed())
-        return self._transfer.fields_of_parts("payload", parts), b""
+        return self._transfer.fields_of_parts("payload", parts, with_sha256=True), b""
 
     def _encode(self, state: object) -> Parts:
         return encode_state(state, functools.partial(self._notices.say, once_for="pickle"))
@@ -3153,7 +3183,7 @@ class Master(Messages):
     """
 
     # What the greeting tells the agent about this client.
-    _TRAITS = {"readsPacked": True, "outlivesSignals": True}
+    _TRAITS = {"readsPacked": True, "readsCrc32": True, "outlivesSignals": True}
 
     def __init__(
         self,

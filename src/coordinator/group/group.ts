@@ -27,12 +27,12 @@ import { GROUP, RoundKeeper } from './round-keeper.ts';
 import { Senders } from './senders.ts';
 import type { Served } from './served.ts';
 import { StateFile } from './state-file.ts';
-import { ValueStore } from './value-store.ts';
+import { ValueStore, type ClientTraits } from './value-store.ts';
 
 export interface GroupOptions {
   readonly clock: Clock;
   readonly served: Served;
-  readonly readsPacked: boolean;
+  readonly client: ClientTraits;
   readonly isLeaving: () => boolean;
   readonly callBuiltIn: CallBuiltIn;
   readonly program: ProgramWatch;
@@ -63,13 +63,13 @@ export class Group implements GroupContext {
   readonly stateFile: StateFile;
 
   constructor(link: MemberLink, view: View, options: GroupOptions) {
-    const { clock, served, readsPacked, isLeaving, callBuiltIn, program, notify, leave } = options;
+    const { clock, served, client, isLeaving, callBuiltIn, program, notify, leave } = options;
     const { id, directory } = link;
     this.link = link;
     this.clock = clock;
     this.departures = new Departures(directory, clock);
     this.rosters = new Rosters(id, view, this.departures);
-    this.store = new ValueStore({ directory, clock, id, readsPacked });
+    this.store = new ValueStore({ directory, clock, id, client });
     this.activity = new Activity(clock, program);
     const reductions = new Reductions(this);
     const requests = new RootRequests(this, (request) => this.answers.answerOwn(request));

@@ -2,9 +2,10 @@
  * Converts values between the client's lines and envelopes, and keeps the files of large ones.
  *
  * A value that does not fit an envelope is a file in `payloads/`, which the envelope names with its
- * digest. Clients write and read such files themselves, so that large arrays never pass through the
+ * checksum. Clients write and read such files themselves, so that large arrays never pass through the
  * agent. The last reader removes a file. `gc` removes those whose readers have died.
  */
+import { createHash } from 'node:crypto';
 import type { Clock } from '../../base/ports/clock.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { deferred, SerialQueue, type Deferred } from '../../base/async/queues.ts';
@@ -19,17 +20,23 @@ import { ignoreFailure, onFailure } from '../../base/errors/expected-failures.ts
 import { parentOf } from '../../base/strings/paths.ts';
 import { nextPollMs } from '../members/rules/pace.ts';
 import type { AgentRequestOf } from '../wire/messages.ts';
-import { damagedValue, parseHeader, survivesJson } from '../wire/values/pack.ts';
+import { createVerifier } from '../wire/values/checksum.ts';
+import { parseHeader, survivesJson } from '../wire/values/pack.ts';
 import type { LineValue } from '../wire/values/transfer.ts';
 
 export type { Carried };
 export type Receipt = Pick<AgentRequestOf<'read'>, 'ok' | 'result'>;
 type ValueFile = Extract<Carried, { file: string }>;
+type HashedFile = Extract<Carried, { sha256: string }>;
+/** The forms of a value that the client can read. */
+export type ClientTraits = Pick<AgentRequestOf<'hello'>, 'readsPacked' | 'readsCrc32'>;
 
 /** Limit on a value within an envelope, so that every reply fits its slot's cache. */
 export const CARRIED_BYTES_MAX = 48 * 1024;
 /** The largest file that the agent unpacks for a client that cannot. */
 const UNPACKED_BYTES_MAX = 4 * 1024 * 1024;
+/** The agent hashes a file in parts of this size, so that its heartbeat continues. */
+const HASHED_PART_BYTES = 1024 * 1024;
 const CLIENT_NAME = /^[0-9]{1,16}\.value$/;
 const POLL = { leastMs: 5, mostMs: 500 };
 
@@ -46,7 +53,7 @@ export class ValueStore {
   private readonly directory: SharedDirectory;
   private readonly clock: Clock;
   private readonly id: string;
-  private readonly readsPacked: boolean;
+  private readonly client: ClientTraits;
   private readonly receipts = new Map<number, Deferred<Receipt>>();
   private readonly releases = new SerialQueue();
   private lastNumber = 0;
@@ -55,12 +62,12 @@ export class ValueStore {
     directory: SharedDirectory;
     clock: Clock;
     id: string;
-    readsPacked: boolean;
+    client: ClientTraits;
   }) {
     this.directory = parts.directory;
     this.clock = parts.clock;
     this.id = parts.id;
-    this.readsPacked = parts.readsPacked;
+    this.client = parts.client;
     this.prefix = parts.directory.hostPath(pathOf(`${parts.id}.`));
   }
 
@@ -80,17 +87,39 @@ export class ValueStore {
     return { file, bytes: bytes.length, sha256: contentDigest(bytes) };
   }
 
-  /** Prepares a value for the client. Throws E_RECORD if its file is missing or cut short. */
+  /** Prepares a value for the client. Throws E_RECORD if its file is missing or found damaged. */
   async deliver(value: Carried, pathFor = pathOf): Promise<LineValue> {
-    if ('text' in value || !this.readsPacked) {
+    if ('text' in value || this.client.readsPacked !== true) {
       if ('file' in value && value.bytes > UNPACKED_BYTES_MAX)
         refuseOldClient(`a value of ${value.bytes} bytes`);
       return { json: await this.readJson(value, pathFor) };
     }
     if ('base64' in value) return { json: null, packed: value };
-    const { file, bytes, sha256 } = value;
-    await this.awaitWhole(pathFor(file), bytes);
-    return { json: null, packed: { path: this.directory.hostPath(pathFor(file)), bytes, sha256 } };
+    await this.awaitWhole(pathFor(value.file), value.bytes);
+    const { file, ...content } =
+      this.client.readsCrc32 === true ? value : await this.withSha256(value, pathFor);
+    return { json: null, packed: { path: this.directory.hostPath(pathFor(file)), ...content } };
+  }
+
+  /**
+   * Describes a file by its SHA-256 alone. A missing SHA-256 is computed from the same bytes that pass
+   * the CRC-32, so it never vouches for a damaged file. Throws E_RECORD.
+   */
+  async withSha256(value: ValueFile, pathFor = pathOf): Promise<HashedFile> {
+    const { file, bytes } = value;
+    if ('sha256' in value) return { file, bytes, sha256: value.sha256 };
+    const path = pathFor(file);
+    const verifier = createVerifier(this.directory.hostPath(path), value);
+    const hash = createHash('sha256');
+    for (let offset = 0; offset < bytes; offset += HASHED_PART_BYTES) {
+      if (offset > 0) await this.clock.sleep(1);
+      const part = await this.readPart(path, bytes, offset, HASHED_PART_BYTES);
+      if (part === null) break;
+      verifier.update(part);
+      hash.update(part);
+    }
+    verifier.finish();
+    return { file, bytes, sha256: hash.digest('hex') };
   }
 
   /** Like `deliver`, for a value's only reader. Releases the value once it is read, or if it cannot be. */
@@ -204,30 +233,44 @@ export class ValueStore {
     return path.startsWith(this.prefix) && CLIENT_NAME.test(path.slice(this.prefix.length));
   }
 
-  private fileOf({ path, bytes, sha256 }: Extract<Packed, { path: string }>): ValueFile {
+  private fileOf(packed: Extract<Packed, { path: string }>): ValueFile {
+    const { path, bytes } = packed;
     if (!this.isOwn(path)) refuseUsage(`the file of a value must be ${this.prefix}N.value`);
-    return { file: `${this.id}.${path.slice(this.prefix.length)}`, bytes, sha256 };
+    const checksum = 'sha256' in packed ? { sha256: packed.sha256 } : { crc32: packed.crc32 };
+    return { file: `${this.id}.${path.slice(this.prefix.length)}`, bytes, ...checksum };
   }
 
   private async read(path: string, value: ValueFile): Promise<Uint8Array> {
     await this.awaitWhole(path, value.bytes);
     const { directory } = this;
-    const bytes = await withRetry(directory, () => directory.readFresh(path, value.bytes));
-    if (bytes === null || contentDigest(bytes) !== value.sha256)
-      throw damagedValue(`${directory.hostPath(path)} does not have the digest of its sender`);
+    const found = await withRetry(directory, () => directory.readFresh(path, value.bytes));
+    const bytes = found ?? new Uint8Array();
+    const verifier = createVerifier(directory.hostPath(path), value);
+    verifier.update(bytes);
+    verifier.finish();
     return bytes;
+  }
+
+  private async readPart(
+    path: string,
+    fileBytes: number,
+    offset: number,
+    length: number,
+  ): Promise<Uint8Array | null> {
+    const { directory } = this;
+    return withRetry(directory, () =>
+      directory.readPart === undefined
+        ? (directory.readFresh(path, fileBytes)?.subarray(offset, offset + length) ?? null)
+        : directory.readPart(path, offset, length),
+    );
   }
 
   /** This host may see a file, or its end, later than the envelope that names it. */
   private async awaitWhole(path: string, bytes: number): Promise<void> {
     const { directory, clock } = this;
-    const lastByte = (): Uint8Array | null | undefined =>
-      directory.readPart === undefined
-        ? directory.readFresh(path, bytes)?.subarray(bytes - 1)
-        : directory.readPart(path, bytes - 1, 1);
     const sinceMs = clock.now();
     for (;;) {
-      const end = await withRetry(directory, lastByte);
+      const end = await this.readPart(path, bytes, bytes - 1, 1);
       if (end?.length === 1) return;
       const waitedMs = clock.now() - sinceMs;
       if (waitedMs >= VISIBILITY_TIMEOUT_MS)

@@ -315,7 +315,7 @@ export class Agent {
         this.group = new Group(link, view, {
           clock: this.world.clock,
           served: this.served,
-          readsPacked: this.hello?.readsPacked === true,
+          client: this.hello ?? {},
           isLeaving: () => this.askedToLeave !== null || this.isClientGone,
           callBuiltIn: async (procedure, args) => {
             const calls = await this.openCalls();

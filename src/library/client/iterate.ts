@@ -16,7 +16,7 @@ import { warnOfIgnored } from './operands.ts';
 import type { Ranks } from './membership.ts';
 import { REASON_CHARACTERS_MAX, withoutMiddle } from '../../coordinator/wire/reasons.ts';
 import { pack, unpack } from '../../coordinator/wire/values/pack.ts';
-import type { Outgoing, Transfer } from '../../coordinator/wire/values/transfer.ts';
+import type { LineValue, Transfer } from '../../coordinator/wire/values/transfer.ts';
 import { handled } from './round-communicator.ts';
 
 /** This member's place in one round of `Cluster.iterate`. */
@@ -124,10 +124,11 @@ const describeFirst = (first: unknown): Pick<Report, 'firstParts'> => {
   return { firstParts };
 };
 
-const reportOf = async (state: Outgoing): Promise<Report> => {
-  const { json, packed } = await state();
-  return { payload: json, ...(packed && { packed }) } as Report;
-};
+const reportOf = ({ json, packed }: LineValue): Report =>
+  ({ payload: json, ...(packed && { packed }) }) as Report;
+
+const sha256Of = ({ packed }: LineValue): string | undefined =>
+  packed !== undefined && 'sha256' in packed ? packed.sha256 : undefined;
 
 export class IterationClient {
   isRunning = false;
@@ -137,6 +138,8 @@ export class IterationClient {
   private readonly transfer: Transfer;
   private readonly history: MapHistory;
   private readonly channel: AgentChannel;
+  /** The state that this member's last step returned. `Transfer` can read it from memory once. */
+  private shared: LineValue | null = null;
 
   constructor(group: GroupClient, transfer: Transfer, history: MapHistory, channel: AgentChannel) {
     this.group = group;
@@ -162,6 +165,7 @@ export class IterationClient {
       return await this.follow(Buffer.concat(packAs('the first state', first)), step, options);
     } finally {
       this.isRunning = false;
+      this.shared = null;
     }
   }
 
@@ -206,16 +210,16 @@ export class IterationClient {
           const next = await this.runStep(instruction, (place) => step(state as State, place));
           report = {};
           if (instruction.hold === true) returned = Buffer.concat(pack(next));
-          else if (instruction.rank === 0) report = await reportOf(this.transfer.prepare(next));
+          else if (instruction.rank === 0) report = await this.shareState(next);
           continue;
         }
         if (instruction.action === 'send') {
-          report = await reportOf(this.transfer.prepare(unpack(held)));
+          report = reportOf(await this.writeState(unpack(held)));
           continue;
         }
         held = instruction.isHeld === true ? returned : first;
         const { payload: json, packed } = instruction.state ?? {};
-        state = instruction.state ? await this.transfer.read({ json, packed }) : unpack(held);
+        state = instruction.state ? await this.readState({ json, packed }) : unpack(held);
         isReading = false;
         const answer: unknown = await until(state as State);
         report = { isLast: Boolean(answer) };
@@ -224,6 +228,24 @@ export class IterationClient {
         report = { error: fieldsOf(thrown), isUnreadable: isReading };
       }
     }
+  }
+
+  private async writeState(state: unknown): Promise<LineValue> {
+    return this.transfer.prepare(state)({ withSha256: true });
+  }
+
+  private async shareState(state: unknown): Promise<Report> {
+    this.shared = await this.writeState(state);
+    return reportOf(this.shared);
+  }
+
+  /** After a failed round, the agent offers an earlier state than the one that this member shared. */
+  private readState(offered: LineValue): Promise<unknown> {
+    const { shared } = this;
+    this.shared = null;
+    const digest = sha256Of(offered);
+    const isOwn = shared !== null && digest !== undefined && digest === sha256Of(shared);
+    return this.transfer.read(isOwn ? shared : offered);
   }
 
   private async runStep(

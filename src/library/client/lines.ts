@@ -125,6 +125,7 @@ export class Lines {
       type: 'hello',
       v: AGENT_VERSION,
       readsPacked: true,
+      readsCrc32: true,
       outlivesSignals: true,
       pid: process.pid,
     });

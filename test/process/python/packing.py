@@ -14,6 +14,7 @@ import tempfile
 import threading
 import tracemalloc
 import unittest
+import zlib
 from unittest import mock
 
 from flockstep import FlockstepError
@@ -117,12 +118,14 @@ class Plain(Case):
 
     def test_no_damaged_byte_gives_a_value(self):
         data = packed({1: (array.array("d", [1]), b"ab", bytearray(b"c"))})
-        digest = hashlib.sha256(data).hexdigest()
+        checksums = [{"crc32": zlib.crc32(data)}, {"sha256": hashlib.sha256(data).hexdigest()}]
+        for checksum in checksums:
+            self.assertEqual(packed(unpack(io.BytesIO(data), len(data), checksum)), data)
         damaged = [data + b"\0", *(data[:end] for end in range(len(data)))]
         for at, bit in itertools.product(range(len(data)), range(8)):
             damaged.append(data[:at] + bytes([data[at] ^ 1 << bit]) + data[at + 1:])
-        for each in damaged:
-            self.assert_raises("E_RECORD", "damaged", unpack, io.BytesIO(each), len(data), digest)
+        for each, checksum in itertools.product(damaged, checksums):
+            self.assert_raises("E_RECORD", "damaged", unpack, io.BytesIO(each), len(data), checksum)
 
     def test_a_missing_file_is_an_error_that_the_agent_hears_of(self):
         answer = {**self.transfer.fields("data", bytes(40000)), "receipt": 7}

@@ -49,6 +49,7 @@ export type Report = AgentRequestOf<'iterate'>;
 type Dialogue<T> = AsyncGenerator<Instruction, T, Report>;
 type Payload = AgentRequestOf<'exchange'>['payload'];
 type MessageOf<T> = Extract<IterationMessage, { type: T }>;
+type Checksum = Pick<MessageOf<'state'>, 'crc32'>;
 
 /** With its quotes escaped once more, a state of this size still fits the envelope of a collective. */
 const INLINE_BYTES_MAX = 16 * 1024;
@@ -83,6 +84,9 @@ const failureOf = (error: unknown): Failure => {
   const message = boundedText(error.message);
   return { message, code: error.code, isConsequence: isConsequence(error) };
 };
+
+const checksumOf = ({ packed }: Report): Checksum =>
+  packed !== undefined && 'crc32' in packed ? { crc32: packed.crc32 } : {};
 
 /** Whether only the client has the value. */
 const isHeld = ({ round, value }: State): boolean => round > 0 && value === undefined;
@@ -269,10 +273,14 @@ export class Computation {
       const unshared = yield* this.fetchHeldState();
       if (unshared !== undefined) return this.thrown(roster, unshared);
       let next = await leader?.resume(this.program, roster, this.state, damaged);
+      // A new state is verified by its CRC-32, and a resumed one by the stored SHA-256.
+      let checksum: Checksum = {};
       for (let isResumed = true; ; isResumed = false) {
-        const shared = next === undefined ? null : ({ type: 'state', state: next } as const);
-        const { state } = checked((await this.exchange('end-of-step', shared, roster))[0], 'state');
-        const judged = yield* this.offer(state);
+        const shared =
+          next === undefined ? null : ({ type: 'state', state: next, ...checksum } as const);
+        const [message] = await this.exchange('end-of-step', shared, roster);
+        const { state, crc32 } = checked(message, 'state');
+        const judged = yield* this.offer(state, crc32);
         const file = fileOf(state);
         if (judged.isUnreadable === true && isResumed && file !== undefined)
           return { roster, damaged: file };
@@ -296,6 +304,7 @@ export class Computation {
         if (leader === null) continue;
         const round = state.round + 1;
         next = hold ? { round } : await this.reportedState(round, report);
+        checksum = checksumOf(report);
       }
     } catch (error) {
       this.wait.signal.throwIfAborted();
@@ -308,7 +317,9 @@ export class Computation {
   }
 
   private async reportedState(round: number, { payload, packed }: Report): Promise<State> {
-    const value = await this.context.store.carry({ json: payload, packed }, INLINE_BYTES_MAX);
+    const { store } = this.context;
+    const carried = await store.carry({ json: payload, packed }, INLINE_BYTES_MAX);
+    const value = 'file' in carried ? await store.withSha256(carried) : carried;
     return this.leader.adopt({ round, value });
   }
 
@@ -321,7 +332,10 @@ export class Computation {
   }
 
   /** Lets the client read a state, and pass it to `until`. */
-  private async *offer(state: State): Dialogue<Pick<Report, 'isLast' | 'error' | 'isUnreadable'>> {
+  private async *offer(
+    state: State,
+    crc32?: number,
+  ): Dialogue<Pick<Report, 'isLast' | 'error' | 'isUnreadable'>> {
     const { link, store, rosters } = this.context;
     const until = { action: 'until', rank: rosters.rank } as const;
     const pathOf = (file: string): string =>
@@ -331,7 +345,8 @@ export class Computation {
     if (state.value === undefined) return yield until;
     let instruction: Instruction;
     try {
-      const { json, packed } = await store.deliver(state.value, pathOf);
+      const value = crc32 === undefined ? state.value : { ...state.value, crc32 };
+      const { json, packed } = await store.deliver(value, pathOf);
       instruction = { ...until, state: { payload: json as Payload, ...(packed && { packed }) } };
     } catch (error) {
       if (!isFlockstepError(error) || error.code !== 'E_RECORD') throw error;

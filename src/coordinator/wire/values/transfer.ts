@@ -5,6 +5,7 @@ import type { Packed } from '../../../base/records/generated/agent-request.ts';
 import { whyUnparsable } from '../../../base/strings/wire-text.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import type { ItemFiles } from '../channel.ts';
+import { createVerifier, extendCrc32 } from './checksum.ts';
 import {
   assemble,
   damagedValue,
@@ -18,14 +19,21 @@ import {
   type Chunks,
 } from './pack.ts';
 
+interface WriteOptions {
+  readonly withSha256?: boolean;
+}
+
 /** A value as a protocol line carries it. If `packed` is present, `json` is ignored. */
 export interface LineValue {
   readonly json: unknown;
   readonly packed?: Packed | undefined;
 }
 
-/** A copy of a value, taken when the program passed it. The function writes its file, if it needs one. */
-export type Outgoing = () => LineValue | Promise<LineValue>;
+/**
+ * A copy of a value, taken when the program passed it. The function writes its file, if it needs one.
+ * A value that may be stored needs `withSha256`.
+ */
+export type Outgoing = (options?: WriteOptions) => LineValue | Promise<LineValue>;
 
 /** A larger value gets a file. As base64, this much still fits an envelope. */
 export const INLINE_BYTES_MAX = 32 * 1024;
@@ -85,11 +93,12 @@ export class Transfer {
     const chunks = packParts(parts);
     const isCopy = value instanceof Object && this.copies.delete(value);
     const isLarge = sizeOf(chunks) > inlineBytesMax;
-    if (isLarge && isCopy && chunks.length <= CHUNKS_MAX) return () => this.write(chunks);
+    if (isLarge && isCopy && chunks.length <= CHUNKS_MAX)
+      return (options) => this.write(chunks, options);
     if (isLarge) {
       const snapshot = snapshotOf(chunks);
-      return async () => {
-        const written = await this.write(snapshot.chunks);
+      return async (options) => {
+        const written = await this.write(snapshot.chunks, options);
         this.snapshots.set(written, snapshot);
         return written;
       };
@@ -127,33 +136,37 @@ export class Transfer {
     const { json, packed } = value;
     if (packed === undefined) return json;
     if ('base64' in packed) return unpack(Buffer.from(packed.base64, 'base64'));
-    const { path, bytes, sha256 } = packed;
+    const { path, bytes } = packed;
     const { files } = this;
     const unpacker = new Unpacker(bytes);
-    const hash = createHash('sha256');
+    const verifier = createVerifier(path, packed);
     try {
       for await (const part of files.readParts?.(path) ?? [await files.read(path)]) {
-        hash.update(part);
+        verifier.update(part);
         unpacker.push(part);
       }
     } catch (error) {
       ignoreFailure(error);
       throw damagedValue(`${path} cannot be read: ${messageOf(error)}`);
     }
-    if (hash.digest('hex') !== sha256)
-      throw damagedValue(`${path} does not have the digest of its sender`);
+    verifier.finish();
     return unpacker.finish();
   }
 
-  private async write(chunks: readonly Uint8Array[]): Promise<LineValue> {
+  private async write(
+    chunks: readonly Uint8Array[],
+    { withSha256 = false }: WriteOptions = {},
+  ): Promise<LineValue> {
     this.written += 1;
     const path = `${this.prefix}${this.written}.value`;
-    const hash = createHash('sha256');
+    const hash = withSha256 ? createHash('sha256') : null;
+    let crc32 = 0;
     function* hashedParts(): Generator<Uint8Array> {
       for (const chunk of chunks)
         for (let start = 0; start < chunk.length; start += PART_BYTES) {
           const part = chunk.subarray(start, start + PART_BYTES);
-          hash.update(part);
+          hash?.update(part);
+          crc32 = extendCrc32(crc32, part);
           yield part;
         }
     }
@@ -163,6 +176,7 @@ export class Transfer {
     } catch (error) {
       throw storeError('write', path, error);
     }
-    return { json: null, packed: { path, bytes: sizeOf(chunks), sha256: hash.digest('hex') } };
+    const file = { path, bytes: sizeOf(chunks), crc32 };
+    return { json: null, packed: hash ? { ...file, sha256: hash.digest('hex') } : file };
   }
 }

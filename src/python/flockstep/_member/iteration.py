@@ -95,9 +95,11 @@ class Iterations:
                     report, returned = self._run_step(instruction, functools.partial(step, state))
                     continue
                 if action == "send":
-                    report = {"payload": None, "packed": self._transfer.carry([held])}
+                    packed = self._transfer.carry([held], with_sha256=True)
+                    report = {"payload": None, "packed": packed}
                     continue
-                # The former state is freed before the next one is read.
+                # The former state is freed before the next one is read. Rank 0 reads its own state
+                # back too, because keeping a copy would double its peak memory.
                 state, held = None, returned if instruction.get("isHeld") else first
                 state = _read_state(instruction.get("state"), held)
                 is_reading = False
@@ -125,7 +127,7 @@ class Iterations:
         parts = self._encode(following)
         if instruction.get("hold"):
             return {}, b"".join(parts.packed())
-        return self._transfer.fields_of_parts("payload", parts), b""
+        return self._transfer.fields_of_parts("payload", parts, with_sha256=True), b""
 
     def _encode(self, state: object) -> Parts:
         return encode_state(state, functools.partial(self._notices.say, once_for="pickle"))

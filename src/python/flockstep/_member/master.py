@@ -124,7 +124,7 @@ class Master(Messages):
     """
 
     # What the greeting tells the agent about this client.
-    _TRAITS = {"readsPacked": True, "outlivesSignals": True}
+    _TRAITS = {"readsPacked": True, "readsCrc32": True, "outlivesSignals": True}
 
     def __init__(
         self,

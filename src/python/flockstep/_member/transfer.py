@@ -4,7 +4,6 @@ from __future__ import annotations
 import base64
 import contextlib
 import errno
-import hashlib
 import io
 import itertools
 import os
@@ -14,7 +13,7 @@ from .._flockstep_error import FlockstepError
 from .file_calls import FileCall
 from .lines import Lines
 from .pack import Json, Parts
-from .unpack import copy_of, unpack
+from .unpack import Checksums, copy_of, unpack
 
 # By the path of its file, each large value that this member will get back from a round.
 Copies = Dict[str, Any]
@@ -38,23 +37,24 @@ class Transfer:
 
     def fields_of_parts(
         self, name: str, parts: Parts, bytes_max: int = _INLINE_BYTES_MAX,
-        copies: Copies | None = None,
+        copies: Copies | None = None, with_sha256: bool = False,
     ) -> Json:
         self._lines.check_process()
         needs_object = name in ("arguments", "result")
         if parts.is_exact_json(bytes_max) and (isinstance(parts.json, dict) or not needs_object):
             return {name: parts.json}
-        packed = self.carry(parts.packed(), bytes_max, copies)
+        packed = self.carry(parts.packed(), bytes_max, copies, with_sha256)
         return {name: {} if needs_object else None, "packed": packed}
 
     def carry(
         self, chunks: Sequence[bytes | memoryview], bytes_max: int = _INLINE_BYTES_MAX,
-        copies: Copies | None = None,
+        copies: Copies | None = None, with_sha256: bool = False,
     ) -> Json:
-        """The field `packed` of a request."""
+        """The field `packed` of a request. A value that may be stored needs `with_sha256`."""
         if sum(map(len, chunks)) <= bytes_max:
             return {"base64": base64.b64encode(b"".join(chunks)).decode()}
-        return self._write(chunks, copies)
+        checksums = Checksums(["crc32", "sha256"] if with_sha256 else ["crc32"])
+        return self._write(chunks, copies, checksums)
 
     def shares(self, values: Sequence[object], own_rank: int, copies: Copies) -> list[Json]:
         shares: list[Json] = []
@@ -104,12 +104,14 @@ class Transfer:
             if "receipt" in answer:
                 self._lines.say(None, type="read", receipt=answer["receipt"], **receipt)
 
-    def _write(self, chunks: Sequence[bytes | memoryview], copies: Copies | None) -> Json:
-        path, digest = f"{self.prefix}{next(self._numbers)}.value", hashlib.sha256()
+    def _write(
+        self, chunks: Sequence[bytes | memoryview], copies: Copies | None, checksums: Checksums
+    ) -> Json:
+        path = f"{self.prefix}{next(self._numbers)}.value"
         size = sum(map(len, chunks))
 
         def append(chunk: bytes | memoryview) -> None:
-            digest.update(chunk)
+            checksums.update(chunk)
             file.write(chunk)
 
         try:
@@ -125,7 +127,7 @@ class Transfer:
         except OSError as error:
             code = "E_NO_SPACE" if error.errno in _NO_SPACE else "E_STORE"
             raise FlockstepError(code, f"cannot write {path}: {error.strerror}") from error
-        return {"path": path, "bytes": size, "sha256": digest.hexdigest()}
+        return {"path": path, "bytes": size, **checksums.fields()}
 
 
 def value_of(inline: object, packed: Json | None) -> Any:
@@ -137,7 +139,7 @@ def value_of(inline: object, packed: Json | None) -> Any:
         return unpack(io.BytesIO(data), len(data))
     try:
         with FileCall("read", packed["path"], packed["bytes"]), open(packed["path"], "rb") as file:
-            return unpack(file, packed["bytes"], packed["sha256"])
+            return unpack(file, packed["bytes"], packed)
     except OSError as error:
         text = f"cannot read the value {packed['path']}: {error.strerror}"
         raise FlockstepError("E_RECORD", text) from error

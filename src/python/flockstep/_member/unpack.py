@@ -9,21 +9,46 @@ import io
 import json
 import math
 import sys
+import zlib
 from typing import Any, Callable, Sequence
 
 from .._flockstep_error import FlockstepError
 from .pack import ELEMENTS, Json, element_type_of
 
 
-def unpack(stream: io.BufferedIOBase, size: int, sha256: str | None = None) -> Any:
-    """Raises E_RECORD unless the stream is a packed value with this size and digest."""
-    digest = hashlib.sha256()
+class Checksums:
+    """Computes the named checksums of a value's file: `crc32`, `sha256` or both."""
+
+    def __init__(self, names: Sequence[str]) -> None:
+        self._names, self._crc32, self._sha256 = names, 0, hashlib.sha256()
+
+    def update(self, chunk: bytes | memoryview) -> None:
+        # zlib restarts from 0 at a null pointer, which an empty buffer may have.
+        if "crc32" in self._names and len(chunk) > 0:
+            self._crc32 = zlib.crc32(chunk, self._crc32)
+        if "sha256" in self._names:
+            self._sha256.update(chunk)
+
+    def fields(self) -> Json:
+        values = {"crc32": self._crc32, "sha256": self._sha256.hexdigest()}
+        return {name: values[name] for name in self._names}
+
+
+def unpack(stream: io.BufferedIOBase, size: int, expected: Json | None = None) -> Any:
+    """Raises E_RECORD unless the stream is a packed value with this size and checksum.
+
+    If `expected` has both checksums, only the cheaper one is verified.
+    """
+    if expected is None:
+        return _read_value(_Source(stream, lambda chunk: None), size, lambda: None)
+    name = "crc32" if "crc32" in expected else "sha256"
+    checksums = Checksums([name])
 
     def check_digest() -> None:
-        if sha256 not in (None, digest.hexdigest()):
-            raise ValueError("its SHA-256 differs from the sender's")
+        if checksums.fields()[name] != expected[name]:
+            raise ValueError("it does not match its sender's checksum")
 
-    return _read_value(_Source(stream, digest.update), size, check_digest)
+    return _read_value(_Source(stream, checksums.update), size, check_digest)
 
 
 def copy_of(

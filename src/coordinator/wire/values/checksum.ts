@@ -1,0 +1,39 @@
+/**
+ * Detects damage to the file of a large value. A transient file has a CRC-32, which is several times
+ * cheaper than SHA-256. A stored state, or a value from a client that lacks CRC-32, has a SHA-256.
+ */
+import { createHash } from 'node:crypto';
+import { crc32 } from 'node:zlib';
+import { damagedValue } from './pack.ts';
+
+/** At least one is present. */
+interface Checksums {
+  readonly crc32?: number;
+  readonly sha256?: string;
+}
+
+export interface Verifier {
+  update(part: Uint8Array): void;
+  /** Throws E_RECORD unless the parts match the sender's checksum. */
+  finish(): void;
+}
+
+/** zlib restarts from 0 at a null pointer, which an empty array may have. */
+export const extendCrc32 = (sum: number, part: Uint8Array): number =>
+  part.length === 0 ? sum : crc32(part, sum);
+
+/** Verifies only the cheaper of two checksums. `path` is for the error message. */
+export const createVerifier = (path: string, expected: Checksums): Verifier => {
+  const hash = expected.crc32 === undefined ? createHash('sha256') : null;
+  let sum = 0;
+  return {
+    update: (part) => {
+      if (hash === null) sum = extendCrc32(sum, part);
+      else hash.update(part);
+    },
+    finish: () => {
+      const matches = hash ? hash.digest('hex') === expected.sha256 : sum === expected.crc32;
+      if (!matches) throw damagedValue(`${path} does not match its sender's checksum`);
+    },
+  };
+};
