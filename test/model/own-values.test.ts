@@ -2,6 +2,8 @@
 import assert from 'node:assert/strict';
 import { hash } from 'node:crypto';
 import { test } from 'node:test';
+import { Crc32Support } from '../../src/coordinator/group/crc32-support.ts';
+import { ValueStore } from '../../src/coordinator/group/value-store.ts';
 import { Unpacker } from '../../src/coordinator/wire/values/pack.ts';
 import { startCluster, type TestMember } from '../../src/testing/index.ts';
 
@@ -60,6 +62,28 @@ test('rank 0 takes a new state from memory, as a copy, and stores only its SHA-2
   assert.ok(record.includes(`"sha256":"${hash('sha256', newest('.value'))}"`), record);
   assert.doesNotMatch(record, /crc32/);
 });
+
+for (const isAnnounced of [true, false])
+  test(`a value travels with ${isAnnounced ? 'a CRC-32 if all agents' : 'a SHA-256 unless all agents'} announce CRC-32`, async (context) => {
+    const announce = context.mock.method(Crc32Support.prototype, 'announce');
+    if (!isAnnounced) announce.mock.mockImplementationOnce(() => undefined);
+    const cluster = await startCluster({ masters: 2 });
+    context.after(() => cluster.close());
+    await cluster.sleep(500);
+    const deliver = context.mock.method(ValueStore.prototype, 'deliver');
+    const run = async (member: TestMember): Promise<void> => {
+      assert.deepEqual(await member.broadcast(filled(1)), filled(1));
+      const last = await member.iterate(filled(0), () => filled(2), {
+        until: ([first]) => first === 2,
+      });
+      assert.deepEqual(last, filled(2));
+    };
+    await Promise.all(cluster.members.map(run));
+    const files = deliver.mock.calls
+      .map(({ arguments: [value] }) => value)
+      .filter((value) => 'file' in value);
+    assert.deepEqual(new Set(files.map((value) => 'crc32' in value)), new Set([isAnnounced]));
+  });
 
 for (const masters of [2, 3])
   test(`with ${masters} members, the program and the reducer may change their arrays`, async (context) => {

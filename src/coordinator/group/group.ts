@@ -14,6 +14,7 @@ import { Caller } from './caller.ts';
 import { Collectives } from './collectives.ts';
 import { procedureOf, type GroupContext } from './context.ts';
 import { Delivery } from './delivery.ts';
+import { Crc32Support } from './crc32-support.ts';
 import { Departures } from './departures.ts';
 import { IdleMembers } from './idle-members.ts';
 import { Inbox } from './inbox.ts';
@@ -69,7 +70,9 @@ export class Group implements GroupContext {
     this.clock = clock;
     this.departures = new Departures(directory, clock);
     this.rosters = new Rosters(id, view, this.departures);
-    this.store = new ValueStore({ directory, clock, id, client });
+    const crc32Support = new Crc32Support(directory, this.rosters);
+    crc32Support.announce();
+    this.store = new ValueStore({ directory, clock, id, client, crc32Support });
     this.activity = new Activity(clock, program);
     const reductions = new Reductions(this);
     const requests = new RootRequests(this, (request) => this.answers.answerOwn(request));
@@ -126,7 +129,13 @@ export class Group implements GroupContext {
 
   async close(how: { readonly isInterrupted: boolean }): Promise<void> {
     const { callee, inbox, store, stateFile } = this;
-    await Promise.all([callee.close(), inbox.discardAll(), store.idle(), stateFile.close(how)]);
+    await Promise.all([
+      callee.close(),
+      inbox.discardAll(),
+      store.idle(),
+      store.crc32Support.withdraw(),
+      stateFile.close(how),
+    ]);
   }
 
   private async perform(request: GroupOperation, wait: Wait): Promise<AgentMessage> {

@@ -23,6 +23,7 @@ import type { AgentRequestOf } from '../wire/messages.ts';
 import { createVerifier } from '../wire/values/checksum.ts';
 import { parseHeader, survivesJson } from '../wire/values/pack.ts';
 import type { LineValue } from '../wire/values/transfer.ts';
+import type { Crc32Support } from './crc32-support.ts';
 
 export type { Carried };
 export type Receipt = Pick<AgentRequestOf<'read'>, 'ok' | 'result'>;
@@ -50,6 +51,7 @@ const refuseOldClient = (what: string): never =>
 export class ValueStore {
   /** The beginning of the paths that the client writes. */
   readonly prefix: string;
+  readonly crc32Support: Crc32Support;
   private readonly directory: SharedDirectory;
   private readonly clock: Clock;
   private readonly id: string;
@@ -63,17 +65,22 @@ export class ValueStore {
     clock: Clock;
     id: string;
     client: ClientTraits;
+    crc32Support: Crc32Support;
   }) {
     this.directory = parts.directory;
     this.clock = parts.clock;
     this.id = parts.id;
     this.client = parts.client;
+    this.crc32Support = parts.crc32Support;
     this.prefix = parts.directory.hostPath(pathOf(`${parts.id}.`));
   }
 
   /** Takes a value from the client. Throws E_USAGE for a file that is not the client's. */
   async carry({ json, packed }: LineValue, bytesMax = CARRIED_BYTES_MAX): Promise<Carried> {
-    if (packed !== undefined && 'path' in packed) return this.fileOf(packed);
+    if (packed !== undefined && 'path' in packed) {
+      const file = this.fileOf(packed);
+      return this.crc32Support.isUnanimous() ? file : this.withSha256(file);
+    }
     const carried = packed ?? { text: JSON.stringify(json ?? null) };
     if (carriedBytes(carried) <= bytesMax) return carried;
     const bytes =

@@ -85,9 +85,6 @@ const failureOf = (error: unknown): Failure => {
   return { message, code: error.code, isConsequence: isConsequence(error) };
 };
 
-const checksumOf = ({ packed }: Report): Checksum =>
-  packed !== undefined && 'crc32' in packed ? { crc32: packed.crc32 } : {};
-
 /** Whether only the client has the value. */
 const isHeld = ({ round, value }: State): boolean => round > 0 && value === undefined;
 
@@ -304,7 +301,7 @@ export class Computation {
         if (leader === null) continue;
         const round = state.round + 1;
         next = hold ? { round } : await this.reportedState(round, report);
-        checksum = checksumOf(report);
+        checksum = this.checksumOf(report);
       }
     } catch (error) {
       this.wait.signal.throwIfAborted();
@@ -321,6 +318,11 @@ export class Computation {
     const carried = await store.carry({ json: payload, packed }, INLINE_BYTES_MAX);
     const value = 'file' in carried ? await store.withSha256(carried) : carried;
     return this.leader.adopt({ round, value });
+  }
+
+  private checksumOf({ packed }: Report): Checksum {
+    if (packed === undefined || !('crc32' in packed)) return {};
+    return this.context.store.crc32Support.isUnanimous() ? { crc32: packed.crc32 } : {};
   }
 
   /** Gives the current state its value, if the client holds that. Returns the client's error. */
