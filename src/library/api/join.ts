@@ -151,7 +151,7 @@ class ProcessChannel implements AgentChannel {
 
 /**
  * Makes this program a member of a group that shares only a directory. It resolves when the members have
- * met (docs/reference/groups.md#meeting). It installs no signal handler, and keeps the process alive
+ * met (docs/reference/groups.md#joining-a-group). It installs no signal handler, and keeps the process alive
  * until the member ends. The program may block its event loop.
  *
  * @throws `E_USAGE` if an option has an invalid value. An unknown option only causes a warning.
