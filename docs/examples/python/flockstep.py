@@ -86,14 +86,14 @@ REASON_CHARACTERS_MAX = 512
 
 
 class FlockstepError(Exception):
-    """An error of flockstep itself. Test its `code`, because the text may change.
+    """An error raised by flockstep itself. Check its `code`, because the message may change.
 
     Attributes:
         code: A code such as `"E_USAGE"`. See docs/reference/errors.md.
         text: The message without the code.
-        reason: For `E_EXCHANGE`, why the operation has failed: `"view"` if the members have
-            changed, `"deadline"`, `"mismatch"` if they have called different collectives, or
-            `"broken"` if they must recover. See docs/reference/groups.md#collectives.
+        reason: For `E_EXCHANGE`, why the operation failed: `"view"` if the membership changed,
+            `"deadline"`, `"mismatch"` if the members called different collectives, or `"broken"` if
+            they must recover. See docs/reference/groups.md#collectives.
     """
 
     def __init__(self, code: str, text: str, reason: str | None = None) -> None:
@@ -193,7 +193,9 @@ class Parts:
         elif self._numpy and isinstance(value, (self._numpy.ndarray, self._numpy.generic)):
             self._visit_numpy(value)
         else:
-            self._refuse(f"a {type(value).__name__}", "send dicts, lists, arrays, texts or numbers")
+            self._refuse(
+                f"a {type(value).__name__}", "send dicts, lists, arrays, strings or numbers"
+            )
         return None
 
     def _visit_float(self, value: float) -> float | str:
@@ -226,7 +228,7 @@ class Parts:
         if not value.isascii() and _SURROGATE.search(value):
             self._is_refused = True
             if _SURROGATE_PAIR.search(value):
-                self._refuse("a text with a pair of surrogates", "send it as bytes")
+                self._refuse("a string with a surrogate pair", "send it as bytes")
         return value
 
     def _visit_container(self, value: list[Any] | tuple[Any, ...] | dict[Any, Any]) -> Any:
@@ -247,7 +249,9 @@ class Parts:
         for key, each in value.items():
             text = self._text_of_key(key)
             if text in visited:
-                self._refuse(f"a dict with two keys that read {text}", "use keys of one type")
+                self._refuse(
+                    f"a dict with two keys that both convert to {text}", "use keys of one type"
+                )
             visited[text] = self._visit_at(text, each)
         if not all(isinstance(key, str) for key in value):
             self._mark(type="keys", keys=list(value))
@@ -264,7 +268,7 @@ class Parts:
                 return json.dumps(key)
             except ValueError:
                 self._refuse("a dict with a key of too many digits", "use hex(key)")
-        self._refuse(f"a dict with the key {key!r}", "use texts or Python's finite numbers as keys")
+        self._refuse(f"a dict with the key {key!r}", "use strings or finite Python numbers as keys")
 
     def _visit_at(self, key: str | int, value: object) -> Any:
         self._path.append(key)
@@ -275,7 +279,7 @@ class Parts:
     def _visit_array(self, value: array.array[Any]) -> None:
         dtype = element_type_of(value.typecode)
         if dtype is None:
-            self._refuse("an array of characters", "send it as a text")
+            self._refuse("an array of characters", "send it as a string")
         mark = {"dtype": dtype, "shape": [len(value)], "class": f"array{value.typecode}"}
         self._mark_bytes(len(value) * value.itemsize, type="array", **mark)
         if sys.byteorder == "big":
@@ -307,7 +311,7 @@ class Parts:
     def _refuse(self, what: str, remedy: str) -> NoReturn:
         place = "".join(f"[{key!r}]" for key in self._path[self._own_steps:])
         raise FlockstepError(
-            "E_USAGE", f"value{place} is {what}, which would not arrive as it is: {remedy}"
+            "E_USAGE", f"value{place} is {what}, which cannot be sent unchanged: {remedy}"
         )
 
 
@@ -526,7 +530,7 @@ class Lines:
 
     def _read(self) -> None:
         rest, cause, has_started = b"", None, False
-        end = {"code": "E_CONTROL", "message": "the agent has ended"}
+        end = {"code": "E_CONTROL", "message": "the agent exited"}
         while chunk := self._output.read(64 * 1024):
             has_started = True
             *lines, rest = (rest + chunk).split(b"\n")
@@ -658,7 +662,7 @@ def _read_value(source: _Source, size: int, check_digest: Callable[[], None]) ->
         filled = [mark for mark in header["marks"] if "bytes" in mark]
         sizes = [mark["bytes"] for mark in filled]
         if len(line) + sum(sizes) != size or min(sizes, default=0) < 0:
-            raise ValueError("its size is not that of its arrays")
+            raise ValueError("its size does not match its arrays")
         root = [header["value"]]
         for mark in filled:
             holder, key = _place_of(root, mark)
@@ -719,7 +723,7 @@ class _Source:
 
     def _count(self, data: bytes | memoryview, is_whole: bool) -> None:
         if not is_whole:
-            raise ValueError("it is cut short")
+            raise ValueError("it is truncated")
         self._on_read(data)
 
 
@@ -744,7 +748,7 @@ def _restore(root: list[Any], mark: Json) -> None:
         holder[key] = tuple(holder[key])
     elif mark["type"] == "keys":
         if len(mark["keys"]) != len(holder[key]):
-            raise ValueError("a dict has other keys than its mark")
+            raise ValueError("a dict's keys do not match its marker")
         holder[key] = dict(zip(mark["keys"], holder[key].values()))
 
 
@@ -785,7 +789,7 @@ def _read_without_numpy(source: _Source, mark: Json) -> Any:
     if len(shape) == 1 and typecode:
         return _read_array(source, typecode, shape[0])
     raise FlockstepError(
-        "E_USAGE", f"an array of {dtype} with the shape {tuple(shape)} has arrived: install NumPy"
+        "E_USAGE", f"received an array of {dtype} with shape {tuple(shape)}: install NumPy"
     )
 
 
@@ -952,11 +956,11 @@ class _MessageFields(NamedTuple):
 
 
 class Message(_MessageFields):
-    """What `receive` returns. It unpacks as `source, tag, data`.
+    """The result of `receive`. It unpacks as `source, tag, data`.
 
     Attributes:
         source: The sender's rank, or -1 if the sender has left and has no rank.
-        tag: The tag that the sender has given.
+        tag: The tag passed to `send`.
         data: The value that was sent.
         sender: The sender's id.
     """
@@ -985,14 +989,13 @@ class Messages:
 
         Args:
             to: The receiver's rank or id.
-            tag: A number from 0 to `2**31 - 1`, by which the receiver can select messages.
+            tag: An integer from 0 to `2**31 - 1` that the receiver can use to select messages.
             data: The value to send. See docs/reference/groups.md#values.
-            deadline: The longest time to wait, in seconds. None sets no limit.
+            deadline: The maximum time to wait, in seconds, or None for no limit.
 
         Raises:
             FlockstepError: `E_EXCHANGE` if the receiver is gone or the deadline passes, and
-                `E_USAGE` for a wrong tag, a rank that the communicator lacks, or a value that
-                cannot be sent.
+                `E_USAGE` for an invalid tag or rank, or a value that cannot be sent.
         """
         address = self._address("to", to, tag)
         if isinstance(data, bytes) and len(data) <= _BASE64_BYTES_MAX:
@@ -1004,16 +1007,16 @@ class Messages:
     def receive(
         self, source: int | str | None = None, tag: int | None = None, deadline: float | None = None
     ) -> Message:
-        """Waits for the first message that matches, and takes it from the inbox.
+        """Waits for the first matching message, and removes it from the inbox.
 
         Args:
             source: The sender's rank or id. None matches every sender.
             tag: The message's tag. None matches every tag.
-            deadline: The longest time to wait, in seconds. None sets no limit.
+            deadline: The maximum time to wait, in seconds, or None for no limit.
 
         Raises:
             FlockstepError: `E_EXCHANGE` if the sender is gone or is recovering, or the deadline
-                passes, and `E_USAGE` for a wrong rank or tag. Without `source`, see
+                passes, and `E_USAGE` for an invalid rank or tag. Without `source`, see
                 docs/reference/groups.md#receiving-from-anybody.
         """
         wanted = self._address("from", source, tag)
@@ -1021,7 +1024,7 @@ class Messages:
         return self._message_in(answer)
 
     def probe(self, source: int | str | None = None, tag: int | None = None) -> Any:
-        """Describes the first message that matches, and leaves it in the inbox.
+        """Describes the first matching message without removing it from the inbox.
 
         Returns a dictionary with `from`, `tag` and `bytes`, or None if there is no such message.
 
@@ -1046,7 +1049,10 @@ class Messages:
     def _address(self, rank_field: str, peer: int | str | None, tag: int | None) -> Json:
         for name, number in (("rank", None if isinstance(peer, str) else peer), ("tag", tag)):
             if number is not None and not (hasattr(number, "__index__") and number >= 0):
-                text = f"there is no {name} {repr(number)[:80]}; a {name} is a whole number from 0"
+                text = (
+                    f"there is no {name} {repr(number)[:80]}; a {name} must be a non-negative "
+                    "integer"
+                )
                 raise FlockstepError("E_USAGE", text)
         field = "member" if isinstance(peer, str) else rank_field
         return {field: peer, "tag": tag, "view": self._view}
@@ -1055,7 +1061,7 @@ class Messages:
 class Communicator(Messages):
     """Sends and receives with fixed ranks, which stay valid when members leave or join.
 
-    `Master.communicator` makes one. See docs/reference/groups.md#messages.
+    Create one with `Master.communicator`. See docs/reference/groups.md#messages.
 
     Attributes:
         rank: This member's rank.
@@ -1201,8 +1207,8 @@ class Group(NamedTuple):
         rank: This member's new rank.
         size: The new number of members.
         members: The ids of the members, by rank.
-        gone: The members that are gone since the last completed operation. Each has its `id`, its
-            former `rank` and its `host`.
+        gone: The members that left or were lost since the last completed operation. Each has its
+            `id`, its former `rank` and its `host`.
         joined: The ids of the new members. A new member runs its program from the beginning, so
             send it your state.
     """
@@ -1312,19 +1318,19 @@ class Collectives:
 
 def _valid_deadline(deadline: float | None) -> float | None:
     if deadline is not None and not 0 <= deadline <= _DEADLINE_SECONDS_MAX:
-        raise FlockstepError("E_USAGE", f"the deadline {deadline} is not from 0 s to 24 days")
+        raise FlockstepError("E_USAGE", f"the deadline {deadline} must be between 0 s and 24 days")
     return deadline
 
 
 def _valid_kind(kind: str) -> str:
     if not _KIND.fullmatch(kind):
-        raise FlockstepError("E_USAGE", f"the kind {kind!r} is not a short word in lower case")
+        raise FlockstepError("E_USAGE", f"the kind {kind!r} must be a short lowercase word")
     return kind
 
 
 def _valid_root(root: int) -> int:
     if not 0 <= operator.index(root) <= _RANK_MAX:
-        raise FlockstepError("E_USAGE", f"the root {root} is no rank")
+        raise FlockstepError("E_USAGE", f"the root {root} is not a valid rank")
     return int(root)
 
 
@@ -1338,11 +1344,11 @@ _ABANDONED_SECONDS = 5
 
 
 class Item:
-    """An input from `Master.claim` or `Master.items`. End it with `complete`, `fail` or `release`.
+    """An input from `Master.claim` or `Master.items`. Call `complete`, `fail` or `release` on it.
 
     Attributes:
         id: The item's id in the job.
-        token: A number that tells this claim from other claims of the same item.
+        token: A number that distinguishes this claim from other claims of the same item.
         name: The input's name, if it has one.
         path: A file with the input's content.
         out: A directory whose files are stored with the result.
@@ -1368,11 +1374,11 @@ class Item:
         """Stores the result with the files in `out`, and returns the outcome once it is on disk.
 
         The outcome is `"published"`, `"duplicate"` if another result came first, or `"stale"` if
-        the item was taken back meanwhile. A failed attempt has the outcomes of `fail`.
+        the claim was revoked. A failed attempt has the outcomes of `fail`.
 
         Args:
-            stdout: The item's output, of up to 1 MiB. Write more to a file in `out`.
-            exit_status: Any status but 0 fails the attempt, unless `accept_exit` lists it.
+            stdout: The item's output, up to 1 MiB. Write larger output to a file in `out`.
+            exit_status: A nonzero status fails the attempt, unless `accept_exit` lists it.
 
         Raises:
             FlockstepError: `E_LEASE` if the program no longer holds the item, for example after
@@ -1384,7 +1390,7 @@ class Item:
         """Fails this attempt. Returns `"retried"` if the item gets another one, or `"failed"`.
 
         Args:
-            reason: A text or an exception. A traceback or a long text is stored as the item's
+            reason: A string or an exception. A traceback or a long string is stored as the item's
                 standard error, which `flockstep logs --failed` shows.
 
         Raises:
@@ -1393,7 +1399,7 @@ class Item:
         return self._end(**failure_of(str(reason), reason))
 
     def release(self) -> str:
-        """Gives the item back without using up an attempt, and returns `"released"`.
+        """Requeues the item without using up an attempt, and returns `"released"`.
 
         Raises:
             FlockstepError: `E_LEASE` if the program no longer holds the item.
@@ -1418,9 +1424,9 @@ class Item:
         time.sleep(_ABANDONED_SECONDS)
         if self._is_held():
             text = (
-                "this program still holds an item from an iterator such as "
-                "enumerate(master.items()), which it has left. The job waits for that item until "
-                "the program calls complete(), fail() or release()."
+                "this program still holds an item from an abandoned iterator such as "
+                "enumerate(master.items()). The job waits for that item until the program calls "
+                "complete(), fail() or release()."
             )
             warnings.warn(text, RuntimeWarning)
 
@@ -1473,7 +1479,7 @@ def failure_of(reason: str, error: object) -> Json:
 def base64_of(content: bytes | str) -> str:
     data = content.encode() if isinstance(content, str) else content
     if len(data) > _CONTENT_BYTES_MAX:
-        raise FlockstepError("E_USAGE", f"{len(data)} bytes are more than 1 MiB: use a file")
+        raise FlockstepError("E_USAGE", f"{len(data)} bytes exceed the limit of 1 MiB: use a file")
     return base64.b64encode(data).decode()
 
 
@@ -2708,8 +2714,9 @@ def decode_state(value: Any) -> Any:
     except Exception as error:
         raise FlockstepError(
             "E_USAGE",
-            f"the state cannot be loaded ({type(error).__name__}: {error}); what is stored stays, "
-            "so make its classes available again, or give another `version` to begin anew",
+            f"the state cannot be loaded ({type(error).__name__}: {error}); the stored state is "
+            "kept: make its classes importable again, or pass a different `version` to restart "
+            "from scratch",
         ) from error
 
 
@@ -2863,15 +2870,15 @@ def _text_of_constant(value: object, fields: _CodeFields) -> str:
 # --- The client's side of `Master.iterate`. The agent has the rules, and gives instructions.
 
 class IterationError(Exception):
-    """`step` or `until` of `Master.iterate` has raised an exception. Every member gets this error.
+    """Raised on every member when `step` or `until` of `Master.iterate` raises an exception.
 
-    On the member that has raised it, the original exception is the `__cause__`.
+    On the member where it occurred, the original exception is the `__cause__`.
 
     Attributes:
         rank: The rank of that member.
         host: The host of that member.
         name: The name of the original exception's class.
-        message: The text of the original exception.
+        message: The message of the original exception.
     """
 
     def __init__(self, rank: int, host: str, name: str, message: str) -> None:
@@ -2882,7 +2889,7 @@ class IterationError(Exception):
         self.message: str = message
 
     def __str__(self) -> str:
-        return f"rank {self.rank} on {self.host} has raised {self.name}: {self.message}"
+        return f"rank {self.rank} on {self.host} raised {self.name}: {self.message}"
 
 
 class Iterations:
@@ -2897,9 +2904,9 @@ class Iterations:
         until: Callable[[Any], object], version: object, store_interval: float, compare_code: bool,
     ) -> Any:
         if not callable(step) or not callable(until):
-            raise FlockstepError("E_USAGE", "iterate: `step` and `until` are functions")
+            raise FlockstepError("E_USAGE", "iterate: `step` and `until` must be functions")
         if not isinstance(store_interval, (int, float)) or not 0 <= store_interval < 1e9:
-            raise FlockstepError("E_USAGE", "iterate: `store_interval` is a number of seconds")
+            raise FlockstepError("E_USAGE", "iterate: `store_interval` must be a number of seconds")
         if not isinstance(compare_code, bool):
             raise FlockstepError("E_USAGE", "iterate: `compare_code` is True or False")
         try:
@@ -3006,8 +3013,8 @@ class Journal(NamedTuple):
 
     Attributes:
         initial_state: The state before the first call. A state is plain JSON of up to 1 MB.
-        decide: `decide(state, arguments, source)` returns `(result, new_state)`, and must change
-            nothing else.
+        decide: `decide(state, arguments, source)` returns `(result, new_state)`, and must have no
+            side effects.
     """
 
     initial_state: Any
@@ -3021,11 +3028,11 @@ class Marked(NamedTuple):
     docs/reference/calls.md#effect-classes.
 
     Attributes:
-        prepare: `prepare(arguments, source)` returns `(result, effect)`, and changes nothing. The
-            effect is plain JSON of up to 1 MB, or None if there is nothing to do.
+        prepare: `prepare(arguments, source)` returns `(result, effect)`, and must have no side
+            effects. The effect is plain JSON of up to 1 MB, or None if there is nothing to do.
         apply: `apply(effect, mark)` makes the change and stores the mark in one atomic step. It is
             called again after a crash or an exception.
-        is_applied: `is_applied(effect, mark)` says whether the mark is stored. If so, `apply` is
+        is_applied: `is_applied(effect, mark)` returns whether the mark is stored. If so, `apply` is
             not called.
     """
 
@@ -3081,8 +3088,8 @@ def _stored(value: object) -> Any:
     if not parts.is_json(_STORED_BYTES_MAX):
         raise FlockstepError(
             "E_USAGE",
-            "a state or an effect is JSON of at most 1 MB: "
-            "no tuples, arrays, bytes, NaN, infinities or integers beyond 2**53",
+            "a state or an effect must be JSON of at most 1 MB: no tuples, arrays, bytes, NaN, "
+            "infinities or integers beyond 2**53",
         )
     return parts.json
 
@@ -3104,23 +3111,22 @@ _Seconds = Union[float, str]
 class Master(Messages):
     """A member of a group of programs that share a directory.
 
-    The constructor returns when the members have met. The tasks of a launcher such as `srun` meet
-    as one group. Without a launcher, the program joins the members that are already there, or
-    begins alone. The end of a `with` block calls `close`. See docs/reference/groups.md for the
-    rules of groups.
+    The constructor blocks until the group has formed. All tasks of a launcher such as `srun` form
+    one group. Without a launcher, the program joins the running members, or starts alone. Leaving a
+    `with` block calls `close`. See docs/reference/groups.md for details.
 
     A separate process, the agent, writes the heartbeats, so your program may compute for as long as
     it needs. Threads may share a `Master`. The program may fork, as `multiprocessing` does, but
     only the parent may use the `Master`.
 
-    Once the member has ended, a method that waits for an answer raises `FlockstepError`. The code
-    is `E_EVICTED` if the others have dropped the member, `E_CONTROL` if its agent has died or the
-    lock has failed, and `E_INTERRUPTED` after `leave` or `stop`.
+    After the member has stopped, blocking methods raise `FlockstepError`. The code is `E_EVICTED`
+    if the other members evicted it, `E_CONTROL` if its agent died or the lock failed, and
+    `E_INTERRUPTED` after `leave` or `stop`.
 
-    A method that carries a value can also raise `E_BUDGET` if the value is too large, or `E_RECORD`
-    if its file is damaged. See docs/reference/groups.md#large-values.
+    A method that transfers a value can also raise `E_BUDGET` if the value is too large, or
+    `E_RECORD` if its file is damaged. See docs/reference/groups.md#large-values.
 
-    An option of the constructor that is a time takes seconds, or a text such as `"10m"`.
+    Durations passed to the constructor are seconds, or strings such as `"10m"`.
 
     Example:
         >>> import flockstep
@@ -3129,56 +3135,56 @@ class Master(Messages):
         (0, 1)
 
     Args:
-        dir: The coordination directory, which all members must see.
+        dir: The coordination directory, which must be accessible to all members.
         output: The directory for the results of items.
-        command: The words that start flockstep. The default is the command that pip has installed
-            with the package, or else `flockstep` in `PATH`.
+        command: The command line that starts flockstep. Defaults to the command installed with the
+            package, or else `flockstep` in `PATH`.
         serve: The procedures that members may `call` here, by name. Each is a `Journal`, a
-            `Marked`, or a function that gets the call's arguments and its source, such as
-            `"rank-0"`. Each call runs in a thread of its own.
+            `Marked`, or a function that receives the call's arguments and its source, such as
+            `"rank-0"`. Each call runs in its own thread.
         effect: The effect class of the functions in `serve`. With `"none"`, a function only reads,
             and may run again after a crash. With `"outside"`, it never runs again.
-        on_event: A function that gets each message of the agent, such as `view` or `stopping`. It
-            runs in the thread that reads the agent's answers, so it must not wait for a method of
+        on_event: A callback for each message from the agent, such as `view` or `stopping`. It runs
+            in the thread that reads the agent's replies, so it must not call a blocking method of
             this `Master`. See docs/reference/agent.md#messages.
-        create: Creates the two directories if they are absent.
-        quiet: Keeps the agent from printing on standard error, even when the member fails.
-        size: The number of members that meet, up to 1024. By default, the launcher gives it.
-        rank: This member's number, from 0. By default, the launcher gives it, or the members number
-            themselves.
-        join: Ignores the launcher, and joins the running members or begins alone.
-        fail_fast: Ends all members as soon as one of them is lost or leaves.
+        create: Creates both directories if they do not exist.
+        quiet: Suppresses the agent's messages on standard error, even if the member fails.
+        size: The number of members to wait for, up to 1024. Defaults to the launcher's value.
+        rank: This member's rank, starting at 0. By default, it comes from the launcher or is
+            assigned automatically.
+        join: Ignores the launcher, and joins the running members or starts alone.
+        fail_fast: Stops all members as soon as one of them is lost or leaves.
         run_id: The name by which the members of one run find each other. The default is the
             launcher's job and step, or else `"default"`.
         member_ttl: A member that is silent for this long counts as lost. The default is 30 s.
         join_timeout: How long to wait for the other members to start. The default is 60 s.
-        renew_interval: The time between two proofs that the file lock works. The default is 60 s.
-            With 0, the lock is proved only when the members change.
+        renew_interval: The interval between proofs that the file lock works. The default is 60 s.
+            With 0, the lock is proved only when the membership changes.
         lock: The kind of lock: `"flock"`, `"fcntl"`, or `"names"` for a mount whose locks do not
             reach other hosts. The default, `"auto"`, tries the first two.
-        input: A directory whose files become items, a file with one path on each line, or a list of
+        input: A directory whose files become items, a file with one path per line, or a list of
             these.
         workers: How many items the program may hold or wait for at once. The default is 64.
-        timeout: An item that has not ended in this time is taken back. With a list, such an item
-            gets the next value in its next attempt. By default, there is no limit.
+        timeout: Revokes the claim on an item that is not finished within this time. With a list,
+            the item's next attempt uses the next value. Unlimited by default.
         max_attempts: The number of attempts before an item counts as failed. The default is 3.
-        feedback: Makes a new item of each file that the program leaves in `Item.out`.
+        feedback: Creates a new item from each file that the program leaves in `Item.out`.
         **options: Any other option of `flockstep agent`: `retry_delay=10` means `--retry-delay 10`.
             See docs/reference/api-python.md#further-options-of-master.
 
     Attributes:
         id: This member's id, which never changes.
-        view: A number that grows whenever the members change.
-        generation: The number of the last successful proof of the lock, as a text.
+        view: A number that increases whenever the membership changes.
+        generation: The number of the last successful proof of the lock, as a string.
         exit_code: What `close` returns, or None while the member runs.
-        error: The `code` and `message` of the error that has ended the member, or None.
-        failed_renewal: None, unless a failed proof of the lock has ended the member. It then has
+        error: The `code` and `message` of the error that stopped the member, or None.
+        failed_renewal: None, unless a failed proof of the lock stopped the member. It then contains
             that proof's `generation`, and the counts `attempts`, `successes` and `failures`.
 
     Raises:
-        FlockstepError: The usual codes are `E_USAGE` for a wrong option, `E_DIRECTORY` for a
+        FlockstepError: The usual codes are `E_USAGE` for an invalid option, `E_DIRECTORY` for a
             directory that cannot be used, `E_IN_USE` if another run uses it, `E_RENDEZVOUS` if the
-            members do not meet in time, `E_NOT_QUALIFIED` if the lock does not work, and
+            group does not form in time, `E_NOT_QUALIFIED` if the lock does not work, and
             `E_COMMAND` if the command `flockstep` is not found.
     """
 
@@ -3256,7 +3262,7 @@ class Master(Messages):
 
     @property
     def rank(self) -> int:
-        """This member's position, from 0. It shifts down when a member of a lower rank is gone."""
+        """This member's rank, starting at 0. It decreases when a lower rank leaves or is lost."""
         place = self._membership
         self._view_of_rank = place.view
         return place.rank
@@ -3295,10 +3301,10 @@ class Master(Messages):
         self._close(error)
 
     def close(self, timeout: float | None = 60) -> int:
-        """Leaves the group, waits for the agent to end, and returns its exit status.
+        """Leaves the group, waits for the agent to exit, and returns its exit status.
 
-        The status is 0 if the job has no item left, 1 if items have failed, and 75 if some have not
-        ended. If the member itself has failed, the status is that of its `error`.
+        The status is 0 if no items remain, 1 if some failed, and 75 if some are unfinished. If the
+        member itself failed, the status corresponds to its `error`.
 
         Items that the program still holds are released. If you call `close` while an `Exception` is
         being handled, their attempts fail instead.
@@ -3308,19 +3314,19 @@ class Master(Messages):
             0
 
         Args:
-            timeout: The seconds to wait for the agent's last message, and then for its exit.
+            timeout: How many seconds to wait for the agent's last message, and then for its exit.
 
         Raises:
-            subprocess.TimeoutExpired: The agent has not ended in time.
+            subprocess.TimeoutExpired: The agent did not exit in time.
         """
         return self._close(sys.exc_info()[1], timeout)
 
     def claim(self) -> Item | None:
-        """Waits for the next item, which the program then holds until it ends the item.
+        """Waits for the next item, and holds it until the program completes, fails or releases it.
 
-        Returns None once the job is over, this member has left, or a stop signal has come. The job
-        is over when no item remains and every member waits for one. That ends the member too, so
-        use collectives before then. See docs/reference/groups.md#items.
+        Returns None once the job has finished, this member has left, or a stop signal has arrived.
+        The job finishes when no items remain and every member is waiting for one. This also stops
+        the member, so call any collectives first. See docs/reference/groups.md#items.
 
         Raises:
             FlockstepError: `E_USAGE` if the program already holds or waits for `workers` items.
@@ -3337,14 +3343,15 @@ class Master(Messages):
         return None
 
     def items(self) -> Iterator[Item]:
-        """Yields the items of `claim` until that returns None.
+        """Yields items from `claim` until it returns None.
 
-        If `break` or an exception leaves a `for` loop over the items, you have 5 s to end the
+        If `break` or an exception leaves a `for` loop over the items, you have 5 s to finish the
         current item. After that, its attempt fails.
 
-        The 5 s do not apply if you pass `items()` to another iterator, such as `enumerate`. So you
-        can take eight items with `list(islice(master.items(), 8))`, and end them much later. If you
-        drop such an iterator and still hold its last item after 5 s, you only get a warning.
+        This limit does not apply if you wrap `items()` in another iterator, such as `enumerate`.
+        For example, you can take eight items with `list(islice(master.items(), 8))` and finish them
+        much later. If you discard such an iterator and still hold its last item after 5 s, you only
+        get a warning.
 
         Example:
             >>> for item in master.items():
@@ -3369,7 +3376,7 @@ class Master(Messages):
 
         Args:
             name: The name under which the results list the item.
-            content: The item's input, of up to 1 MiB.
+            content: The item's input, up to 1 MiB.
             path: A file with the input, in place of `content`. It may be larger.
 
         Raises:
@@ -3383,31 +3390,32 @@ class Master(Messages):
         return bool(self._lines.ask(type="publish", name=name, **source)["added"])
 
     def hold(self, on: bool | None) -> None:
-        """Says whether the job may end when no item remains.
+        """Controls whether the job may finish when no items remain.
 
         Args:
             on: True keeps the job open, so that you can publish more items later. None restores the
-                default: the job may end only while this member waits for an item. False lets the
-                job end even while this member does something else. Any other value only gives a
-                `RuntimeWarning`.
+                default: the job may finish only while this member waits for an item. False lets the
+                job finish even while this member does something else. Any other value is ignored
+                with a `RuntimeWarning`.
         """
         if on is not None and not isinstance(on, bool):
             _warn_of_ignored("hold", on, "True, False or None")
         self._lines.say(None, type="hold", on=on)
 
     def leave(self) -> None:
-        """Tells this member to leave as one that has finished, and returns at once.
+        """Leaves the group as a finished member, without waiting.
 
-        The other members go on. The program may still complete the items that it holds.
+        The other members continue. The program may still complete the items that it holds.
         """
         self._lines.say(None, type="leave", finished=True)
 
     def stop(self, kind: str = "drain") -> None:
-        """Tells all members to stop, and returns at once. A later run resumes the job.
+        """Tells all members to stop, and returns immediately. A later run resumes the job.
 
         Args:
             kind: With `"drain"`, the members may still complete the items that they hold. With
-                `"now"`, those items are taken back. Any other value only gives a `RuntimeWarning`.
+                `"now"`, their claims are revoked. Any other value is ignored with a
+                `RuntimeWarning`.
         """
         if kind not in ("drain", "now"):
             _warn_of_ignored("stop", kind, "'drain' or 'now'")
@@ -3418,9 +3426,9 @@ class Master(Messages):
     ) -> Json:
         """Calls a procedure that a member serves, and waits for the outcome.
 
-        A failed call raises no exception, so test `ok` in the dictionary that is returned. If it is
-        true, `result` is what the procedure has returned, with `{}` in place of None. Otherwise,
-        `status` and `text` say why. `outcome` is `"replied"`, `"refused"` or `"unknown"`. See
+        A failed call raises no exception, so check `ok` in the returned dictionary. If it is true,
+        `result` is the procedure's return value, with `{}` in place of None. Otherwise, `status`
+        and `text` describe the failure. `outcome` is `"replied"`, `"refused"` or `"unknown"`. See
         docs/reference/calls.md#outcomes.
 
         Example:
@@ -3433,8 +3441,8 @@ class Master(Messages):
         Args:
             peer: The member's rank or id.
             procedure: A name in that member's `serve`.
-            arguments: The value that the procedure gets.
-            deadline: The longest time to wait, in seconds. None sets no limit.
+            arguments: The value passed to the procedure.
+            deadline: The maximum time to wait, in seconds, or None for no limit.
 
         Raises:
             FlockstepError: `E_USAGE` if there is no such rank, or the arguments cannot be sent.
@@ -3456,9 +3464,9 @@ class Master(Messages):
 
         Args:
             payload: This member's value.
-            deadline: The longest time to wait, in seconds. None sets no limit.
-            kind: A name for this collective, which must be equal on all members. It has up to 32
-                lowercase letters, digits, dots and hyphens, and begins with a letter.
+            deadline: The maximum time to wait, in seconds, or None for no limit.
+            kind: A name for this collective, which must be the same on all members. It has up to 32
+                lowercase letters, digits, dots and hyphens, and starts with a letter.
 
         Raises:
             FlockstepError: `E_EXCHANGE` if the collective fails, and `E_USAGE` if the value cannot
@@ -3470,7 +3478,7 @@ class Master(Messages):
         """Waits until all members have called it. Returns a list with None for each member.
 
         Args:
-            deadline: The longest time to wait, in seconds. None sets no limit.
+            deadline: The maximum time to wait, in seconds, or None for no limit.
             kind: A name for this collective, as for `exchange`.
 
         Raises:
@@ -3488,7 +3496,7 @@ class Master(Messages):
         Args:
             value: The value to send. It is ignored on the other members.
             root: The rank that sends.
-            deadline: The longest time to wait, in seconds. None sets no limit.
+            deadline: The maximum time to wait, in seconds, or None for no limit.
 
         Raises:
             FlockstepError: `E_EXCHANGE` if the collective fails, and `E_USAGE` if the value cannot
@@ -3509,8 +3517,8 @@ class Master(Messages):
 
         Args:
             value: This member's value.
-            root: The rank that gets the values.
-            deadline: The longest time to wait, in seconds. None sets no limit.
+            root: The rank that receives the values.
+            deadline: The maximum time to wait, in seconds, or None for no limit.
 
         Raises:
             FlockstepError: `E_EXCHANGE` if the collective fails, and `E_USAGE` if the value cannot
@@ -3530,9 +3538,9 @@ class Master(Messages):
             'part 0'
 
         Args:
-            values: One value for each member. Only the list of `root` counts.
+            values: One value per member. Ignored except on `root`.
             root: The rank that sends.
-            deadline: The longest time to wait, in seconds. None sets no limit.
+            deadline: The maximum time to wait, in seconds, or None for no limit.
 
         Raises:
             FlockstepError: `E_EXCHANGE` if the collective fails, and `E_USAGE` if the list has the
@@ -3544,7 +3552,7 @@ class Master(Messages):
             if place.rank != root:
                 return {}
             if values is None or isinstance(values, Mapping) or len(values) != place.size:
-                text = f"the root of a scatter needs a list of {place.size} values, one a member"
+                text = f"the root of a scatter needs a list of {place.size} values, one per member"
                 raise FlockstepError("E_USAGE", text)
             return {"shares": self._transfer.shares(values, place.rank, copies)}
 
@@ -3555,11 +3563,11 @@ class Master(Messages):
     def allreduce(
         self, value: _T, reducer: Callable[[_T, _T], _T], deadline: float | None = None
     ) -> _T:
-        """Combines the values of all members by rank, and returns the result on every member.
+        """Reduces the values of all members in rank order, and returns the result on every member.
 
         For values above 32 KiB, rank 0 runs the reducer for all members, which is faster. It does
-        so only if the reducer gives the same result everywhere, as `numpy.add` does. So avoid
-        random numbers, files and your program's own objects in a reducer.
+        so only if the reducer gives the same result everywhere, as `numpy.add` does. To benefit,
+        avoid random numbers, files and your program's own objects in a reducer.
 
         Example:
             >>> share = sum(range(master.rank, 100, master.size))
@@ -3569,10 +3577,9 @@ class Master(Messages):
         Args:
             value: This member's value.
             reducer: A function that combines two values, such as `max` or `numpy.add`. With three
-                members, the result is `reducer(reducer(v0, v1), v2)`. It gets copies, and may
-                change them. If it raises an exception, your program gets that exception, and needs
-                no `recover`.
-            deadline: The longest time to wait, in seconds. None sets no limit.
+                members, the result is `reducer(reducer(v0, v1), v2)`. It receives copies, which it
+                may modify. Its exceptions propagate to the caller, and do not require `recover`.
+            deadline: The maximum time to wait, in seconds, or None for no limit.
 
         Raises:
             FlockstepError: `E_EXCHANGE` if the collective fails, and `E_USAGE` if the value cannot
@@ -3584,12 +3591,12 @@ class Master(Messages):
         return result
 
     def recover(self, deadline: float | None = None) -> Group:
-        """Forms the group anew after a collective has failed. All members must call it.
+        """Rebuilds the group after a failed collective. All members must call it.
 
         See docs/reference/groups.md#recovery.
 
         Args:
-            deadline: The longest time to wait, in seconds. None sets no limit.
+            deadline: The maximum time to wait, in seconds, or None for no limit.
 
         Raises:
             FlockstepError: `E_EXCHANGE` if the deadline passes, or with the reason `mismatch` if a
@@ -3603,9 +3610,9 @@ class Master(Messages):
     ) -> _T:
         """Computes in rounds, and returns the last state on every member.
 
-        If a member joins or is gone, the current members repeat the round. The states are stored,
-        and the next run of the program goes on from the newest one. It begins anew instead if you
-        have changed `first`, `version` or the code of `step`. See docs/reference/iterate.md.
+        If the membership changes, the current members repeat the round. States are stored, so the
+        next run of the program resumes from the latest one. It restarts from scratch if you change
+        `first`, `version` or the code of `step`. See docs/reference/iterate.md.
 
         Example:
             >>> def step(total, rank, size):
@@ -3615,21 +3622,21 @@ class Master(Messages):
             135
 
         Args:
-            first: The first state. A state may be anything that pickle takes.
+            first: The initial state. A state can be any picklable object.
             step: All members call `step(state, rank, size)` in each round. What it returns on rank
                 0 is the next state, and must not be None.
-            until: Gets each state, including the first, and says whether it is the last.
-            version: Any value whose change makes the computation begin anew. Put the data and the
-                parameters here, because a change of other values only gives a warning.
-            store_interval: The least number of seconds between two stored states. The last state is
-                always stored.
-            compare_code: With False, the stored rounds are kept after an edit of `step`.
+            until: Called with each state, including the first. Returns True to stop.
+            version: Changing this value restarts the computation from scratch. Include your data
+                and parameters, because changes to other values only cause a warning.
+            store_interval: The minimum interval between stored states, in seconds. The final state
+                is always stored.
+            compare_code: If False, stored rounds are kept when you edit `step`.
 
         Raises:
-            IterationError: `step` or `until` has raised an exception on some member, or a state
-                cannot be pickled or loaded.
-            FlockstepError: `E_USAGE` for a wrong argument, `E_IN_USE` if the other members run
-                another program, and `E_RECORD` if both stored states are damaged.
+            IterationError: `step` or `until` raised an exception on some member, or a state cannot
+                be pickled or loaded.
+            FlockstepError: `E_USAGE` for an invalid argument, `E_IN_USE` if the other members run a
+                different program, and `E_RECORD` if both stored states are damaged.
         """
         last: _T = self._iterations.run(first, step, until, version, store_interval, compare_code)
         return last
@@ -3637,13 +3644,13 @@ class Master(Messages):
     def communicator(self) -> Communicator:
         """Returns a `Communicator`, in which the current members keep their ranks.
 
-        Make it before any member can finish. In a step of `iterate`, it has the members of that
-        round.
+        Create it before any member can finish. In a step of `iterate`, it contains the members of
+        that round.
 
         `Master` has `send`, `receive` and `probe` too, but their ranks shift when a member leaves.
         If rank 1 leaves and rank 2 takes its number, your next `Master.send` to rank 1 fails with
         `E_EXCHANGE`, so that the wrong member does not get the message. Later sends go to the new
-        rank 1. Sending to a rank that does not exist gives the same error. `Master.receive` skips
+        rank 1. Sending to a rank that does not exist raises the same error. `Master.receive` skips
         the messages from before the last `recover`.
 
         Example:
@@ -3780,7 +3787,7 @@ def _warn_of_ignored(method: str, given: object, expected: str) -> None:
 def _warn_of_open_master(directory: str) -> None:
     if any(each._dir == directory and each._lines.gone is None for each in list(_open_masters)):
         text = (
-            f"this process already has an open Master in {directory}, as after a notebook's cell "
-            "has run twice. Collectives wait for that member too, so close() it first."
+            f"this process already has an open Master in {directory}, perhaps because a notebook "
+            "cell ran twice. Collectives wait for that member too, so close() it first."
         )
         warnings.warn(text, RuntimeWarning, stacklevel=3)

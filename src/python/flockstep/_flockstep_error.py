@@ -7,14 +7,14 @@ REASON_CHARACTERS_MAX = 512
 
 
 class FlockstepError(Exception):
-    """An error of flockstep itself. Test its `code`, because the text may change.
+    """An error raised by flockstep itself. Check its `code`, because the message may change.
 
     Attributes:
         code: A code such as `"E_USAGE"`. See docs/reference/errors.md.
         text: The message without the code.
-        reason: For `E_EXCHANGE`, why the operation has failed: `"view"` if the members have
-            changed, `"deadline"`, `"mismatch"` if they have called different collectives, or
-            `"broken"` if they must recover. See docs/reference/groups.md#collectives.
+        reason: For `E_EXCHANGE`, why the operation failed: `"view"` if the membership changed,
+            `"deadline"`, `"mismatch"` if the members called different collectives, or `"broken"` if
+            they must recover. See docs/reference/groups.md#collectives.
     """
 
     def __init__(self, code: str, text: str, reason: str | None = None) -> None:

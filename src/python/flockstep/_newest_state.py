@@ -59,7 +59,9 @@ def folder_of_states(directory: str, epoch: str) -> str:
     for coordination in directory, os.path.join(directory, linked):
         if os.path.isdir(folder := os.path.join(coordination, "epochs", epoch)):
             return os.path.join(folder, "iterations")
-    raise FlockstepError("E_USAGE", "state: open the directory that `Master` has got as `dir`")
+    raise FlockstepError(
+        "E_USAGE", "state: open the directory that was passed to `Master` as `dir`"
+    )
 
 
 def newest_state(directory: str, epoch: str) -> Any:

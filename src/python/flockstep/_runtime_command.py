@@ -36,5 +36,5 @@ def error_in(stderr: str) -> FlockstepError:
     """The error that the command has printed, in its documented form `flockstep: TEXT [CODE]`."""
     found = re.search(r"^flockstep: (.*) \[(E_[A-Z_]+)[^\]]*\]", stderr, re.MULTILINE)
     if found is None:
-        return FlockstepError("E_CONTROL", stderr.strip() or "flockstep has ended without a word")
+        return FlockstepError("E_CONTROL", stderr.strip() or "flockstep exited without a message")
     return FlockstepError(found[2], found[1])

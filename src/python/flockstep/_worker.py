@@ -96,7 +96,7 @@ class Worker:
                 time.sleep(1)
                 if self.starts.begin(identity):
                     return
-        raise RuntimeError("the script has cancelled this call")
+        raise RuntimeError("the script cancelled this call")
 
     def call(self, record: str, arguments: str) -> tuple[int, dict[str, object]]:
         try:

@@ -58,7 +58,7 @@ describe('the end of ranks', { concurrency: true, timeout: 240_000 }, () => {
           : wrapped(context, 3, '"$@" finishes; exit $?');
       const { statuses, stdout, stderr } = await ended;
       assert.deepEqual([statuses, stdout], [[1], 'result\n'], stderr);
-      assert.match(stderr, /^nothing to do\nflockstep: rank 2 on \S+ has ended with status 1\n$/);
+      assert.match(stderr, /^nothing to do\nflockstep: rank 2 on \S+ exited with status 1\n$/);
     });
 
   for (const [how, masters, ranks] of [
@@ -105,7 +105,7 @@ describe('the end of ranks', { concurrency: true, timeout: 240_000 }, () => {
   test('a wrapper does not hide that its program was killed', async (context) => {
     const { statuses, stderr } = await wrapped(context, 1, '"$@" killed; true');
     assert.deepEqual(statuses, [1]);
-    assert.match(stderr, /the program of rank 0 on \S+ has crashed or was killed/);
+    assert.match(stderr, /the program of rank 0 on \S+ crashed or was killed/);
   });
 
   test('a wrapper runs programs in turn, whose messages stay apart', async (context) => {

@@ -176,7 +176,7 @@ exec(sys.argv[1])`;
       fail 'ctypes.CDLL(None).printf(b"last"); comm.Abort(7)'`;
     const { stdout, stderr } = await shell(context, script, { 'fails.py': program });
     assert.equal(stdout, ' 1\n 1\nlast 7\n');
-    assert.match(stderr, /rank 1 on \S+ has failed: ZeroDivisionError.*has failed: IndexError/s);
+    assert.match(stderr, /rank 1 on \S+ failed: ZeroDivisionError.*failed: IndexError/s);
     assert.equal(stderr.split('Traceback').length, 2);
   });
 
@@ -192,17 +192,17 @@ exec(sys.argv[1])`;
 
   test('what cannot work is refused in one line', async (context) => {
     const refusals = [
-      ['mpiexec -n 1 sum.py : sum.py', 2, /":" separates needs its own -n/],
-      ['mpirun -c 0 "$PY" sum.py', 2, /-c needs a whole number/],
+      ['mpiexec -n 1 sum.py : sum.py', 2, /by ":" needs its own -n/],
+      ['mpirun -c 0 "$PY" sum.py', 2, /-c needs an integer/],
       ['mpirun --map-by PPR:1:socket sum.py', 2, /use ppr:RANKS:node/],
       ['mpirun --map-by slot:PE=2 sum.py', 2, /pass -n/],
       ['mpi --lock names sum.py', 2, /set FLOCKSTEP_LOCK instead/],
       ['mpiexec -host localhost,other.invalid sum.py', 2, /-host with the host other/],
-      ['mpirun -n 2 "$PY" -m flockstep.mpi sum.py', 2, /is flockstep.mpi already/],
+      ['mpirun -n 2 "$PY" -m flockstep.mpi sum.py', 2, /already runs flockstep.mpi/],
       ['mpi --master 2 sum.py', 2, /did you mean --masters\?/],
       ['mpiexec -n2 sum.py', 2, /did you mean -n 2\?/],
       ['mpi -n 100000 sum.py', 78, /100000 ranks cannot be started/],
-      [`mpi -n ${'9'.repeat(5000)} sum.py`, 2, /-n needs a whole number/],
+      [`mpi -n ${'9'.repeat(5000)} sum.py`, 2, /-n needs an integer/],
       ['cc -o solver solver.c && mpiexec -n 2 env ./solver', 2, /linked with a real MPI/],
       [`${STEP} "$PY" sum.py`, 2, /2 tasks.*python -m flockstep\.mpi sum\.py/],
       ['LSB_MCPU_HOSTS="a 1 b 1" mpiexec -n 1 true', 0, /uses only this host/],

@@ -98,16 +98,11 @@ describe('flockstep.mpi', { skip: missingCloudpickle, concurrency: 2 }, () => {
     });
 
   for (const [how, masters, status, said] of [
-    [
-      'raise',
-      1,
-      1,
-      /input\nflockstep: rank 3 on \S+ has failed: ValueError: bad \\x1b\[2Jinput\n$/,
-    ],
-    ['all-raise', 2, 1, /rank \d on \S+ has failed/],
-    ['abort', 2, 7, /rank 3 on \S+ has called Abort\(7\)/],
-    ['exit', 1, 3, /rank 3 on \S+ has ended with status 3/],
-    ['crash', 1, 137, /rank 3 on \S+ was ended by signal 9/],
+    ['raise', 1, 1, /input\nflockstep: rank 3 on \S+ failed: ValueError: bad \\x1b\[2Jinput\n$/],
+    ['all-raise', 2, 1, /rank \d on \S+ failed/],
+    ['abort', 2, 7, /rank 3 on \S+ called Abort\(7\)/],
+    ['exit', 1, 3, /rank 3 on \S+ exited with status 3/],
+    ['crash', 1, 137, /rank 3 on \S+ was killed by signal 9/],
     ['SIGINT', 1, 130, /^flockstep: the master on \S+ was stopped by SIGINT\n$/],
     ['SIGTERM', 2, 143, /was stopped by SIGTERM/],
     ['kill-master', 2, 1, /the master of ranks 2 and 3 on \S+ is gone/],
@@ -147,7 +142,7 @@ describe('flockstep.mpi', { skip: missingCloudpickle, concurrency: 2 }, () => {
     const meeting = ['--masters', '2', '--dir', 'masters', '-c', 'pass'];
     const extra = await start(context, [...inDirectory(directory), ...MPI, ...meeting]).ended;
     assert.equal(extra.status, 69);
-    assert.match(extra.stderr, /^flockstep: 2 masters already run in .*\[E_IN_USE\]\n$/);
+    assert.match(extra.stderr, /^flockstep: 2 masters are already running in .*\[E_IN_USE\]\n$/);
     writeFileSync(join(directory, 'go'), '');
     const { statuses, stderr } = await ended;
     assert.deepEqual(statuses, [1, 1]);
@@ -161,7 +156,7 @@ describe('flockstep.mpi', { skip: missingCloudpickle, concurrency: 2 }, () => {
         join(directory, 'masters'),
       ]).ended;
       assert.equal(reported.status, 1);
-      assert.match(reported.stdout + reported.stderr, /deadlock: no rank can go on/);
+      assert.match(reported.stdout + reported.stderr, /deadlock: no rank can make progress/);
     }
   });
 });

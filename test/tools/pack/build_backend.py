@@ -32,7 +32,7 @@ def output_of(*words: str) -> str:
     ran = subprocess.run(words, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True)
     if ran.returncode != 0:
         print(ran.stdout, flush=True)
-        refuse(f"`{' '.join(words)}` has failed with the messages above")
+        refuse(f"`{' '.join(words)}` failed with the messages above")
     return ran.stdout.strip()
 
 

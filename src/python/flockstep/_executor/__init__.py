@@ -38,27 +38,38 @@ keep_stored_names(job, outcome)
 T = TypeVar("T")
 
 DOUBTS = {
-    "code": "stored results of {} come from another version of the function, or of code or "
-    "globals that it uses, or from another working directory; "
-    'rerun="changed" runs those calls again',
+    "code": (
+        "stored results of {} come from another version of the function, its dependencies or its "
+        'globals, or from another working directory; rerun="changed" runs those calls again'
+    ),
     "file": "stored results of {} come from an older version of a file that they use; "
     'rerun="changed" runs those calls again',
-    "sharing": "stored results of {} come from equal arguments in which other parts were one "
-    'object, as in [[0]] * 2; rerun="changed" runs those calls again',
+    "sharing": (
+        "stored results of {} come from equal arguments with different aliasing, as in [[0]] * 2; "
+        'rerun="changed" runs those calls again'
+    ),
     "argv": 'stored results of {} come from another command line; rerun="changed" runs those '
     "calls again",
-    "failure": 'calls of {} have failed in an earlier run; rerun="failed" runs them again',
+    "failure": 'calls of {} failed in an earlier run; rerun="failed" runs them again',
 }
 CAUSES = {"sharing": "the sharing of objects in the arguments", "argv": "the command line"}
 CAUTIONS = {
-    "library": "a call has loaded {}, whose files are not observed; name each with "
-    "flockstep.reads(path) in the call, or a change of it goes unnoticed",
-    "large": f"the directory {{}} has more than {ENTRIES_MAX} names, so it is not compared; "
-    "name the files that a call needs with flockstep.reads(path)",
-    "changed": "files in {} have changed while a call ran, and count as output; if you have edited "
-    'one, give rerun="all", and name the inputs of a call with flockstep.reads(path)',
-    "failure": "a file of a call could not be observed ({}), so a change of it may go unnoticed; "
-    'after such a change, give rerun="all"',
+    "library": (
+        "a call loaded {}, whose file access is not tracked; declare each file with "
+        "flockstep.reads(path) in the call, or changes to it go unnoticed"
+    ),
+    "large": (
+        f"the directory {{}} has more than {ENTRIES_MAX} entries, so it is not compared; declare "
+        "the files that a call needs with flockstep.reads(path)"
+    ),
+    "changed": (
+        "files in {} changed while a call ran and are treated as output; if you edited one, pass "
+        'rerun="all" and declare the inputs of a call with flockstep.reads(path)'
+    ),
+    "failure": (
+        "a file that a call uses could not be tracked ({}), so changes to it may go unnoticed; if "
+        'it changes, pass rerun="all"'
+    ),
 }
 DEFAULT_OUTPUT = "flockstep-out"
 
@@ -88,10 +99,11 @@ class SubmittedFuture(Future[T]):
 class Executor(concurrent.futures.Executor):
     """Runs calls in worker processes, and stores their results in a directory.
 
-    The same calls in a later run return the stored results. The end of a `with` block waits for the
-    calls. See docs/reference/python-package.md for what a worker sees, and which calls run again.
+    In a later run, the same calls return the stored results. Leaving a `with` block waits for
+    pending calls. See docs/reference/python-package.md for what a worker sees and which calls are
+    rerun.
 
-    Whoever can write to the directory can run code in this program and in its workers.
+    Anyone with write access to the directory can run code in this program and its workers.
 
     Example:
         >>> with flockstep.Executor("powers", workers=1, rerun="changed") as pool:
@@ -101,25 +113,24 @@ class Executor(concurrent.futures.Executor):
         [4, 9]
 
     Args:
-        output: The job's directory. A number in this place means `workers`, as in `Executor(4)`.
-        workers: The number of worker processes on each host. The default is one for each available
-            processor.
+        output: The job directory. An integer is interpreted as `workers`, as in `Executor(4)`.
+        workers: The number of worker processes per host. Defaults to the number of available CPUs.
         initializer: A function that each worker runs before its first call.
         initargs: The arguments of `initializer`.
-        nodes: Runs the calls in this many batch jobs, which go on when this program ends. See
-            docs/reference/python-package.md#with-nodes.
+        nodes: Runs the calls in this many batch jobs, which keep running after this program exits.
+            See docs/reference/python-package.md#with-nodes.
         rerun: Which stored calls run again. `"changed"` selects those that are outdated or lost. By
             default, an outdated result is returned with a `ResumeWarning`.
-        max_workers: Another name for `workers`.
-        max_tasks_per_child: A worker is replaced after this many calls. By default, it stays.
-        mp_context: It has no effect, and exists for programs written for `ProcessPoolExecutor`.
+        max_workers: An alias for `workers`.
+        max_tasks_per_child: Replaces each worker after this many calls. Unlimited by default.
+        mp_context: Ignored. Accepted for compatibility with `ProcessPoolExecutor`.
         **options: Options of `flockstep run`, and with `nodes` of `flockstep submit`, such as
             `timeout="1h"`, `gpus_per_item=1`, `retry_failed=True` or `progress="live"`. See
             docs/reference/api-python.md#further-options-of-executor.
 
     Raises:
-        FlockstepError: The job cannot be opened. The code is `E_USAGE` for an option that is wrong
-            or does not fit an executor, such as `input` or `cluster_key`.
+        FlockstepError: The job cannot be opened. The code is `E_USAGE` if an option is invalid or
+            does not apply to an executor, such as `input` or `cluster_key`.
         ValueError: `workers` or `max_tasks_per_child` is below 1.
         TypeError: `initializer` is not callable, or `max_tasks_per_child` is not an integer.
     """
@@ -183,19 +194,19 @@ class Executor(concurrent.futures.Executor):
     def submit(self, fn: Callable[..., T], /, *args: Any, **kwargs: Any) -> Future[T]:
         """Adds the call `fn(*args, **kwargs)` to the job, and returns its future.
 
-        The future raises the call's own exception, or the error of a value that cannot be pickled.
-        See docs/reference/python-package.md#how-a-call-ends for the other cases.
+        The future raises the call's own exception, or a pickling error. See
+        docs/reference/python-package.md#how-a-call-ends for the other cases.
 
-        To get the results in the order in which the calls finish, pass their futures to
-        `concurrent.futures.as_completed`. `concurrent.futures.wait` works too.
+        To get results in completion order, pass the futures to `concurrent.futures.as_completed`.
+        `concurrent.futures.wait` also works.
 
         Args:
-            fn: A function of the script, a notebook or a module.
+            fn: A function defined in the script, a notebook or a module.
             *args: Its positional arguments.
             **kwargs: Its keyword arguments.
 
         Raises:
-            BrokenExecutor: The job was stopped, or its master has failed.
+            BrokenExecutor: The job was stopped, or its master failed.
             RuntimeError: The executor was shut down, or this process is a forked child.
         """
         return self._submit(Calls(self._functions, fn), args, kwargs, is_exposed=True)[1]
@@ -210,23 +221,23 @@ class Executor(concurrent.futures.Executor):
     ) -> Iterator[T]:
         """Submits a call for each set of arguments, and returns an iterator over the results.
 
-        The results come in the order of the arguments. At a failed call, the iterator raises what
-        the future of `submit` would. That cancels the remaining calls, and so does leaving a loop
-        over the results, unless the executor has `nodes`.
+        Results are yielded in argument order. If a call fails, the iterator raises the exception of
+        its future. Unless `nodes` is set, this cancels the remaining calls, as does breaking out of
+        a loop over the results.
 
-        For the order in which the calls finish, use `submit` and `concurrent.futures.as_completed`.
+        For completion order, use `submit` and `concurrent.futures.as_completed`.
 
         Args:
-            fn: A function of the script, a notebook or a module.
+            fn: A function defined in the script, a notebook or a module.
             *iterables: One iterable for each parameter of `fn`, as for the built-in `map`.
-            timeout: The seconds to wait for all results. To limit each call, give `timeout` to the
-                executor instead.
-            chunksize: It has no effect, because each call is an item of its own.
+            timeout: How long to wait for all results, in seconds. To limit each call, pass
+                `timeout` to the executor instead.
+            chunksize: Ignored, because each call is a separate item.
             buffersize: How many calls are submitted ahead of the result that you read. By default,
                 all are submitted at once.
 
         Raises:
-            concurrent.futures.TimeoutError: The iterator has no result when `timeout` has passed.
+            concurrent.futures.TimeoutError: The next result is not available within `timeout`.
             ValueError: `chunksize` or `buffersize` is below 1.
         """
         if chunksize < 1:
@@ -253,13 +264,13 @@ class Executor(concurrent.futures.Executor):
         return results()
 
     def shutdown(self, wait: bool = True, *, cancel_futures: bool = False) -> None:
-        """Refuses further calls, and ends the executor once the submitted ones have ended.
+        """Stops accepting calls, and shuts down once the submitted calls have finished.
 
         Args:
-            wait: With False, the method returns at once. The program still waits for the calls when
-                it exits, unless the executor has `nodes`.
-            cancel_futures: Cancels the calls that have not begun. Right after `submit`, that may be
-                every call.
+            wait: If False, returns immediately. Unless `nodes` is set, the program still waits for
+                the calls before it exits.
+            cancel_futures: Cancels the calls that have not started. Right after `submit`, that may
+                be every call.
         """
         if os.getpid() != self._pid:
             return
@@ -393,7 +404,9 @@ class Executor(concurrent.futures.Executor):
                 # Nobody waits for the futures that would report this.
                 print(f"flockstep: {FlockstepError(*self._cause)}", file=sys.stderr)
             self._cause = self._cause or (
-                "E_INTERRUPTED", "the executor's process has ended; the same script resumes the job"
+                "E_INTERRUPTED", (
+                    "the executor's process exited; run the script again to resume the job"
+                )
             )
         try:
             for future in filter(None, map(self._take, list(self._open))):
@@ -432,8 +445,8 @@ class Executor(concurrent.futures.Executor):
             self._warning_counts.append(ended["warnings"])
         if "unwatched" in outcome:
             self._notices.say(
-                f"a call of {function} uses more files than are watched (at most {FILES_MAX}); "
-                'after a change of the others, give rerun="all"'
+                f"a call of {function} uses more files than can be tracked (at most {FILES_MAX}); "
+                'if any of the others changes, pass rerun="all"'
             )
         for kind, name in outcome.get("cautions", ()):
             if kind in CAUTIONS and (kind != "changed" or "isNew" in ended):
@@ -463,11 +476,11 @@ class Executor(concurrent.futures.Executor):
         error: BaseException
         if "error" not in outcome:
             logs = shlex.join(["flockstep", "logs", self._output, failure["item"]])
-            error = CallFailed(f"{where} has failed: {failure['reason']}; see `{logs}`")
+            error = CallFailed(f"{where} failed: {failure['reason']}; see `{logs}`")
             if failure["stderr"]:
                 error.__cause__ = RemoteTraceback(f"{where}\n{failure['stderr']}")
         elif "initializer" in outcome:
-            error = BrokenExecutor("E_SETUP", f"the initializer has raised {outcome['error']}")
+            error = BrokenExecutor("E_SETUP", f"the initializer raised {outcome['error']}")
             error.__cause__ = error_in(self._store, outcome, where)
         else:
             error = error_in(self._store, outcome, where)

@@ -27,7 +27,7 @@ class Connection:
 
     def __init__(self, output: str, options: Mapping[str, object]) -> None:
         if not self.is_allowed:
-            raise RuntimeError("a module opens an executor while it is imported")
+            raise RuntimeError("a module opens an executor at import time")
         environment = dict(os.environ)
         if options.get("nodes") is None:
             environment[AUTHKEY] = multiprocessing.current_process().authkey.hex()

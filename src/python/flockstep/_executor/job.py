@@ -32,9 +32,9 @@ def job_path(given: str | os.PathLike[str]) -> str:
 
 
 class Job:
-    """A job that is queued, running or over. `open` returns one.
+    """A queued, running or finished job, as returned by `open`.
 
-    Each method reads the job's present state, and raises `FlockstepError` if it cannot.
+    Each method reads the job's current state, and raises `FlockstepError` if it cannot.
 
     Attributes:
         directory: The absolute path of the job's directory.
@@ -53,11 +53,11 @@ class Job:
     def results(
         self, *, current: bool = False, unfinished: bool = False, unpickle: bool = False
     ) -> list[dict[str, Any]]:
-        """Returns a dictionary for each ended item, in a list that `pandas.DataFrame` takes.
+        """Returns a list with one dictionary per finished item, suitable for `pandas.DataFrame`.
 
         Each row has the item's name in `input`, and its `status`, such as `"done"` or `"failed"`.
-        `last` is its last line of output, `reason` says why it has failed, and `duration` is in
-        seconds. `current` is the text `"yes"` if the last run included the item, or else `"no"`.
+        `last` is its last line of output, `reason` explains a failure, and `duration` is in
+        seconds. `current` is `"yes"` if the last run included the item, and `"no"` otherwise.
 
         The other keys of every row are `exit`, `signal`, `attempts`, `host`, `worker`, `start`,
         `cpu-time`, `peak-memory`, `cause`, `memory-per-item` and `timeout`. If any result is not up
@@ -69,19 +69,20 @@ class Job:
         fields is a key too.
 
         The row of an executor's call also has `args`, and a value in `result` or `error`. A result
-        that is a small dictionary with text keys is split up: `{"distance": 10}` gives the key
-        `result.distance`.
+        that is a small dictionary with string keys is flattened: `{"distance": 10}` produces the
+        key `result.distance`.
 
-        By default, the rows have only values that JSON can hold. `args` is None if the arguments
-        are not plain JSON. In a result, NaN becomes None, and an array or another object becomes a
-        short text.
+        By default, rows contain only JSON-compatible values. `args` is None if the arguments are
+        not plain JSON. In a result, NaN becomes None, and an array or another object becomes a
+        short string.
 
         Args:
-            current: Keeps only the items of the last run.
-            unfinished: Adds the items that are waiting or running.
-            unpickle: Makes `args`, `kwargs` and `result` the objects themselves, even instances of
-                the script's classes. This can run code from the job's directory. It imports the
-                modules that the function uses, if necessary from the original script's folders.
+            current: Includes only the items of the last run.
+            unfinished: Also includes waiting and running items.
+            unpickle: Returns the original objects in `args`, `kwargs` and `result`, including
+                instances of the script's classes. This can run code from the job's directory. It
+                imports the modules that the function uses, if necessary from the original script's
+                directories.
         """
         flags = flags_of({"current": current, "all": unfinished})
         rows = self._read("results", "--jsonl", "--fields", *flags)
@@ -94,8 +95,8 @@ class Job:
     def state(self) -> Any:
         """Returns the newest stored state of `iterate`, even while the computation runs.
 
-        The state is that of the computation that has run last, in Python or TypeScript, or None if
-        it has stored no round. It may be a pickle, which can run code from the job's directory. See
+        The state comes from the most recent computation, in Python or TypeScript, and is None if no
+        round was stored. It may be a pickle, so loading it can run code from the job directory. See
         docs/reference/iterate.md#read-the-newest-state.
 
         Raises:
@@ -147,7 +148,7 @@ def open(directory: str | os.PathLike[str] = "flockstep-out") -> Job:
         directory: The job's output directory or its coordination directory.
 
     Raises:
-        FlockstepError: The directory holds no job.
+        FlockstepError: The directory does not contain a job.
     """
     job = Job(directory)
     with contextlib.suppress(FlockstepError):

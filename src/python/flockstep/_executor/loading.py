@@ -210,7 +210,9 @@ class Loader:
         record = pickle.loads(self._store.read(name))
         if record["python"] != sys.version_info[:2]:
             wanted = ".".join(map(str, record["python"]))
-            raise RuntimeError(f"the script has Python {wanted}, but {sys.executable} is another")
+            raise RuntimeError(
+                f"the script uses Python {wanted}, but {sys.executable} is a different version"
+            )
         self._enter(record["directory"])
         sys.path[:] = dict.fromkeys(record["path"] + sys.path)
         importlib.invalidate_caches()

@@ -196,7 +196,7 @@ class Assignments:
             messages.seek(0)
             lines = messages.read().decode(errors="replace").splitlines()
         self._notices.say(
-            f"what the script has assigned in {', '.join(modules)} does not reach the workers, "
-            f"because a new process cannot import that: {lines[-1] if lines else status}"
+            f"the script's assignments in {', '.join(modules)} do not reach the workers, because "
+            f"the import fails in a new process: {lines[-1] if lines else status}"
         )
         return None

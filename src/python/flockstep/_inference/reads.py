@@ -22,18 +22,18 @@ ARROW_READERS = ("csv", "dataset", "feather", "json", "orc", "parquet")
 
 
 def reads(path: Path) -> Path:
-    """Says that the running call of an `Executor` depends on a path, and returns the path.
+    """Declares that the running `Executor` call depends on a path, and returns the path.
 
-    flockstep does not see the files that C libraries and other processes open. Name each before it
-    is opened, as in `h5py.File(flockstep.reads(path))`. Outside a call, `reads` only returns the
-    path.
+    flockstep cannot detect the files that C libraries and other processes open. Declare each one
+    before it is opened, as in `h5py.File(flockstep.reads(path))`. Outside a call, `reads` just
+    returns the path.
 
-    It also works in a Python process that the call starts on the same host, such as that of a data
-    loader. The process must inherit the variable `FLOCKSTEP_PYTHON_READS`. If the process outlives
-    the call, the paths that it has named also count for the later calls of that worker.
+    It also works in a Python process that the call starts on the same host, such as a data loader.
+    The process must inherit the variable `FLOCKSTEP_PYTHON_READS`. If the process outlives the
+    call, the paths that it declared also apply to that worker's later calls.
 
     Args:
-        path: A file or directory whose change makes the call's result outdated.
+        path: A file or directory. If it changes, the call's result becomes outdated.
     """
     name = os.fsdecode(path)
     sys.audit(READS_EVENT, name)

@@ -110,8 +110,8 @@ class StateReader:
         for path, part in list(self._large.items()):
             if part.is_reused and PartFingerprint(part.value).digest != part.digest:
                 self._notices.say(
-                    f"the large value {label_of(path)} was changed in place, which later calls "
-                    "of submit have not seen; assign a new object, or pass it as an argument"
+                    f"the large value {label_of(path)} was changed in place, and later calls to "
+                    "submit missed the change; assign a new object, or pass it as an argument"
                 )
         self._large.clear()
 
@@ -126,8 +126,8 @@ class StateReader:
             if any(part.digest is None for part in parts) or is_registry(path, now.values[path]):
                 if path[1] not in self.initial.names:
                     self._notices.say(
-                        f"{label} cannot be pickled, so the workers lack what the script has "
-                        "assigned to it; assign it in the initializer"
+                        f"{label} cannot be pickled, so the workers do not get the script's "
+                        "value; assign it in the initializer"
                     )
                 continue
             state.digests[label] = combine("parts", (ascii(tuple(it)).encode() for it in parts))
@@ -146,9 +146,9 @@ class StateReader:
             return
         if any(path[1] in code.co_names for code in running_script()):
             state.assigned[path] = value
-            effect = "a change of it does not make stored results outdated"
+            effect = "changing it does not make stored results outdated"
         elif path[-1] in state.names:
-            effect = "each worker has its own value, and not the script's"
+            effect = "each worker has its own value instead of the script's"
         else:
             return
         self._notices.say(f"{label_of(path)} differs at each import, so {effect}")

@@ -35,8 +35,8 @@ class Group(NamedTuple):
         rank: This member's new rank.
         size: The new number of members.
         members: The ids of the members, by rank.
-        gone: The members that are gone since the last completed operation. Each has its `id`, its
-            former `rank` and its `host`.
+        gone: The members that left or were lost since the last completed operation. Each has its
+            `id`, its former `rank` and its `host`.
         joined: The ids of the new members. A new member runs its program from the beginning, so
             send it your state.
     """
@@ -146,17 +146,17 @@ class Collectives:
 
 def _valid_deadline(deadline: float | None) -> float | None:
     if deadline is not None and not 0 <= deadline <= _DEADLINE_SECONDS_MAX:
-        raise FlockstepError("E_USAGE", f"the deadline {deadline} is not from 0 s to 24 days")
+        raise FlockstepError("E_USAGE", f"the deadline {deadline} must be between 0 s and 24 days")
     return deadline
 
 
 def _valid_kind(kind: str) -> str:
     if not _KIND.fullmatch(kind):
-        raise FlockstepError("E_USAGE", f"the kind {kind!r} is not a short word in lower case")
+        raise FlockstepError("E_USAGE", f"the kind {kind!r} must be a short lowercase word")
     return kind
 
 
 def _valid_root(root: int) -> int:
     if not 0 <= operator.index(root) <= _RANK_MAX:
-        raise FlockstepError("E_USAGE", f"the root {root} is no rank")
+        raise FlockstepError("E_USAGE", f"the root {root} is not a valid rank")
     return int(root)

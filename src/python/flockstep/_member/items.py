@@ -23,11 +23,11 @@ _ABANDONED_SECONDS = 5
 
 
 class Item:
-    """An input from `Master.claim` or `Master.items`. End it with `complete`, `fail` or `release`.
+    """An input from `Master.claim` or `Master.items`. Call `complete`, `fail` or `release` on it.
 
     Attributes:
         id: The item's id in the job.
-        token: A number that tells this claim from other claims of the same item.
+        token: A number that distinguishes this claim from other claims of the same item.
         name: The input's name, if it has one.
         path: A file with the input's content.
         out: A directory whose files are stored with the result.
@@ -53,11 +53,11 @@ class Item:
         """Stores the result with the files in `out`, and returns the outcome once it is on disk.
 
         The outcome is `"published"`, `"duplicate"` if another result came first, or `"stale"` if
-        the item was taken back meanwhile. A failed attempt has the outcomes of `fail`.
+        the claim was revoked. A failed attempt has the outcomes of `fail`.
 
         Args:
-            stdout: The item's output, of up to 1 MiB. Write more to a file in `out`.
-            exit_status: Any status but 0 fails the attempt, unless `accept_exit` lists it.
+            stdout: The item's output, up to 1 MiB. Write larger output to a file in `out`.
+            exit_status: A nonzero status fails the attempt, unless `accept_exit` lists it.
 
         Raises:
             FlockstepError: `E_LEASE` if the program no longer holds the item, for example after
@@ -69,7 +69,7 @@ class Item:
         """Fails this attempt. Returns `"retried"` if the item gets another one, or `"failed"`.
 
         Args:
-            reason: A text or an exception. A traceback or a long text is stored as the item's
+            reason: A string or an exception. A traceback or a long string is stored as the item's
                 standard error, which `flockstep logs --failed` shows.
 
         Raises:
@@ -78,7 +78,7 @@ class Item:
         return self._end(**failure_of(str(reason), reason))
 
     def release(self) -> str:
-        """Gives the item back without using up an attempt, and returns `"released"`.
+        """Requeues the item without using up an attempt, and returns `"released"`.
 
         Raises:
             FlockstepError: `E_LEASE` if the program no longer holds the item.
@@ -103,9 +103,9 @@ class Item:
         time.sleep(_ABANDONED_SECONDS)
         if self._is_held():
             text = (
-                "this program still holds an item from an iterator such as "
-                "enumerate(master.items()), which it has left. The job waits for that item until "
-                "the program calls complete(), fail() or release()."
+                "this program still holds an item from an abandoned iterator such as "
+                "enumerate(master.items()). The job waits for that item until the program calls "
+                "complete(), fail() or release()."
             )
             warnings.warn(text, RuntimeWarning)
 
@@ -158,5 +158,5 @@ def failure_of(reason: str, error: object) -> Json:
 def base64_of(content: bytes | str) -> str:
     data = content.encode() if isinstance(content, str) else content
     if len(data) > _CONTENT_BYTES_MAX:
-        raise FlockstepError("E_USAGE", f"{len(data)} bytes are more than 1 MiB: use a file")
+        raise FlockstepError("E_USAGE", f"{len(data)} bytes exceed the limit of 1 MiB: use a file")
     return base64.b64encode(data).decode()

@@ -18,15 +18,15 @@ from .unpack import unpack
 
 
 class IterationError(Exception):
-    """`step` or `until` of `Master.iterate` has raised an exception. Every member gets this error.
+    """Raised on every member when `step` or `until` of `Master.iterate` raises an exception.
 
-    On the member that has raised it, the original exception is the `__cause__`.
+    On the member where it occurred, the original exception is the `__cause__`.
 
     Attributes:
         rank: The rank of that member.
         host: The host of that member.
         name: The name of the original exception's class.
-        message: The text of the original exception.
+        message: The message of the original exception.
     """
 
     def __init__(self, rank: int, host: str, name: str, message: str) -> None:
@@ -37,7 +37,7 @@ class IterationError(Exception):
         self.message: str = message
 
     def __str__(self) -> str:
-        return f"rank {self.rank} on {self.host} has raised {self.name}: {self.message}"
+        return f"rank {self.rank} on {self.host} raised {self.name}: {self.message}"
 
 
 class Iterations:
@@ -52,9 +52,9 @@ class Iterations:
         until: Callable[[Any], object], version: object, store_interval: float, compare_code: bool,
     ) -> Any:
         if not callable(step) or not callable(until):
-            raise FlockstepError("E_USAGE", "iterate: `step` and `until` are functions")
+            raise FlockstepError("E_USAGE", "iterate: `step` and `until` must be functions")
         if not isinstance(store_interval, (int, float)) or not 0 <= store_interval < 1e9:
-            raise FlockstepError("E_USAGE", "iterate: `store_interval` is a number of seconds")
+            raise FlockstepError("E_USAGE", "iterate: `store_interval` must be a number of seconds")
         if not isinstance(compare_code, bool):
             raise FlockstepError("E_USAGE", "iterate: `compare_code` is True or False")
         try:

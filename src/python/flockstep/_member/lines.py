@@ -135,7 +135,7 @@ class Lines:
 
     def _read(self) -> None:
         rest, cause, has_started = b"", None, False
-        end = {"code": "E_CONTROL", "message": "the agent has ended"}
+        end = {"code": "E_CONTROL", "message": "the agent exited"}
         while chunk := self._output.read(64 * 1024):
             has_started = True
             *lines, rest = (rest + chunk).split(b"\n")

@@ -19,11 +19,11 @@ class _MessageFields(NamedTuple):
 
 
 class Message(_MessageFields):
-    """What `receive` returns. It unpacks as `source, tag, data`.
+    """The result of `receive`. It unpacks as `source, tag, data`.
 
     Attributes:
         source: The sender's rank, or -1 if the sender has left and has no rank.
-        tag: The tag that the sender has given.
+        tag: The tag passed to `send`.
         data: The value that was sent.
         sender: The sender's id.
     """
@@ -52,14 +52,13 @@ class Messages:
 
         Args:
             to: The receiver's rank or id.
-            tag: A number from 0 to `2**31 - 1`, by which the receiver can select messages.
+            tag: An integer from 0 to `2**31 - 1` that the receiver can use to select messages.
             data: The value to send. See docs/reference/groups.md#values.
-            deadline: The longest time to wait, in seconds. None sets no limit.
+            deadline: The maximum time to wait, in seconds, or None for no limit.
 
         Raises:
             FlockstepError: `E_EXCHANGE` if the receiver is gone or the deadline passes, and
-                `E_USAGE` for a wrong tag, a rank that the communicator lacks, or a value that
-                cannot be sent.
+                `E_USAGE` for an invalid tag or rank, or a value that cannot be sent.
         """
         address = self._address("to", to, tag)
         if isinstance(data, bytes) and len(data) <= _BASE64_BYTES_MAX:
@@ -71,16 +70,16 @@ class Messages:
     def receive(
         self, source: int | str | None = None, tag: int | None = None, deadline: float | None = None
     ) -> Message:
-        """Waits for the first message that matches, and takes it from the inbox.
+        """Waits for the first matching message, and removes it from the inbox.
 
         Args:
             source: The sender's rank or id. None matches every sender.
             tag: The message's tag. None matches every tag.
-            deadline: The longest time to wait, in seconds. None sets no limit.
+            deadline: The maximum time to wait, in seconds, or None for no limit.
 
         Raises:
             FlockstepError: `E_EXCHANGE` if the sender is gone or is recovering, or the deadline
-                passes, and `E_USAGE` for a wrong rank or tag. Without `source`, see
+                passes, and `E_USAGE` for an invalid rank or tag. Without `source`, see
                 docs/reference/groups.md#receiving-from-anybody.
         """
         wanted = self._address("from", source, tag)
@@ -88,7 +87,7 @@ class Messages:
         return self._message_in(answer)
 
     def probe(self, source: int | str | None = None, tag: int | None = None) -> Any:
-        """Describes the first message that matches, and leaves it in the inbox.
+        """Describes the first matching message without removing it from the inbox.
 
         Returns a dictionary with `from`, `tag` and `bytes`, or None if there is no such message.
 
@@ -113,7 +112,10 @@ class Messages:
     def _address(self, rank_field: str, peer: int | str | None, tag: int | None) -> Json:
         for name, number in (("rank", None if isinstance(peer, str) else peer), ("tag", tag)):
             if number is not None and not (hasattr(number, "__index__") and number >= 0):
-                text = f"there is no {name} {repr(number)[:80]}; a {name} is a whole number from 0"
+                text = (
+                    f"there is no {name} {repr(number)[:80]}; a {name} must be a non-negative "
+                    "integer"
+                )
                 raise FlockstepError("E_USAGE", text)
         field = "member" if isinstance(peer, str) else rank_field
         return {field: peer, "tag": tag, "view": self._view}
@@ -122,7 +124,7 @@ class Messages:
 class Communicator(Messages):
     """Sends and receives with fixed ranks, which stay valid when members leave or join.
 
-    `Master.communicator` makes one. See docs/reference/groups.md#messages.
+    Create one with `Master.communicator`. See docs/reference/groups.md#messages.
 
     Attributes:
         rank: This member's rank.

@@ -93,7 +93,9 @@ class Parts:
         elif self._numpy and isinstance(value, (self._numpy.ndarray, self._numpy.generic)):
             self._visit_numpy(value)
         else:
-            self._refuse(f"a {type(value).__name__}", "send dicts, lists, arrays, texts or numbers")
+            self._refuse(
+                f"a {type(value).__name__}", "send dicts, lists, arrays, strings or numbers"
+            )
         return None
 
     def _visit_float(self, value: float) -> float | str:
@@ -126,7 +128,7 @@ class Parts:
         if not value.isascii() and _SURROGATE.search(value):
             self._is_refused = True
             if _SURROGATE_PAIR.search(value):
-                self._refuse("a text with a pair of surrogates", "send it as bytes")
+                self._refuse("a string with a surrogate pair", "send it as bytes")
         return value
 
     def _visit_container(self, value: list[Any] | tuple[Any, ...] | dict[Any, Any]) -> Any:
@@ -147,7 +149,9 @@ class Parts:
         for key, each in value.items():
             text = self._text_of_key(key)
             if text in visited:
-                self._refuse(f"a dict with two keys that read {text}", "use keys of one type")
+                self._refuse(
+                    f"a dict with two keys that both convert to {text}", "use keys of one type"
+                )
             visited[text] = self._visit_at(text, each)
         if not all(isinstance(key, str) for key in value):
             self._mark(type="keys", keys=list(value))
@@ -164,7 +168,7 @@ class Parts:
                 return json.dumps(key)
             except ValueError:
                 self._refuse("a dict with a key of too many digits", "use hex(key)")
-        self._refuse(f"a dict with the key {key!r}", "use texts or Python's finite numbers as keys")
+        self._refuse(f"a dict with the key {key!r}", "use strings or finite Python numbers as keys")
 
     def _visit_at(self, key: str | int, value: object) -> Any:
         self._path.append(key)
@@ -175,7 +179,7 @@ class Parts:
     def _visit_array(self, value: array.array[Any]) -> None:
         dtype = element_type_of(value.typecode)
         if dtype is None:
-            self._refuse("an array of characters", "send it as a text")
+            self._refuse("an array of characters", "send it as a string")
         mark = {"dtype": dtype, "shape": [len(value)], "class": f"array{value.typecode}"}
         self._mark_bytes(len(value) * value.itemsize, type="array", **mark)
         if sys.byteorder == "big":
@@ -207,7 +211,7 @@ class Parts:
     def _refuse(self, what: str, remedy: str) -> NoReturn:
         place = "".join(f"[{key!r}]" for key in self._path[self._own_steps:])
         raise FlockstepError(
-            "E_USAGE", f"value{place} is {what}, which would not arrive as it is: {remedy}"
+            "E_USAGE", f"value{place} is {what}, which cannot be sent unchanged: {remedy}"
         )
 
 

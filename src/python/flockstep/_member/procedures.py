@@ -23,8 +23,8 @@ class Journal(NamedTuple):
 
     Attributes:
         initial_state: The state before the first call. A state is plain JSON of up to 1 MB.
-        decide: `decide(state, arguments, source)` returns `(result, new_state)`, and must change
-            nothing else.
+        decide: `decide(state, arguments, source)` returns `(result, new_state)`, and must have no
+            side effects.
     """
 
     initial_state: Any
@@ -38,11 +38,11 @@ class Marked(NamedTuple):
     docs/reference/calls.md#effect-classes.
 
     Attributes:
-        prepare: `prepare(arguments, source)` returns `(result, effect)`, and changes nothing. The
-            effect is plain JSON of up to 1 MB, or None if there is nothing to do.
+        prepare: `prepare(arguments, source)` returns `(result, effect)`, and must have no side
+            effects. The effect is plain JSON of up to 1 MB, or None if there is nothing to do.
         apply: `apply(effect, mark)` makes the change and stores the mark in one atomic step. It is
             called again after a crash or an exception.
-        is_applied: `is_applied(effect, mark)` says whether the mark is stored. If so, `apply` is
+        is_applied: `is_applied(effect, mark)` returns whether the mark is stored. If so, `apply` is
             not called.
     """
 
@@ -98,7 +98,7 @@ def _stored(value: object) -> Any:
     if not parts.is_json(_STORED_BYTES_MAX):
         raise FlockstepError(
             "E_USAGE",
-            "a state or an effect is JSON of at most 1 MB: "
-            "no tuples, arrays, bytes, NaN, infinities or integers beyond 2**53",
+            "a state or an effect must be JSON of at most 1 MB: no tuples, arrays, bytes, NaN, "
+            "infinities or integers beyond 2**53",
         )
     return parts.json

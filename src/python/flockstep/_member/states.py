@@ -134,6 +134,7 @@ def decode_state(value: Any) -> Any:
     except Exception as error:
         raise FlockstepError(
             "E_USAGE",
-            f"the state cannot be loaded ({type(error).__name__}: {error}); what is stored stays, "
-            "so make its classes available again, or give another `version` to begin anew",
+            f"the state cannot be loaded ({type(error).__name__}: {error}); the stored state is "
+            "kept: make its classes importable again, or pass a different `version` to restart "
+            "from scratch",
         ) from error

@@ -69,7 +69,7 @@ def _read_value(source: _Source, size: int, check_digest: Callable[[], None]) ->
         filled = [mark for mark in header["marks"] if "bytes" in mark]
         sizes = [mark["bytes"] for mark in filled]
         if len(line) + sum(sizes) != size or min(sizes, default=0) < 0:
-            raise ValueError("its size is not that of its arrays")
+            raise ValueError("its size does not match its arrays")
         root = [header["value"]]
         for mark in filled:
             holder, key = _place_of(root, mark)
@@ -130,7 +130,7 @@ class _Source:
 
     def _count(self, data: bytes | memoryview, is_whole: bool) -> None:
         if not is_whole:
-            raise ValueError("it is cut short")
+            raise ValueError("it is truncated")
         self._on_read(data)
 
 
@@ -155,7 +155,7 @@ def _restore(root: list[Any], mark: Json) -> None:
         holder[key] = tuple(holder[key])
     elif mark["type"] == "keys":
         if len(mark["keys"]) != len(holder[key]):
-            raise ValueError("a dict has other keys than its mark")
+            raise ValueError("a dict's keys do not match its marker")
         holder[key] = dict(zip(mark["keys"], holder[key].values()))
 
 
@@ -196,7 +196,7 @@ def _read_without_numpy(source: _Source, mark: Json) -> Any:
     if len(shape) == 1 and typecode:
         return _read_array(source, typecode, shape[0])
     raise FlockstepError(
-        "E_USAGE", f"an array of {dtype} with the shape {tuple(shape)} has arrived: install NumPy"
+        "E_USAGE", f"received an array of {dtype} with shape {tuple(shape)}: install NumPy"
     )
 
 

@@ -42,7 +42,7 @@ def shell_lines(checks: bool) -> str:
 
 def _prepend(variable: str, folder: str) -> str:
     if os.pathsep in folder:
-        raise FlockstepError("E_USAGE", f"{variable} cannot hold {folder}, which has a colon")
+        raise FlockstepError("E_USAGE", f"{variable} cannot hold {folder}, which contains a colon")
     return f'export {variable}={shlex.quote(folder)}"${{{variable}:+:${variable}}}"'
 
 
@@ -69,7 +69,7 @@ def _command_folder() -> str:
             return folder
         except OSError as error:
             causes.append(f"{error.filename or folder}: {error.strerror}")
-    problem = "others can write it" if is_executable else "its commands are not executable"
+    problem = "it is writable by others" if is_executable else "its commands are not executable"
     raise FlockstepError(
         "E_COMMAND",
         f"PATH cannot use {_COMMANDS}, because {problem}, and there is no place for substitutes "
@@ -112,4 +112,4 @@ def _write_command(path: str, original: str) -> None:
     os.replace(file.name, path)
     # A shell would silently take the next mpiexec in PATH.
     if not os.access(path, os.X_OK):
-        raise PermissionError(0, "its file system does not execute programs")
+        raise PermissionError(0, "its file system does not allow executables")

@@ -60,7 +60,7 @@ class _File:
         while len(data) < length:
             part = os.pread(self.descriptor, length - len(data), offset + _LENGTH.size + len(data))
             if not part:
-                raise EOFError("a file of waiting messages is cut short")
+                raise EOFError("a file of pending messages is truncated")
             data += part
         return data
 
@@ -152,8 +152,8 @@ class Store:
 
     def _describe(self, error: OSError) -> str:
         return (
-            f"cannot keep waiting messages in {self._directory}: {error.strerror}; "
-            "set TMPDIR to a directory on a disk with room"
+            f"cannot store pending messages in {self._directory}: {error.strerror}; set TMPDIR to "
+            "a directory on a disk with free space"
         )
 
 

@@ -117,7 +117,7 @@ def several():
 
 
 def failures():
-    for ending, text in ((signal.raise_signal, 9), "status 137"), ((os._exit, 0), "has ended"):
+    for ending, text in ((signal.raise_signal, 9), "status 137"), ((os._exit, 0), "exited"):
         with MPIPoolExecutor(2) as pool:
             print(*pids_of(pool))
             futures = [pool.submit(time.sleep, 3600), pool.submit(await_file, text)]
@@ -131,7 +131,7 @@ def failures():
     for given, text in (
         ({"env": {"UNGUARDED": "yes"}}, "__main__"),
         ({"initializer": evaluate, "initargs": [one_fails]}, "ZeroDivisionError"),
-        ({"python_exe": "false"}, "at their start, with status 1"),
+        ({"python_exe": "false"}, "during startup, with status 1"),
     ):
         with MPIPoolExecutor(2, **given) as pool, raises(BrokenExecutor, text):
             pool.submit(abs, 1).result()

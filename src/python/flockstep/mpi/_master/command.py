@@ -26,7 +26,9 @@ def launch_of(options: Options) -> Launch:
         return _of_python_program(options)
     name = words[0]
     if options.is_mpiexec and words[1:3] == ["-m", "flockstep.mpi"]:
-        raise usage_error("this mpiexec is flockstep.mpi already; omit it, or `-m flockstep.mpi`")
+        raise usage_error(
+            "this mpiexec already runs flockstep.mpi; omit either mpiexec or `-m flockstep.mpi`"
+        )
     found = shutil.which(name, path=options.exports.get("PATH"))
     is_here = os.path.exists(os.path.join(name, "__main__.py") if os.path.isdir(name) else name)
     # mpiexec prefers PATH, and Python the current directory.
@@ -63,8 +65,8 @@ def _of_command(path: str, words: list[str]) -> Launch:
         words = [_with_provided(word) for word in words]
     if _hides_python_path(words, head):
         print(
-            f"flockstep: warning: {words[0]} seems to replace or ignore PYTHONPATH, by which the "
-            "ranks find this mpi4py; with another one, each would be a world of its own",
+            f"flockstep: warning: {words[0]} seems to replace or ignore PYTHONPATH, which the "
+            "ranks need to find this mpi4py; with another mpi4py, each would run as a singleton",
             file=sys.stderr,
         )
     if head and not head.startswith((b"#!", _ELF)):
@@ -127,8 +129,8 @@ def _refuse_if_linked_with_mpi(path: str) -> None:
         return
     if found is not None:
         raise usage_error(
-            f"{path} is linked with a real MPI ({found[1].decode()}), so each rank would be a "
-            "world of its own; start it with the mpiexec of that MPI"
+            f"{path} is linked with a real MPI ({found[1].decode()}), so each rank would run as a "
+            "singleton; start it with the mpiexec of that MPI"
         )
 
 

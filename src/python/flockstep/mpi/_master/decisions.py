@@ -81,7 +81,7 @@ class Decisions:
             return ""
         return (
             f"flockstep: warning: the collectives of {ranks_text(others)} on COMM_WORLD, or their "
-            f"roots, were not those of rank {known[0][0]}, so the results may be wrong"
+            f"roots, differ from those of rank {known[0][0]}, so the results may be wrong"
         )
 
     def _fail(self, failure: Failure | None) -> Failure:
@@ -117,10 +117,15 @@ class Decisions:
         # A rank that polls may wait for a file or a child, so it must take part in a held call.
         is_deadlock = not pollers or not pollers.isdisjoint(held)
         if is_deadlock and all(each.is_certain for each in stuck.values()):
-            details = f"flockstep: all ranks wait or have ended\n{lines}"
-            return self._fail(self._stop or Failure(1, "deadlock: no rank can go on", details))
+            details = f"flockstep: all ranks are waiting or have exited\n{lines}"
+            return self._fail(
+                self._stop or Failure(1, "deadlock: no rank can make progress", details)
+            )
         if not self._has_warned:
             self._has_warned = True
-            doubt = "all ranks wait, so this is a deadlock unless another thread or a timer acts"
+            doubt = (
+                "all ranks are waiting, so this is a deadlock unless another thread or a timer "
+                "acts"
+            )
             self._say(f"flockstep: {doubt}\n{lines}".rstrip())
         return None

@@ -29,7 +29,7 @@ def slots_of_file(flag: str, path: str) -> int:
 def _counts(flag: str, entries: Iterable[str]) -> list[int | None]:
     counts = [_count_in(flag, entry.strip()) for entry in entries if entry.strip()]
     if not counts:
-        raise usage_error(f"{flag} names no host")
+        raise usage_error(f"{flag} lists no host")
     return counts
 
 
@@ -38,7 +38,7 @@ def _count_in(flag: str, entry: str) -> int | None:
     host, _, count = entry.split()[0].partition(":")
     own_names = ("localhost", short_name(os.uname().nodename))
     if host != "127.0.0.1" and short_name(host) not in own_names:
-        hint = "start `python -m flockstep.mpi` on each host, or omit it in a job of Slurm"
+        hint = "start `python -m flockstep.mpi` on each host, or omit it in a Slurm job"
         raise usage_error(f"this mpiexec does not provide {flag} with the host {host}; {hint}")
     for name in ("slots|cpu|count", "max[-_]slots"):
         if found := re.search(rf"\s(?:{name})\s*=\s*(\S*)", entry):

@@ -92,8 +92,10 @@ class Meeting:
 
     def _compare(self, blocks: Blocks, words: list[str]) -> list[Site]:
         if self.master.rank >= blocks.masters:
-            text = f"{blocks.masters} masters already run in {self.placement.directory}"
-            raise AgentEnded(69, FlockstepError("E_IN_USE", f"{text}; give this run another --dir"))
+            text = f"{blocks.masters} masters are already running in {self.placement.directory}"
+            raise AgentEnded(
+                69, FlockstepError("E_IN_USE", f"{text}; use a different --dir for this run")
+            )
         own = {
             "protocol": PROTOCOL,
             "ranks": blocks.ranks,
@@ -105,11 +107,13 @@ class Meeting:
         given = self.master.exchange(own)
         for each in given:
             if each["protocol"] != PROTOCOL:
-                raise usage_error(f"the master on {each['host']} has another release of flockstep")
+                raise usage_error(
+                    f"the master on {each['host']} runs a different release of flockstep"
+                )
             if each["ranks"] != blocks.ranks:
                 raise usage_error(
-                    f"the master on {each['host']} has -n {each['ranks']}, and this one has "
-                    f"-n {blocks.ranks}; give each the number of all ranks"
+                    f"the master on {each['host']} has -n {each['ranks']}, and this one has -n "
+                    f"{blocks.ranks}; pass the total number of ranks to each"
                 )
             if each.get("check", False) != own["check"]:
                 raise usage_error("pass --check to all masters or to none")
@@ -190,7 +194,7 @@ def _close_to_others(directory: str) -> None:
     """Its name can be guessed. A server may map users, so a new file shows this user's id."""
     with tempfile.NamedTemporaryFile(dir=directory) as own:
         if os.fstat(own.fileno()).st_uid != os.lstat(directory).st_uid:
-            raise usage_error(f"{directory} belongs to another user; give a directory with --dir")
+            raise usage_error(f"{directory} belongs to another user; choose a directory with --dir")
     os.chmod(directory, 0o700)
 
 

@@ -14,15 +14,15 @@ usage: mpiexec [OPTION ...] COMMAND [ARG ...] [: [OPTION ...] COMMAND [ARG ...]]
 
 Runs an mpi4py program without MPI, on this host or on the nodes of a Slurm job.
 
-  -n, -np, -c RANKS    the number of ranks (default: one for each slot or processor)
-  -N, -ppn RANKS       the ranks on each host
+  -n, -np, -c RANKS    number of ranks (default: one per slot or CPU)
+  -N, -ppn RANKS       number of ranks per host
   -x NAME[=VALUE]      set a variable in the ranks; also -env and -genv NAME VALUE
-  -wdir DIR            the working directory of the ranks
-  -host, -hostfile     accepted if they name only this host
-  --version            print what this command is
+  -wdir DIR            working directory of the ranks
+  -host, -hostfile     accepted if they list only this host
+  --version            print version information
 
-Commands that ":" separates form one world. Each has its own -n, -x, -env and -wdir.
-Options for binding, oversubscription and MCA parameters are accepted, and have no effect.
+Commands separated by ":" share COMM_WORLD. Each has its own -n, -x, -env and -wdir.
+Options for binding, oversubscription and MCA parameters are accepted and ignored.
 For several hosts without Slurm, see --masters in `python -m flockstep.mpi --help`.
 """
 _VERSION = "mpiexec (flockstep.mpi), for mpi4py programs of MPI 3.1\n"
@@ -65,7 +65,7 @@ def parse_mpiexec(arguments: Sequence[str]) -> Options | str:
         run.words += [":", *program.words] if run.words else program.words
     counts = [program.ranks or 0 for program in programs]
     if len(counts) > 1 and not all(counts):
-        raise usage_error('each of the programs that ":" separates needs its own -n')
+        raise usage_error('each program separated by ":" needs its own -n')
     run.ranks = sum(counts) or None
     if run.binds_several_cores and not (run.ranks or run.ranks_per_host):
         raise usage_error("this mpiexec does not derive the number of ranks from PE=; pass -n")
@@ -134,7 +134,7 @@ def _apply(run: Options, program: Options, flag: str, value: str) -> None:
 def _export(options: Options, flag: str, setting: str) -> None:
     variable, equals, content = setting.partition("=")
     if not variable:
-        raise usage_error(f"{flag} needs the name of a variable")
+        raise usage_error(f"{flag} needs a variable name")
     # The ranks inherit every variable, so a name alone needs nothing.
     if equals:
         options.exports[variable] = content

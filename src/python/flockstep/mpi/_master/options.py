@@ -17,13 +17,13 @@ usage: python -m flockstep.mpi [OPTION ...] PROGRAM [ARG ...]
 Runs an mpi4py program without MPI. Under srun or mpirun, each task is a master.
 PROGRAM is a Python file, or any command that ends up running Python.
 
-  -n RANKS             the ranks of all masters together (default: one for each master)
-  --masters M          meet M masters that were started by hand or by separate batch jobs
-  --dir DIR            where the masters meet (default under a launcher: a new directory here)
+  -n RANKS             total number of ranks (default: one per master)
+  --masters M          number of masters, if they are started by hand or by separate batch jobs
+  --dir DIR            shared directory (default under a launcher: a new subdirectory)
   --join-timeout TIME  how long a master waits for the others, as in 10m (default: 60s)
-  --member-ttl TIME    after how much silence a host counts as lost (default: 30s)
-  --check              fail at mistakes that may hang or corrupt data under a real MPI
-  --env                print the lines that give this shell mpiexec, mpirun and mpi4py
+  --member-ttl TIME    how long a host may be silent before it counts as lost (default: 30s)
+  --check              fail on mistakes that may hang or corrupt data under a real MPI
+  --env                print shell commands that set up mpiexec, mpirun and mpi4py
 """
 
 _RANKS_MAX = 1_000_000
@@ -98,7 +98,7 @@ def count_of(flag: str, value: str) -> int:
     most = _MASTERS_MAX if flag == "--masters" else _RANKS_MAX
     found = re.fullmatch("0*([1-9][0-9]{0,8})", value)
     if found is None or int(found[1]) > most:
-        raise usage_error(f"{flag} needs a whole number from 1 to {most}, not {value[:40]!r}")
+        raise usage_error(f"{flag} needs an integer from 1 to {most}, not {value[:40]!r}")
     return int(found[1])
 
 
@@ -115,7 +115,7 @@ def parse(arguments: Sequence[str]) -> Options | str:
         if flag == "--env":
             if not set(arguments) <= {"--env", "--check"}:
                 example = 'eval "$(python -m flockstep.mpi --env)"'
-                raise usage_error(f"--env takes no other argument than --check: {example}")
+                raise usage_error(f"--env can only be combined with --check: {example}")
             return shell_lines(checks="--check" in arguments)
         if flag == "--check":
             if equals:
@@ -124,9 +124,9 @@ def parse(arguments: Sequence[str]) -> Options | str:
             continue
         if flag not in _COUNTS and flag not in _TEXTS:
             hint = suggestion_for(flag, (*_COUNTS, *_TEXTS, "--check", "--env")) or (
-                "give the options of Python before -m flockstep.mpi, and see --help for ours"
+                "pass Python's options before -m flockstep.mpi, or see --help"
             )
-            raise usage_error(f"there is no option {flag}; {hint}")
+            raise usage_error(f"unknown option {flag}; {hint}")
         if not equals and words:
             value = words.pop(0)
         if not value:

@@ -58,12 +58,12 @@ def placement_of(options: Options) -> Placement:
     masters, run, is_named = ask_launcher()
     if masters == 1:
         if directory is not None and run is None:
-            raise usage_error("--dir needs --masters, because no launcher has started this master")
+            raise usage_error("--dir needs --masters, because no launcher started this master")
         return Placement(1)
     if directory is not None:
         return Placement(masters, os.path.abspath(directory), is_launched=True, is_named=is_named)
     if run is None:
-        raise usage_error("the launcher gives this launch no name; give a new directory with --dir")
+        raise usage_error("the launcher provides no job id; pass a new directory with --dir")
     if not is_named:
         line = json.dumps([masters, options.ranks or masters, options.words])
         run = f"{run}-{hashlib.sha256(line.encode()).hexdigest()[:12]}"

@@ -93,8 +93,8 @@ def _gpu_options() -> list[str]:
 def run_step(options: Options, arguments: Sequence[str]) -> int:
     """Returns the exit status of srun, which is that of the masters."""
     if shutil.which("srun") is None:
-        hint = "give -host localhost to use only this node"
-        raise FlockstepError("E_COMMAND", f"this is a job of Slurm, but PATH has no srun; {hint}")
+        hint = "pass -host localhost to use only this node"
+        raise FlockstepError("E_COMMAND", f"this is a Slurm job, but srun is not in PATH; {hint}")
     shares = shares_of(options, slurm_slots())
     gpu_options = _gpu_options()
     names = [name for name in os.environ if name.startswith(_OF_RANKS) or name in _OF_JOB]
@@ -127,7 +127,7 @@ class _Step:
                 if os.fork() == 0:
                     os.write(status_out, bytes([self._supervise(command, signals_in)]))
             except OSError as error:
-                print(f"flockstep: srun has failed: {error.strerror}", file=sys.stderr)
+                print(f"flockstep: srun failed: {error.strerror}", file=sys.stderr)
             finally:
                 os._exit(0)
         # Slurm's own signals are passed on too, because `scancel --full` reaches only this node.

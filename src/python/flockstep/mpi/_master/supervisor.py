@@ -128,8 +128,8 @@ class Supervisor:
         if self._looks_for_real_mpi and not first.is_attached and has_real_mpi4py(first.child.pid):
             self._looks_for_real_mpi = False
             self._say(
-                f"flockstep: warning: {first.name} has imported the real mpi4py, so each rank is "
-                "a world of its own; its command must keep the beginning of PYTHONPATH"
+                f"flockstep: warning: {first.name} imported the real mpi4py, so each rank runs as "
+                "a singleton; its command must keep the first entries of PYTHONPATH"
             )
 
     def _stuck(self, activities: list[tuple[int, str]]) -> Stuck | None:
@@ -199,7 +199,10 @@ class Supervisor:
 
     def _attach(self, endpoint: Endpoint, pid: int) -> None:
         if endpoint.is_in_program:
-            what = "has started a further MPI program while one runs, or after it has crashed"
+            what = (
+                "started another MPI program while the previous one was running, or after it "
+                "crashed"
+            )
             return self._fail(Failure(1, f"{endpoint.name} {what}"))
         endpoint.attach(pid)
         if endpoint.program > 0:
@@ -272,7 +275,7 @@ class Supervisor:
             if status != 0 and endpoint.exited_at is None:
                 self._judge_bad_end(endpoint, status)
             elif status == 0 and endpoint.wrapped and is_unfinished:
-                self._fail(Failure(1, f"the program of {endpoint.name} has crashed or was killed"))
+                self._fail(Failure(1, f"the program of {endpoint.name} crashed or was killed"))
         self._check_stage()
 
     def _judge_bad_end(self, endpoint: Endpoint, status: int) -> None:
@@ -419,9 +422,9 @@ def _is_told_by_outer_master(failure: Failure) -> bool:
 
 def _ended_badly(endpoint: Endpoint, status: int) -> Failure:
     if status > 0:
-        return Failure(status, f"{endpoint.name} has ended with status {status}")
+        return Failure(status, f"{endpoint.name} exited with status {status}")
     number = -status
-    summary = f"{endpoint.name} was ended by signal {number} ({signal.strsignal(number)})"
+    summary = f"{endpoint.name} was killed by signal {number} ({signal.strsignal(number)})"
     # A batch system sends its signal to all ranks, and the others may be handling it.
     return Failure(128 + number, summary, signal=number if number in STOP_SIGNALS else 0)
 

@@ -39,7 +39,7 @@ def darray(
 
 def _block_length(distribution: int, argument: int, length: int, ranks: int) -> int:
     if distribution not in (DISTRIBUTE_BLOCK, DISTRIBUTE_CYCLIC, DISTRIBUTE_NONE):
-        raise MpiError(ERR_ARG, f"there is no distribution {distribution}")
+        raise MpiError(ERR_ARG, f"invalid distribution {distribution}")
     least = 1 if distribution == DISTRIBUTE_CYCLIC else max(1, -(-length // ranks))
     if argument == DISTRIBUTE_DFLT_DARG or distribution == DISTRIBUTE_NONE:
         return least
@@ -60,5 +60,5 @@ def _block_cyclic(element: Layout, length: int, block: int, coordinate: int, ran
 
 def _fastest_first(dimensions: int, order: int) -> range:
     if order not in (ORDER_C, ORDER_FORTRAN):
-        raise MpiError(ERR_ARG, f"the order is ORDER_C or ORDER_FORTRAN, not {order!r}")
+        raise MpiError(ERR_ARG, f"the order must be ORDER_C or ORDER_FORTRAN, not {order!r}")
     return range(dimensions)[::-1] if order == ORDER_C else range(dimensions)

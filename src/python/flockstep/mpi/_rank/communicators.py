@@ -130,7 +130,7 @@ class Comm(Messages, PersistentMessages, ObjectCollectives, BufferCollectives, A
     def Set_errhandler(self, errhandler: Errhandler) -> None:
         self._require()
         if errhandler is not ERRORS_RETURN:
-            raise Unsupported("other error handlers than ERRORS_RETURN")
+            raise Unsupported("error handlers other than ERRORS_RETURN")
 
     @staticmethod
     def Get_parent() -> Comm:
@@ -138,7 +138,7 @@ class Comm(Messages, PersistentMessages, ObjectCollectives, BufferCollectives, A
 
     def Abort(self, errorcode: int = 0) -> NoReturn:
         status = errorcode % 256 or int(errorcode != 0)
-        world.report_failure(status, f"has called Abort({errorcode})")
+        world.report_failure(status, f"called Abort({errorcode})")
         os._exit(status)
 
     def Dup(self, info: object = None) -> Comm:
@@ -165,12 +165,12 @@ class Comm(Messages, PersistentMessages, ObjectCollectives, BufferCollectives, A
     def Split(self, color: int = 0, key: int = 0) -> Comm:
         color = integer_of(color)
         if color < 0 and color != UNDEFINED:
-            raise MpiError(ERR_ARG, f"a color is a number from 0 or UNDEFINED, not {color}")
+            raise MpiError(ERR_ARG, f"the color must be non-negative or UNDEFINED, not {color}")
         return self._split(None if color == UNDEFINED else color, key)
 
     def Split_type(self, split_type: int, key: int = 0, info: object = None) -> Comm:
         if split_type not in (COMM_TYPE_SHARED, UNDEFINED):
-            raise Unsupported("other types than COMM_TYPE_SHARED in Split_type")
+            raise Unsupported("types other than COMM_TYPE_SHARED in Split_type")
         return self._split(None if split_type == UNDEFINED else os.uname().nodename, key)
 
     def Free(self) -> None:
@@ -194,7 +194,7 @@ class Comm(Messages, PersistentMessages, ObjectCollectives, BufferCollectives, A
     def _checked(self, group: Group) -> tuple[int, ...]:
         members = members_of(group)
         if not set(members) <= set(self._context.members):
-            raise MpiError(ERR_GROUP, "the group has ranks that the communicator lacks")
+            raise MpiError(ERR_GROUP, "the group has ranks that are not in the communicator")
         return members
 
     def _like(self, context: Context | None) -> Comm:

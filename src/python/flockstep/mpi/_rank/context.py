@@ -89,7 +89,7 @@ class Context:
     def checked_rank(self, given: int, error_class: int, *special: int) -> int:
         rank = integer_of(given)
         if not 0 <= rank < self.size and rank not in special:
-            raise MpiError(error_class, f"there is no rank {rank} among {self.size}")
+            raise MpiError(error_class, f"invalid rank {rank} for a group of size {self.size}")
         return rank
 
 
@@ -100,5 +100,5 @@ def posted(receive: Receive) -> Receive:
 def _checked_tag(given: int) -> int:
     tag = integer_of(given)
     if not 0 <= tag <= TAG_MAX:
-        raise MpiError(ERR_TAG, f"a tag is a number from 0 to {TAG_MAX}, not {tag}")
+        raise MpiError(ERR_TAG, f"the tag must be between 0 and {TAG_MAX}, not {tag}")
     return tag

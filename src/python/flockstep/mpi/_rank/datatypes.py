@@ -333,7 +333,7 @@ def _indexed_block(
 def _count_of(given: int) -> int:
     count = integer_of(given)
     if count < 0:
-        raise MpiError(ERR_COUNT, f"a count is a number from 0, not {count}")
+        raise MpiError(ERR_COUNT, f"the count must be non-negative, not {count}")
     return count
 
 

@@ -119,7 +119,9 @@ class Engine:
     def _find(self, receive: Receive, takes: bool) -> Message | None:
         for lost in self._lost:
             if lost.context == receive.context and receive.fits(lost):
-                raise Unsupported("receiving a message whose arrival an exception has interrupted")
+                raise Unsupported(
+                    "receiving a message whose transfer was interrupted by an exception"
+                )
         return self._matcher.find(receive, takes)
 
     def match(self, receive: Receive, message: Message) -> None:
@@ -246,7 +248,7 @@ class Engine:
 
     def _read(self) -> None:
         if self._is_reading:
-            raise Unsupported("receiving after a signal handler has interrupted an arrival")
+            raise Unsupported("receiving after a signal handler interrupted a transfer")
         # After an exception it stays set, because messages may be lost.
         self._is_reading = True
         self._take(self.pipe.read())

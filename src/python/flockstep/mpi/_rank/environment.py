@@ -20,7 +20,7 @@ _attached: list[object] = []
 
 def Init_thread(required: int = THREAD_MULTIPLE) -> int:
     if world.is_initialized:
-        raise MpiError(ERR_OTHER, "MPI is initialized already")
+        raise MpiError(ERR_OTHER, "MPI is already initialized")
     join()
     world.is_initialized = True
     _initialized.update(level=required, thread=threading.get_ident())

@@ -151,7 +151,7 @@ def _count_in(variable: str) -> int | None:
     if not text:
         return None
     if not text.isdecimal() or int(text) < 1:
-        raise ValueError(f"{variable} must be a whole number from 1, not {text!r}")
+        raise ValueError(f"{variable} must be a positive integer, not {text!r}")
     return int(text)
 
 
@@ -168,7 +168,7 @@ class MPICommExecutor:
 
     def __enter__(self) -> MPIPoolExecutor | None:
         if self._executor is not None:
-            raise RuntimeError("the executor is in use already")
+            raise RuntimeError("the executor is already in use")
         if self._comm.size > 1:
             refuse_during_import()
         if not shared_pool:

@@ -54,7 +54,7 @@ def view_of(exporter: Any) -> memoryview:
         view = memoryview(exporter)
     except TypeError:
         if hasattr(exporter, "__cuda_array_interface__") or hasattr(exporter, "__dlpack__"):
-            raise Unsupported("GPU and DLPack buffers", "give a NumPy array") from None
+            raise Unsupported("GPU and DLPack buffers", "pass a NumPy array") from None
         raise TypeError(
             f"message: expecting buffer or list/tuple, got {type(exporter).__name__}"
         ) from None
@@ -66,5 +66,5 @@ def view_of(exporter: Any) -> memoryview:
         plain = f"V{dtype.itemsize}" if dtype.kind == "V" else f"{dtype.byteorder}i8"
         view = memoryview(exporter.view(plain))
     if view.format == "O":
-        raise LayoutError("an array of Python objects is no buffer; use the lowercase methods")
+        raise LayoutError("an array of Python objects is not a buffer; use the lowercase methods")
     return view

@@ -26,7 +26,7 @@ def report_exception(error: BaseException, is_printed: bool) -> None:
     """Otherwise the master prints the traceback, and only that of the first rank to fail."""
     lines = traceback.format_exception(type(error), error, frames_of_program(error))
     cause = ": ".join(filter(None, (type(error).__name__, str(error).partition("\n")[0])))
-    what = f"has failed: {cause[:_SUMMARY_CHARACTERS_MAX]}"
+    what = f"failed: {cause[:_SUMMARY_CHARACTERS_MAX]}"
     world.report_failure(1, what, "" if is_printed else "".join(lines))
 
 

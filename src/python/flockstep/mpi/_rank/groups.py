@@ -62,7 +62,7 @@ class Group(Refusing):
     def Incl(self, ranks: Iterable[int]) -> Group:
         members = [self._member_at(rank) for rank in ranks]
         if len(set(members)) < len(members):
-            raise MpiError(ERR_RANK, "a rank is named twice")
+            raise MpiError(ERR_RANK, "a rank is listed twice")
         return group_of(members)
 
     def Excl(self, ranks: Iterable[int]) -> Group:
@@ -91,7 +91,7 @@ class Group(Refusing):
     def _member_at(self, rank: int) -> int:
         members = members_of(self)
         if not 0 <= integer_of(rank) < len(members):
-            raise MpiError(ERR_RANK, f"there is no rank {rank} among {len(members)}")
+            raise MpiError(ERR_RANK, f"invalid rank {rank} for a group of size {len(members)}")
         return members[integer_of(rank)]
 
 

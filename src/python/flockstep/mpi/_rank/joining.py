@@ -25,7 +25,7 @@ def join() -> None:
     try:
         pipe = handover.take()
     except OSError:
-        _refuse(f"the command of rank {world.rank} has closed the pipes to its master [E_USAGE]")
+        _refuse(f"the command of rank {world.rank} closed the pipes to its master [E_USAGE]")
     if pipe is None:
         return
     if not world.has_master:
@@ -44,13 +44,13 @@ def _require_single_task() -> None:
     program = shlex.join(getattr(sys, "orig_argv", ["", *sys.argv])[1:])
     if program.startswith("-") and not program.startswith(("-m", "-c")):
         program = f"{shlex.quote(sys.executable)} {program}"
-    hint = f"give the launcher this command: python -m flockstep.mpi {program}"
+    hint = f"pass this command to the launcher: python -m flockstep.mpi {program}"
     try:
         tasks = ask_launcher().tasks
     except FlockstepError as error:
         _refuse(f"this process may be one of several tasks: {error}; {hint}")
     if tasks > 1:
-        _refuse(f"each of these {tasks} tasks would be a world of its own; {hint} [E_USAGE]")
+        _refuse(f"each of these {tasks} tasks would run as a singleton; {hint} [E_USAGE]")
 
 
 def _refuse(text: str) -> NoReturn:

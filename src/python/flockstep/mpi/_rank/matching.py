@@ -132,7 +132,7 @@ def _copy_what_fits(target: memoryview, data: memoryview | bytes) -> None:
 
 def _check_room(target: memoryview, size: int) -> None:
     if size > len(target):
-        raise MpiError(ERR_TRUNCATE, f"{size} bytes have arrived for a buffer of {len(target)}")
+        raise MpiError(ERR_TRUNCATE, f"received {size} bytes for a buffer of {len(target)}")
 
 
 class Matcher:

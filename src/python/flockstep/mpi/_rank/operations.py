@@ -130,7 +130,7 @@ class Op(Refusing):
 
     def _kind(self) -> _Kind:
         if self._what is None:
-            raise MpiError(ERR_OP, "OP_NULL is no operation")
+            raise MpiError(ERR_OP, "OP_NULL is not a valid operation")
         return _KINDS[self._what]
 
 

@@ -203,7 +203,7 @@ class Pool:
         with self._changed:
             call = self._running.pop(worker)
             if call.future is None and error is not None:
-                call.client.failure = BrokenExecutor(f"a worker has failed to start: {error!r}")
+                call.client.failure = BrokenExecutor(f"a worker failed to start: {error!r}")
                 call.client.failure.__cause__ = error
             self._idle.append(worker)
             self._changed.notify_all()

@@ -68,7 +68,7 @@ class SpawnedChannel(Channel):
         try:
             return self._connections.index(connection), connection.recv_bytes()
         except (EOFError, OSError):
-            raise self._broken("a worker has ended unexpectedly") from None
+            raise self._broken("a worker exited unexpectedly") from None
 
     def abort(self) -> None:
         self._lifeline.close()
@@ -85,7 +85,7 @@ class SpawnedChannel(Channel):
         for _ in self.workers:
             greeting, descriptors, _, _ = socket.recv_fds(greetings, 1, 1)
             if not greeting:
-                raise self._broken("the workers have ended at their start")
+                raise self._broken("the workers exited during startup")
             if not descriptors:
                 raise BrokenExecutor("the workers need more open files than `ulimit -n` allows")
             os.set_inheritable(descriptors[0], False)

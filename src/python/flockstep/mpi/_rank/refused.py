@@ -7,7 +7,7 @@ from .errors import Refusing, Unsupported
 
 C_INTERFACE = (
     "mpi4py's C interface",
-    "compiled users of MPI, such as petsc4py and parallel h5py, need a real MPI",
+    "compiled MPI extensions, such as petsc4py and parallel h5py, need a real MPI",
 )
 
 

@@ -85,7 +85,7 @@ class World:
         """The other ranks may go on."""
         streams.flush()
         if self._to_master is not None:
-            self._to_master.tell(Exits(status, f"has ended with status {status}", details))
+            self._to_master.tell(Exits(status, f"exited with status {status}", details))
 
     def prepare_end(self) -> None:
         """The program's `__del__` methods have yet to run, and may communicate."""
@@ -93,7 +93,7 @@ class World:
             return
         if self.abort_status != 0:
             status = self.abort_status % 256 or 1
-            self.report_failure(status, f"has set the abort status {self.abort_status}")
+            self.report_failure(status, f"set the abort status {self.abort_status}")
             os._exit(status)
         # A crash or `os._exit` in a finalizer must not look like one in the program.
         self._report_collectives()

@@ -27,9 +27,9 @@ def helloworld(comm: Any, args: Sequence[str] | None = None, verbose: bool = Tru
 
 def ringtest(comm: Any, args: Sequence[str] | None = None, verbose: bool = True) -> float:
     parser = _parser_for("ringtest")
-    parser.add_argument("-n", "--size", type=int, default=1, help="bytes of the message")
-    parser.add_argument("-s", "--skip", type=int, default=0, help="loops before the timing")
-    parser.add_argument("-l", "--loop", type=int, default=1, help="loops that are timed")
+    parser.add_argument("-n", "--size", type=int, default=1, help="message size in bytes")
+    parser.add_argument("-s", "--skip", type=int, default=0, help="number of warm-up loops")
+    parser.add_argument("-l", "--loop", type=int, default=1, help="number of timed loops")
     options = parser.parse_args(args)
     if min(options.size, options.skip, options.loop) < 0:
         parser.error("a count cannot be negative")
@@ -54,7 +54,7 @@ def _pass_around(comm: Any, size: int, loops: int) -> None:
         if comm.rank != 0:
             comm.Send(received, following)
     if loops and received != sent:
-        raise RuntimeError("the message has changed on its way around the ring")
+        raise RuntimeError("the message changed on its way around the ring")
 
 
 def _parser_for(name: str) -> argparse.ArgumentParser:

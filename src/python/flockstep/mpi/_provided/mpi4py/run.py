@@ -20,9 +20,9 @@ _USAGE = """\
 usage: python -m mpi4py [OPTION ...] (PROGRAM | -m MODULE | -c CODE | -) [ARG ...]
 
   -rc KEY=VALUE,...    set attributes of mpi4py.rc
-  --version            print the release of mpi4py whose interface this follows
-  --prefix             print the folder of this mpi4py
-  --mpi-library        print the folder of what replaces the MPI library
+  --version            print the mpi4py version that this package implements
+  --prefix             print the directory of this mpi4py
+  --mpi-library        print the directory of the MPI implementation
   --mpi-lib-version    print its name
   --mpi-std-version    print the version of the MPI standard"""
 

@@ -121,13 +121,15 @@ class File(Transfers):
         if whence == SEEK_END:
             return file.view.position_of(offset, file.view.end_of(file.storage.size()))
         if whence not in (SEEK_SET, SEEK_CUR):
-            raise MpiError(ERR_ARG, f"whence is MPI.SEEK_SET, SEEK_CUR or SEEK_END, not {whence}")
+            raise MpiError(
+                ERR_ARG, f"whence must be MPI.SEEK_SET, SEEK_CUR or SEEK_END, not {whence}"
+            )
         return file.view.position_of(offset, current if whence == SEEK_CUR else 0)
 
     def _checked_size(self, size: int) -> int:
         self._require().check_access(writes=True)
         if integer_of(size) < 0:
-            raise MpiError(ERR_ARG, f"the size of a file is at least 0, not {size}")
+            raise MpiError(ERR_ARG, f"the file size must be non-negative, not {size}")
         return integer_of(size)
 
 

@@ -81,7 +81,7 @@ class FileHandle(ResourceHandle[OpenFile]):
 def _flags_of(amode: int) -> int:
     flags = _ACCESS_FLAGS.get(amode & (MODE_RDONLY | MODE_WRONLY | MODE_RDWR))
     if flags is None:
-        raise MpiError(ERR_AMODE, "give exactly one of MODE_RDONLY, MODE_WRONLY and MODE_RDWR")
+        raise MpiError(ERR_AMODE, "pass exactly one of MODE_RDONLY, MODE_WRONLY and MODE_RDWR")
     if amode & MODE_RDONLY and amode & (MODE_CREATE | MODE_EXCL):
         raise MpiError(ERR_AMODE, "MODE_RDONLY excludes MODE_CREATE and MODE_EXCL")
     if amode & MODE_RDWR and amode & MODE_SEQUENTIAL:

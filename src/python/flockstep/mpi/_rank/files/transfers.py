@@ -121,7 +121,7 @@ class Transfers(FileHandle):
     def _end(self, buf: object, status: Status | None = None) -> None:
         file = self._require()
         if file.split is None:
-            raise MpiError(ERR_REQUEST, "no split collective has begun on this file")
+            raise MpiError(ERR_REQUEST, "no split collective is active on this file")
         describe(status, file.split)
         file.split = None
 
@@ -131,7 +131,7 @@ class Transfers(FileHandle):
     def _begin(self, transfer: _Transfer, buf: object, locate: _Locate) -> None:
         file = self._require()
         if file.split is not None:
-            raise MpiError(ERR_REQUEST, "another split collective has not ended on this file")
+            raise MpiError(ERR_REQUEST, "another split collective is still active on this file")
         file.split = transfer(buf, locate)
 
     def _read_all(self, buf: object, locate: _Locate) -> Operation:

@@ -39,7 +39,7 @@ class Epochs(WindowHandle):
 
     def Lock(self, rank: int, lock_type: int = LOCK_EXCLUSIVE, assertion: int = 0) -> None:
         if lock_type not in (LOCK_EXCLUSIVE, LOCK_SHARED):
-            text = f"a lock is LOCK_EXCLUSIVE or LOCK_SHARED, not {lock_type}"
+            text = f"the lock type must be LOCK_EXCLUSIVE or LOCK_SHARED, not {lock_type}"
             raise MpiError(ERR_LOCKTYPE, text)
         self._lock(self._only(rank), lock_type == LOCK_EXCLUSIVE, assertion)
 
@@ -116,7 +116,7 @@ class Epochs(WindowHandle):
         window = self._require()
         for rank in ranks:
             if rank in window.locked:
-                raise MpiError(ERR_RMA_SYNC, f"this rank has locked rank {rank} already")
+                raise MpiError(ERR_RMA_SYNC, f"this rank has already locked rank {rank}")
         asks = not assertion & MODE_NOCHECK
         window.locked.update(dict.fromkeys(ranks, asks))
         if asks:
@@ -138,5 +138,5 @@ class Epochs(WindowHandle):
     def _ranks_of(self, group: Group) -> list[int]:
         members = self._require().context.members
         if not set(members_of(group)) <= set(members):
-            raise MpiError(ERR_GROUP, "the group has ranks that the window lacks")
+            raise MpiError(ERR_GROUP, "the group has ranks that are not in the window")
         return [members.index(member) for member in members_of(group)]

@@ -21,7 +21,7 @@ def allocate_shared(context: Context, size: int) -> list[memoryview]:
     """Returns the memory of each rank. The parts follow each other without gaps."""
     hosts, sizes = zip(*on_all(context, _KIND, lambda: (os.uname().nodename, size)))
     if len(set(hosts)) > 1:
-        advice = "give a communicator from Split_type(MPI.COMM_TYPE_SHARED)"
+        advice = "pass a communicator from Split_type(MPI.COMM_TYPE_SHARED)"
         raise MpiError(ERR_RMA_SHARED, f"ranks on several hosts cannot share memory; {advice}")
     whole = memoryview(_map(context, sum(sizes)) if any(sizes) else bytearray())
     return [whole[end - each:end] for each, end in zip(sizes, itertools.accumulate(sizes))]
@@ -63,7 +63,7 @@ def _create(size: int) -> str:
                 descriptor, path = tempfile.mkstemp(prefix="flockstep-window-", dir=directory)
                 os.close(descriptor)
                 return path
-    raise MpiError(ERR_NO_MEM, f"there is no room for {size} bytes in {' or '.join(directories)}")
+    raise MpiError(ERR_NO_MEM, f"not enough space for {size} bytes in {' or '.join(directories)}")
 
 
 @contextlib.contextmanager

@@ -48,7 +48,7 @@ class Window(Resource):
     def checked_rank(self, given: int) -> int:
         rank = integer_of(given)
         if rank not in self.ranks:
-            raise MpiError(ERR_RANK, f"there is no rank {rank} among {len(self.ranks)}")
+            raise MpiError(ERR_RANK, f"invalid rank {rank} for a group of size {len(self.ranks)}")
         return rank
 
     def free(self) -> None:

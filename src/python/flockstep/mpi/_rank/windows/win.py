@@ -137,14 +137,14 @@ def _allocate(size: int) -> memoryview:
 
 def _checked_size(size: int) -> int:
     if integer_of(size) < 0:
-        raise MpiError(ERR_SIZE, f"the size of a window is at least 0, not {size}")
+        raise MpiError(ERR_SIZE, f"the window size must be non-negative, not {size}")
     return integer_of(size)
 
 
 def _checked_unit(unit: int, size: int) -> int:
     """Programs for Open MPI often give the unit 0 on the ranks that have no memory."""
     if integer_of(unit) < (1 if size else 0):
-        raise MpiError(ERR_DISP, f"disp_unit is at least 1, not {unit}")
+        raise MpiError(ERR_DISP, f"disp_unit must be at least 1, not {unit}")
     return integer_of(unit)
 
 
