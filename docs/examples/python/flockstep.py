@@ -1091,6 +1091,66 @@ class RelayCommunicator(Communicator):
         return map(self._message_in, answers)
 
 
+# --- Reads from a function's byte code what it does, and how it uses its dictionaries.
+
+def codes_in(code: types.CodeType) -> Iterator[types.CodeType]:
+    """Yields the code and all code nested in it."""
+    yield code
+    for constant in code.co_consts:
+        if isinstance(constant, types.CodeType):
+            yield from codes_in(constant)
+
+
+def _instructions(code: types.CodeType) -> list[dis.Instruction]:
+    return [each for each in dis.get_instructions(code) if each.opname != "EXTENDED_ARG"]
+
+
+def without_docstring(code: types.CodeType) -> tuple[object, ...]:
+    """A docstring shifts the indexes of the constants, so each index is replaced by its value."""
+    steps = _instructions(code)
+    described = []
+    for step, following in zip(steps, [*steps[1:], steps[-1]]):
+        operand = code.co_consts[step.arg or 0] if step.opcode in dis.hasconst else step.arg
+        # The body of a class assigns its docstring, and since Python 3.13 its line number.
+        if following.opname == "STORE_NAME" and following.argval in ("__doc__", "__firstlineno__"):
+            continue
+        described.append((step.opname, operand))
+    return tuple(described), code.co_names, code.co_freevars
+
+
+def _is_text(step: dis.Instruction) -> bool:
+    return step.opname == "LOAD_CONST" and isinstance(step.argval, str)
+
+
+def _is_subscript(step: dis.Instruction) -> bool:
+    return step.opname == "BINARY_SUBSCR" or (step.opname, step.argrepr) == ("BINARY_OP", "[]")
+
+
+def loads_in(code: types.CodeType) -> Iterator[tuple[str, str | None]]:
+    """Yields each variable, attribute or key that is read, with the constant key that follows.
+
+    `a["b"]` and `a.get("b")` yield `("a", "b")`, and any other use of `a` yields `("a", None)`.
+    """
+    steps = _instructions(code)
+    steps += steps[-1:] * 3
+    for at, step in enumerate(steps):
+        if "LOAD_" not in step.opname or step.opname == "LOAD_CLOSURE":
+            continue
+        if isinstance(step.argval, types.CodeType):
+            yield from loads_in(step.argval)
+        end = at + 1 if _is_text(step) and _is_subscript(steps[at + 1]) else at
+        first, second = steps[end + 1:end + 3]
+        key = None
+        if _is_text(first) and _is_subscript(second):
+            key = first.argval
+        elif first.argval == "get" and _is_text(second):
+            key = second.argval
+        if isinstance(step.argval, str):
+            yield step.argval, key
+        elif isinstance(step.argval, tuple):
+            yield from ((name, None) for name in step.argval if isinstance(name, str))
+
+
 # --- Says when rank 0 may reduce the values of a large allreduce for all members.
 
 _CONSTANT_TYPES = (type(None), bool, int, float, str, bytes)
@@ -1158,7 +1218,7 @@ def _describe(value: Any) -> str:
 
 def _describe_function(function: types.FunctionType) -> str:
     """Its code, and all that the code takes from outside."""
-    codes = list(_codes_in(function.__code__))
+    codes = list(codes_in(function.__code__))
     if any(_REFUSED_NAMES.intersection(code.co_names) for code in codes):
         raise _UsesProgram
     outside = [cell.cell_contents for cell in function.__closure__ or ()]
@@ -1175,13 +1235,6 @@ def _describe_function(function: types.FunctionType) -> str:
         for code in codes
     ]
     return repr((parts, [_describe(each) for each in outside]))
-
-
-def _codes_in(code: types.CodeType) -> Iterator[types.CodeType]:
-    yield code
-    for constant in code.co_consts:
-        if isinstance(constant, types.CodeType):
-            yield from _codes_in(constant)
 
 
 # --- Runs the rounds of collectives, so that a round that fails here fails for every member.
@@ -1975,58 +2028,6 @@ def sharing_in(value: object) -> str:
     return hashlib.sha256(repr(repeats).encode()).hexdigest()[:16] if repeats else ""
 
 
-# --- Reads from a function's byte code what it does, and how it uses its dictionaries.
-
-def _instructions(code: types.CodeType) -> list[dis.Instruction]:
-    return [each for each in dis.get_instructions(code) if each.opname != "EXTENDED_ARG"]
-
-
-def without_docstring(code: types.CodeType) -> tuple[object, ...]:
-    """A docstring shifts the indexes of the constants, so each index is replaced by its value."""
-    steps = _instructions(code)
-    described = []
-    for step, following in zip(steps, [*steps[1:], steps[-1]]):
-        operand = code.co_consts[step.arg or 0] if step.opcode in dis.hasconst else step.arg
-        # The body of a class assigns its docstring, and since Python 3.13 its line number.
-        if following.opname == "STORE_NAME" and following.argval in ("__doc__", "__firstlineno__"):
-            continue
-        described.append((step.opname, operand))
-    return tuple(described), code.co_names, code.co_freevars
-
-
-def _is_text(step: dis.Instruction) -> bool:
-    return step.opname == "LOAD_CONST" and isinstance(step.argval, str)
-
-
-def _is_subscript(step: dis.Instruction) -> bool:
-    return step.opname == "BINARY_SUBSCR" or (step.opname, step.argrepr) == ("BINARY_OP", "[]")
-
-
-def loads_in(code: types.CodeType) -> Iterator[tuple[str, str | None]]:
-    """Yields each variable, attribute or key that is read, with the constant key that follows.
-
-    `a["b"]` and `a.get("b")` yield `("a", "b")`, and any other use of `a` yields `("a", None)`.
-    """
-    steps = _instructions(code)
-    steps += steps[-1:] * 3
-    for at, step in enumerate(steps):
-        if "LOAD_" not in step.opname or step.opname == "LOAD_CLOSURE":
-            continue
-        if isinstance(step.argval, types.CodeType):
-            yield from loads_in(step.argval)
-        end = at + 1 if _is_text(step) and _is_subscript(steps[at + 1]) else at
-        first, second = steps[end + 1:end + 3]
-        key = None
-        if _is_text(first) and _is_subscript(second):
-            key = first.argval
-        elif first.argval == "get" and _is_text(second):
-            key = second.argval
-        if isinstance(step.argval, str):
-            yield step.argval, key
-        elif isinstance(step.argval, tuple):
-            yield from ((name, None) for name in step.argval if isinstance(name, str))
-
-
 # --- Splits small dictionaries and plain objects into parts, and digests one part.
 
 KEYS_MAX = 200
@@ -2293,13 +2294,6 @@ def _resolve_getattr(tree: ast.AST) -> ast.AST:
     return tree
 
 
-def _nested_codes(code: types.CodeType) -> Iterator[types.CodeType]:
-    for constant in code.co_consts:
-        if isinstance(constant, types.CodeType):
-            yield constant
-            yield from _nested_codes(constant)
-
-
 @functools.lru_cache(maxsize=64)
 def _compile_both(source: str) -> list[types.CodeType]:
     """The module with and without its printing. Empty if the source is not valid."""
@@ -2322,7 +2316,7 @@ def without_printing(code: types.CodeType) -> types.CodeType:
     found = [
         each
         for module in _compile_both("".join(linecache.getlines(code.co_filename)))
-        for each in _nested_codes(module)
+        for each in codes_in(module)
         if (each.co_name, each.co_firstlineno) == (code.co_name, code.co_firstlineno)
     ]
     if len(found) != 2 or code.co_name == "<lambda>":

@@ -6,6 +6,14 @@ import types
 from typing import Iterator
 
 
+def codes_in(code: types.CodeType) -> Iterator[types.CodeType]:
+    """Yields the code and all code nested in it."""
+    yield code
+    for constant in code.co_consts:
+        if isinstance(constant, types.CodeType):
+            yield from codes_in(constant)
+
+
 def _instructions(code: types.CodeType) -> list[dis.Instruction]:
     return [each for each in dis.get_instructions(code) if each.opname != "EXTENDED_ARG"]
 

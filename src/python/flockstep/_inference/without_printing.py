@@ -10,9 +10,8 @@ import linecache
 import re
 import types
 import warnings
-from typing import Iterator
 
-from .byte_code import loads_in
+from .byte_code import codes_in, loads_in
 from .fingerprint import mentioned_in
 
 _STREAM = r"(sys\.)?std(out|err)"
@@ -110,13 +109,6 @@ def _resolve_getattr(tree: ast.AST) -> ast.AST:
     return tree
 
 
-def _nested_codes(code: types.CodeType) -> Iterator[types.CodeType]:
-    for constant in code.co_consts:
-        if isinstance(constant, types.CodeType):
-            yield constant
-            yield from _nested_codes(constant)
-
-
 @functools.lru_cache(maxsize=64)
 def _compile_both(source: str) -> list[types.CodeType]:
     """The module with and without its printing. Empty if the source is not valid."""
@@ -139,7 +131,7 @@ def without_printing(code: types.CodeType) -> types.CodeType:
     found = [
         each
         for module in _compile_both("".join(linecache.getlines(code.co_filename)))
-        for each in _nested_codes(module)
+        for each in codes_in(module)
         if (each.co_name, each.co_firstlineno) == (code.co_name, code.co_firstlineno)
     ]
     if len(found) != 2 or code.co_name == "<lambda>":

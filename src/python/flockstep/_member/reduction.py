@@ -7,7 +7,9 @@ import dis
 import hashlib
 import sys
 import types
-from typing import Any, Iterator
+from typing import Any
+
+from .._inference.byte_code import codes_in
 
 _CONSTANT_TYPES = (type(None), bool, int, float, str, bytes)
 _EXACT_TYPES = (*_CONSTANT_TYPES, bytearray, array.array)
@@ -74,7 +76,7 @@ def _describe(value: Any) -> str:
 
 def _describe_function(function: types.FunctionType) -> str:
     """Its code, and all that the code takes from outside."""
-    codes = list(_codes_in(function.__code__))
+    codes = list(codes_in(function.__code__))
     if any(_REFUSED_NAMES.intersection(code.co_names) for code in codes):
         raise _UsesProgram
     outside = [cell.cell_contents for cell in function.__closure__ or ()]
@@ -91,10 +93,3 @@ def _describe_function(function: types.FunctionType) -> str:
         for code in codes
     ]
     return repr((parts, [_describe(each) for each in outside]))
-
-
-def _codes_in(code: types.CodeType) -> Iterator[types.CodeType]:
-    yield code
-    for constant in code.co_consts:
-        if isinstance(constant, types.CodeType):
-            yield from _codes_in(constant)
