@@ -49,7 +49,10 @@ export const pipelineWithKilledNode = async (
   if (staysDown) await user.untilWitnessed('starts', 2);
   const { node } = (await user.witnessed('starts'))[0] ?? assert.fail();
   if (staysDown) await user.cluster.kill(node);
-  assert.match((await user.run('flockstep why merged')).stdout, /waits for called \(queued\), out/);
+  assert.match(
+    (await user.run('flockstep why merged')).stdout,
+    /is waiting for called \(queued\), out/,
+  );
   assert.equal((await user.run('find called/allocations merged/allocations -type f')).stdout, '');
   await user.run('rm hold');
   await assertMerged(user, Number(staysDown));

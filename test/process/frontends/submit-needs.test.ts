@@ -119,7 +119,10 @@ test("another user's status, why and wait say that private batch jobs are unknow
   for (const command of ['status', 'why']) {
     const said = run(`${asOther} ${command}`, 1).replaceAll(/\s+/g, ' ');
     assert.match(said, /unknown \(Slurm is not responding: .*PrivateData/);
-    assert.doesNotMatch(said, /cancelled|no master is working|same (command|line)/i);
+    assert.doesNotMatch(
+      said,
+      /cancelled|no master is working|same (command|line)|repeat the submit/i,
+    );
   }
   run(`${asOther} wait 2>waited & ${untilSaid}; begin-listed 1; wait $!`);
 });

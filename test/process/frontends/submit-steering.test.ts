@@ -131,7 +131,10 @@ test('a paused job gives back all its nodes without using up replacements, and r
   run(`begin 1 & until [ -s ran ]; do sleep 0.05; done; wait $!`);
   assert.deepEqual([queued(fixture), lines('submitted').length], [[], 2]);
   assert.match((await call('flockstep status')).stdout, /`flockstep resume` asks for them again/);
-  assert.doesNotMatch(run('flockstep why; :').stdout, /the same (line|command)/);
+  assert.doesNotMatch(
+    run('flockstep why; :').stdout,
+    /the same\s(line|command)|Repeat\sthe\ssubmit/,
+  );
   // `wait` shows a status only if it has found that the job goes on.
   const shown = new AbortController();
   const waiter = { onStatus: () => shown.abort(), signal: shown.signal };

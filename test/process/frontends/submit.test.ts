@@ -189,7 +189,7 @@ test('a batch job that Slurm has killed for its memory is named, with the remedy
     writeFileSync(join(root, '100%j/allocations/1.log'), log);
     const why = (await call('flockstep why 100%j', 1)).stdout.replaceAll(/\s+/g, ' ');
     assert.match(why, /batch job 1 exceeded its memory limit.*--memory-per-item/);
-    assert.doesNotMatch(why, /same (line|command)/);
+    assert.doesNotMatch(why, /same\s(line|command)|Repeat\sthe\ssubmit/);
   }
 });
 
