@@ -20,7 +20,7 @@ test('submit takes every flag of run, and a wrong line submits and creates nothi
   const flagsOf = (name: string) => COMMANDS.find((command) => command.name === name)?.flags ?? [];
   assert.deepEqual(
     flagsOf('run').filter((flag) => !flagsOf('submit').includes(flag)),
-    ['masters'],
+    ['masters', 'touch'],
   );
   const { root, run, call, lines } = setUp(context);
   golden(context, (await call('flockstep submit --input in -- ./absent', 2)).stderr);
