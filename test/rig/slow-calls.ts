@@ -41,7 +41,10 @@ const OTHERS = [
   'statfsSync',
 ];
 /** Whose last argument is told the result. */
-const THREADED = ['fsync', 'unlink', 'open', 'read', 'write', 'readdir', 'stat', 'close'];
+const THREADED = [
+  ...['fsync', 'unlink', 'open', 'read', 'write', 'readdir', 'stat', 'close'],
+  ...['access', 'chmod', 'lstat', 'mkdir', 'readlink', 'rmdir', 'symlink', 'utimes'],
+];
 
 const [directory = '', bound] = decodeURIComponent(new URL(import.meta.url).search.slice(1)).split(
   '&',

@@ -32,17 +32,22 @@ export class OddFileSystem {
       wrap(fs, name, (real, ...given) => this.alter(given[0], real(...given)));
     for (const name of ['stat', 'lstat'])
       wrap(fs.promises, name, async (real, ...given) => this.alter(given[0], await real(...given)));
-    wrap(fs, 'fstat', (real, descriptor, options, done) =>
-      real(descriptor, options, (error: unknown, status: unknown) =>
-        (done as Call)(error, this.alter(descriptor, status)),
-      ),
-    );
-    for (const name of CHANGING)
-      wrap(fs.promises, name, async (real, ...given) => {
-        // No handler of the product ignores this code, so it ends an attempt as a kill would.
-        if ((this.callsLeft -= 1) < 0) throw new FlockstepError('E_INVARIANT', 'killed');
-        return real(...given);
+    for (const name of ['stat', 'lstat', 'fstat'])
+      wrap(fs, name, (real, ...given) => {
+        const done = given.pop() as Call;
+        return real(...given, (error: unknown, status: unknown) =>
+          done(error, this.alter(given[0], status)),
+        );
       });
+    const unlessKilled = (real: Call, ...given: unknown[]): unknown => {
+      // No handler of the product ignores this code, so it ends an attempt as a kill would.
+      if ((this.callsLeft -= 1) < 0) throw new FlockstepError('E_INVARIANT', 'killed');
+      return real(...given);
+    };
+    for (const name of CHANGING) {
+      wrap(fs, name, unlessKilled);
+      wrap(fs.promises, name, async (real, ...given) => unlessKilled(real, ...given));
+    }
     syncBuiltinESMExports();
     context.after(() => {
       for (const restore of restores) restore();

@@ -19,6 +19,7 @@ export const EXCEPTIONS: Readonly<Record<string, TestSet>> = {
   'process/frontends/cli': 'quick',
   'process/docs/demonstration': 'quick',
   'process/library/library': 'quick',
+  'process/runner/item-cost': 'quick',
   'tidy/packages': 'ci',
   'unit/docs/examples': 'ci',
   'unit/jobs/grid-engine': 'ci',

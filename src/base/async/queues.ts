@@ -46,17 +46,17 @@ export class SerialQueue {
  * Invariant: a caller joins only a flush that has not begun. A running fsync may have begun before
  * the caller's write, and would not make that write durable.
  */
-export class Batcher<Item = void> {
-  readonly #flush: (key: string, items: Item[]) => Promise<void>;
+export class Batcher<Item = void, Outcome = void> {
+  readonly #flush: (key: string, items: Item[]) => Promise<Outcome>;
   readonly #queue = new SerialQueue();
-  readonly #waiting = new Map<string, { items: Item[]; done: Promise<void> }>();
+  readonly #waiting = new Map<string, { items: Item[]; done: Promise<Outcome> }>();
 
-  constructor(flush: (key: string, items: Item[]) => Promise<void>) {
+  constructor(flush: (key: string, items: Item[]) => Promise<Outcome>) {
     this.#flush = flush;
   }
 
   /** Settles with the flush that includes `item`. */
-  add(key: string, item: Item): Promise<void> {
+  add(key: string, item: Item): Promise<Outcome> {
     const waiting = this.#waiting.get(key);
     if (waiting !== undefined) {
       waiting.items.push(item);

@@ -39,6 +39,14 @@ export interface Attributes {
   readonly modifiedUs: number;
 }
 
+export interface SyncedFile {
+  /** What `versionOf` gave just before the sync. */
+  readonly version: string;
+  /** A small file is read after the sync, which saves opening it again. */
+  readonly content?: ContentFacts;
+  readonly attributes?: Attributes | undefined;
+}
+
 export interface TreeEntry {
   /** Relative to the directory that was walked. */
   readonly name: string;
@@ -65,6 +73,8 @@ export interface OutputFiles {
   /** 16 hex digits that no other call in any process returns. */
   randomName(): string;
   exists(path: string): Promise<boolean>;
+  /** Like `exists` for a file that `touch` has created, but bypasses this client's cache. */
+  stillExists(path: string): Promise<boolean>;
   isDirectory(path: string): Promise<boolean>;
   /** Empty when the directory is absent. */
   list(path: string): Promise<string[]>;
@@ -135,14 +145,11 @@ export interface OutputFiles {
   removeTree(path: string, expected?: readonly FilePath[]): Promise<void>;
 
   /**
-   * Does nothing if the file is absent. If the fsync itself fails, the error's `operation` is
+   * Resolves to null if the file is absent. If the fsync itself fails, the error's `operation` is
    * 'sync', and the data must count as lost: a second fsync may report success without writing
-   * anything. A small file may be read for `onRead` after the sync, which saves opening it again.
+   * anything.
    */
-  syncFile(
-    path: FilePath,
-    onRead?: (content: ContentFacts, attributes: Attributes) => void,
-  ): Promise<void>;
+  syncFile(path: FilePath): Promise<SyncedFile | null>;
   /** Does nothing if the directory is absent. May be called again after a failure. */
   syncDirectory(path: FilePath): Promise<void>;
 }

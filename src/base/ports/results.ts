@@ -6,7 +6,7 @@
  *   failures/<2 hex>/<item>.json   the last attempt of a failed item
  *   history/<2 hex>/…              earlier results of items that were run again
  *   files/<2 hex>/<sha256>         output files, named by content
- *   .flockstep-stage/<2 hex>/<item>-<token>.<12 hex of the epoch>/   the stage of one attempt:
+ *   .flockstep-stage/<1 hex>/<item>-<token>.<12 hex of the epoch>/   the stage of one attempt:
  *     out/                         its {out} directory
  *     in/                          the directory `{}` of a step
  *     made                         an empty file that shows that the master made the stage
@@ -86,7 +86,7 @@ export interface ResultPort {
   spooled?(item: string, token: number): Promise<SpooledStreams>;
   /**
    * Stores the staged files durably in `files/`, before the commit decision. Also writes and syncs the
-   * sealed record, unless `isHeld` says that the ledger will hold it inline.
+   * sealed record, unless `isHeld` says that the ledger will hold it inline. `value` is as in `publish`.
    */
   seal(
     item: string,
@@ -94,10 +94,11 @@ export interface ResultPort {
     files: readonly OutputFile[],
     record: Uint8Array,
     isHeld?: boolean,
+    value?: Result,
   ): Promise<void>;
   /** Like `seal`, for a record whose files are stored already. False if one of them is damaged. */
   sealStored?(record: Uint8Array, value: Result, isHeld: boolean): Promise<boolean>;
-  /** Gives a stage of formats 1 to 4 its present name, so that its result can be published. */
+  /** Gives a stage of an earlier release its present path, so that its result can be published. */
   upgradeStage?(item: string, token: number): Promise<void>;
   /**
    * Makes the record of a sealed result visible, which is `held` or read from the stage. If another

@@ -49,11 +49,16 @@ export const stageOwnerOf = (epoch: string): string => epoch.slice(0, 12);
  * The stages of one job. Tokens restart with each job, and several jobs may share an output
  * directory, so only the epoch makes a name unique to one attempt. Stages of formats 1 to 4 lack it,
  * which the epoch '' stands for.
+ *
+ * The first `digits` of the item's key spread the stages over directories, because a client changes each
+ * directory one request at a time.
  */
 export class StageLayout {
   readonly owner: string;
+  private readonly digits: number;
 
-  constructor(epoch: string) {
+  constructor(epoch: string, digits = 1) {
+    this.digits = digits;
     this.owner = stageOwnerOf(epoch);
   }
 
@@ -62,7 +67,7 @@ export class StageLayout {
   }
 
   attempt(item: string, token: number): string {
-    return `${STAGE_DIRECTORY}/${item.slice(0, 2)}/${this.name(item, token)}`;
+    return `${STAGE_DIRECTORY}/${item.slice(0, this.digits)}/${this.name(item, token)}`;
   }
 
   shared(random: string): string {
@@ -92,6 +97,16 @@ export class StageLayout {
     return `${this.attempt(item, token)}/result.json`;
   }
 }
+
+/** The layouts of formats 1 to 4, and of format 5 up to version 0.3.0. */
+export const earlierStageLayouts = (epoch: string): StageLayout[] =>
+  ['', epoch].map((owner) => new StageLayout(owner, 2));
+
+/** Every layout that a stage may have, in the order in which an upgrade moves it. */
+export const stageLayouts = (epoch: string): StageLayout[] => [
+  ...earlierStageLayouts(epoch),
+  new StageLayout(epoch),
+];
 
 /**
  * The long stream of an attempt without a record, which moves beside the logs when its stage is removed.

@@ -136,9 +136,9 @@ export const pathOfFile = (
 /** The contents that a result names, with their paths in its attempt's stage. */
 export const stagedOf = (
   result: Result,
+  stages = new StageLayout(result.epoch),
 ): { path: string | Buffer; sha256: string; bytes: number }[] => {
-  const { epoch, item, token, files } = result;
-  const stages = new StageLayout(epoch);
+  const { item, token, files } = result;
   const out = stages.out(item, token);
   return [
     ...files.map((file) => ({

@@ -1,7 +1,8 @@
 /** Compares paths by their text. */
 
 export const isAtOrBelow = (path: string, directory: string): boolean =>
-  path === directory || path.startsWith(`${directory}/`);
+  (path.length === directory.length || path[directory.length] === '/') &&
+  path.startsWith(directory);
 
 /** The part after the last slash. */
 export const baseName = (path: string): string => path.slice(path.lastIndexOf('/') + 1);

@@ -76,6 +76,8 @@ interface Line {
 /** What the line has for an item whose values are all unknown. */
 interface Template {
   readonly constants: ReadonlySet<string>;
+  /** The absolute path of each word that all items share. */
+  readonly resolved: ReadonlyMap<string, string>;
   readonly targets: readonly OutputPattern[];
 }
 
@@ -104,6 +106,7 @@ const templateOf = (
   const texts = [...line.further, ...words.map(({ text }) => text)];
   return {
     constants: new Set(texts.map((text) => nameOf(line, text))),
+    resolved: new Map([...texts, ...written].map((text) => [text, resolve(line.here, text)])),
     targets: [...written, ...declared].map((text) => resolve(line.here, text).split(UNKNOWN_TEXT)),
   };
 };
@@ -125,11 +128,11 @@ const exemptionOf = (
 
 const pathsOf = (
   line: Line,
-  { constants, targets }: Template,
+  { constants, resolved, targets }: Template,
   values: ItemValues,
   found: CommandWords,
 ): NamedPath[] => {
-  const absolute = (text: string): string => resolve(line.here, text);
+  const absolute = (text: string): string => resolved.get(text) ?? resolve(line.here, text);
   const writes = {
     written: found.written.map(absolute),
     declared: found.declared.map(absolute),
@@ -150,8 +153,9 @@ const pathsOf = (
   const paths = new Map<string, NamedPath>();
   const searched: NamedPath[] = [];
   for (const { text, place, role } of words) {
-    const isConstant = constants.has(nameOf(line, text));
-    const name = nameOf(line, text, isOfInput && !isConstant);
+    const plainName = nameOf(line, text);
+    const isConstant = constants.has(plainName);
+    const name = isOfInput && !isConstant ? nameOf(line, text, true) : plainName;
     if (role === 'program') {
       if (!isConstant)
         searched.push({ name, place, isLikePath: false, outputs: [], exemption: 'searched' });

@@ -32,7 +32,7 @@ import {
 import { callsFor, noteJobDirectory } from './file-calls.ts';
 import { existsNow } from './file-stamp.ts';
 import { HeldFolder } from './registers/held-folder.ts';
-import { hasServerTime, keepsOwnTime, mountOf } from './mount/mount.ts';
+import { isOnNfs, keepsOwnTime, mountOf } from './mount/mount.ts';
 import { Medium, type SyncMode } from './mount/medium.ts';
 import { renewNamesNow } from './name-cache.ts';
 import { hostPathOf } from './paths.ts';
@@ -277,7 +277,8 @@ export class RealDirectory implements SharedDirectory {
   }
 
   hasOneClock(): boolean {
-    return (this.#oneClock ??= this.keepsOwnTime() || hasServerTime(this.root));
+    // An NFS server sets the file times. On most other shared file systems, each writer's clock does.
+    return (this.#oneClock ??= this.keepsOwnTime() || isOnNfs(this.root));
   }
 
   async move(path: SharedPath, target: SharedPath): Promise<void> {

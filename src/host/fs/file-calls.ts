@@ -9,7 +9,6 @@
  * Syncs are not among these calls, because they always run in the pool (host/fs/descriptors.ts).
  */
 import * as fs from 'node:fs';
-import { promisify } from 'node:util';
 import { errnoOf } from '../../base/errors/errors.ts';
 import { keepsOwnTime } from './mount/mount.ts';
 import { BoundedMap } from '../../base/async/bounded-map.ts';
@@ -32,6 +31,8 @@ export interface FileCalls {
   readonly stat: (path: Path) => Promise<fs.BigIntStats | null>;
   /** Null for ENOENT. */
   readonly lstat: (path: Path) => Promise<fs.BigIntStats | null>;
+  /** Resolves if the name exists. Unlike `stat`, it makes no NFS client fetch the attributes. */
+  readonly access: (path: Path) => Promise<void>;
   readonly readdir: (path: Path) => Promise<string[]>;
   readonly readlink: (path: Path) => Promise<Buffer>;
   readonly mkdir: (path: Path, mode?: number) => Promise<unknown>;
@@ -55,6 +56,7 @@ export const blockingCalls: FileCalls = {
   fstat: async (descriptor) => fs.fstatSync(descriptor, BIGINT),
   stat: async (path) => fs.statSync(path, IF_PRESENT) ?? null,
   lstat: async (path) => fs.lstatSync(path, IF_PRESENT) ?? null,
+  access: async (path) => fs.accessSync(path),
   readdir: async (path) => fs.readdirSync(path),
   readlink: async (path) => fs.readlinkSync(path, 'buffer'),
   mkdir: async (path, mode) => fs.mkdirSync(path, mode),
@@ -65,37 +67,38 @@ export const blockingCalls: FileCalls = {
   utimes: async (path, accessed, modified) => fs.utimesSync(path, accessed, modified),
 };
 
-const nullIfAbsent = (error: unknown): null => {
-  if (errnoOf(error) === 'ENOENT') return null;
-  throw error;
-};
+type Call<T> = (done: (error: Error | null, value?: T) => void) => void;
 
-/** `promisify` gives a result of another shape if a program has wrapped the functions of `node:fs`. */
-const countOf = (
-  call: (done: (error: Error | null, count: number) => void) => void,
-): Promise<number> =>
+/** Costs one promise for each call, where `fs.promises` costs several. */
+const inPool = <T>(call: Call<T>): Promise<T> =>
   new Promise((resolve, reject) =>
-    call((error, count) => (error ? reject(error) : resolve(count))),
+    call((error, value) => (error ? reject(error) : resolve(value as T))),
+  );
+
+const statusInPool = (call: Call<fs.BigIntStats>): Promise<fs.BigIntStats | null> =>
+  inPool((done) =>
+    call((error, status) => (errnoOf(error) === 'ENOENT' ? done(null, null) : done(error, status))),
   );
 
 export const pooledCalls: FileCalls = {
   isQuick: false,
-  open: (path, flags, mode) => promisify(fs.open)(path, flags, mode),
-  close: (descriptor) => promisify(fs.close)(descriptor),
+  open: (path, flags, mode) => inPool((done) => fs.open(path, flags, mode, done)),
+  close: (descriptor) => inPool((done) => fs.close(descriptor, done)),
   read: (descriptor, target, position) =>
-    countOf((done) => fs.read(descriptor, target, 0, target.length, position, done)),
-  write: (descriptor, bytes) => countOf((done) => fs.write(descriptor, bytes, done)),
-  fstat: (descriptor) => promisify(fs.fstat)(descriptor, BIGINT),
-  stat: (path) => fs.promises.stat(path, BIGINT).catch(nullIfAbsent),
-  lstat: (path) => fs.promises.lstat(path, BIGINT).catch(nullIfAbsent),
-  readdir: (path) => fs.promises.readdir(path),
-  readlink: (path) => fs.promises.readlink(path, 'buffer'),
-  mkdir: (path, mode) => fs.promises.mkdir(path, mode),
-  rmdir: (path) => fs.promises.rmdir(path),
-  unlink: (path) => fs.promises.unlink(path),
-  symlink: (target, path) => fs.promises.symlink(target, path),
-  chmod: (path, mode) => fs.promises.chmod(path, mode),
-  utimes: (path, accessed, modified) => fs.promises.utimes(path, accessed, modified),
+    inPool((done) => fs.read(descriptor, target, 0, target.length, position, done)),
+  write: (descriptor, bytes) => inPool((done) => fs.write(descriptor, bytes, done)),
+  fstat: (descriptor) => inPool((done) => fs.fstat(descriptor, BIGINT, done)),
+  stat: (path) => statusInPool((done) => fs.stat(path, BIGINT, done)),
+  lstat: (path) => statusInPool((done) => fs.lstat(path, BIGINT, done)),
+  access: (path) => inPool((done) => fs.access(path, done)),
+  readdir: (path) => inPool((done) => fs.readdir(path, done)),
+  readlink: (path) => inPool((done) => fs.readlink(path, 'buffer', done)),
+  mkdir: (path, mode) => inPool((done) => fs.mkdir(path, mode, done)),
+  rmdir: (path) => inPool((done) => fs.rmdir(path, done)),
+  unlink: (path) => inPool((done) => fs.unlink(path, done)),
+  symlink: (target, path) => inPool((done) => fs.symlink(target, path, done)),
+  chmod: (path, mode) => inPool((done) => fs.chmod(path, mode, done)),
+  utimes: (path, accessed, modified) => inPool((done) => fs.utimes(path, accessed, modified, done)),
 };
 
 /** Bounds the table in a program that opens one job after another. */

@@ -30,11 +30,10 @@ const TURN_MS = 10;
 let yieldedAtMs = 0;
 
 /** For a long series of synchronous calls, in which yielding after each would cost too much. */
-export const yieldIfDue = async (): Promise<void> => {
-  if (performance.now() - yieldedAtMs < TURN_MS) return;
-  await yieldToEventLoop();
-  yieldedAtMs = performance.now();
-};
+export const yieldIfDue = (): Promise<void> | undefined =>
+  performance.now() - yieldedAtMs < TURN_MS
+    ? undefined
+    : yieldToEventLoop().then(() => void (yieldedAtMs = performance.now()));
 
 /**
  * Some file systems list names without types, so Node calls lstat on each. If one file has just

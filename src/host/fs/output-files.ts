@@ -1,6 +1,7 @@
 /** Implements base/ports/output-files.ts on real files. */
 import { randomBytes } from 'node:crypto';
 import { constants, link, type BigIntStats } from 'node:fs';
+import { readdir } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { contentDigest } from '../../base/records/content.ts';
 import { errnoOf, storeError, storeErrnoOf } from '../../base/errors/errors.ts';
@@ -12,6 +13,7 @@ import type {
   ContentRefusal,
   FilePath,
   OutputFiles,
+  SyncedFile,
   TreeEntry,
 } from '../../base/ports/output-files.ts';
 import { copyFileDurable, hashKnownFile } from './content.ts';
@@ -40,8 +42,8 @@ import { renewNamesNow } from './name-cache.ts';
 import { makeAccessible, removeGradually } from './remove-gradually.ts';
 import { limitTo } from '../../base/async/queues.ts';
 import { withSyncSlot } from './sync-slots.ts';
-import { walkTree, type WalkEntry } from './walk.ts';
-import { openAsync } from './descriptors.ts';
+import { byName, childOf, type Folder } from './walk.ts';
+import { isOnNfs } from './mount/mount.ts';
 import { ignoreFailure, onFailure } from '../../base/errors/expected-failures.ts';
 
 const linkAsync = promisify(link);
@@ -67,8 +69,9 @@ const temporaryIn = (directory: string): string =>
   `${directory}/.${randomBytes(16).toString('hex')}`;
 
 /** Ignores a name that was removed or replaced, because the caller checks the name afterwards. */
-const ignoreGone = (error: unknown): void => {
+const ignoreGone = (error: unknown): null => {
   if (!/^(ENOENT|ENOTDIR|ELOOP)$/.test(storeErrnoOf(error))) throw error;
+  return null;
 };
 
 /** Throws if `found` reports a failure of the file system instead of a fault of the file. */
@@ -95,31 +98,43 @@ const attributesOf = (status: BigIntStats): Attributes => ({
   modifiedUs: modifiedUsOf(status),
 });
 
-type OnRead = Parameters<OutputFiles['syncFile']>[1];
-
-/** Reports nothing unless one read gets all of a small regular file. `hash` decides the other cases. */
-const readIfSmall = async (calls: FileCalls, descriptor: number, onRead: OnRead): Promise<void> => {
-  if (onRead === undefined) return;
-  const status = await calls.fstat(descriptor);
-  if (!status.isFile() || status.size > READ_AT_SYNC_BYTES_MAX) return;
-  const buffer = Buffer.allocUnsafe(Number(status.size) + 1);
-  const bytes = await calls.read(descriptor, buffer, 0);
-  if (bytes !== Number(status.size)) return;
-  const sha256 = contentDigest(buffer.subarray(0, bytes));
-  onRead({ kind: 'content', sha256, bytes, links: Number(status.nlink) }, attributesOf(status));
+/** The names in a directory, in Latin-1 so that every byte is kept, or why it cannot be listed. */
+const namesIn = async (path: FilePath): Promise<Set<string> | { readonly errno: string }> => {
+  try {
+    return new Set(await readdir(path, 'latin1'));
+  } catch (error) {
+    ignoreFailure(error);
+    const refusal = { errno: errnoOf(error) ?? 'unknown' };
+    checkFileSystem('list', path, refusal);
+    return refusal;
+  }
 };
 
-/** Syncs the data of a file that another process wrote. */
-const syncAndRead = async (path: FilePath, onRead: OnRead): Promise<void> => {
-  const calls = callsFor(path);
-  const descriptor = await openWith(calls, path, READ_FLAGS).catch((error: unknown) => {
-    throw storeError('open', String(path), error);
-  });
+/** A name that cannot be examined counts as a file, because opening it reports the cause. */
+const kindOf = (status: BigIntStats | null): TreeEntry['kind'] => {
+  if (status === null || status.isFile()) return 'file';
+  return status.isSymbolicLink() ? 'link' : 'other';
+};
+
+/** Syncs a file that another process wrote, and hashes it if one read returns all of it. */
+const syncAndRead = async (calls: FileCalls, path: FilePath): Promise<SyncedFile> => {
+  let descriptor: number | null = null;
   try {
+    descriptor = await openWith(calls, path, READ_FLAGS);
+    const status = await calls.fstat(descriptor);
+    const version = versionKey(status);
     await fsyncDescriptor(descriptor, String(path));
-    await readIfSmall(calls, descriptor, onRead).catch(ignoreFailure);
+    if (!status.isFile() || status.size > READ_AT_SYNC_BYTES_MAX) return { version };
+    const buffer = Buffer.allocUnsafe(Number(status.size) + 1);
+    const bytes = await calls.read(descriptor, buffer, 0).catch(onFailure(-1));
+    if (bytes !== Number(status.size)) return { version };
+    const sha256 = contentDigest(buffer.subarray(0, bytes));
+    const content = { kind: 'content', sha256, bytes, links: Number(status.nlink) } as const;
+    return { version, content, attributes: attributesOf(status) };
+  } catch (error) {
+    throw storeError('open', String(path), error);
   } finally {
-    await closeWith(calls, descriptor);
+    if (descriptor !== null) await closeWith(calls, descriptor);
   }
 };
 
@@ -130,7 +145,7 @@ const syncAndRead = async (path: FilePath, onRead: OnRead): Promise<void> => {
  */
 const createSynced = async (path: string, bytes: Uint8Array): Promise<void> => {
   const calls = callsFor(path);
-  const descriptor = await openAsync(path, 'wx', FILE_MODE);
+  const descriptor = await calls.open(path, 'wx', FILE_MODE);
   try {
     await writeAllWith(calls, descriptor, bytes);
     await withSyncSlot(() => fsyncDescriptor(descriptor, path));
@@ -154,14 +169,14 @@ const removePartial = async (path: string, bytes: Uint8Array): Promise<void> => 
 };
 
 /** Calls mkdir without looking first, which saves a request. After any failure, the caller looks. */
-const makesNewDirectory = async (path: string): Promise<boolean> => {
-  return callsFor(path)
+const makesNewDirectory = (path: string): Promise<boolean> =>
+  callsFor(path)
     .mkdir(path, DIRECTORY_MODE)
     .then(() => true, onFailure(false));
-};
 
 export class RealOutputFiles implements OutputFiles {
   readonly #root: string;
+  #isOnNfs: boolean | undefined;
 
   constructor(root: string) {
     this.#root = root;
@@ -188,8 +203,20 @@ export class RealOutputFiles implements OutputFiles {
     return randomBytes(8).toString('hex');
   }
 
-  async exists(path: string): Promise<boolean> {
-    return (await this.#calls.stat(this.hostPath(path)).catch(onFailure(null))) !== null;
+  exists(path: string): Promise<boolean> {
+    return this.#calls.access(this.hostPath(path)).then(() => true, onFailure(false));
+  }
+
+  async stillExists(path: string): Promise<boolean> {
+    try {
+      // No cache can answer a change, and it takes one request where an open takes up to three.
+      await this.#calls.utimes(this.hostPath(path), new Date(), new Date());
+      return true;
+    } catch (error) {
+      // Some mounts do not allow setting times.
+      ignoreFailure(error);
+      return (await this.hash(path, 0)).kind === 'content';
+    }
   }
 
   async isDirectory(path: string): Promise<boolean> {
@@ -210,29 +237,29 @@ export class RealOutputFiles implements OutputFiles {
   ): Promise<TreeEntry[] | null> {
     const root = this.hostPath(path);
     const start = Buffer.byteLength(`${root}/`);
-    const entered: { readonly folder: FilePath; readonly name: string }[] = [];
-    const enter = (folder: FilePath, _: unknown, name: string): boolean => {
-      entered.push({ folder, name });
-      return true;
-    };
-    const entries = await walkTree(root, { entriesMax, enter }).catch(
-      (error: unknown): WalkEntry[] => {
-        const errno = storeErrnoOf(error);
-        ignoreFailure(error);
-        if (errno === '' || isOfFileSystem(errno)) throw error;
-        return [{ name: '', kind: 'closed', errno }];
-      },
-    );
-    for (const entry of entries ?? []) checkFileSystem('list', `${root}/${entry.name}`, entry);
-    for (const { folder, name } of onDirectory === undefined || entries === null ? [] : entered) {
-      await yieldIfDue();
-      const status = await statusOf(folder);
-      const exact = typeof folder === 'string' ? {} : { nameBytes: folder.subarray(start) };
-      if (status !== null) onDirectory?.({ name, ...exact }, attributesOf(status));
+    const placeOf = ({ name, path: exact }: Folder): Pick<TreeEntry, 'name' | 'nameBytes'> =>
+      typeof exact === 'string' ? { name } : { name, nameBytes: exact.subarray(start) };
+    const entries: TreeEntry[] = [];
+    const folders: (Folder & { readonly status?: BigIntStats })[] = [{ name: '', path: root }];
+    let visited = 0;
+    for (let folder = folders.pop(); folder !== undefined; folder = folders.pop()) {
+      const names = await namesIn(folder.path);
+      if ('errno' in names) {
+        entries.push({ ...placeOf(folder), kind: 'closed', errno: names.errno });
+        continue;
+      }
+      visited += names.size;
+      if (visited > entriesMax) return null;
+      if (folder.status !== undefined) onDirectory?.(placeOf(folder), attributesOf(folder.status));
+      for (const name of names) {
+        await yieldIfDue();
+        const child = childOf(folder, Buffer.from(name, 'latin1'));
+        const status = await statusOf(child.path);
+        if (status?.isDirectory() === true) folders.push({ ...child, status });
+        else entries.push({ ...placeOf(child), kind: kindOf(status) });
+      }
     }
-    const withBytes = (entry: WalkEntry): TreeEntry =>
-      entry.path === undefined ? entry : { ...entry, nameBytes: entry.path.subarray(start) };
-    return entries?.map(withBytes) ?? null;
+    return entries.sort(byName);
   }
 
   read(path: string, maxBytes: number): Promise<Uint8Array | null> {
@@ -282,8 +309,14 @@ export class RealOutputFiles implements OutputFiles {
   }
 
   async touch(path: string): Promise<void> {
-    const calls = this.#calls;
-    await closeWith(calls, await createOwnFileWith(calls, this.hostPath(path), WRITE_FLAGS));
+    const [target, calls] = [this.hostPath(path), this.#calls];
+    try {
+      // With O_EXCL, an NFS client would need a further request to set the attributes.
+      const flags = WRITE_FLAGS | constants.O_CREAT;
+      await closeWith(calls, await openWith(calls, target, flags, FILE_MODE));
+    } catch (error) {
+      throw storeError('create', target, error);
+    }
   }
 
   async renewTime(path: string, stored: Attributes, source: FilePath): Promise<void> {
@@ -382,21 +415,22 @@ export class RealOutputFiles implements OutputFiles {
     return unlinkIfPresent(this.hostPath(path), this.#calls);
   }
 
-  async removeTree(path: string, expected: readonly FilePath[] = []): Promise<void> {
-    // A thousand stages may be removed in a row, while workers and heartbeats need the event loop.
-    await yieldToEventLoop();
+  removeTree(path: string, expected: readonly FilePath[] = []): Promise<void> {
     const texts = expected.filter((each) => typeof each === 'string');
-    await removeGradually(
+    return removeGradually(
       this.hostPath(path),
       texts.map((each) => this.hostPath(each)),
     );
   }
 
-  syncFile(path: FilePath, onRead?: OnRead): Promise<void> {
-    return withSyncSlot(() => syncAndRead(this.#exactPath(path), onRead)).catch(ignoreGone);
+  syncFile(path: FilePath): Promise<SyncedFile | null> {
+    return withSyncSlot(() => syncAndRead(this.#calls, this.#exactPath(path))).catch(ignoreGone);
   }
 
-  syncDirectory(path: FilePath): Promise<void> {
-    return withSyncSlot(() => fsyncDirectory(this.#exactPath(path))).catch(ignoreGone);
+  async syncDirectory(path: FilePath): Promise<void> {
+    // An NFS server makes each change of a directory durable before it replies. The client's fsync does
+    // nothing (`nfs_fsync_dir` in fs/nfs/dir.c), but opening the directory would cost a request.
+    if ((this.#isOnNfs ??= isOnNfs(this.#root))) return;
+    await withSyncSlot(() => fsyncDirectory(this.#exactPath(path))).catch(ignoreGone);
   }
 }

@@ -95,8 +95,15 @@ export class TreeRemoval {
    */
   async #removeUnlisted(path: FilePath): Promise<boolean> {
     if (this.#expected.size === 0) return false;
-    for (const entry of this.#expected.get(path) ?? []) await this.#remove(entry);
+    for (const entry of this.#expected.get(path) ?? [])
+      if (!(await this.#unlinkUnexamined(entry))) await this.#remove(entry);
     return this.#calls.rmdir(path).then(() => true, onFailure(false));
+  }
+
+  /** An examination costs a request to a server, and a call in the thread pool does not need the size. */
+  #unlinkUnexamined(path: string): Promise<boolean> | false {
+    if (this.#calls.isQuick || this.#expected.has(path)) return false;
+    return withSyncSlot(() => this.#calls.unlink(path)).then(() => true, onFailure(false));
   }
 
   /** False if no more names may be removed. */

@@ -32,6 +32,16 @@ export interface Folder {
   readonly path: string | Buffer;
 }
 
+/** The entry of `folder` whose name has these bytes. */
+export const childOf = (folder: Folder, bytes: Buffer): Folder & { readonly leaf: string } => {
+  const { text: leaf, isExact } = fileName(bytes);
+  const name = folder.name === '' ? leaf : `${folder.name}/${leaf}`;
+  return { name, leaf, path: pathBelow(folder.path, isExact ? leaf : bytes) };
+};
+
+export const byName = (a: TreeEntry, b: TreeEntry): number =>
+  a.name < b.name ? -1 : a.name > b.name ? 1 : 0;
+
 export const walkTree = async (
   root: string,
   options: WalkOptions = {},
@@ -48,12 +58,10 @@ export const walkTree = async (
     }
     if (folder.name !== '' && options.enter?.(folder.path, listed, folder.name) === false) continue;
     for (const { bytes, entry } of listed) {
-      const { text: leaf, isExact } = fileName(bytes);
-      const name = folder.name === '' ? leaf : `${folder.name}/${leaf}`;
+      const { name, leaf, path } = childOf(folder, bytes);
       const isDirectory = entry.isDirectory();
       if (options.admit?.(name, leaf, isDirectory) === false) continue;
       if (++visited > entriesMax) return null;
-      const path = pathBelow(folder.path, isExact ? leaf : bytes);
       if (isDirectory) {
         folders.push({ name, path });
         continue;
@@ -62,7 +70,7 @@ export const walkTree = async (
       entries.push({ name, kind, ...(typeof path === 'string' ? {} : { path }) });
     }
   }
-  return entries.sort((a, b) => (a.name < b.name ? -1 : a.name > b.name ? 1 : 0));
+  return entries.sort(byName);
 };
 
 const listFolder = async ({ name, path }: Folder): Promise<Listed[] | WalkEntry> => {

@@ -5,7 +5,12 @@
 import { readFileSync, realpathSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { withStoreError } from '../../base/errors/errors.ts';
-import { outputLayout, STAGE_DIRECTORY, StageLayout } from '../../base/records/output-layout.ts';
+import {
+  outputLayout,
+  STAGE_DIRECTORY,
+  StageLayout,
+  stageLayouts,
+} from '../../base/records/output-layout.ts';
 import { inlineBytesOf, type Result } from '../../base/records/result.ts';
 import type { Attributes } from '../../base/ports/output-files.ts';
 import { digestOf } from './guard.ts';
@@ -57,7 +62,7 @@ const streamOf = (output: string, stream: Result['stdout' | 'stderr'] | undefine
 const nameInOut = ({ epoch, item, token }: Result, link: string, target: string): string | null => {
   const path = target.startsWith('/') ? target : posix.join(posix.dirname(link), target);
   const whole = `${posix.normalize(path).replace(/\/$/, '')}/`;
-  for (const stages of [new StageLayout(epoch), new StageLayout('')]) {
+  for (const stages of stageLayouts(epoch)) {
     const [, below] = `/${whole}`.split(`/${stages.out(item, token)}/`);
     if (below !== undefined) return below.replace(/\/$/, '');
   }

@@ -61,6 +61,9 @@ export class InputTree {
 
   async setAttributes(target: Buffer, { mode, modifiedUs }: Attributes): Promise<void> {
     await this.calls.utimes(target, new Date(), secondsOf(modifiedUs)).catch(ignoreRefusal);
+    // The reply to that change has put the attributes into the client's cache.
+    const status = await this.calls.lstat(target);
+    if (status !== null && (Number(status.mode) & 0o7777) === mode) return;
     await this.calls.chmod(target, mode).catch(ignoreRefusal);
   }
 

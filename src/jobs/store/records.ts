@@ -6,7 +6,7 @@ import { withResultSlot } from '../../host/fs/sync-slots.ts';
 import type { EndedItem } from '../../runner/ledger/shard/follower.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { ignoreFailure, onFailure } from '../../base/errors/expected-failures.ts';
-import { outputLayout, StageLayout } from '../../base/records/output-layout.ts';
+import { outputLayout, StageLayout, stageLayouts } from '../../base/records/output-layout.ts';
 import {
   parseInlineResult,
   RESULT_BYTES_MAX,
@@ -154,8 +154,10 @@ export class ResultRecords {
   contentPath(record: Result, sha256: string): string | null {
     const published = outputLayout.file(sha256);
     if (this.#isVisible(published)) return this.#output.hostPath(published);
-    const staged = stagedOf(record).find((file) => file.sha256 === sha256)?.path;
-    const paths = typeof staged === 'string' ? [staged, published] : [];
+    const staged = stageLayouts(record.epoch).map(
+      (layout) => stagedOf(record, layout).find((file) => file.sha256 === sha256)?.path,
+    );
+    const paths = [...staged, published].filter((each) => typeof each === 'string');
     const path = paths.find((each) => this.#isVisible(each));
     return path === undefined ? null : this.#output.hostPath(path);
   }
@@ -190,7 +192,7 @@ export class ResultRecords {
   #inFiles(attempt: Attempt, status: Status): Result | null {
     const { item, epoch, token } = attempt;
     const published = fileOf(attempt, status);
-    const stages = [epoch, ''].map((owner) => new StageLayout(owner).sealed(item, token));
+    const stages = stageLayouts(epoch).map((layout) => layout.sealed(item, token));
     // In the order in which a record moves, so that no move between two reads hides it.
     const places =
       status === 'done'

@@ -59,7 +59,9 @@ import {
   buildResult,
   openResult,
   partsOfResult,
+  RESULT,
   sealResult,
+  type BuiltResult,
   type Result,
   type ResultParts,
 } from '../../base/records/result.ts';
@@ -74,7 +76,8 @@ const UNFINISHED_MAX = 1_024;
 const UNFINISHED_MS_MAX = 20_000;
 /** The poll interval for the record of a committing item that this host does not see yet. */
 const REPLAY_PAUSE_MS = 100;
-const DISCARDS_AT_ONCE = 16;
+/** Stages that are discarded together share the search for those of earlier attempts. */
+const DISCARDS_TOGETHER = 256;
 
 type LeaseName = Pick<Lease, 'item' | 'token'>;
 
@@ -155,6 +158,14 @@ interface Unfinished {
 export const hasSpool = (result?: CommandResult): boolean =>
   (result?.spooled?.stdout ?? result?.spooled?.stderr ?? null) !== null;
 
+/** The only check of a new record against its schema. It precedes the commit, which cannot be undone. */
+const sealChecked = (parts: ResultParts): BuiltResult => {
+  const built = sealResult(parts);
+  // The value may have keys that are undefined, which the record omits.
+  invariant(RESULT.is(built.value) || openResult(built.record).ok, 'a result fits its schema');
+  return built;
+};
+
 export class CommitPath {
   readonly #context: CommitContext;
   /** Items between steps 4 and 5, by item and token. */
@@ -207,7 +218,7 @@ export class CommitPath {
       decision.ok ? null : 'it changed meanwhile';
     if (earlier === null)
       return why(await ledger.accept(lease, { kind: 'complete', item, token, result: summary }));
-    const { record, value } = sealResult({ ...partsOfResult(earlier), lease, attempt: summary });
+    const { record, value } = sealChecked({ ...partsOfResult(earlier), lease, attempt: summary });
     const inline = record.length <= INLINE_BYTES_MAX ? record : undefined;
     if ((await corpus.sealStored?.(record, value, inline !== undefined)) !== true)
       return 'a stored file is damaged';
@@ -260,11 +271,11 @@ export class CommitPath {
     const { spoolErrno } = attempt.result;
     try {
       if (spoolErrno !== undefined) throw lostSpool(item, spoolErrno);
-      const { record, value } = sealResult(await this.#partsOf(attempt, { files }));
+      const { record, value } = sealChecked(await this.#partsOf(attempt, { files }));
       const inline = record.length <= INLINE_BYTES_MAX ? record : undefined;
       const hasStage = attempt.hasStage || inline === undefined;
       if (hasStage) {
-        await this.#context.corpus.seal(item, token, files, record, inline !== undefined);
+        await this.#context.corpus.seal(item, token, files, record, inline !== undefined, value);
         this.#lost = null;
       }
       return { digest: contentDigest(record), value, inline, hasStage };
@@ -404,9 +415,12 @@ export class CommitPath {
       const isTakenOver = !decision.ok && decision.refusal === 'stale';
       if (hasStage && !isTakenOver) staged.push(lease);
     }
-    await forEachConcurrently(staged.values(), DISCARDS_AT_ONCE, ({ item, token }) =>
-      corpus.discard(item, token),
-    );
+    while (staged.length > 0) {
+      const together = staged.splice(0, DISCARDS_TOGETHER);
+      await forEachConcurrently(together.values(), together.length, ({ item, token }) =>
+        corpus.discard(item, token),
+      );
+    }
   }
 
   async #complete({ lease, summary, hasStage }: Attempt): Promise<Decision> {

@@ -2,7 +2,7 @@
  * Remembers which files of one attempt are synced, and their digests, so that its master syncs and
  * reads each file once.
  *
- * Both count only while the file has the version that it had before. Nothing is stored, so a master
+ * `sync` discards both if the file's version has changed since. Nothing is stored, so a master
  * that finishes the attempt of another reads the files again. Not noticed, of a process that outlives
  * its command: a write from another host that this client's cache hides, and one that keeps the size
  * within one tick of the file system's clock or through a memory map on tmpfs.
@@ -13,41 +13,27 @@ import type {
   ContentRefusal,
   FilePath,
   OutputFiles,
+  SyncedFile,
 } from '../../base/ports/output-files.ts';
 import { isFlockstepError, type FlockstepError } from '../../base/errors/errors.ts';
 import { isFaultInjected } from '../../base/errors/fault-points.ts';
+import { forEachConcurrently } from '../../base/async/queues.ts';
 
 const ANY_SIZE = Number.MAX_SAFE_INTEGER;
 /** Syncs are served in order, so the results of other workers wait for at most this many. */
 const SYNCS_AT_ONCE = 32;
 
-/** Calls `sync` on every path, and returns the errors. */
-const syncEach = async (
-  paths: readonly FilePath[],
-  sync: (path: FilePath) => Promise<void>,
-): Promise<unknown[]> => {
-  const errors: unknown[] = [];
-  for (let at = 0; at < paths.length; at += SYNCS_AT_ONCE)
-    for (const outcome of await Promise.allSettled(paths.slice(at, at + SYNCS_AT_ONCE).map(sync)))
-      if (outcome.status === 'rejected') errors.push(outcome.reason);
-  return errors;
-};
-
 /** Latin-1 keeps every byte of a name. */
 const keyOf = (path: FilePath): string => Buffer.from(path).toString('latin1');
 
-interface FileVersion {
-  readonly path: FilePath;
-  readonly version: string | null;
-  isSynced: boolean;
-  content: ContentFacts | null;
-  /** Set if the sync has read the file too. */
-  attributes?: Attributes;
+interface HashedFile {
+  readonly content: ContentFacts | ContentRefusal;
+  readonly attributes: Attributes | undefined;
 }
 
 export class HashedFiles {
   private readonly files: OutputFiles;
-  private readonly versions = new Map<string, FileVersion>();
+  private readonly synced = new Map<string, SyncedFile & { readonly path: FilePath }>();
   /** A second fsync may report success without writing anything, so each failure is repeated. */
   private readonly failedSyncs = new Map<string, FlockstepError>();
 
@@ -56,60 +42,45 @@ export class HashedFiles {
   }
 
   get paths(): FilePath[] {
-    return Array.from(this.versions.values())
-      .filter(({ version }) => version !== null)
-      .map(({ path }) => path);
+    return Array.from(this.synced.values(), ({ path }) => path);
   }
 
-  /** Syncs the files that need it, and returns the errors. */
+  /** Syncs the files that are new or have changed, and returns the errors. */
   async sync(paths: readonly FilePath[]): Promise<unknown[]> {
-    return isFaultInjected('no-stage-sync') ? [] : syncEach(paths, (path) => this.syncOne(path));
+    if (isFaultInjected('no-stage-sync')) return [];
+    const errors: unknown[] = [];
+    await forEachConcurrently(paths.values(), Math.min(paths.length, SYNCS_AT_ONCE), (path) =>
+      this.syncOne(path).catch((error: unknown) => void errors.push(error)),
+    );
+    return errors;
   }
 
-  async hash(
-    path: FilePath,
-    onAttributes?: (attributes: Attributes) => void,
-  ): Promise<ContentFacts | ContentRefusal> {
-    const file = await this.current(path);
-    if (file.content !== null && file.attributes !== undefined) {
-      onAttributes?.(file.attributes);
-      return file.content;
-    }
-    const found = await this.files.hash(path, ANY_SIZE, 0, onAttributes);
-    file.content = found.kind === 'content' ? found : null;
-    return found;
-  }
-
-  /** Null if the file was not hashed, or may have changed since. */
-  async contentOf(path: FilePath): Promise<ContentFacts | null> {
-    return this.versions.has(keyOf(path)) ? (await this.current(path)).content : null;
+  /** The content that the file had at the last `sync`, or later. */
+  async hash(path: FilePath): Promise<HashedFile> {
+    const key = keyOf(path);
+    const file = this.synced.get(key);
+    if (file?.content !== undefined) return { content: file.content, attributes: file.attributes };
+    let attributes: Attributes | undefined;
+    const content = await this.files.hash(path, ANY_SIZE, 0, (seen) => (attributes = seen));
+    if (file !== undefined && content.kind === 'content')
+      this.synced.set(key, { ...file, content, attributes });
+    return { content, attributes };
   }
 
   private async syncOne(path: FilePath): Promise<void> {
-    const failure = this.failedSyncs.get(keyOf(path));
+    const key = keyOf(path);
+    const failure = this.failedSyncs.get(key);
     if (failure !== undefined) throw failure;
-    const file = await this.current(path);
+    const known = this.synced.get(key);
+    if (known !== undefined && known.version === (await this.files.versionOf(path))) return;
+    this.synced.delete(key);
     try {
-      if (!file.isSynced)
-        await this.files.syncFile(path, (content, attributes) => {
-          file.content = content;
-          file.attributes = attributes;
-        });
-      file.isSynced = true;
+      const file = await this.files.syncFile(path);
+      if (file !== null) this.synced.set(key, { path, ...file });
     } catch (error) {
       const isLost = isFlockstepError(error) && error.details.operation === 'sync';
-      if (isLost && !isFaultInjected('failed-sync-retried'))
-        this.failedSyncs.set(keyOf(path), error);
+      if (isLost && !isFaultInjected('failed-sync-retried')) this.failedSyncs.set(key, error);
       throw error;
     }
-  }
-
-  private async current(path: FilePath): Promise<FileVersion> {
-    const version = await this.files.versionOf(path);
-    const known = this.versions.get(keyOf(path));
-    if (version !== null && known?.version === version) return known;
-    const file = { path, version, isSynced: false, content: null };
-    this.versions.set(keyOf(path), file);
-    return file;
   }
 }

@@ -4,12 +4,7 @@
  * Guarantee: no symbolic link is followed, and a refusal loses no readable file. The files are
  * returned with the refusal or, if they are too many for that, stay in a directory that it names.
  */
-import type {
-  Attributes,
-  FilePath,
-  OutputFiles,
-  TreeEntry,
-} from '../../base/ports/output-files.ts';
+import type { FilePath, OutputFiles, TreeEntry } from '../../base/ports/output-files.ts';
 import type { Inventory, OutputDirectory, OutputFile } from '../../base/ports/results.ts';
 import { contentDigest } from '../../base/records/content.ts';
 import { storeErrnoOf } from '../../base/errors/errors.ts';
@@ -99,10 +94,9 @@ const contentOf = async (
   if (entry.kind === 'closed') return `is a directory that cannot be listed: ${entry.errno}`;
   if (entry.kind === 'other') return 'is not a regular file';
   if (entry.kind === 'link') return stageLink(files, path, attempt);
-  let attributes: Attributes | undefined;
-  const found = await attempt.hashed.hash(path, (seen) => (attributes = seen));
-  if (found.kind !== 'content') return found.text;
-  return { sha256: found.sha256, bytes: found.bytes, ...attributes };
+  const { content, attributes } = await attempt.hashed.hash(path);
+  if (content.kind !== 'content') return content.text;
+  return { sha256: content.sha256, bytes: content.bytes, ...attributes };
 };
 
 /** Moves {out} out of the stage as a whole, because there is no bound on the time to store each file. */

@@ -18,12 +18,16 @@ import type {
 } from '../../base/ports/results.ts';
 import type { OutputFiles } from '../../base/ports/output-files.ts';
 import { contentDigest } from '../../base/records/content.ts';
-import { isTableName, outputLayout, StageLayout } from '../../base/records/output-layout.ts';
+import {
+  isTableName,
+  outputLayout,
+  StageLayout,
+  stageLayouts,
+} from '../../base/records/output-layout.ts';
 import { isFaultInjected } from '../../base/errors/fault-points.ts';
 import {
   linesOfTable,
   openResult,
-  RESULT,
   RESULT_BYTES_MAX,
   stagedOf,
   TABLE_BYTES_MAX,
@@ -51,6 +55,10 @@ export interface ResultStoreOptions {
 }
 
 const LINES_PER_TURN = 256;
+
+/** `value` is present if this master has built the record, and has checked it then. */
+const openUnlessBuilt = (record: Uint8Array, value?: Result): ReturnType<typeof openResult> =>
+  value === undefined ? openResult(record) : { ok: true, value, digest: value.digest };
 
 export class ResultStore implements ResultPort {
   readonly #files: OutputFiles;
@@ -123,8 +131,9 @@ export class ResultStore implements ResultPort {
     _files: readonly OutputFile[],
     record: Uint8Array,
     isInline = false,
+    value?: Result,
   ): Promise<void> {
-    const opened = openResult(record);
+    const opened = openUnlessBuilt(record, value);
     invariant(
       opened.ok && opened.value.item === item && opened.value.token === token,
       'a stage is sealed with a record of its own attempt',
@@ -166,7 +175,7 @@ export class ResultStore implements ResultPort {
     const sealed = this.#stages.sealed(item, token);
     const record = inline ?? (await this.#files.read(sealed, RESULT_BYTES_MAX));
     if (record === null) return this.#findPublished(item, token, recordSha256);
-    const opened = RESULT.is(value) ? ({ ok: true, value } as const) : openResult(record);
+    const opened = openUnlessBuilt(record, value);
     if (!opened.ok) throw this.#damaged(sealed, opened.reason);
     if (contentDigest(record) !== recordSha256)
       throw this.#damaged(sealed, 'it is not the result that the ledger has decided for');
@@ -222,9 +231,9 @@ export class ResultStore implements ResultPort {
     recordSha256: string,
   ): Promise<OutputFile[] | null> {
     await this.#files.turn();
-    const sealedIn = (stages: StageLayout): Promise<Uint8Array | null> =>
-      this.#files.read(stages.sealed(item, token), RESULT_BYTES_MAX);
-    const sealed = (await sealedIn(this.#stages)) ?? (await sealedIn(new StageLayout('')));
+    let sealed: Uint8Array | null = null;
+    for (const stages of stageLayouts(this.#epoch))
+      sealed ??= await this.#files.read(stages.sealed(item, token), RESULT_BYTES_MAX);
     for (const record of [sealed, await this.#records.read(item)]) {
       if (record === null || contentDigest(record) !== recordSha256) continue;
       const opened = openResult(record);

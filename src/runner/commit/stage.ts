@@ -10,10 +10,11 @@ import { isMomentary } from '../../base/errors/file-failure.ts';
 import type { SpooledStreams } from '../../base/ports/results.ts';
 import type { ContentFacts, FilePath, OutputFiles } from '../../base/ports/output-files.ts';
 import {
+  earlierStageLayouts,
   failedStreamName,
   markIn,
   parseStageName,
-  StageLayout,
+  type StageLayout,
 } from '../../base/records/output-layout.ts';
 import { stagedOf, type Result } from '../../base/records/result.ts';
 import { Directories } from './directories.ts';
@@ -26,10 +27,12 @@ import {
   lostOutput,
   lostOutputErrno,
 } from './stage-errors.ts';
-import { parentOf } from '../../base/strings/paths.ts';
+import { baseName, parentOf } from '../../base/strings/paths.ts';
+import { Batcher, limitTo } from '../../base/async/queues.ts';
 
 /** How often a stage is made while someone removes it or the directories above it. */
 const CREATIONS_MAX = 5;
+const REMOVALS_AT_ONCE = 16;
 
 const CHANGED_FILE_ERRNOS: ReadonlySet<string> = new Set(['EINVAL', 'ENXIO', 'EACCES', 'ENOENT']);
 
@@ -64,6 +67,9 @@ export class Stage {
   readonly #directories: Directories;
   readonly #layout: StageLayout;
   readonly #known = new Map<string, KnownStage>();
+  /** The stages of a batch share one listing of each directory. */
+  readonly #listings = new Batcher<void, string[]>((directory) => this.#files.list(directory));
+  readonly #withRemovalSlot = limitTo(REMOVALS_AT_ONCE);
 
   constructor(files: OutputFiles, layout: StageLayout) {
     this.#layout = layout;
@@ -136,9 +142,8 @@ export class Stage {
    * its own mark: `rm -r` might reach a shared mark long after it had removed the files of a running
    * command.
    */
-  async isIntact(item: string, token: number): Promise<boolean> {
-    const mark = markIn(this.#layout.attempt(item, token));
-    return (await this.#files.hash(mark, 0)).kind === 'content';
+  isIntact(item: string, token: number): Promise<boolean> {
+    return this.#files.stillExists(markIn(this.#layout.attempt(item, token)));
   }
 
   /** Runs `step` when the parent of `attempt` exists, which a user or `gc` may have removed. */
@@ -162,21 +167,33 @@ export class Stage {
     });
   }
 
-  /** Renames the stage of an attempt, if its name lacks the epoch, as in formats 1 to 4. */
+  /** Durably moves the stage of an attempt from where an earlier release has put it. */
   async upgrade(item: string, token: number): Promise<void> {
-    const old = new StageLayout('').attempt(item, token);
     const attempt = this.#layout.attempt(item, token);
-    const folder = parentOf(attempt);
-    const listed = new Set((await this.#files.list(folder)).map((name) => `${folder}/${name}`));
-    if (listed.has(old) && !listed.has(attempt)) await this.#files.move(old, attempt);
+    for (const layout of earlierStageLayouts(this.#layout.owner)) {
+      const old = layout.attempt(item, token);
+      if (!(await this.#isListed(old)) || (await this.#isListed(attempt))) continue;
+      // The stage may hold the only copy of a result, so its new parent must be durable first.
+      this.#directories.forget();
+      await this.#directories.make(parentOf(attempt));
+      await this.#directories.sync();
+      await this.#files.move(old, attempt);
+      await this.#files.syncDirectory(parentOf(attempt));
+    }
+  }
+
+  async #isListed(path: string): Promise<boolean> {
+    return (await this.#listings.add(parentOf(path))).includes(baseName(path));
   }
 
   async spooled(item: string, token: number): Promise<SpooledStreams> {
+    const { hashed } = this.#knownOf(item, token);
     const digestOf = async (stream: 'stdout' | 'stderr'): Promise<SpooledStreams['stdout']> => {
-      const found = await this.#knownOf(item, token).hashed.hash(
-        this.#layout.stream(item, token, stream),
-      );
-      return found.kind === 'content' ? { sha256: found.sha256, bytes: found.bytes } : null;
+      const path = this.#layout.stream(item, token, stream);
+      // `seal` reports a failed sync.
+      await hashed.sync([path]);
+      const { content } = await hashed.hash(path);
+      return content.kind === 'content' ? { sha256: content.sha256, bytes: content.bytes } : null;
     };
     return { stdout: await digestOf('stdout'), stderr: await digestOf('stderr') };
   }
@@ -184,7 +201,7 @@ export class Stage {
   /** Syncs and checks the contents that a result names, and gives each to `store`. */
   async seal(
     result: Result,
-    store: (file: StagedFile, known: ContentFacts | null) => Promise<void>,
+    store: (file: StagedFile, known: ContentFacts) => Promise<void>,
   ): Promise<void> {
     const known = this.#knownOf(result.item, result.token);
     const { hashed } = known;
@@ -195,13 +212,12 @@ export class Stage {
         hashed,
       );
       // Checked after the sync, so that the durable bytes are the ones that the record names.
-      await this.#verify(staged, hashed);
-      for (const file of staged) await store(file, await hashed.contentOf(file.path));
+      for (const [file, content] of await this.#verify(staged, hashed)) await store(file, content);
     } catch (error) {
       // A file that is gone, forbidden, a pipe or a socket cannot be synced or linked either.
       const errno = lostOutputErrno(error) ?? storeErrnoOf(error);
       if (CHANGED_FILE_ERRNOS.has(errno))
-        await this.#verify(staged, hashed).catch((second: unknown) => {
+        await this.#verify(staged, new HashedFiles(this.#files)).catch((second: unknown) => {
           if (isChangedOutput(second) || isProgrammingError(second)) throw second;
         });
       throw error;
@@ -226,12 +242,18 @@ export class Stage {
     await this.#directories.sync();
   }
 
-  async #verify(staged: readonly StagedFile[], hashed: HashedFiles): Promise<void> {
-    for (const { path, sha256 } of staged) {
-      const found = (await hashed.contentOf(path)) ?? (await hashed.hash(path));
-      if (found.kind !== 'content' || found.sha256 !== sha256)
-        throw changedOutput(this.#files.hostPath(String(path)));
+  async #verify(
+    staged: readonly StagedFile[],
+    hashed: HashedFiles,
+  ): Promise<Map<StagedFile, ContentFacts>> {
+    const contents = new Map<StagedFile, ContentFacts>();
+    for (const file of staged) {
+      const { content } = await hashed.hash(file.path);
+      if (content.kind !== 'content' || content.sha256 !== file.sha256)
+        throw changedOutput(this.#files.hostPath(String(file.path)));
+      contents.set(file, content);
     }
+    return contents;
   }
 
   /**
@@ -263,12 +285,12 @@ export class Stage {
     };
     const isOnlyStage = token === 1 && made.length > 0;
     for (const stage of isOnlyStage ? [attempt] : await this.#stagesUpTo(item, token))
-      await remove(stage).catch(ignoreLasting);
+      await this.#withRemovalSlot(() => remove(stage)).catch(ignoreLasting);
     this.#known.delete(attempt);
   }
 
   async #keepStreams(stage: string, keep: StreamKeeper): Promise<void> {
-    const name = parseStageName(stage.slice(parentOf(stage).length + 1));
+    const name = parseStageName(baseName(stage));
     if (name === null || !(await this.#files.isDirectory(stage))) return;
     for (const stream of ['stdout', 'stderr'] as const)
       await keep(
@@ -278,11 +300,16 @@ export class Stage {
   }
 
   async #stagesUpTo(item: string, token: number): Promise<string[]> {
-    const shard = parentOf(this.#layout.attempt(item, token));
-    return (await this.#files.list(shard)).flatMap((name) => {
+    const { owner } = this.#layout;
+    const isRemoved = (name: string): boolean => {
       const other = name.startsWith(item) ? parseStageName(name) : null;
-      if (other === null || other.token > token) return [];
-      return other.owner === this.#layout.owner || other.owner === '' ? [`${shard}/${name}`] : [];
-    });
+      return other !== null && other.token <= token && [owner, ''].includes(other.owner);
+    };
+    const layouts = [this.#layout, ...earlierStageLayouts(owner)];
+    const stages: string[] = [];
+    for (const shard of new Set(layouts.map((layout) => parentOf(layout.attempt(item, token)))))
+      for (const name of (await this.#listings.add(shard)).filter(isRemoved))
+        stages.push(`${shard}/${name}`);
+    return stages;
   }
 }

@@ -59,6 +59,9 @@ import { AttemptStart } from './attempt-start.ts';
  */
 const BATCH_DELAY_MS = 80;
 
+/** So many results are worth a sync and a transaction of their own while the last commands run. */
+const EARLY_FLUSH_MIN = 64;
+
 const leaseKey = ({ item, token }: Pick<Lease, 'item' | 'token'>): string => `${item} ${token}`;
 
 export class Work {
@@ -475,12 +478,17 @@ export class Work {
     );
   }
 
-  /** Syncs the published results when that is due, or when there is no other work. */
+  /** Syncs the published results when that is due, or when no item is left to claim. */
   private flushResults(): void {
     const { commit, context } = this;
     const isOnlyFlushLeft = commit.unfinished > 0 && this.inProgressCount === 0 && !this.claiming;
     const hasWork = (): boolean => mayStart(this.gate) && context.ledger.claims.has('any');
-    if (commit.isFlushDue || (isOnlyFlushLeft && !hasWork())) this.track(commit.flush());
+    const isNearEnd =
+      commit.unfinished >= EARLY_FLUSH_MIN &&
+      this.queue.length <= context.pool.size &&
+      !this.claiming;
+    if (commit.isFlushDue || ((isOnlyFlushLeft || isNearEnd) && !hasWork()))
+      this.track(commit.flush());
   }
 
   /**

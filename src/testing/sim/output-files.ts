@@ -13,6 +13,7 @@ import type {
   ContentRefusal,
   FilePath,
   OutputFiles,
+  SyncedFile,
   TreeEntry,
 } from '../../base/ports/output-files.ts';
 import { contentDigest } from '../../base/records/content.ts';
@@ -70,6 +71,10 @@ export class SimulatedOutputFiles implements OutputFiles {
 
   async exists(path: string): Promise<boolean> {
     return this.#truth(path) !== null;
+  }
+
+  async stillExists(path: string): Promise<boolean> {
+    return (await this.read(path, ANY_SIZE)) !== null;
   }
 
   async isDirectory(path: string): Promise<boolean> {
@@ -224,10 +229,12 @@ export class SimulatedOutputFiles implements OutputFiles {
     return this.#directory.removeTree(path);
   }
 
-  async syncFile(file: FilePath): Promise<void> {
+  async syncFile(file: FilePath): Promise<SyncedFile | null> {
     const path = String(file);
+    const version = await this.versionOf(path);
     const node = this.#truth(path);
     if (node?.kind === 'file') await this.#sync(path, node);
+    return version === null ? null : { version };
   }
 
   syncDirectory(directory: FilePath): Promise<void> {

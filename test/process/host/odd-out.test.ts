@@ -115,7 +115,7 @@ test('forbidden files fail their item, and forbidden directories are removed', (
     'stored',
   ];
   assert.deepEqual(stdout.trim().split('\n'), expected, stderr);
-  assert.deepEqual(fs.readdirSync(join(home, '.flockstep-stage/aa')), []);
+  assert.deepEqual(fs.readdirSync(join(home, '.flockstep-stage/a')), []);
 });
 
 for (const [how, rest] of [

@@ -5,6 +5,7 @@ import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { dirname, join } from 'node:path';
 import { test, type TestContext } from 'node:test';
+import { pooledCalls } from '../../../src/host/fs/file-calls.ts';
 import { makeLargeJob } from '../../../bench/large-job.ts';
 import { openJob } from '../../../src/jobs/reader/open.ts';
 import { listingOfJob } from '../../../src/jobs/reader/results/job-listing.ts';
@@ -84,7 +85,7 @@ test('a cut table, and a record that was found damaged, are noticed after a sear
 
 test('a job without an index lists a folder of records only if a record is not found there', async (t) => {
   const { output, sh, search } = await scene(t, true, 9);
-  const listings = [t.mock.method(fs, 'readdirSync'), t.mock.method(fs.promises, 'readdir')];
+  const listings = [t.mock.method(fs, 'readdirSync'), t.mock.method(fs, 'readdir')];
   const listedFolders = (): string[] =>
     listings
       .flatMap(({ mock }) => mock.calls.map((call) => String(call.arguments[0])))
@@ -119,9 +120,9 @@ test('the folders of a store that may be on a file server are listed several at 
   const output = temporaryDirectory(t);
   for (let folder = 16; folder < 16 + 2 * REQUESTS_AT_ONCE; folder++)
     fs.mkdirSync(join(output, 'files', folder.toString(16)), { recursive: true });
-  const { readdir } = fs.promises;
+  const { readdir } = pooledCalls;
   let [waiting, most] = [0, 0];
-  t.mock.method(fs.promises, 'readdir', (path: string) => {
+  t.mock.method(pooledCalls, 'readdir', (path: string) => {
     most = Math.max(most, ++waiting);
     return readdir(path).finally(() => waiting--);
   });

@@ -39,7 +39,7 @@ const setUp = (t: TestContext) => {
     result: join(paths.output, 'results', 'ab', `${ITEM}.json`),
     file: (text: string) => join(paths.output, 'files', sha256(text).slice(0, 2), sha256(text)),
     attempt: (token: number) =>
-      join(paths.output, '.flockstep-stage', 'ab', `${ITEM}-${token}.${EPOCH.slice(0, 12)}`),
+      join(paths.output, '.flockstep-stage', 'a', `${ITEM}-${token}.${EPOCH.slice(0, 12)}`),
   };
   return { root, ...paths, master, at };
 };
@@ -99,17 +99,39 @@ test('two jobs with one output directory leave the stages of each other alone', 
   assert.equal(await corpus.publish(ITEM, 1, digest), 'published');
 });
 
-test('a stage without an epoch in its name is published after its upgrade', async (t) => {
-  const { master, at } = setUp(t);
-  const { digest, files } = await onlyStaged(master(), 1, { a: 'one' });
-  renameSync(at.attempt(1), at.attempt(1).replace(/\.e+$/, ''));
-  const corpus = master();
-  assert.deepEqual(await corpus.resultFiles(ITEM, 1, digest), files);
-  assert.equal(await corpus.publish(ITEM, 1, digest), 'missing');
-  for (let times = 0; times < 2; times++) await corpus.upgradeStage(ITEM, 1);
-  assert.equal(await corpus.publish(ITEM, 1, digest), 'published');
-  assert.equal(readFileSync(at.file('one'), 'utf8'), 'one');
-});
+for (const [release, ending] of [
+  ['format 4', ''],
+  ['version 0.3.0', `.${EPOCH.slice(0, 12)}`],
+]) {
+  const moveBack = ({ output, at }: ReturnType<typeof setUp>): string => {
+    const old = join(output, '.flockstep-stage', 'ab', `${ITEM}-1${ending}`);
+    mkdirSync(dirname(old));
+    renameSync(at.attempt(1), old);
+    rmdirSync(dirname(at.attempt(1)));
+    return old;
+  };
+
+  test(`a stage of ${release} is discarded with the next attempt`, async (t) => {
+    const scene = setUp(t);
+    await scene.master().stage(ITEM, 1);
+    const old = moveBack(scene);
+    await scene.master().discard(ITEM, 2);
+    assert.ok(!existsSync(old));
+  });
+
+  test(`a stage of ${release} is published after its upgrade`, async (t) => {
+    const scene = setUp(t);
+    const { master, at } = scene;
+    const { digest, files } = await onlyStaged(master(), 1, { a: 'one' });
+    moveBack(scene);
+    const corpus = master();
+    assert.deepEqual(await corpus.resultFiles(ITEM, 1, digest), files);
+    assert.equal(await corpus.publish(ITEM, 1, digest), 'missing');
+    for (let times = 0; times < 2; times++) await corpus.upgradeStage(ITEM, 1);
+    assert.equal(await corpus.publish(ITEM, 1, digest), 'published');
+    assert.equal(readFileSync(at.file('one'), 'utf8'), 'one');
+  });
+}
 
 test('an attempt from stage to result', async (t) => {
   const { master, at } = setUp(t);

@@ -10,6 +10,7 @@ import { contentDigest } from '../../../src/base/records/content.ts';
 import { storeError } from '../../../src/base/errors/errors.ts';
 import { outputLayout, StageLayout } from '../../../src/base/records/output-layout.ts';
 import { buildResult } from '../../../src/base/records/result.ts';
+import { callsFor } from '../../../src/host/fs/file-calls.ts';
 import { openForReading } from '../../../src/host/fs/open.ts';
 import { RealOutputFiles } from '../../../src/host/fs/output-files.ts';
 import { syncSlotsFor, withSyncSlot } from '../../../src/host/fs/sync-slots.ts';
@@ -46,14 +47,15 @@ const scene = (context: TestContext, results: 'files' | 'table' = 'files') => {
   const calls: string[] = [];
   const appended: Uint8Array[] = [];
   let failing: RegExp | null = null;
-  const sync = async (file: string | Buffer, real: () => Promise<void>): Promise<void> => {
+  const sync = async <T>(file: string | Buffer, real: () => Promise<T>): Promise<T> => {
     const path = String(file);
     if (failing?.test(path) === true) {
       failing = null;
       throw storeError('sync', path, { code: 'EIO' });
     }
-    await real();
+    const outcome = await real();
     calls.push(`sync ${path}`);
+    return outcome;
   };
   class Files extends RealOutputFiles {
     override syncFile(path: string) {
@@ -126,6 +128,33 @@ test('every directory above a record that the ledger does not hold is synced', a
   await store.seal(ITEM, 1, [], recordOf(1), false);
   for (const path of [attempt, dirname(attempt), dirname(dirname(attempt)), ''])
     assert.ok(calls.includes(`sync ${path}`), path);
+});
+
+test('a stage of version 0.3.0 moves into a durable directory, and gets a durable name', async (t) => {
+  const { store, calls, at, write } = scene(t);
+  write(new StageLayout(EPOCH, 2).sealed(ITEM, 1), recordOf(1));
+  await store.upgradeStage(ITEM, 1);
+  assert.ok(fs.existsSync(at(STAGES.sealed(ITEM, 1))));
+  assert.deepEqual(calls.slice(0, 2).sort(), ['sync ', 'sync .flockstep-stage']);
+  assert.deepEqual(calls.slice(2), ['sync .flockstep-stage/a']);
+});
+
+test('stages that are discarded together share the search for earlier ones', async (t) => {
+  const { store } = scene(t);
+  const items = ['ab', 'ac', 'ad'].map((digits) => digits.repeat(32));
+  const earlier = await Promise.all(items.map((item) => store.stage(item, 1)));
+  const { mock } = t.mock.method(RealOutputFiles.prototype, 'list');
+  await Promise.all(items.map((item) => store.discard(item, 2)));
+  assert.deepEqual(earlier.filter(fs.existsSync), []);
+  assert.equal(mock.calls.filter((call) => call.arguments[0] === '.flockstep-stage/a').length, 1);
+});
+
+test('a stage is intact on a mount that does not allow setting times', async (t) => {
+  const { store } = scene(t);
+  const out = await store.stage(ITEM, 1);
+  const refusal = Object.assign(new Error('not permitted'), { code: 'EPERM' });
+  const { mock } = t.mock.method(callsFor(out), 'utimes', () => Promise.reject(refusal));
+  assert.deepEqual([await store.isStageIntact(ITEM, 1), mock.callCount()], [true, 1]);
 });
 
 test('a content that was committed while only staged has durable names before its item ends', async (t) => {
@@ -289,10 +318,11 @@ test('a command that leaves many files holds up neither the event loop nor other
   const count = 100;
   for (let index = 0; index < count; index++) write(`${STAGES.out(ITEM, 1)}/${index}/x`, OUTPUT);
   let [waiting, mostWaiting, turns] = [0, 0, 0];
-  const sync = async (): Promise<void> => {
+  const sync = async (): Promise<null> => {
     mostWaiting = Math.max(mostWaiting, ++waiting);
     await Promise.resolve();
     waiting -= 1;
+    return null;
   };
   const turnsAtHashes = new Set<number>();
   class SlowFiles extends RealOutputFiles {

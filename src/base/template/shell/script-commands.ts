@@ -37,6 +37,7 @@ const SHIFTS = /\bshift\b|\bset\b[^;\n]* --|\( *\)|\bfunction\b/;
 
 /** The value of a word, with `~` and the variables that are known replaced. */
 const valueOf = ({ text, value }: Word, variable: (name: string) => string | undefined): string => {
+  if (!value.includes(EXPANDED) && !text.startsWith('~/')) return value;
   const names = Array.from(text.matchAll(VARIABLE), (match) => match.slice(1).join(''));
   const arePlain =
     names.length === value.split(EXPANDED).length - 1 &&

@@ -7,6 +7,7 @@
 import fs from 'node:fs';
 import { resolve } from 'node:path';
 import { unlessFailing } from '../../../base/errors/expected-failures.ts';
+import { isAtOrBelow } from '../../../base/strings/paths.ts';
 import { BlockingCall, FS_CALL_NAMES, type CallName, type Target } from './blocking-call.ts';
 
 export interface PooledCall {
@@ -31,15 +32,11 @@ export const watchDirectory = (directory: string): void => {
   if (isInstalled) jobDirectories.add(directory);
 };
 
-/** Builds no string, because it runs for every call. */
-const leadsTo = (directory: string, path: string): boolean =>
-  (path.length === directory.length || path[directory.length] === '/') &&
-  path.startsWith(directory);
-
 /** A directory above the job's may hold any number of inputs, so its listing has no deadline. */
 const isWatched = (path: string, name?: CallName): boolean => {
   for (const directory of jobDirectories)
-    if (leadsTo(directory, path) || (name !== 'readdir' && leadsTo(path, directory))) return true;
+    if (isAtOrBelow(path, directory) || (name !== 'readdir' && isAtOrBelow(directory, path)))
+      return true;
   return false;
 };
 

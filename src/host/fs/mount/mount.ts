@@ -142,6 +142,4 @@ export const staysOnLocalMounts = (path: string, links = 0): boolean => {
   return true;
 };
 
-/** An NFS server sets the file times. On most other shared file systems, each writer's clock does. */
-export const hasServerTime = (directory: string): boolean =>
-  /^nfs4?$/.test(mountOf(directory).type);
+export const isOnNfs = (directory: string): boolean => /^nfs4?$/.test(mountOf(directory).type);

@@ -10,7 +10,7 @@ import { layout } from '../../../base/records/layout.ts';
 import {
   failedStreamName,
   outputLayout,
-  StageLayout,
+  stageLayouts,
 } from '../../../base/records/output-layout.ts';
 import { ResultRecords } from '../../store/records.ts';
 import type { LogEntry } from './log-reader.ts';
@@ -70,7 +70,9 @@ class LongStream {
     const { directory, epoch, output } = this.job;
     const { item, token, stream } = this.last;
     yield this.path;
-    if (output !== null) yield join(output, new StageLayout(epoch).stream(item, token, stream));
+    if (output !== null)
+      for (const stages of stageLayouts(epoch))
+        yield join(output, stages.stream(item, token, stream));
     yield join(directory, layout.logs(epoch), failedStreamName(item, token, stream));
     // Logs that are kept elsewhere outlast the output directory.
     if (output !== null && existsNow(output)) yield await this.storedIn(output);
