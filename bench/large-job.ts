@@ -21,11 +21,15 @@ import { digestOfValues, valuesOf } from '../src/base/records/items/values.ts';
 import { layout } from '../src/base/records/layout.ts';
 import { outputLayout, tableName } from '../src/base/records/output-layout.ts';
 import { buildResult, type Result } from '../src/base/records/result.ts';
-import { newItemOf } from '../src/runner/scheduler/input-import.ts';
+import { LONG_LIST_MIN, newItemOf } from '../src/runner/scheduler/input-import.ts';
 import { environment, THIS_BUILD, type Build } from './product.ts';
 import { ContentIndex } from '../src/jobs/store/content-index.ts';
 import { writeWithParents } from '../src/host/fs/user-files.ts';
 import type { OutputFile } from '../src/base/ports/results.ts';
+import { digestOfList, storeLastList } from '../src/host/inputs/last-list.ts';
+import type { SelectionOfJob } from '../src/host/inputs/stored-order.ts';
+import { Values } from '../src/host/inputs/values/value-inputs.ts';
+import { checksumOf } from '../src/runner/ledger/selection/whole-list.ts';
 
 /** The arguments that run the job again, in its directory. Its output directory is `out`. */
 export const LARGE_JOB_LINE: readonly string[] = [
@@ -104,6 +108,17 @@ const addItems = async (ledger: Ledger, column: string, items: number): Promise<
   }
 };
 
+/** Writes the record that a real listing leaves. */
+const recordList = async (ledger: Ledger, file: string, job: SelectionOfJob): Promise<void> => {
+  const { count, text: checksum } = checksumOf(ledger.states(), job.selection);
+  if (count < LONG_LIST_MIN) return;
+  const values = new Values(
+    { kind: 'lines', file, endsWithNul: false },
+    { command: [], remark: () => undefined },
+  );
+  await storeLastList(job, { list: await digestOfList({ values }), count, checksum, orders: [] });
+};
+
 const endItems = async (
   ledger: Ledger,
   { epoch, output, index, hasFiles }: Store,
@@ -161,6 +176,7 @@ export const makeLargeJob = async (
   const ledger = new Ledger({ epoch, shards, ...member, isNamed: true, maxAttempts: 1 }, ports);
   await ledger.recover();
   await addItems(ledger, column, items);
+  await recordList(ledger, list, { directory: ports.directory, epoch, selection: view });
   await endItems(
     ledger,
     { epoch, output, hasFiles, index: new ContentIndex(ports.directory, epoch) },

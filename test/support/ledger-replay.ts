@@ -66,15 +66,19 @@ export class Replay {
     }
   }
 
-  private keep({ from, share, except }: OperationOf<'keep'>, { changes, selection }: Draft): void {
+  private keep(
+    { from, share, except, pending }: OperationOf<'keep'>,
+    { changes, selection }: Draft,
+  ): void {
     this.kept.except += except.length;
     for (const [item, state] of this.items) {
-      if (state.phase !== 'done' && state.phase !== 'failed') continue;
+      const isFinished = state.phase === 'done' || state.phase === 'failed';
+      if (!isFinished && !(pending === true && state.phase === 'pending')) continue;
       if (state.selection !== from || except.includes(item) || changes.has(item)) continue;
       if (share && nameDigest(identityOf(state)).readUInt32BE(0) % share.size !== share.rank)
         continue;
       this.items.set(item, { ...state, selection });
-      this.kept[state.phase] += 1;
+      if (isFinished) this.kept[state.phase] += 1;
       if (share) this.kept.shared += 1;
     }
   }

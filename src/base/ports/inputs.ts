@@ -61,6 +61,17 @@ export type ScanEntry =
       readonly text: string;
     };
 
+/** The number of inputs whose paths a run examines, to report what it does not compare. */
+export const SAMPLED_INPUTS = 1000;
+
+/** The items that one list has brought into a selection. */
+export interface SelectedList {
+  readonly selection: number;
+  readonly count: number;
+  /** See runner/ledger/rules/key-checksum.ts. */
+  readonly checksum: string;
+}
+
 export interface ScanShare extends Share {
   readonly signal?: AbortSignal;
   /** Filters the listed inputs by name. Only those that pass are read. */
@@ -81,6 +92,12 @@ export interface ScanShare extends Share {
    * `all` before it waits for more inputs.
    */
   readonly flush?: (what?: 'all') => Promise<void>;
+  /** Adds the rest of a fully scanned list. Null if a later run cannot or need not `reselect` it. */
+  readonly finishList?: () => Promise<SelectedList | null>;
+  /** Selects the items of an unchanged list again. False if they must be scanned one by one. */
+  readonly reselect?: (list: SelectedList) => Promise<boolean>;
+  /** The values are all checked, but only the first `SAMPLED_INPUTS` are yielded. */
+  readonly isSample?: boolean;
   /** Other masters may be reading the same inputs now. */
   readonly overlaps?: boolean;
   /** Retries a step whose file operations fail transiently. Default: no retries. */

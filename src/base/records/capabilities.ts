@@ -14,6 +14,7 @@ const CAPABILITIES = [
   'file-values',
   'freed-results',
   'kept-items',
+  'kept-pending',
   'long-values',
   'lsf',
   'output-patterns',

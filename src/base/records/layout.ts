@@ -77,6 +77,7 @@ export const layout = {
   orders: (epoch: string): SharedPath => `epochs/${epoch}/orders`,
   /** See host/inputs/stored-lists.ts. */
   inputLists: (epoch: string): SharedPath => `epochs/${epoch}/input-lists.json`,
+  lastList: (epoch: string): SharedPath => `epochs/${epoch}/last-list.json`,
   /** The list of items of each `add`. */
   additions: (epoch: string): SharedPath => `epochs/${epoch}/additions`,
   addition: (epoch: string, digest: string): SharedPath =>

@@ -36,6 +36,7 @@ import { catalogInMemory, type SourceCatalog } from '../../base/ports/sources.ts
 import { outputLayout } from '../../base/records/output-layout.ts';
 import type { InputSource } from './files/source.ts';
 import { storeLists, type Lists } from './stored-lists.ts';
+import { scanList } from './last-list.ts';
 import { storingOrder } from './stored-order.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { InputStore, openStored } from './files/store.ts';
@@ -109,7 +110,7 @@ export class RealCorpus extends ResultStore implements CorpusPort {
   private readonly skipsPipes: boolean;
   private readonly stepOptions: Pick<
     CorpusOptions,
-    'step' | 'epoch' | 'isPreview' | 'directory' | 'lists'
+    'step' | 'epoch' | 'isPreview' | 'directory' | 'lists' | 'declared'
   >;
   private readonly storesOrderIn: SharedDirectory | undefined;
   private selection = 0;
@@ -193,20 +194,29 @@ export class RealCorpus extends ResultStore implements CorpusPort {
   scan(share: ScanShare): AsyncIterable<ScanEntry> {
     const scanAll = (part: ScanShare): AsyncIterable<ScanEntry> =>
       this.step?.scan(part, (own) => this.scanOwn(own)) ?? this.scanOwn(part);
-    const entries = this.owners?.scan(share, scanAll) ?? scanAll(share);
-    const { storesOrderIn: directory, selection } = this;
-    const { lists } = this.stepOptions;
+    const scan: typeof scanAll = (part) => this.owners?.scan(part, scanAll) ?? scanAll(part);
+    const { storesOrderIn: directory, selection, values } = this;
+    const { lists, epoch, declared } = this.stepOptions;
     if (directory !== undefined && lists !== undefined && share.rank === 0)
       storeLists(this.stepOptions, selection, lists);
     // A filtered scan cannot count positions.
-    if (directory === undefined || selection <= 1 || share.only !== undefined) return entries;
-    return storingOrder(entries, share, { directory, epoch: this.stepOptions.epoch, selection });
+    if (directory === undefined || share.only !== undefined) return scan(share);
+    const job = { directory, epoch, selection };
+    // Files and the results of other jobs can change while the list stays the same.
+    const isOnlyValues = values !== null && this.product === null && this.step === undefined;
+    if (!isOnlyValues || share.rank !== 0 || this.hasSpentPipe)
+      return storingOrder(scan(share), share, job);
+    const checks = this.owners && [declared, this.outputs?.cleans, process.cwd()];
+    return scanList({ values, checks, scan }, share, job);
+  }
+
+  private get hasSpentPipe(): boolean {
+    return this.skipsPipes && this.sources() === null;
   }
 
   private scanOwn(given: ScanShare): AsyncIterable<ScanEntry> {
     // A rank beyond the size has an empty share.
-    const isEmpty = this.skipsPipes && this.sources() === null;
-    const share = isEmpty ? { ...given, rank: given.size } : given;
+    const share = this.hasSpentPipe ? { ...given, rank: given.size } : given;
     return (this.product ?? this.values)?.scan(share, this.catalog) ?? this.inputs.scan(share);
   }
 

@@ -20,6 +20,10 @@ interface Job {
   readonly epoch: string;
 }
 
+export interface SelectionOfJob extends Job {
+  readonly selection: number;
+}
+
 interface OrderFile {
   readonly path: string;
   readonly selection: number;
@@ -40,31 +44,65 @@ const filesOf = async ({ directory, epoch }: Job): Promise<OrderFile[]> => {
   });
 };
 
-const store = async (job: Job, selection: number, text: string): Promise<void> => {
+const pathOf = ({ epoch, selection }: SelectionOfJob, digest: string): string =>
+  `${layout.orders(epoch)}/${selection}.${digest}`;
+
+const earlierFiles = async (job: SelectionOfJob): Promise<OrderFile[]> =>
+  (await filesOf(job)).filter((file) => file.selection < job.selection);
+
+/** Takes over an earlier file with this digest. Resolves to whether the selection has it now. */
+const reuse = async (
+  job: SelectionOfJob,
+  digest: string,
+  earlier: readonly OrderFile[],
+): Promise<boolean> => {
+  const path = pathOf(job, digest);
+  const same = earlier.find((file) => file.digest === digest);
+  if (same !== undefined) await job.directory.move(same.path, path);
+  if (!(await filesOf(job)).some((file) => file.path === path)) return false;
+  await job.directory.makeDurable(path);
+  return true;
+};
+
+/** Resolves to the digest of the text. */
+const store = async (job: SelectionOfJob, text: string): Promise<string> => {
   const { directory, epoch } = job;
   const bytes = Buffer.from(text);
   const digest = contentDigest(bytes);
-  const path = `${layout.orders(epoch)}/${selection}.${digest}`;
-  const earlier = (await filesOf(job)).filter((file) => file.selection < selection);
-  const same = earlier.find((file) => file.digest === digest);
-  if (same !== undefined) await directory.move(same.path, path);
-  if ((await filesOf(job)).some((file) => file.path === path)) return directory.makeDurable(path);
+  const earlier = await earlierFiles(job);
+  if (await reuse(job, digest, earlier)) return digest;
   await directory.makeDirectory(layout.orders(epoch));
-  await directory.createOnce(path, bytes, { maxBytes: FILE_BYTES_MAX });
+  await directory.createOnce(pathOf(job, digest), bytes, { maxBytes: FILE_BYTES_MAX });
   // Other masters may still rename the files of the previous selection.
   const previous = Math.max(...earlier.map((file) => file.selection));
   for (const file of earlier) if (file.selection < previous) await directory.remove(file.path);
+  return digest;
 };
 
-/** Passes the entries of a scan on, and stores the positions of its inputs. */
-export async function* storingOrder(
+/** Takes over the files of an unchanged list. Resolves to false if one is missing. */
+export const reuseOrder = async (
+  digests: readonly string[],
+  { persist = (step) => step() }: Pick<ScanShare, 'persist'>,
+  job: SelectionOfJob,
+): Promise<boolean> => {
+  for (const digest of digests)
+    if (!(await persist(async () => reuse(job, digest, await earlierFiles(job))))) return false;
+  return true;
+};
+
+/** Passes the entries of a scan on, and stores the positions of its inputs. Adds each file to `digests`. */
+export const storingOrder: typeof storingPositions = (entries, share, job, digests) =>
+  job.selection <= 1 ? entries : storingPositions(entries, share, job, digests);
+
+async function* storingPositions(
   entries: AsyncIterable<ScanEntry>,
   { persist = (step) => step() }: Pick<ScanShare, 'persist'>,
-  job: Job & { readonly selection: number },
+  job: SelectionOfJob,
+  digests: string[] = [],
 ): AsyncIterable<ScanEntry> {
   let text = '';
   const flush = async (): Promise<void> => {
-    if (text !== '') await persist(() => store(job, job.selection, text));
+    if (text !== '') digests.push(await persist(() => store(job, text)));
     text = '';
   };
   for await (const entry of entries) {

@@ -46,6 +46,8 @@ export interface ClaimContext {
   readonly members: () => ReadonlySet<string>;
   readonly owners: ShardOwners;
   readonly isAheadOfList: (item: ItemState) => boolean;
+  /** True while any claim would take items out of order. */
+  readonly isPaused: () => boolean;
   readonly submit: (log: ShardLog, request: Request) => Promise<Outcome>;
 }
 
@@ -162,7 +164,7 @@ export class Claims {
   /** Whether any shard may have an item for this master. */
   has(filter: ClaimFilter): boolean {
     const now = this.context.clock.now();
-    if (now < (this.noneUntilMs.get(filter) ?? now)) return false;
+    if (this.context.isPaused() || now < (this.noneUntilMs.get(filter) ?? now)) return false;
     const isWanted = this.choiceOf(filter);
     const logs =
       filter === 'retry'

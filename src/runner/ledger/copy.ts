@@ -18,18 +18,22 @@ const applyRequest = (state: ShardState, writer: Writer, request: Request): Outc
   const [outcome] = prepared.ok ? prepared.outcomes : [];
   invariant(prepared.ok && outcome !== undefined, 'the only member of the newest view may write');
   if (prepared.operations.length === 0) return outcome;
-  const applied = applyTransaction(state, {
-    schema: TRANSACTION.schema as Transaction['schema'],
-    epoch: state.epoch,
-    shard: state.shard,
-    number: state.number + 1,
-    previous: state.last,
-    view: writer.view,
-    incarnation: writer.incarnation,
-    nonce: DRY_RUN_ID,
-    operations: prepared.operations,
-    digest: '',
-  });
+  const applied = applyTransaction(
+    state,
+    {
+      schema: TRANSACTION.schema as Transaction['schema'],
+      epoch: state.epoch,
+      shard: state.shard,
+      number: state.number + 1,
+      previous: state.last,
+      view: writer.view,
+      incarnation: writer.incarnation,
+      nonce: DRY_RUN_ID,
+      operations: prepared.operations,
+      digest: '',
+    },
+    prepared.draft,
+  );
   invariant(applied.ok, 'prepared operations apply to their state');
   return outcome;
 };

@@ -150,6 +150,7 @@ export class Ledger {
       members: () => this.#members,
       owners: this.owners,
       isAheadOfList: (item) => this.selector.isAheadOfList(item),
+      isPaused: () => this.selector.isReselecting,
       submit: (log, request) => this.#submit(log, request),
     });
   }

@@ -17,13 +17,15 @@ import type { Clock } from '../../base/ports/clock.ts';
 import { MASTERS_INLINE_MAX, REFUSED_INPUTS_LISTED } from '../../base/records/limits.ts';
 import { isFaultInjected } from '../../base/errors/fault-points.ts';
 import type { CorpusPort } from '../../base/ports/corpus.ts';
-import type {
-  AppearedFiles,
-  EnteredJob,
-  FoundInput,
-  ScanEntry,
-  ScanShare,
-  ListedValues,
+import {
+  SAMPLED_INPUTS,
+  type AppearedFiles,
+  type EnteredJob,
+  type FoundInput,
+  type ScanEntry,
+  type ScanShare,
+  type SelectedList,
+  type ListedValues,
 } from '../../base/ports/inputs.ts';
 import {
   TextsDigest,
@@ -53,6 +55,7 @@ import {
   type ImportState,
 } from './rules/import.ts';
 import { countsOf } from '../ledger/rules/counts.ts';
+import { KeyChecksum } from '../ledger/rules/key-checksum.ts';
 
 export interface ImportContext {
   readonly corpus: CorpusPort;
@@ -78,8 +81,8 @@ type Counts = Pick<ListingReport, 'found' | 'added'>;
  * transactions.
  */
 export const BATCH = 1024;
-/** The inputs whose paths a run looks at, to say what it does not compare. */
-const SAMPLED = 1000;
+/** A shorter list is scanned in about a second, so its job is spared the capability `kept-pending`. */
+export const LONG_LIST_MIN = 10_000;
 const FROZEN_POLL_MS = 50;
 /** After its second scan, a master waits this long to count the inputs that other masters add. */
 const COUNT_MS = 500;
@@ -113,6 +116,8 @@ export class InputImport {
   private batch: FoundInput[] = [];
   private readonly first: FoundInput[] = [];
   private found = 0;
+  /** The items that the current scan has selected. */
+  private selected = new KeyChecksum();
   /** True for a name that another master added and that the second scan here has not counted. */
   private isUncounted: (name: string) => boolean = () => false;
   private readonly refused = new Set<string>();
@@ -344,9 +349,17 @@ export class InputImport {
   ): Promise<void> {
     this.wanted = null;
     this.sharers = scan.size;
-    for await (const entry of this.context.corpus.scan(scan)) {
+    this.selected = new KeyChecksum();
+    const { selection } = this.context.ledger.selector;
+    let isSelected = false;
+    const ofList: Partial<ScanShare> = {
+      reselect: async (list) => (isSelected = await this.reselect(list)),
+      finishList: () => this.finishList(selection),
+    };
+    for await (const entry of this.context.corpus.scan(Object.assign(scan, ofList))) {
       if (scan.signal.aborted) return;
-      await this.take(entry);
+      if (!isSelected) await this.take(entry);
+      else if (entry.kind === 'input') this.sample(entry.input);
       if (entry.kind !== 'pause' || this.wanted === null) continue;
       // The cast undoes the narrowing to null: `requestScan` may have assigned the field during the
       // await.
@@ -357,6 +370,29 @@ export class InputImport {
     }
     if (!scan.signal.aborted)
       await this.flushAll(scan.size > 1 ? { rank: scan.rank, size: scan.size } : undefined);
+  }
+
+  private async reselect(list: SelectedList): Promise<boolean> {
+    const { ledger, onScanned, nudge } = this.context;
+    await this.reopen();
+    if (onScanned !== undefined || this.ending.signal.aborted) return false;
+    if (!(await ledger.selector.reselect(list))) return false;
+    this.found += list.count;
+    nudge();
+    return true;
+  }
+
+  /** `selection` is the one in which the scan began. */
+  private async finishList(selection: number): Promise<SelectedList | null> {
+    // Each run must report the refused inputs again.
+    if (this.ending.signal.aborted || this.refused.size > 0) return null;
+    await this.flush();
+    const { count, text: checksum } = this.selected;
+    return count < LONG_LIST_MIN ? null : { selection, count, checksum };
+  }
+
+  private sample(input: FoundInput): void {
+    if (this.first.length < SAMPLED_INPUTS) this.first.push(input);
   }
 
   private async take(entry: ScanEntry): Promise<void> {
@@ -373,7 +409,7 @@ export class InputImport {
       }
       this.found += 1;
       this.batch.push(entry.input);
-      if (this.first.length < SAMPLED) this.first.push(entry.input);
+      this.sample(entry.input);
       if (this.batch.length >= BATCH) await this.flush();
       return;
     }
@@ -395,6 +431,7 @@ export class InputImport {
       counters.imported += added + again;
       this.added += added;
     }
+    for (const item of items) this.selected.add(ledger.selector.keyOf(item));
     await this.removeFailures(await this.corrected.withdrawFailed(items));
     nudge();
   }
@@ -503,14 +540,14 @@ export const enteredJob = (selector: Selector, refresh?: () => Promise<void>): E
   },
 });
 
-export const newItemOf = ({ id, name, bytes, ...found }: FoundInput): NewItem => ({
-  item: found.key ?? id,
-  name,
-  bytes,
+export const newItemOf = (found: FoundInput): NewItem => ({
+  item: found.key ?? found.id,
+  name: found.name,
+  bytes: found.bytes,
   parent: null,
   adopted: false,
-  isNamed: name !== null && found.oncePerContent !== true,
-  ...(found.key === undefined ? {} : { content: id }),
+  isNamed: found.name !== null && found.oncePerContent !== true,
+  ...(found.key === undefined ? {} : { content: found.id }),
   ...(found.origin === undefined ? {} : { origin: found.origin }),
   ...(found.stored === undefined ? {} : { stored: found.stored }),
   ...(found.modifiedNs === undefined ? {} : { modifiedNs: found.modifiedNs }),

@@ -205,11 +205,9 @@ test('a commit said again is no new operation; another record is a conflict', ()
 test('what needs no write yields no operation, and a view operation only with others or a fence', () => {
   const fresh = emptyShard(epoch, 0, 1);
   const nothing = prepare(fresh, writer, [{ kind: 'claim', count: 3 }]);
-  assert.deepEqual(nothing, {
-    ok: true,
-    operations: [],
-    outcomes: [{ kind: 'claim', leases: [] }],
-  });
+  assert.ok(nothing.ok);
+  assert.deepEqual(nothing.operations, []);
+  assert.deepEqual(nothing.outcomes, [{ kind: 'claim', leases: [] }]);
   const fence = prepare(fresh, writer, [{ kind: 'fence' }]);
   assert.deepEqual(fence.ok && fence.operations, [{ ...enter, lone: true }]);
   const state = started(1);

@@ -106,11 +106,11 @@ test('a claim on a state that lacks the new selection writes that selection, and
   const incarnation = incarnationOf(2);
   const writer = { incarnation, view: 2, members: [incarnation], selection: 2 };
   const prepared = prepare(afterFirstRun(), writer, [{ kind: 'claim', count: 1 }]);
-  assert.deepEqual(prepared, {
-    ok: true,
-    operations: [{ kind: 'view', members: [incarnation], lone: true, selection: 2 }],
-    outcomes: [{ kind: 'claim', leases: [] }],
-  });
+  assert.ok(prepared.ok);
+  assert.deepEqual(prepared.operations, [
+    { kind: 'view', members: [incarnation], lone: true, selection: 2 },
+  ]);
+  assert.deepEqual(prepared.outcomes, [{ kind: 'claim', leases: [] }]);
 });
 
 test('a snapshot keeps the selection as it was when the picture was taken', () => {

@@ -93,7 +93,10 @@ test('a shard restored from a snapshot says the same, and grants in the same ord
   assert.ok(back.ok, back.ok ? '' : back.reason);
   assert.equal(difference(state, back.state), null);
   assert.equal(checkState(back.state), null);
-  const claim = (one: ShardState) => prepare(one, writer, [{ kind: 'claim', count: 99 }]);
+  const claim = (one: ShardState) => ({
+    ...prepare(one, writer, [{ kind: 'claim', count: 99 }]),
+    draft: null,
+  });
   assert.deepEqual(claim(back.state), claim(state));
   ask(state, { kind: 'claim', count: 2 });
   ask(back.state, { kind: 'claim', count: 2 });

@@ -31,11 +31,16 @@ export const INPUT_KEYS = [
 ] as const satisfies readonly (keyof ItemInput)[];
 
 /** Copies only the input's keys, in the order in which records store them. */
-export const inputOf = (item: ItemInput): ItemInput => {
-  const input: Partial<Record<keyof ItemInput, unknown>> = {};
-  for (const key of INPUT_KEYS) if (item[key] !== undefined) input[key] = item[key];
-  return input as ItemInput;
+export const assignInput = <T extends object>(target: T, item: ItemInput): T & ItemInput => {
+  const input: Partial<Record<keyof ItemInput, unknown>> = target;
+  for (const key of INPUT_KEYS) {
+    const value = item[key];
+    if (value !== undefined) input[key] = value;
+  }
+  return input as T & ItemInput;
 };
+
+export const inputOf = (item: ItemInput): ItemInput => assignInput({}, item);
 
 const IS_INPUT_KEY: ReadonlySet<string> = new Set(INPUT_KEYS);
 

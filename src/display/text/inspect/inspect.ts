@@ -76,6 +76,7 @@ import {
   describeRoster,
   describeCommandLine,
   describeInputLists,
+  describeLastList,
   describeRetiredResults,
   describeRevision,
   describeSources,
@@ -117,6 +118,7 @@ import { COVERAGE } from '../../../base/records/generated/coverage.ts';
 import { parseJson } from '../../../base/strings/json.ts';
 import { PIPELINE_STEP } from '../../../base/records/generated/pipeline-step.ts';
 import { INPUT_LISTS } from '../../../base/records/generated/input-lists.ts';
+import { LAST_LIST } from '../../../base/records/generated/last-list.ts';
 import { COMMAND_LINE } from '../../../base/records/generated/command-line.ts';
 import { RETIRED_RESULTS } from '../../../base/records/generated/retired-results.ts';
 
@@ -199,6 +201,7 @@ const ROWS: ReadonlyMap<string, Row> = new Map<string, Row>([
   ...sealed('job', JOB, describeJob),
   ...sealed('retired results', RETIRED_RESULTS, describeRetiredResults, INSPECT_BYTES_MAX),
   ...sealed('input lists', INPUT_LISTS, describeInputLists, INSPECT_BYTES_MAX),
+  ...sealed('last list', LAST_LIST, describeLastList),
   ...sealed('command line', COMMAND_LINE, describeCommandLine, INSPECT_BYTES_MAX),
   ...sealed('round of a job', REVISION, describeRevision),
   ...sealed('sources of a job', SOURCES, describeSources, SOURCES_BYTES_MAX),

@@ -49,6 +49,7 @@ import {
 import { duration, plural } from '../../../base/strings/words.ts';
 import { withKind } from '../../../base/records/lock-kinds.ts';
 import type { InputLists } from '../../../base/records/generated/input-lists.ts';
+import type { LastList } from '../../../base/records/generated/last-list.ts';
 import type { CommandLine } from '../../../base/records/generated/command-line.ts';
 import type { RetiredResults } from '../../../base/records/generated/retired-results.ts';
 
@@ -153,6 +154,9 @@ export const describeInputLists = ({ selection, files }: InputLists): Descriptio
     files.map(({ given, sha256 }) => fact('file', `${given} ${sha256}`)),
   );
 
+export const describeLastList = ({ selection, count, list }: LastList): Description =>
+  description(`of selection ${selection}, ${plural(count, 'item')}`, [fact('list', list)]);
+
 export const describeRetiredResults = ({ epoch, current }: RetiredResults): Description =>
   description(plural(current, 'current result'), [fact('job', epoch)]);
 
@@ -223,7 +227,8 @@ const operationText = (operation: Transaction['operations'][number]): string => 
   if (operation.kind === 'keep') {
     const { from, share, except } = operation;
     const part = share === undefined ? '' : ` in share ${share.rank} of ${share.size}`;
-    return `the finished items of selection ${from}${part}, except ${except.length}`;
+    const phases = operation.pending === true ? 'finished and pending' : 'finished';
+    return `the ${phases} items of selection ${from}${part}, except ${except.length}`;
   }
   if (operation.kind === 'applied') return `the requests up to number ${operation.position}`;
   return `${short(operation.item)}${'token' in operation ? `, token ${operation.token}` : ''}`;

@@ -5,7 +5,13 @@
  * Equal values are the same item in every run, whatever their position and the order of the table's
  * columns. Each item has a unique name.
  */
-import type { FoundInput, ScanEntry, ScanShare } from '../../../base/ports/inputs.ts';
+import { createHash } from 'node:crypto';
+import {
+  SAMPLED_INPUTS,
+  type FoundInput,
+  type ScanEntry,
+  type ScanShare,
+} from '../../../base/ports/inputs.ts';
 import { catalogInMemory, type SourceCatalog } from '../../../base/ports/sources.ts';
 import type { Parameters } from '../../../base/records/items/item.ts';
 import {
@@ -21,7 +27,15 @@ import { InputOrder, placed } from '../files/order.ts';
 import { sourcesOf } from '../files/source.ts';
 import { yieldToEventLoop } from '../../fs/listing.ts';
 import { recordColumns, type KnownColumns } from './columns.ts';
-import { NOTHING, checkNeeds, filesOf, load, type Placeholders, type ValuesSpec } from './load.ts';
+import {
+  NOTHING,
+  checkNeeds,
+  filesOf,
+  load,
+  withFiles,
+  type Placeholders,
+  type ValuesSpec,
+} from './load.ts';
 import type { Loaded } from './loaded.ts';
 import { isRegular, shownAs, wellFormed } from './text.ts';
 import { escapeRawBytes } from '../../../base/strings/bytes.ts';
@@ -34,6 +48,8 @@ import { checkSharedNames } from '../../../base/template/expansion.ts';
 import { ItemNames, NAME_CHARACTERS_MAX } from '../../../base/template/item-names.ts';
 
 const ENTRIES_PER_TURN = 4096;
+/** Each update of a hash has a fixed cost. Even of the longest values, this many fit one string. */
+const ENTRIES_PER_UPDATE = 64;
 
 /** Makes a unique, non-empty name of bounded length from each text. */
 class Names {
@@ -74,6 +90,24 @@ const namesByTemplate = (
   });
 };
 
+const digestOf = async (
+  { columns, entries }: Loaded,
+  options: unknown,
+  signal?: AbortSignal,
+): Promise<string | null> => {
+  const digest = createHash('sha256').update(JSON.stringify([options, columns]));
+  const batch: unknown[] = [];
+  let visited = 0;
+  for (const entry of entries()) {
+    batch.push('values' in entry && !entry.beside ? entry.values : entry);
+    if (batch.length === ENTRIES_PER_UPDATE) digest.update(JSON.stringify(batch.splice(0)));
+    if (++visited % ENTRIES_PER_TURN !== 0) continue;
+    await yieldToEventLoop();
+    if (signal?.aborted === true) return null;
+  }
+  return digest.update(JSON.stringify(batch)).digest('hex');
+};
+
 interface ValuesOptions extends Placeholders {
   /** The names by which the line may ask for columns. Default: those in `command`. */
   readonly used?: readonly string[];
@@ -91,6 +125,7 @@ export class Values {
   private readonly spec: ValuesSpec;
   private readonly options: ValuesOptions;
   private loaded: Promise<Loaded> | null = null;
+  private digested: string | null = null;
   private givenNames: readonly (string | null)[] = [];
   private allRows: readonly FoundInput[] | null = null;
   private hasRemarked = false;
@@ -167,6 +202,7 @@ export class Values {
       }));
       if (entry.beside) values.push(...entry.beside);
       this.options.onValues?.(values);
+      if (share.isSample === true && visited > SAMPLED_INPUTS) continue;
       const text = escapeRawBytes(values.map(({ value }) => value).join(' '));
       // An escaped value can equal a value that was typed with a backslash.
       const isUnique = isDistinct && !text.includes('\\x') && text.length <= NAME_CHARACTERS_MAX;
@@ -191,6 +227,7 @@ export class Values {
     // A single master has now added all items and never rescans, so free the memory.
     if (share.size !== 1 || this.multipliesFiles) return;
     this.loaded = Promise.resolve(NOTHING);
+    this.digested = null;
     this.givenNames = [];
   }
 
@@ -239,16 +276,19 @@ export class Values {
     return persist(() => recordColumns(catalog, columns));
   }
 
-  /** Gives the values to `listed`. */
+  /** Passes the digest of the values to `listed`. */
   async list({ listed, signal }: ScanShare): Promise<void> {
     // Only the root master can read a pipe.
     if (listed === undefined || this.sources() === null) return;
-    let visited = 0;
-    for (const entry of (await this.load(signal)).entries()) {
-      if (++visited % ENTRIES_PER_TURN === 0) await yieldToEventLoop();
-      if (signal?.aborted === true) return;
-      listed(JSON.stringify('values' in entry && !entry.beside ? entry.values : entry));
-    }
+    const digest = await this.digest(signal);
+    if (digest !== null) listed(digest);
+  }
+
+  /** Values with equal digests yield the same inputs in one job. Null if `signal` has aborted. */
+  async digest(signal?: AbortSignal): Promise<string | null> {
+    // Hosts may reach the same file by different paths.
+    const options = [withFiles(this.spec, () => ''), this.options.nameTemplate];
+    return (this.digested ??= await digestOf(await this.load(signal), options, signal));
   }
 
   private load(signal?: AbortSignal): Promise<Loaded> {

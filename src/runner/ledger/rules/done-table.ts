@@ -16,7 +16,15 @@
 import { check } from '../../../base/errors/assert.ts';
 import { NAME_DIGEST_BYTES } from '../../../base/records/items/item-key.ts';
 import type { DigestSet } from './digest-set.ts';
-import { HashIndex, hashOfKey, isSameKey, KEY_BYTES, keyView, viewOf } from './hash-index.ts';
+import {
+  HashIndex,
+  hashOfKey,
+  isSameKey,
+  KEY_BYTES,
+  keyView,
+  viewOf,
+  type KeyVisitor,
+} from './hash-index.ts';
 import { MARK_BYTES } from './row-mark.ts';
 
 export const RECORD_BYTES = 32;
@@ -213,6 +221,10 @@ export class DoneTable {
 
   key(entry: number): string {
     return this.rows.at(entry).toString('hex', 0, KEY_BYTES);
+  }
+
+  visitKey(entry: number, visit: KeyVisitor): void {
+    visit(this.rows.pageOf(entry), this.rows.offsetOf(entry));
   }
 
   /** Whether no other row of its item has a higher token. */

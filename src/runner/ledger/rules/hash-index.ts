@@ -6,6 +6,12 @@ const SLOTS_MIN = 16;
 export const viewOf = ({ buffer, byteOffset, byteLength }: Uint8Array): DataView =>
   new DataView(buffer, byteOffset, byteLength);
 
+/** The view is valid only during the call. */
+export type KeyVisitor = (key: DataView, at: number) => void;
+
+export const keyText = (key: DataView, at: number): string =>
+  Buffer.from(key.buffer, key.byteOffset + at, KEY_BYTES).toString('hex');
+
 const wanted = Buffer.alloc(KEY_BYTES);
 const wantedView = viewOf(wanted);
 let wantedItem = '';

@@ -13,7 +13,7 @@ import type { ItemState } from '../../../base/records/items/item.ts';
 import type { DoneRows } from '../../../base/records/legacy/snapshot-rows.ts';
 import type { DigestSet } from './digest-set.ts';
 import { DoneTable, RECORD_BYTES, STORED_ROW_BYTES } from './done-table.ts';
-import { HashIndex, hashOfKey, KEY_BYTES, keyView, viewOf } from './hash-index.ts';
+import { HashIndex, hashOfKey, keyText, keyView, viewOf, type KeyVisitor } from './hash-index.ts';
 import { IdentityIndex } from './identity-index.ts';
 import { ANY_PHASE, FLAG, type Pack, type PackedState } from './pack.ts';
 import { PackedTable, type Group, type RowTest } from './packed-table.ts';
@@ -191,6 +191,23 @@ export class ItemTable {
     );
   }
 
+  /** Visits the items whose last selection is this one, unless they are withdrawn. It decodes none. */
+  visitSelection(selection: number, visit: KeyVisitor): void {
+    const { done } = this;
+    for (const [item, state] of this.held)
+      if (state.selection === selection) visit(keyView(item), 0);
+    this.packed.visitSelection(selection, visit);
+    for (let entry = 0; entry < done.count; entry++)
+      if (done.selection(entry) === selection && this.isCountedRow(entry))
+        done.visitKey(entry, visit);
+  }
+
+  keysInSelection(selection: number): string[] {
+    const keys: string[] = [];
+    this.visitSelection(selection, (key, at) => keys.push(keyText(key, at)));
+    return keys;
+  }
+
   /** The failed items, also those that are set aside. */
   failures(): Entries {
     return this.packedWhere(FLAG.failed);
@@ -309,7 +326,7 @@ export class ItemTable {
   private deleteHeld(key: DataView, at: number): boolean {
     const hash = hashOfKey(key, at);
     if (this.heldHashes.find(hash) < 0) return false;
-    const item = Buffer.from(key.buffer, key.byteOffset + at, KEY_BYTES).toString('hex');
+    const item = keyText(key, at);
     const state = this.held.get(item);
     if (state === undefined) return false;
     for (const index of [this.held, this.leased, this.committing]) index.delete(item);

@@ -1,6 +1,7 @@
 /**
  * The operation `keep` selects the finished items of an earlier selection all at once, and lists only
- * the exceptions. So a run writes for what has changed, and not for what has not.
+ * the exceptions. So a run writes for what has changed, and not for what has not. For an unchanged list,
+ * it selects the pending items too (selection/whole-list.ts).
  *
  * Guarantee: it selects only items that the run has named. The exceptions are computed from the very
  * state to which the transaction applies, so other writers cannot add to what it covers.
@@ -9,6 +10,7 @@ import type { OperationOf } from '../../../base/records/items/item.ts';
 import type { DoneTable } from './done-table.ts';
 import type { ItemTable } from './item-table.ts';
 import { FLAG } from './pack.ts';
+import type { RowTest } from './packed-table.ts';
 
 type Keep = OperationOf<'keep'>;
 
@@ -26,6 +28,12 @@ interface Rows {
 
 const sizeOf = ({ done, failed }: Rows): number => done.length + failed.length;
 
+const coversRow =
+  ({ from, share }: Pick<Keep, 'from' | 'share'>): RowTest =>
+  (pack, row) =>
+    pack.selection(row) === from &&
+    (share === undefined || (pack.identityHash(row) >>> 0) % share.size === share.rank);
+
 /** The done and failed items of the share whose last selection is `from`. */
 const finishedRows = (items: ItemTable, { from, share }: Pick<Keep, 'from' | 'share'>): Rows => {
   const { rank, size } = share ?? { rank: 0, size: 1 };
@@ -35,10 +43,7 @@ const finishedRows = (items: ItemTable, { from, share }: Pick<Keep, 'from' | 'sh
       items.done.selection(entry) === from && items.done.identityHash(entry) % size === rank;
     if (isCovered && items.isCountedRow(entry)) done.push(entry);
   }
-  const failed = items.packed.where(
-    FLAG.failed,
-    (pack, row) => pack.selection(row) === from && (pack.identityHash(row) >>> 0) % size === rank,
-  );
+  const failed = items.packed.where(FLAG.failed, coversRow({ from, share: { rank, size } }));
   return { done, failed: [...failed] };
 };
 
@@ -47,9 +52,15 @@ const keysOf = (items: ItemTable, { done, failed }: Rows): string[] => [
   ...failed.map((entry) => items.packed.key(entry)),
 ];
 
-/** The keys of the items that this operation would cover without exceptions. */
+/** The keys of the finished items that this operation would cover without exceptions. */
 export const coveredKeys = (items: ItemTable, keep: Pick<Keep, 'from' | 'share'>): string[] =>
   keysOf(items, finishedRows(items, keep));
+
+/** Sets `pending` only if there are such items, because it needs a capability. */
+export const keepOfAll = (items: ItemTable, from: number): Keep => {
+  const [pending] = items.packed.where(FLAG.pending, coversRow({ from }));
+  return { kind: 'keep', from, ...(pending !== undefined && { pending: true }), except: [] };
+};
 
 /** Moves the covered items into the table's `selection`, except those with the keys `skipped`. */
 export const applyKeep = (
@@ -60,14 +71,14 @@ export const applyKeep = (
 ): { readonly done: number; readonly failed: number } => {
   const except = [...keep.except, ...skipped];
   const rows = finishedRows(items, keep);
-  const [exceptDone, exceptFailed] = [items.done, items.packed].map(
+  const [exceptDone, exceptPacked] = [items.done, items.packed].map(
     (table) => new Set(except.map((item) => table.find(item))),
   ) as [Set<number>, Set<number>];
   const done = rows.done.filter((entry) => !exceptDone.has(entry));
-  const failed = rows.failed.filter((entry) => !exceptFailed.has(entry));
   for (const entry of done) items.done.select(entry, selection);
-  for (const entry of failed) items.packed.selectFailed(entry);
-  return { done: done.length, failed: failed.length };
+  const failed = items.packed.select('failed', coversRow(keep), exceptPacked);
+  if (keep.pending === true) items.packed.select('pending', coversRow(keep), exceptPacked);
+  return { done: done.length, failed };
 };
 
 /** The finished items of one shard that a run has named. A done item takes one byte. */

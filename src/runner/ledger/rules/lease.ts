@@ -16,7 +16,7 @@
  * transaction log (ledger.ts) gives each transition exactly one predecessor.
  */
 import type { Transaction } from '../../../base/records/generated/transaction.ts';
-import { inputOf } from '../../../base/records/items/item-input.ts';
+import { assignInput } from '../../../base/records/items/item-input.ts';
 import type { Interruption, OperationOf, ItemState } from '../../../base/records/items/item.ts';
 import { isFaultInjected } from '../../../base/errors/fault-points.ts';
 import { merged } from '../../../base/errors/merged.ts';
@@ -46,15 +46,14 @@ export interface Actor {
   readonly members: ReadonlySet<string>;
 }
 
-export const addItem = (operation: OperationOf<'add'> | OperationOf<'again'>): ItemState => ({
-  phase: 'pending',
-  ...inputOf(operation),
-  grants: 0,
-  attempts: 0,
-  owner: '',
-  record: '',
-  reason: '',
-});
+export const addItem = (operation: OperationOf<'add'> | OperationOf<'again'>): ItemState =>
+  Object.assign(assignInput({ phase: 'pending' } as const, operation), {
+    grants: 0,
+    attempts: 0,
+    owner: '',
+    record: '',
+    reason: '',
+  });
 
 /**
  * Makes a finished item pending, with all its attempts. The token check keeps a repeated request

@@ -344,9 +344,13 @@ export const needsNoMember = ({ number, operations, outside }: Transaction): boo
 
 /**
  * Applies the next transaction of the log to `state` in place, or returns why it cannot be the
- * next.
+ * next. Its writer passes the draft in which it `prepared` the operations, which already has their effects.
  */
-export const applyTransaction = (state: ShardState, transaction: Transaction): Applied => {
+export const applyTransaction = (
+  state: ShardState,
+  transaction: Transaction,
+  prepared?: Draft,
+): Applied => {
   if (transaction.epoch !== state.epoch) return invalid('it belongs to another epoch');
   if (transaction.shard !== state.shard) return invalid('it belongs to another shard');
   if (transaction.number !== state.number + 1) return invalid('its number is not the next one');
@@ -363,15 +367,16 @@ export const applyTransaction = (state: ShardState, transaction: Transaction): A
     return invalid('a roll operation stands elsewhere than last');
   if (last?.kind === 'roll' && segmentStart(last.segment) !== transaction.number + 1)
     return invalid('a roll operation names a segment that does not follow');
-  const draft = new Draft(state, transaction.incarnation);
-  if (first?.kind === 'view') draft.enterView(first);
+  const isPrepared = prepared?.base === state;
+  const draft = isPrepared ? prepared : new Draft(state, transaction.incarnation);
+  if (!isPrepared && first?.kind === 'view') draft.enterView(first);
   if (!needsNoMember(transaction) && !draft.actor.members.has(transaction.incarnation))
     return invalid('its writer is not a member of the view');
   for (const [index, operation] of transaction.operations.entries()) {
     if (operation.kind === 'view' || operation.kind === 'roll') continue;
     if (isOnItem(operation) && shardOf(operation.item, state.shards) !== state.shard)
       return invalid(`operation ${index} is about an item of another shard`);
-    const refusal = draft.apply(operation);
+    const refusal = isPrepared ? null : draft.apply(operation);
     if (refusal !== null) return invalid(`operation ${index} (${operation.kind}): ${refusal}`);
   }
   draft.merge();

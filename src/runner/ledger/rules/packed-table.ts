@@ -3,11 +3,11 @@
  *
  * An item that changes leaves its row and gets a new one at the end. So the numbers of the rows are
  * the order of arrival, and the rows from some number on are all that has changed since, except
- * by `selectFailed`. A pack is freed when its last item has left.
+ * by `select`. A pack is freed when its last item has left.
  */
 import type { ItemState } from '../../../base/records/items/item.ts';
 import type { DigestSet } from './digest-set.ts';
-import { HashIndex, hashOfKey, isSameKey, keyView } from './hash-index.ts';
+import { HashIndex, hashOfKey, isSameKey, keyView, type KeyVisitor } from './hash-index.ts';
 import { PendingQueue, positionOf } from './order.ts';
 import {
   ANY_PHASE,
@@ -94,11 +94,27 @@ export class PackedTable {
     return this.packOf(entry).selection(entry % PACK_ROWS);
   }
 
-  /** Moves a failed item that is set aside into the selection. It keeps its row. */
-  selectFailed(entry: number): void {
-    this.packOf(entry).select(entry % PACK_ROWS, this.selection);
-    this.counts.setAside -= 1;
-    this.counts.failed += 1;
+  /** Selects the items that pass the test, and counts them. They must be set aside, and keep their rows. */
+  select(phase: 'pending' | 'failed', test: RowTest, except: ReadonlySet<number>): number {
+    let count = 0;
+    this.each(FLAG[phase], (pack, row, entry) => {
+      if (!test(pack, row) || except.has(entry)) return;
+      pack.select(row, this.selection);
+      count += 1;
+      if (phase === 'pending' && (pack.flags(row) & FLAG.delayed) !== 0)
+        this.delayed.add(pack.key(row));
+    });
+    this.counts.setAside -= count;
+    this.counts[phase] += count;
+    if (phase === 'pending') this.queue = null;
+    return count;
+  }
+
+  /** Visits the pending and failed items whose last selection is this one. */
+  visitSelection(selection: number, visit: KeyVisitor): void {
+    this.each(FLAG.pending | FLAG.failed, (pack, row) => {
+      if (pack.selection(row) === selection) visit(pack.view, row * ROW_BYTES);
+    });
   }
 
   /** The item must have a row. */
@@ -274,7 +290,7 @@ export class PackedTable {
 
   private each(flags: number, visit: (pack: Pack, row: number, entry: number) => void): void {
     this.packs.forEach((pack, index) => {
-      if (pack === undefined) return;
+      if (pack === undefined || (pack.allFlags & flags) === 0) return;
       for (let row = 0; row < pack.count; row++)
         if ((pack.flags(row) & flags) !== 0) visit(pack, row, index * PACK_ROWS + row);
     });

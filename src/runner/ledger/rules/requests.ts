@@ -6,7 +6,12 @@
  */
 import type { OpenedItem } from '../../../base/ports/inputs.ts';
 import { check } from '../../../base/errors/assert.ts';
-import { identityOf, inputOf, type ItemInput } from '../../../base/records/items/item-input.ts';
+import {
+  assignInput,
+  identityOf,
+  inputOf,
+  type ItemInput,
+} from '../../../base/records/items/item-input.ts';
 import type { ItemTable } from './item-table.ts';
 import { Draft, type Choice, type ShardState } from './ledger.ts';
 import type {
@@ -19,7 +24,7 @@ import type {
   LeaseRefusal,
 } from '../../../base/records/items/item.ts';
 import { TRANSACTION_BYTES_MAX, TRANSACTION_OPERATIONS_MAX } from '../../../base/records/limits.ts';
-import { EXCEPTIONS_MAX, KEEPS_MAX, type KeptShare, type NamedItems } from './kept.ts';
+import { EXCEPTIONS_MAX, KEEPS_MAX, keepOfAll, type KeptShare, type NamedItems } from './kept.ts';
 import { nextToken } from './lease.ts';
 import { isMarkedWith } from './row-mark.ts';
 import {
@@ -102,6 +107,8 @@ export type Request =
       Steered)
   /** Selects those of the named items for which `keep` takes fewer keys than `select`. */
   | { readonly kind: 'keep'; readonly named: NamedItems; readonly share?: KeptShare | undefined }
+  /** Selects all done, failed and pending items of an earlier selection. */
+  | { readonly kind: 'keep-all'; readonly from: number }
   /** Gives their `rank` to those of the items that are pending or leased, and have none. */
   | { readonly kind: 'rank'; readonly items: readonly NewItem[] }
   | {
@@ -180,6 +187,8 @@ export type Prepared =
       readonly operations: Operation[];
       /** One for each request that fitted, in order. */
       readonly outcomes: Outcome[];
+      /** The effects of the operations. */
+      readonly draft: Draft;
     };
 
 const OPERATION_BYTES = 640;
@@ -304,7 +313,7 @@ export const prepare = (
   }
   if (entering && (fenced || operations.length > 0)) operations.unshift(entry);
   check(operations.length < TRANSACTION_OPERATIONS_MAX, 'a transaction has a bounded length');
-  return { ok: true, operations, outcomes };
+  return { ok: true, operations, outcomes, draft };
 };
 
 const prepareOne = (draft: Draft, request: Request, operations: Operation[]): Outcome => {
@@ -322,11 +331,8 @@ const prepareOne = (draft: Draft, request: Request, operations: Operation[]): Ou
     case 'add':
       return prepareAdd(draft, request, operations);
     case 'keep':
-      for (const keep of request.named.keeps(draft.base.items, draft.selection, request.share)) {
-        check(draft.apply(keep) === null, 'items are kept from an earlier selection');
-        operations.push(keep);
-      }
-      return { kind: 'fence' };
+    case 'keep-all':
+      return prepareKeep(draft, request, operations);
     case 'rank':
       return prepareRank(draft, request.items, operations);
     case 'claim':
@@ -351,6 +357,22 @@ const prepareOne = (draft: Draft, request: Request, operations: Operation[]): Ou
   }
 };
 
+const prepareKeep = (
+  draft: Draft,
+  request: Extract<Request, { kind: 'keep' | 'keep-all' }>,
+  operations: Operation[],
+): Outcome => {
+  const { items } = draft.base;
+  const keeps =
+    request.kind === 'keep'
+      ? request.named.keeps(items, draft.selection, request.share)
+      : [keepOfAll(items, request.from)];
+  for (const keep of keeps)
+    check(draft.apply(keep) === null, 'items are kept from an earlier selection');
+  operations.push(...keeps);
+  return { kind: 'fence' };
+};
+
 const prepareAdd = (
   draft: Draft,
   { items, cancel, ...rule }: Extract<Request, { kind: 'add' }>,
@@ -369,7 +391,7 @@ const prepareAdd = (
       twins.push(item);
       continue;
     }
-    const operation = namingOf(item, draft, rule);
+    const operation = namingOf(item, known, draft, rule);
     if (operation === null) continue;
     if (operation.kind === 'add') added++;
     if (operation.kind === 'again') again++;
@@ -382,10 +404,14 @@ const prepareAdd = (
 };
 
 /** The operation that brings an item into the selection; null if it needs none. */
-const namingOf = (found: NewItem, draft: Draft, rule: RerunRule): Operation | null => {
+const namingOf = (
+  found: NewItem,
+  known: ItemState | undefined,
+  draft: Draft,
+  rule: RerunRule,
+): Operation | null => {
   const { item } = found;
-  const known = draft.get(item);
-  if (known === undefined) return { kind: 'add', item, ...inputOf(found) };
+  if (known === undefined) return assignInput({ kind: 'add', item } as const, found);
   const kind = operationFor(item, known, draft.selection, rule);
   if (kind === null) return null;
   // The scan may have seen an older state. An input without its content must replace no other.

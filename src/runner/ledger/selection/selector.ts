@@ -10,7 +10,7 @@
 import { invariant } from '../../../base/errors/assert.ts';
 import type { OutputFile } from '../../../base/ports/results.ts';
 import type { Log } from '../../../base/ports/log.ts';
-import type { KnownVersion } from '../../../base/ports/inputs.ts';
+import type { KnownVersion, SelectedList } from '../../../base/ports/inputs.ts';
 import { identityOf, inputOf, type SizeAndTime } from '../../../base/records/items/item-input.ts';
 import { nameDigest, twinKey } from '../../../base/records/items/item-key.ts';
 import type { ItemState } from '../../../base/records/items/item.ts';
@@ -38,6 +38,7 @@ import {
 import type { IdentityRule } from '../../../base/records/legacy/identity-rule.ts';
 import type { LedgerOptions } from '../types.ts';
 import { KeptItems } from './kept-items.ts';
+import { isIntact, keepAll, type Shards } from './whole-list.ts';
 
 export interface Added {
   readonly added: number;
@@ -64,13 +65,10 @@ export type SelectorOptions = Pick<
   | 'keptItemsMin'
 >;
 
-export interface SelectorLedger {
+export interface SelectorLedger extends Shards {
   readonly log: Log;
-  /** The state of each shard, as far as its log was read. */
-  readonly logs: readonly { readonly state: ShardState }[];
   /** Resolves when all logs have been read once. */
   readonly readAll: () => Promise<void>;
-  readonly submit: (shard: number, request: Request) => Promise<Outcome>;
 }
 
 /** The most result records that are read in parallel. */
@@ -82,6 +80,8 @@ export class Selector {
   identity: IdentityRule;
   selection: number;
   readonly kept: KeptItems;
+  /** True while only some shards have selected their part of a list. */
+  isReselecting = false;
   private readonly options: SelectorOptions;
   private readonly ledger: SelectorLedger;
   /**
@@ -117,8 +117,8 @@ export class Selector {
    * unselected.
    */
   async add(items: readonly NewItem[], signal?: AbortSignal): Promise<Added> {
-    for (const item of items)
-      invariant(isNewItem(item), `an item can be written: ${JSON.stringify(item).slice(0, 256)}`);
+    const bad = items.find((item) => !isNewItem(item)) ?? null;
+    invariant(bad === null, `an item can be written: ${JSON.stringify(bad).slice(0, 256)}`);
     const wanted = items.filter(({ parent }) => {
       const state = parent === null ? undefined : this.stateOf(parent);
       return state === undefined || isSelected(state, this.selection);
@@ -130,11 +130,12 @@ export class Selector {
 
   /**
    * Notes the finished items that need only be selected in `kept`, and returns the others, for `add`.
-   * With feedback it notes none, because descendants must enter the selection first.
+   * With feedback it notes none, because descendants must enter the selection first. A job's first
+   * selection has nothing to keep.
    */
   noteKept(items: readonly NewItem[]): readonly NewItem[] {
     const { filesOf, keptItemsMin = KEPT_ITEMS_MIN } = this.options;
-    if (filesOf !== undefined || this.count < keptItemsMin) return items;
+    if (filesOf !== undefined || this.selection <= 1 || this.count < keptItemsMin) return items;
     return items.filter((found) => {
       const item = this.itemOf(found);
       if (!this.isKept(item)) return true;
@@ -150,6 +151,22 @@ export class Selector {
     if (operationFor(item.item, known, this.selection, this.options) !== 'select') return false;
     const input = item.isFinished === true ? null : selectedInput(known, item, items);
     return input === null || (known.phase === 'failed' && hasOnlyMoved(known, input));
+  }
+
+  /**
+   * Has the effect of `add` for all items of a list that an earlier scan has selected. Resolves to false,
+   * and selects nothing, if this run may treat some of them differently from the others.
+   */
+  async reselect(list: SelectedList): Promise<boolean> {
+    const { outdated, verdicts, retriesFailed, filesOf, heldCancels } = this.options;
+    const exceptions = [outdated, verdicts, await heldCancels?.()];
+    if (exceptions.some((each) => (each?.size ?? 0) > 0)) return false;
+    if (retriesFailed === true || filesOf !== undefined) return false;
+    if (list.selection > this.selection || !(await isIntact(this.ledger, list))) return false;
+    if (list.selection === this.selection) return true;
+    this.isReselecting = true;
+    await keepAll(this.ledger, list.selection).finally(() => (this.isReselecting = false));
+    return true;
   }
 
   /** Adds or selects files that an exploration has kept, whether or not their parent is selected. */
@@ -279,6 +296,7 @@ export class Selector {
 
   private withIdentityRule(item: NewItem): NewItem {
     const { isNamed, byName } = this.identity;
+    if (isNamed && !byName) return item;
     return {
       ...item,
       ...(isNamed ? {} : { isNamed }),
@@ -416,7 +434,7 @@ export class Selector {
       const cancel = item.adopted ? undefined : held?.get(item.name ?? '');
       const { shard, items: table } = this.shardOf(item.item);
       const known = table.get(item.item);
-      if (this.isTwin(item)) twins.push(item);
+      if (known !== undefined && this.isTwin(item)) twins.push(item);
       else if (known !== undefined && operationFor(item.item, known, this.selection, rule) === null)
         tally.known++;
       else if (cancel !== undefined && !this.wasCancelled(item, cancel))

@@ -9,7 +9,7 @@ import { pacer } from '../../../base/async/pacer.ts';
 import { FlockstepError } from '../../../base/errors/errors.ts';
 import { EMPTY, openRecord } from '../../../base/records/envelope.ts';
 import { layout } from '../../../base/records/layout.ts';
-import { applyTransaction, emptyShard, type ShardState } from '../rules/ledger.ts';
+import { applyTransaction, emptyShard, type Draft, type ShardState } from '../rules/ledger.ts';
 import { captureShard, decodeSnapshot, encodeSnapshot } from '../rules/snapshot.ts';
 import { BINARY } from '../../../base/records/items/snapshot-forms.ts';
 import { DAMAGE_TIMEOUT_MS, TRANSACTION_BYTES_MAX } from '../../../base/records/limits.ts';
@@ -228,11 +228,11 @@ export class ShardReader {
   }
 
   /** Applies the next transaction. Ignores one that is already applied. */
-  apply(transaction: Transaction, source: Source): void {
+  apply(transaction: Transaction, source: Source, prepared?: Draft): void {
     const { state } = this;
     if (transaction.number <= state.number) return;
     this.#context.beforeApply?.(transaction, state);
-    const applied = applyTransaction(state, transaction);
+    const applied = applyTransaction(state, transaction, prepared);
     if (!applied.ok) throw this.damaged(source.path, applied.invalid);
     this.#onApplied?.(transaction, source.bytes);
   }

@@ -18,7 +18,7 @@ import type { LockDescriptor } from '../../../base/ports/locks.ts';
 import { capabilityMark, marksOfValues } from '../../../base/records/capabilities.ts';
 import { openRecord, sealRecord, sealedDigest } from '../../../base/records/envelope.ts';
 import { layout } from '../../../base/records/layout.ts';
-import { type ShardState } from '../rules/ledger.ts';
+import type { Draft, ShardState } from '../rules/ledger.ts';
 import { prepare, viewOf, type Outcome, type Request, type Writer } from '../rules/requests.ts';
 import { segmentName, segmentStart } from '../../../base/records/segment.ts';
 import { wasApplied } from '../rules/lease.ts';
@@ -257,7 +257,7 @@ export class ShardLog {
         const operations = this.#withRoll(prepared.operations, segment);
         const isLinked =
           operations.length === 0 ||
-          (await this.#publish(operations as [Operation, ...Operation[]]));
+          (await this.#publish(operations as [Operation, ...Operation[]], prepared.draft));
         await this.#afterRoll(segment);
         this.#lostRaces = isLinked ? 0 : this.#lostRaces + 1;
         if (!isLinked) {
@@ -328,7 +328,7 @@ export class ShardLog {
    * Links these operations under the next number. Returns false if another transaction has that
    * number.
    */
-  async #publish(operations: [Operation, ...Operation[]]): Promise<boolean> {
+  async #publish(operations: [Operation, ...Operation[]], draft: Draft): Promise<boolean> {
     const { epoch, shard, number, last } = this.state;
     const { incarnation } = this.#writer;
     const view = viewOf(this.state, this.#writer);
@@ -336,6 +336,9 @@ export class ShardLog {
     const requires = [
       ...(first.kind === 'view' && first.stopped ? (['announced-stops'] as const) : []),
       ...(operations.some(({ kind }) => kind === 'keep') ? (['kept-items'] as const) : []),
+      ...(operations.some((each) => each.kind === 'keep' && each.pending)
+        ? (['kept-pending'] as const)
+        : []),
       ...(operations.some((each) => 'retains' in each || 'unstarted' in each)
         ? (['retained-results'] as const)
         : []),
@@ -355,6 +358,7 @@ export class ShardLog {
     };
     const bytes = sealRecord(body);
     const own: Transaction = { ...body, digest: sealedDigest(bytes) };
+    // One transaction that does not fit the schema would make the whole log unreadable.
     invariant(TRANSACTION.is(own), `a written transaction can be read: ${TRANSACTION.why()}`);
     invariant(bytes.length <= TRANSACTION_BYTES_MAX, 'a written transaction is within its bound');
     const path = layout.transaction(epoch, this.state, number + 1);
@@ -372,7 +376,7 @@ export class ShardLog {
         ? wasApplied(own, this.state.items, incarnation)
         : contested.digest === own.digest;
     if (outcome.outcome === 'created') {
-      this.#reader.apply(own, { path, bytes: bytes.length });
+      this.#reader.apply(own, { path, bytes: bytes.length }, draft);
       // A snapshot that covers the transaction may have been loaded meanwhile.
       if (contested.digest !== own.digest && !isPassed())
         throw this.#reader.damaged(

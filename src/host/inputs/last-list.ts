@@ -1,0 +1,62 @@
+/**
+ * Records the last long list of values, so that a run with the same list need not turn it into items
+ * again [P-323]. The record is checked against the ledger before use, so it may be stale or missing,
+ * and is not synced.
+ */
+import { hash } from 'node:crypto';
+import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
+import type { ScanEntry, ScanShare } from '../../base/ports/inputs.ts';
+import { openRecord, sealRecord } from '../../base/records/envelope.ts';
+import { LAST_LIST, type LastList } from '../../base/records/generated/last-list.ts';
+import { layout } from '../../base/records/layout.ts';
+import { RECORD_BYTES_MAX } from '../../base/records/limits.ts';
+import { reuseOrder, storingOrder, type SelectionOfJob } from './stored-order.ts';
+import type { Values } from './values/value-inputs.ts';
+
+interface List {
+  readonly values: Values;
+  /** Everything besides the values that decides whether `scan` accepts them. */
+  readonly checks?: unknown;
+  readonly scan: (share: ScanShare) => AsyncIterable<ScanEntry>;
+}
+
+export const digestOfList = async (
+  { values, checks }: Omit<List, 'scan'>,
+  signal?: AbortSignal,
+): Promise<string> => hash('sha256', JSON.stringify([await values.digest(signal), checks]));
+
+const readLastList = ({ directory, epoch }: SelectionOfJob): LastList | null => {
+  const bytes = unlessFailing(() => directory.readFresh(layout.lastList(epoch), RECORD_BYTES_MAX));
+  const opened = bytes === null ? null : openRecord(bytes, LAST_LIST);
+  return opened?.ok === true ? opened.value : null;
+};
+
+export const storeLastList = (
+  { directory, epoch, selection }: SelectionOfJob,
+  { list, count, checksum, orders }: Pick<LastList, 'list' | 'count' | 'checksum' | 'orders'>,
+): Promise<void> => {
+  const record = sealRecord({ schema: LAST_LIST.schema, list, selection, count, checksum, orders });
+  return directory.replace(layout.lastList(epoch), record).catch(ignoreFailure);
+};
+
+/** Scans a whole list, or only a sample of it if `share.reselect` has selected its items. */
+export async function* scanList(
+  source: List,
+  share: ScanShare,
+  job: SelectionOfJob,
+): AsyncIterable<ScanEntry> {
+  const list = await digestOfList(source, share.signal);
+  if (share.signal?.aborted === true) return;
+  const last = share.known?.count === 0 ? null : readLastList(job);
+  const isUnchanged = last?.list === list && (await reuseOrder(last.orders, share, job));
+  if (isUnchanged && (await share.reselect?.(last)) === true) {
+    await storeLastList(job, last);
+    const known = { count: last.count, has: () => true };
+    return yield* source.scan({ ...share, known, isSample: true });
+  }
+  const orders: string[] = [];
+  yield* storingOrder(source.scan(share), share, job, orders);
+  const selected = await share.finishList?.();
+  if (selected?.selection === job.selection)
+    await storeLastList(job, { list, orders, ...selected });
+}

@@ -1,0 +1,44 @@
+/**
+ * Selects all items of an unchanged list at once [P-323].
+ *
+ * Guarantee: it selects exactly the items that the list has named. That rests on the ledger alone: the
+ * items that are left in the earlier selection must have the list's checksum. Whatever was added,
+ * withdrawn or selected by another run since then changes that sum.
+ */
+import type { SelectedList } from '../../../base/ports/inputs.ts';
+import { KeyChecksum } from '../rules/key-checksum.ts';
+import type { ShardState } from '../rules/ledger.ts';
+import { chunksOf } from '../rules/new-items.ts';
+import { finishedItemOf, type Outcome, type Request } from '../rules/requests.ts';
+
+export interface Shards {
+  /** The state of each shard, as far as its log was read. */
+  readonly logs: readonly { readonly state: ShardState }[];
+  readonly submit: (shard: number, request: Request) => Promise<Outcome>;
+}
+
+export const checksumOf = (states: readonly ShardState[], selection: number): KeyChecksum => {
+  const checksum = new KeyChecksum();
+  for (const { items } of states)
+    items.visitSelection(selection, (key, at) => checksum.addKey(key, at));
+  return checksum;
+};
+
+/** Whether the items whose last selection is that of the list are exactly the list's items. */
+export const isIntact = async ({ logs, submit }: Shards, list: SelectedList): Promise<boolean> => {
+  // Once a shard has entered this run's selection, no item can enter an earlier one.
+  await Promise.all(logs.map(({ state }) => submit(state.shard, { kind: 'fence' })));
+  const states = logs.map(({ state }) => state);
+  return checksumOf(states, list.selection).text === list.checksum;
+};
+
+/** Moves all items of the selection `from` into the current one. */
+export const keepAll = async ({ logs, submit }: Shards, from: number): Promise<void> => {
+  const keepShard = async (log: Shards['logs'][number], shard: number): Promise<void> => {
+    await submit(shard, { kind: 'keep-all', from });
+    // A `keep` skips leased and committing items, and those that its own transaction changes.
+    const skipped = log.state.items.keysInSelection(from).map((item) => finishedItemOf(item));
+    for (const items of chunksOf(skipped)) await submit(shard, { kind: 'add', items });
+  };
+  await Promise.all(logs.map(keepShard));
+};

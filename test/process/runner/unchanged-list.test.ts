@@ -1,0 +1,73 @@
+/** A run with the same long list selects its items at once, and any change makes it scan them [P-323]. */
+import assert from 'node:assert/strict';
+import { existsSync, readdirSync, rmSync } from 'node:fs';
+import { test, type TestContext } from 'node:test';
+import type { LedgerCounts } from '../../../src/base/records/items/item.ts';
+import { readOrder } from '../../../src/host/inputs/stored-order.ts';
+import { openJob } from '../../../src/jobs/reader/open.ts';
+import { LONG_LIST_MIN } from '../../../src/runner/scheduler/input-import.ts';
+import { Project } from '../second-run-helpers.ts';
+
+const JOB = 'flockstep-out/.flockstep';
+const LINES = Array.from({ length: LONG_LIST_MIN }, (_, index) => `v${index + 1}`);
+
+const jobWith = (context: TestContext, lines: readonly string[]) => {
+  const project = new Project(context, { list: lines.join('\n') });
+  /** Runs one item. A run that keeps the pending items at once creates the mark of that capability. */
+  const runOne = async (options = ''): Promise<string> => {
+    const mark = project.at(`${JOB}/requires.kept-pending`);
+    rmSync(mark, { recursive: true, force: true });
+    const value = await project.stop(`--each-line list ${options}`);
+    return `${existsSync(mark) ? 'kept' : 'scanned'} ${value}`;
+  };
+  return { project, runOne };
+};
+
+test('a long list resumes in its order after add and cancel, also with a repeated line', async (t) => {
+  const { project, runOne } = jobWith(t, [...LINES, 'v9']);
+  assert.equal(await runOne(), 'scanned v1');
+  await project.ask(['cancel', 'v2']);
+  assert.equal(await runOne(), 'kept v3');
+  await project.ask(['add', ':::', 'extra']);
+  assert.match(await runOne(), /^kept (v4|extra)$/);
+  const { stdout } = await project.ask(['status', '--json']);
+  const { items, done, failed } = (JSON.parse(stdout) as { items: LedgerCounts }).items;
+  assert.deepEqual([items, done, failed], [LONG_LIST_MIN + 2, 3, 1]);
+  assert.equal((await project.ask(['verify'])).status, 0);
+});
+
+test('a reordered list is scanned once, and later runs take over or restore its stored order', async (t) => {
+  const { project, runOne } = jobWith(t, LINES);
+  await runOne();
+  project.write({ list: LINES.toReversed().join('\n') });
+  assert.equal(await runOne(), `scanned ${LINES.at(-1)}`);
+  assert.equal(await runOne(), `kept ${LINES.at(-2)}`);
+  const { directory, view } = await openJob(project.at(JOB), 'test');
+  const positionOfFirst = async (): Promise<number | undefined> =>
+    (await readOrder({ directory, epoch: view.epoch })).get('v1');
+  assert.equal(await positionOfFirst(), LONG_LIST_MIN);
+  const orders = project.at(`${JOB}/epochs/${view.epoch}/orders`);
+  for (const name of readdirSync(orders)) rmSync(`${orders}/${name}`);
+  assert.equal(await runOne(), `scanned ${LINES.at(-3)}`);
+  assert.equal(await positionOfFirst(), LONG_LIST_MIN);
+});
+
+test('new declared paths are checked for all values of an unchanged list', async (t) => {
+  const { project, runOne } = jobWith(t, [...LINES, 'same.a', 'same.b']);
+  await runOne();
+  const run = project.start([
+    'run',
+    '--each-line',
+    'list',
+    '--makes',
+    '{.}.out',
+    '--',
+    'sh',
+    '-c',
+    'sleep 1',
+    '{}',
+  ]);
+  const { status, stderr } = await run.ended;
+  assert.notEqual(status, 0);
+  assert.match(stderr, /same\.a and same\.b/);
+});
