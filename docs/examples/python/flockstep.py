@@ -3362,7 +3362,7 @@ class Master(Messages):
     ) -> bool:
         """Adds an item to the job. Returns False if the job already has this content.
 
-        See docs/reference/agent.md#publishing-a-name-again for a name whose content changes.
+        See docs/reference/agent.md#republishing-an-input for a name whose content changes.
 
         Example:
             >>> master.publish("greeting", content="hello")

@@ -346,7 +346,7 @@ export class Cluster<P = any> {
 
   /**
    * Adds an input to the job. `added` is false if an item with the same content exists. You can publish
-   * a name again with different content (docs/reference/agent.md#publishing-a-name-again).
+   * a name again with different content (docs/reference/agent.md#republishing-an-input).
    *
    * @example
    * await cluster.publish({ name: 'first', content: 'a line of text' });

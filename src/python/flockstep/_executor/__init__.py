@@ -195,7 +195,7 @@ class Executor(concurrent.futures.Executor):
         """Adds the call `fn(*args, **kwargs)` to the job, and returns its future.
 
         The future raises the call's own exception, or a pickling error. See
-        docs/reference/python-package.md#how-a-call-ends for the other cases.
+        docs/reference/python-package.md#call-outcomes for the other cases.
 
         To get results in completion order, pass the futures to `concurrent.futures.as_completed`.
         `concurrent.futures.wait` also works.
