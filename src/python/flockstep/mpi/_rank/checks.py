@@ -411,6 +411,8 @@ def _checked(name: str, method: Callable[..., Any], is_collective: bool) -> Call
         with _within(call):
             if isinstance(self, Comm):
                 _note_object_buffers(call, self, dict(enumerate(arguments), **named))
+            elif isinstance(self, Datatype):
+                _require_commit(self)
             try:
                 result = method(self, *arguments, **named)
             except MpiError:
@@ -559,15 +561,6 @@ def _set_view(create: Any, view: View, *arguments: Any) -> None:
     create(view, *arguments)
     for datatype in arguments[1:3]:
         _require_commit(datatype)
-
-
-def _pack(pack: Any, datatype: Datatype, *arguments: Any, **named: Any) -> Any:
-    _require_commit(datatype)
-    return pack(datatype, *arguments, **named)
-
-
-_hook(Datatype, "Pack")(_pack)
-_hook(Datatype, "Unpack")(_pack)
 
 
 @_hook(Buffer, "__init__")
@@ -826,6 +819,7 @@ def install(irecv_bytes: str) -> None:
     for kind, pattern, is_collective in (
         (Comm, r"(?i)i?[brs]?(send|recv).*", False),
         (MatchedMessage, r"(?i)i?recv", False),
+        (Datatype, r"Pack|Unpack", False),
         (Win, r"(?i)r?(put|get|accumulate)", False),
         (File, r"I(read|write).*|[RW].*_begin", False),
         (Comm, r"(?i)i?(bcast|gather|scatter|reduce|scan|exscan).*", True),
