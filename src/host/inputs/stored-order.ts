@@ -132,7 +132,7 @@ export const readOrder = async (job: Job): Promise<ReadonlyMap<string | null, nu
       throw new FlockstepError(
         'E_RECORD',
         `${directory.hostPath(path)}, which has the order of the inputs, is missing or damaged: ` +
-          'remove it, and repeat the line that ran the job',
+          'remove it, and repeat the command that ran the job',
       );
     lines.push(Buffer.from(bytes));
   }

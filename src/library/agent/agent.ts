@@ -358,7 +358,7 @@ export class Agent {
   private complete(request: AgentRequestOf<'complete'>): void {
     const { item, token, exitStatus = 0, stdout, stdoutBase64, stderr, failed } = request;
     if (stdout !== undefined && stdoutBase64 !== undefined)
-      throw usage('complete: stdout and stdoutBase64 exclude each other');
+      throw usage('complete: stdout and stdoutBase64 are mutually exclusive');
     const bytes = bytesOf(stdout, stdoutBase64);
     this.pool.complete(item, token, { exitStatus, stdout: bytes, stderr, failed });
   }

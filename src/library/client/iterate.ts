@@ -29,30 +29,30 @@ export interface RoundPlace {
 
 /** The options of `Cluster.iterate`. */
 export interface IterateOptions<State> {
-  /** Says whether a state is the last. Every member calls it, and the answer of rank 0 counts. */
+  /** Returns whether a state is the last. Every member calls it, and the answer of rank 0 counts. */
   readonly until: (state: State) => boolean | Promise<boolean>;
-  /** Any value that members can exchange, such as the data. Another version begins anew. */
+  /** Any value that members can exchange, such as the data. A new version restarts from scratch. */
   readonly version?: unknown;
-  /** With false, the computation goes on from its stored state after an edit of `step`. Default: true. */
+  /** If false, the computation resumes from its stored state after an edit of `step`. Default: true. */
   readonly compareCode?: boolean;
-  /** The least time between two stored states. The last state is always stored. Default: 0. */
+  /** The minimum time between two stored states. The last state is always stored. Default: 0. */
   readonly storeIntervalMs?: number;
 }
 
 /**
- * The error with which `Cluster.iterate` rejects on every member if `step` or `until` has thrown. It has
+ * The error with which `Cluster.iterate` rejects on every member if `step` or `until` throws. It has
  * the `name` and `message` of the thrown error. It is only a type, so `instanceof` cannot test for it.
  */
 export interface IterationError extends Error {
-  /** The rank of the member that has thrown. On that member, `cause` is what it has thrown. */
+  /** The rank of the member that threw. On that member, `cause` is the thrown value. */
   readonly rank: number;
   /** The host of that member. */
   readonly host: string;
-  /** The `code` of the thrown error, if it is a text. */
+  /** The `code` of the thrown error, if it is a string. */
   readonly code?: string;
 }
 
-/** Makes the next state. Only what rank 0 returns counts. */
+/** Computes the next state. Only what rank 0 returns counts. */
 export type Step<State> = (state: State, place: RoundPlace) => State | Promise<State>;
 
 type Instruction = AgentMessageOf<'iterated'>['instruction'];
@@ -65,12 +65,12 @@ const OPTIONS = new Set(['until', 'version', 'compareCode', 'storeIntervalMs']);
 const sourceOf = (step: unknown): string => Function.prototype.toString.call(step);
 
 const checkArguments = (step: unknown, options?: Partial<IterateOptions<never>>): void => {
-  if (typeof step !== 'function') refuseUsage('iterate: the second argument is a function');
+  if (typeof step !== 'function') refuseUsage('iterate: the second argument must be a function');
   if (typeof options?.until !== 'function')
-    refuseUsage('iterate: the option `until` is a function that says whether a state is the last');
+    refuseUsage('iterate: the option `until` must be a function that detects the last state');
   const { compareCode = true } = options ?? {};
   if (typeof compareCode !== 'boolean')
-    refuseUsage('iterate: the option `compareCode` is true or false');
+    refuseUsage('iterate: the option `compareCode` must be true or false');
   if (compareCode && options?.version === undefined && sourceOf(step).endsWith('{ [native code] }'))
     refuseUsage(
       'iterate: a bound or built-in step has no text to compare, so it needs a `version`',

@@ -236,7 +236,7 @@ const checkedText = (request: AgentRequest): string => {
 
 const whyNotRequest = (text: string): string => {
   if (Buffer.byteLength(text) > AGENT_LINE_BYTES_MAX)
-    return `longer than ${AGENT_LINE_BYTES_MAX} bytes: give a path instead`;
+    return `longer than ${AGENT_LINE_BYTES_MAX} bytes: pass a path instead`;
   const parsed: unknown = JSON.parse(text);
   return AGENT_REQUEST.is(parsed) ? whyUnparsable(text) : AGENT_REQUEST.why();
 };

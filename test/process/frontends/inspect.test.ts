@@ -306,7 +306,7 @@ describe('what cannot be told', () => {
     assert.deepEqual(
       files.map(({ exitCode, bytes, headline }) => [exitCode, bytes, headline]),
       [
-        [69, 200_000_000, 'is no record: larger than any (200000000 bytes, at most 16777216)'],
+        [69, 200_000_000, 'is not a record: larger than any (200000000 bytes, at most 16777216)'],
         [1, 200_000_000, 'job: larger than any (200000000 bytes, at most 1048576)'],
       ],
     );

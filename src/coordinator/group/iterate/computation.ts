@@ -383,8 +383,8 @@ export class Computation {
     const message = failure.message.replace(`; ${RECOVER}`, '');
     const who = nameIn(roster, roster.ids[rank] ?? '');
     if (name === undefined)
-      throw new FlockstepError(knownCode(code ?? ''), `iterate has failed on ${who}: ${message}`);
-    await this.leader.saveFailure(boundedText(`${who} has thrown ${name}: ${message}`));
+      throw new FlockstepError(knownCode(code ?? ''), `iterate failed on ${who}: ${message}`);
+    await this.leader.saveFailure(boundedText(`${who} threw ${name}: ${message}`));
     const error = { name, message, ...(code !== undefined && { code }) };
     return { action: 'throw', rank, host: roster.hosts[rank] ?? '', error };
   }
@@ -408,5 +408,5 @@ const digestOf = (program: Program, { value }: State): string => {
 
 const checked = <T extends IterationMessage['type']>(payload: unknown, type: T): MessageOf<T> => {
   if (isIterationMessage(payload) && payload.type === type) return payload as MessageOf<T>;
-  throw groupFailure('mismatch', 'iterate: another member has sent an invalid message');
+  throw groupFailure('mismatch', 'iterate: another member sent an invalid message');
 };

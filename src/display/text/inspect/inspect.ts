@@ -280,10 +280,10 @@ const STEM = /^(flockstep-[a-z-]+)-v[0-9]+$/;
 /** Explains why `ROWS` has no entry for a schema. */
 const unknownText = (schema: string): string => {
   const stem = STEM.exec(schema)?.[1];
-  if (stem === undefined) return `is of another program: its schema is ${JSON.stringify(schema)}`;
+  if (stem === undefined) return `is from another program: its schema is ${JSON.stringify(schema)}`;
   const known = [...ROWS.keys()].find((other) => STEM.exec(other)?.[1] === stem);
   return known === undefined
-    ? `is no record that can be inspected: its schema is ${schema}`
+    ? `is not a record that can be inspected: its schema is ${schema}`
     : `unknown version: its schema is ${schema}, this program reads ${known}`;
 };
 
@@ -313,8 +313,8 @@ const withoutSchema = (bytes: Uint8Array, context: InspectContext): Inspection =
   }
   const text = textOf(bytes);
   if (parseJson(text) === undefined)
-    return rejected(bytes, { exitCode: 69 }, 'is no record: not JSON');
-  return rejected(bytes, { exitCode: 69 }, 'is no record: it names no schema');
+    return rejected(bytes, { exitCode: 69 }, 'is not a record: not JSON');
+  return rejected(bytes, { exitCode: 69 }, 'is not a record: it has no schema');
 };
 
 const opened = (
@@ -346,7 +346,7 @@ export const inspectSize = (size: number, beginning: Uint8Array): Inspection | n
   if (size <= bytesMax) return null;
   const text = `larger than any (${size} bytes, at most ${bytesMax})`;
   return row === undefined
-    ? rejected(file, { exitCode: 69 }, `is no record: ${text}`)
+    ? rejected(file, { exitCode: 69 }, `is not a record: ${text}`)
     : rejected(file, { exitCode: 1, record, kind }, `${kind}: ${text}`);
 };
 

@@ -223,7 +223,7 @@ const ITEMS_SHOWN = 8;
 
 const operationText = (operation: Transaction['operations'][number]): string => {
   if (operation.kind === 'view') return plural(operation.members.length, 'member');
-  if (operation.kind === 'roll') return `goes on in ${operation.segment}`;
+  if (operation.kind === 'roll') return `continues in ${operation.segment}`;
   if (operation.kind === 'keep') {
     const { from, share, except } = operation;
     const part = share === undefined ? '' : ` in share ${share.rank} of ${share.size}`;
@@ -290,7 +290,7 @@ export const describeEvidence = (evidence: Evidence): Description => {
 
 export const describeDeclaredOutput = ({ path, found, left }: DeclaredOutput): Description =>
   description(
-    `${path} ${found === 'foreign' ? 'has files that this job has not made' : 'was made by this job'}`,
+    `${path} ${found === 'foreign' ? 'has files that this job did not create' : 'was created by this job'}`,
     [fact('last attempt', left === undefined ? 'running or killed' : 'ended')],
   );
 

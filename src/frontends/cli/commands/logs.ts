@@ -171,7 +171,7 @@ const printAsText = async (entries: AsyncIterable<Entry>): Promise<Found> => {
       await printData(`${closeLine()}${remarks}--- ${ending(entry)}\n`);
     } else
       await printData(
-        `${closeLine()}--- no end recorded: it still runs, or its master was killed\n`,
+        `${closeLine()}--- no end recorded: it is still running, or its master was killed\n`,
       );
   }
   return { items, damaged };
@@ -345,13 +345,13 @@ const queryItem = async (job: Job, query: string): Promise<LogQuery> => {
   const quoted = JSON.stringify(printable(query));
   const nothing =
     `nothing was run on ${quoted}: ` +
-    `give an item's name, the last part of it, its id, #N or the path of its input`;
+    `specify an item's name, the last part of it, its id, #N or the path of its input`;
   const [item, ...more] = found;
   if (item === undefined) {
     const isSpecific = file !== null || !/^[0-9a-f]*$/.test(query) || isIdPrefix(query);
     if (!isSpecific)
       refuseUsage(
-        `${quoted} is too short: give at least ${ID_CHARACTERS_MIN} characters of the item's id`,
+        `${quoted} is too short: specify at least ${ID_CHARACTERS_MIN} characters of the item's id`,
       );
     return { entries: extractLog(job.directory, job.epoch, file ?? query), nothing, remark: '' };
   }
@@ -368,7 +368,7 @@ const queryItem = async (job: Job, query: string): Promise<LogQuery> => {
       more.length > 0 ? extractLog(job.directory, job.epoch, query) : job.logs.entriesOf(item.item),
     ...(more.length === 0 && { item: item.item }),
     nothing: `nothing was run on ${quoted}${hasFailed(item.state) ? ', which counts as failed' : ' yet'}`,
-    remark: more.length > 0 ? `${found.length} items fit ${quoted}; give more of the id` : '',
+    remark: more.length > 0 ? `${found.length} items match ${quoted}; specify more of the id` : '',
   };
 };
 
@@ -445,10 +445,10 @@ export const logs = async (parsed: Parsed): Promise<number> => {
     refuseUsage(
       isFailures
         ? `${JSON.stringify(query)} holds no job: with --failed name its directory, and no item`
-        : `the logs of which item of ${dirs.output ?? dirs.dir}? Name it, or give --failed`,
+        : `which item of ${dirs.output ?? dirs.dir}? Specify one, or use --failed`,
     );
   if (values.follow === true && (isFailures || values.json === true || values.epoch !== undefined))
-    refuseUsage('--follow excludes --failed, --json and --epoch');
+    refuseUsage('--follow cannot be used with --failed, --json or --epoch');
   const followed = values.follow === true ? await follow(dirs, query ?? '') : null;
   if (followed !== null) return followed;
   const directory = dirs.dir;

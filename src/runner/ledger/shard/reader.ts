@@ -82,7 +82,7 @@ export class ShardReader {
       if (ports.clock.now() >= deadline)
         throw new FlockstepError(
           'E_DIRECTORY',
-          `${ports.directory.hostPath(path)}: this folder of the job's records can't be listed${this.#alsoDamaged()}`,
+          `${ports.directory.hostPath(path)}: this ledger directory cannot be listed${this.#alsoDamaged()}`,
         );
       await ports.clock.sleep(nextPauseMs());
     }
