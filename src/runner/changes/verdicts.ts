@@ -90,7 +90,7 @@ export const visitEndings = async (
     await withRetry(ports.directory, async () => {
       const all = searchEnded(ports.directory, shard, {
         until: until[shard.shard] ?? 0,
-        checksAll: true,
+        checks: 'digest',
         onDamage: ({ message }) => ports.log.warn({}, message),
       });
       for (const found of all) {

@@ -10,7 +10,7 @@
 import { FlockstepError, isFlockstepError } from '../../base/errors/errors.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import type { Finding } from '../../base/records/inspection.ts';
-import { openRecord, sealRecord } from '../../base/records/envelope.ts';
+import { hasValidDigest, openRecord, sealRecord } from '../../base/records/envelope.ts';
 import { layout } from '../../base/records/layout.ts';
 import { SNAPSHOT_BYTES_MAX, TRANSACTION_BYTES_MAX } from '../../base/records/limits.ts';
 import {
@@ -83,8 +83,11 @@ export interface EndingsQuery {
   readonly mentioning?: readonly string[] | undefined;
   /** Transactions that the reader has read already. */
   readonly isKnown?: (number: number) => boolean;
-  /** Also validates the transactions whose bytes show no wanted ending. */
-  readonly checksAll?: boolean;
+  /**
+   * How much is checked of a transaction whose bytes show no wanted ending. Default: nothing. The
+   * digest reveals any damage. Only a parse reveals a record that was invalid when it was sealed.
+   */
+  readonly checks?: 'digest' | 'everything';
   /** Receives the error of a damaged file, which is then skipped. */
   readonly onDamage?: (error: FlockstepError) => void;
 }
@@ -110,6 +113,11 @@ const isIrrelevant = (bytes: Buffer, { mentioning }: EndingsQuery): boolean => {
   const texts = mentioning?.map(escaped).flatMap((text) => [text, escaped(text)]);
   return texts !== undefined && !['"fail"', ...texts].some((text) => bytes.includes(text));
 };
+
+const maySkip = (bytes: Buffer, query: EndingsQuery): boolean =>
+  query.checks !== 'everything' &&
+  isIrrelevant(bytes, query) &&
+  (query.checks === undefined || hasValidDigest(bytes));
 
 /** The bytes of a file, or why there are none. */
 const readBytes = (directory: Readable, path: string, bytesMax: number): Buffer | string => {
@@ -154,7 +162,7 @@ function* readSegment(
     const path = `${folder}/${number}.json`;
     const bytes = readBytes(directory, path, TRANSACTION_BYTES_MAX);
     if (typeof bytes === 'string') return yield { damage: { path, text: bytes } };
-    if (query.checksAll !== true && isIrrelevant(bytes, query)) continue;
+    if (maySkip(bytes, query)) continue;
     const opened = openRecord(bytes, TRANSACTION);
     if (!opened.ok) return yield { damage: { path, text: opened.reason } };
     yield { endings: endingsOf(opened.value) };
@@ -197,7 +205,11 @@ function* readShard(directory: Readable, shard: Shard, query: EndingsQuery): Gen
   }
 }
 
-const everythingUntil = (until: number): EndingsQuery => ({ after: 0, until, checksAll: true });
+const everythingUntil = (until: number): EndingsQuery => ({
+  after: 0,
+  until,
+  checks: 'everything',
+});
 
 /** The last transaction in the newest snapshot. A later one may still be in the middle of its write. */
 const lastCovered = (directory: Readable, { epoch, shard }: Shard): number =>

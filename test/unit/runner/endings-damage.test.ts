@@ -3,6 +3,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { layout } from '../../../src/base/records/layout.ts';
 import { segmentName, segmentStart } from '../../../src/base/records/segment.ts';
+import { TRANSACTION } from '../../../src/base/records/record-kinds.ts';
+import { visitEndings } from '../../../src/runner/changes/verdicts.ts';
 import { damagedEndings, endingsBetween } from '../../../src/runner/ledger/endings.ts';
 import { Snapshots } from '../../../src/runner/ledger/shard/snapshots.ts';
 import {
@@ -38,6 +40,7 @@ const ledgerWithSnapshot = async () => {
   const snapshots = new Snapshots({ ports, epoch: EPOCH, shards: 1, ended: () => null }, 0);
   return {
     world,
+    states: ledger.states(),
     directory,
     names,
     first,
@@ -74,6 +77,28 @@ for (const damage of ['garbled', 'empty', 'missing'] as const)
       assert.ok(!names().includes(first));
       assert.deepEqual(read(), whole);
     });
+
+test('a comparison parses only transactions with endings, but reports damage in any', async (t) => {
+  const { world, states, first, last, read, write } = await ledgerWithSnapshot();
+  const ports = world.ports();
+  const warnings: string[] = [];
+  const log = { ...ports.log, warn: (_: object, text: string) => void warnings.push(text) };
+  const compare = (): Promise<void> =>
+    visitEndings({ ...ports, log }, states, [last], () => undefined);
+  const needed = new Set([...read().map(({ transaction }) => transaction), last]);
+  const validated = t.mock.method(TRANSACTION, 'is').mock;
+  await compare();
+  assert.deepEqual([validated.callCount(), warnings.length], [needed.size, 0]);
+  for (let number = 1; number <= last; number++) {
+    const path = `${FOLDER}/${first}/${number}.json`;
+    const text = Buffer.from(world.files.get(path)?.bytes ?? []).toString();
+    // This also hides an ending from the search of the bytes.
+    write(path, text.replaceAll(/Status|kind/g, 'x'));
+    await compare();
+    assert.ok(warnings.pop()?.startsWith(path), path);
+    write(path, text);
+  }
+});
 
 test('a damaged file of endings is reported and does not replace its segment', async () => {
   const { names, first, retire, read, write } = await ledgerWithSnapshot();

@@ -208,7 +208,7 @@ export class ShardFollower {
       const lacksEnding =
         change.kind === 'ended' && change.ending === undefined && change.state.cancelled !== true;
       // Damage can hide an ending from the search of a transaction's bytes. This reading throws then.
-      if (lacksEnding && !isChecked) for (const _ of this.#skippedEndings(true));
+      if (lacksEnding && !isChecked) for (const _ of this.#skippedEndings({ checks: 'digest' }));
       isChecked ||= lacksEnding;
       yield change;
     }
@@ -280,13 +280,13 @@ export class ShardFollower {
     yield* this.#skippedEndings();
   }
 
-  #skippedEndings(checksAll = false): Iterable<Ending> {
+  #skippedEndings(query: Pick<EndingsQuery, 'checks'> = {}): Iterable<Ending> {
     const isKnown = (number: number): boolean => this.#applied.has(number);
     const after = this.#position.number;
     let until = this.state.number;
     while (isKnown(until)) until -= 1;
     if (until === after) return [];
-    return this.#stored({ after, until, isKnown, checksAll, mentioning: this.#mentioning });
+    return this.#stored({ ...query, after, until, isKnown, mentioning: this.#mentioning });
   }
 
   #stored(query: EndingsQuery): Iterable<Ending> {
