@@ -6,9 +6,11 @@ import { csvText } from '../../src/frontends/cli/commands/results-text.ts';
 import { findResults, mentionOf } from '../../src/jobs/reader/results/item-query.ts';
 import type { ItemResult } from '../../src/jobs/reader/results/item-result.ts';
 import { listingOfJob } from '../../src/jobs/reader/results/job-listing.ts';
-import { statusesOf } from '../../src/jobs/reader/results/listing.ts';
+import { ListingBuilder, statusesOf } from '../../src/jobs/reader/results/listing.ts';
 import { resultOf } from '../../src/jobs/reader/results/rows.ts';
+import { samplesOf } from '../../src/jobs/reader/results/samples.ts';
 import { LedgerFollower, type FollowPosition } from '../../src/runner/ledger/follower.ts';
+import { countsOf } from '../../src/runner/ledger/rules/counts.ts';
 import { lossesAlone } from '../../src/runner/ledger/rules/lease.ts';
 import { numberIn } from '../../src/base/records/items/values.ts';
 import { layout } from '../../src/base/records/layout.ts';
@@ -187,10 +189,9 @@ const csvOf = (rows: ItemResult[], samples: ItemResult[]): string => {
   return [...csvText(rows, columns, { samples })].join('');
 };
 
-/** Resolves to whether the listing was a stored one, which alone comes with its samples. */
-const checkListing = async (history: JobHistory, output: string): Promise<boolean> => {
+const checkListing = async (history: JobHistory, output: string): Promise<void> => {
   const job = await history.reader(output);
-  const place = { output, dir: output, storedRowsMin: 0 };
+  const place = { output, dir: output, storedRowsMin: 0, keepsLedger: true };
   const choice = history.below(4);
   const expected = rowsOfReplay(history, choice === 0);
   if (choice === 3) {
@@ -203,7 +204,7 @@ const checkListing = async (history: JobHistory, output: string): Promise<boolea
     const keysIn = (rows: Iterable<ItemResult>) =>
       findResults(byKey(rows), query).map(({ item }) => item);
     assert.deepEqual(keysIn(listing.rows()), keysIn(expected));
-    return listing.parts.samples !== undefined;
+    return;
   }
   const options = { ...place, unfinished: choice === 1, failedOnly: choice === 2 };
   const statuses = options.failedOnly ? (['failed'] as const) : statusesOf(options);
@@ -217,14 +218,18 @@ const checkListing = async (history: JobHistory, output: string): Promise<boolea
       numberIn(a.parameters) - numberIn(b.parameters) || compareNames(a.name ?? '', b.name ?? ''),
   );
   assert.deepEqual(rows, sorted);
+  assert.deepEqual(countsOf((await job.ledger()).states), countsOf(history.states));
+  // The samples of a stored listing have empty fields where the rows have none.
+  const samples = listing.samples().map(({ fields: _, ...row }) => row);
+  assert.deepEqual(samples, samplesOf(listing.latest()));
   const isShown = (row: ItemResult): boolean => isWanted(row) && row.current;
   const shown = latest.filter(isShown);
   assert.equal(csvOf(shown, listing.samples().filter(isShown)), csvOf(shown, shown));
-  return listing.parts.samples !== undefined;
 };
 
 test('every listing equals the replay, whether the stored one is fresh, stale, damaged or gone', async (t) => {
   const output = temporaryDirectory(t);
+  const built = t.mock.method(ListingBuilder.prototype, 'finish').mock;
   let fromStored = 0;
   for (let seed = 1; seed <= SEEDS; seed++) {
     const history = await begin(1000 + seed);
@@ -232,7 +237,9 @@ test('every listing equals the replay, whether the stored one is fresh, stale, d
       await history.step();
       for (let again = history.world.chance(0.1) ? 3 : 0; again > 0; again--) {
         if (history.world.chance(0.3)) history.damageDerived();
-        if (await checkListing(history, output)) fromStored += 1;
+        built.resetCalls();
+        await checkListing(history, output);
+        if (built.callCount() === 0) fromStored += 1;
       }
     }
     await history.kill();

@@ -87,8 +87,8 @@ const keptText = (base64: string, isCut: boolean): ReturnType<typeof textOrBase6
 const pick = <K extends keyof AttemptResult>(
   attempt: Partial<Pick<AttemptResult, K>> | undefined,
   keys: readonly K[],
+  picked: Partial<Pick<AttemptResult, K>> = {},
 ): Pick<AttemptResult, K> => {
-  const picked: Partial<Pick<AttemptResult, K>> = {};
   for (const key of keys) if (attempt?.[key] !== undefined) picked[key] = attempt[key];
   return picked as Pick<AttemptResult, K>;
 };
@@ -271,21 +271,31 @@ export const lastLineOfResult = (result: Result): string => {
   return lastLineOfCut(inlineBytesOf(summaryStreamOf(result)));
 };
 
+const ATTEMPT_KEYS = [
+  'worker',
+  'attempts',
+  'startedAt',
+  'finding',
+  'host',
+  'parameters',
+  ...DETAIL_KEYS,
+] as const;
+
 /** Extracts how the attempt ended, in the ledger's form. */
 export const attemptIn = (result: Result): AttemptResult => {
   const { exitStatus, signal, durationMs, stdout, stderr, timedOut, name, item, content } = result;
-  return {
+  const attempt: AttemptResult = {
     exitStatus,
     signal,
     durationMs,
     stdout: { bytes: stdout.bytes, sha256: stdout.sha256 },
     stderr: { bytes: stderr.bytes, sha256: stderr.sha256 },
-    ...pick(result, ['worker', 'attempts', 'startedAt', 'finding', 'host', 'parameters']),
-    ...pick(result, DETAIL_KEYS),
-    ...(timedOut ? { timedOut } : {}),
-    ...(name === null ? {} : { name }),
-    ...(content === undefined || content === item ? {} : { content }),
   };
+  pick(result, ATTEMPT_KEYS, attempt);
+  if (timedOut) attempt.timedOut = true;
+  if (name !== null) attempt.name = name;
+  if (content !== undefined && content !== item) attempt.content = content;
+  return attempt;
 };
 
 /** Whether only a part of the stream is stored, in the record or in a file. */

@@ -24,7 +24,8 @@ import { realRandom } from '../../host/process/random.ts';
 import { openCoordinationForReading } from '../../host/fs/open.ts';
 import { latestView } from '../../coordinator/members/stored-view.ts';
 import { newestEvidence } from '../../coordinator/proof/evidence.ts';
-import { surveyLeases, type LeaseSurvey } from '../../runner/ledger/leases.ts';
+import { surveyLeases, surveyOf, type LeaseSurvey } from '../../runner/ledger/leases.ts';
+import type { ShardState } from '../../runner/ledger/rules/ledger.ts';
 import { readItem } from '../../runner/ledger/reader.ts';
 import type { ItemState } from '../../base/records/items/item.ts';
 import { isLedgerDeferred } from '../../runner/ledger/deferred.ts';
@@ -86,10 +87,16 @@ export const portsOf = (directory: RealDirectory): JobPorts => ({
   clockLeadMs: () => clockLeadMs(directory),
 });
 
-/** Reads the whole ledger of an epoch, which need not be that of the latest view. */
-export const readJobLedger = async (ports: LedgerPorts, epoch: string): Promise<JobLedger> => {
+/** Reads the whole ledger of an epoch, which need not be the latest, unless its `states` are given. */
+export const readJobLedger = async (
+  ports: LedgerPorts,
+  epoch: string,
+  states?: readonly ShardState[],
+): Promise<JobLedger> => {
   const job = await readJob(ports, epoch);
-  const survey = await surveyLeases({ epoch, shards: job.shards, deltasUntil: Infinity }, ports);
+  const survey = states
+    ? surveyOf(states)
+    : await surveyLeases({ epoch, shards: job.shards, deltasUntil: Infinity }, ports);
   return { ...survey, shards: job.shards, isDeferred: isLedgerDeferred(job) };
 };
 
@@ -117,6 +124,7 @@ export class JobReader<D extends SharedDirectory = RealDirectory> {
   #names: readonly string[] | undefined;
   #members: Promise<ViewLiveness> | undefined;
   #ledger: Promise<JobLedger> | undefined;
+  #adopted: readonly ShardState[] | undefined;
 
   constructor(ports: JobPorts<D>, view: View, options: JobReaderOptions = {}) {
     const { directory } = ports;
@@ -188,7 +196,16 @@ export class JobReader<D extends SharedDirectory = RealDirectory> {
   ledger(): Promise<JobLedger> {
     const { epoch } = this.view;
     this.#step('reading the ledger', layout.ledger(epoch));
-    return (this.#ledger ??= readJobLedger(this.ports, epoch));
+    return (this.#ledger ??= readJobLedger(this.ports, epoch, this.#adopted));
+  }
+
+  get hasReadLedger(): boolean {
+    return this.#ledger !== undefined;
+  }
+
+  /** Lets the first `ledger` use the states of all shards that the caller has read, and no longer changes. */
+  adoptLedger(states: readonly ShardState[]): void {
+    this.#adopted = states;
   }
 
   /** The newest readable evidence of a proof of the lock. */

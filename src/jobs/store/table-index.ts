@@ -21,7 +21,7 @@ const SCAN_BYTES = 1024 * 1024;
 const SCANS_AT_ONCE = 8;
 /** Lines are mostly wanted in the order of their writing, so one read serves many. */
 const WINDOW_BYTES = 64 * 1024;
-const [ITEM_KEY, TOKEN_KEY] = [Buffer.from(',"item":"'), Buffer.from(',"token":')];
+const [ITEM_KEY, TOKEN_KEY] = [',"item":"', ',"token":'];
 const TOKEN_DIGITS_MAX = 16;
 const PAGE_LINES = 4096;
 
@@ -31,11 +31,11 @@ const FIELDS = Object.keys(FIELD).length;
 const BUCKETS = 2 ** 18;
 
 /**
- * Takes 64 bits of an item's key, in addition to the 18 bits that choose its bucket. Half of them are
+ * The index keeps 64 bits of an item's key, in addition to the 18 bits that choose its bucket. Half of them are
  * from its beginning, because the keys of all calls of one Python function have the same ending.
  */
-const shortKeyOf = (item: string): number[] =>
-  [item.slice(5, 13), item.slice(-8)].map((digits) => Number.parseInt(digits, 16));
+const highOf = (item: string): number => Number.parseInt(item.slice(5, 13), 16);
+const lowOf = (item: string): number => Number.parseInt(item.slice(-8), 16);
 const bucketOf = (item: string): number => Number.parseInt(item.slice(0, 5), 16) % BUCKETS;
 
 const tablesIn = (files: TableFiles, folder: string, epoch: string | null): string[] =>
@@ -51,20 +51,23 @@ const partOf = (files: TableFiles, path: string, offset: number, length: number)
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
 };
 
-/** The complete lines of a table, from the one that begins at `start`. */
-function* linesFrom(files: TableFiles, path: string, start: number): Generator<Buffer> {
-  let offset = start;
-  for (let wanted = WINDOW_BYTES; ;) {
-    const from = offset;
-    const part = partOf(files, path, from, wanted);
-    for (const line of linesOfTable(part)) {
-      yield line as Buffer;
-      offset += line.length;
-    }
+/** The complete lines of a table from the one that begins at `start`, many in each part. */
+function* partsFrom(files: TableFiles, path: string, start: number): Generator<Buffer> {
+  for (let [offset, wanted] = [start, WINDOW_BYTES]; ;) {
+    const part = partOf(files, path, offset, wanted);
+    const end = part.lastIndexOf('\n') + 1;
+    yield part.subarray(0, end);
     if (part.length < wanted || wanted >= TABLE_BYTES_MAX) return;
-    wanted = offset === from ? 2 * wanted : SCAN_BYTES;
+    offset += end;
+    wanted = end === 0 ? 2 * wanted : SCAN_BYTES;
   }
 }
+
+/** A quote inside a JSON string is escaped, so no text of a user can look like a key. */
+const textAfter = (line: string, key: string, length: number): string => {
+  const at = line.indexOf(key);
+  return at < 0 ? '' : line.slice(at + key.length, at + key.length + length);
+};
 
 export interface TabledResult {
   readonly result: Result;
@@ -81,11 +84,12 @@ export function* readTables(
   folder: 'results' | 'failures' = 'results',
 ): Generator<TabledResult> {
   for (const path of tablesIn(files, outputLayout[folder], epoch))
-    for (const bytes of linesFrom(files, path, 0)) {
-      const opened = openResult(bytes);
-      if (opened.ok && opened.value.epoch === (epoch ?? opened.value.epoch))
-        yield { result: opened.value, bytes, path };
-    }
+    for (const part of partsFrom(files, path, 0))
+      for (const bytes of linesOfTable(part)) {
+        const opened = openResult(bytes);
+        if (opened.ok && opened.value.epoch === (epoch ?? opened.value.epoch))
+          yield { result: opened.value, bytes, path };
+      }
 }
 
 interface Table {
@@ -158,7 +162,7 @@ export class TableIndex {
       const from = table.indexedBytes;
       const part = await reader.part(table.path, from, wanted);
       if (table.indexedBytes !== from) continue;
-      this.#addAll(table, linesOfTable(part));
+      this.#addAll(table, part);
       if (part.length < wanted || wanted >= TABLE_BYTES_MAX) return;
       wanted = table.indexedBytes === from ? 2 * wanted : SCAN_BYTES;
     }
@@ -177,59 +181,60 @@ export class TableIndex {
   linesOf(item: string, epoch = ''): TableLine[] {
     if (this.#isExpired) this.#update();
     const lines: TableLine[] = [];
-    const [high, low] = shortKeyOf(item);
+    const [high, low] = [highOf(item), lowOf(item)];
     for (let line = (this.#buckets[bucketOf(item)] ?? 0) - 1; line >= 0;) {
       const page = this.#pages[Math.floor(line / PAGE_LINES)] as Uint32Array;
       const start = (line % PAGE_LINES) * FIELDS;
-      const field = (name: keyof typeof FIELD): number => page[start + FIELD[name]] as number;
-      const table = this.#tables[field('table')] as Table;
+      const field = (at: number): number => page[start + at] as number;
+      const table = this.#tables[field(FIELD.table)] as Table;
       if (
-        field('high') === high &&
-        field('low') === low &&
+        field(FIELD.high) === high &&
+        field(FIELD.low) === low &&
         table.path.includes(`/${stageOwnerOf(epoch)}`)
       ) {
-        const [offset, bytes] = [field('offset'), field('bytes')];
+        const [offset, bytes] = [field(FIELD.offset), field(FIELD.bytes)];
         const read = (): Result | null => this.#read(table, offset, bytes);
-        lines.push({ path: table.path, token: field('token'), offset, bytes, read });
+        lines.push({ path: table.path, token: field(FIELD.token), offset, bytes, read });
       }
-      line = field('previous') - 1;
+      line = field(FIELD.previous) - 1;
     }
     return lines;
   }
 
   #scan(table: Table): void {
     table.newFrom = table.indexedBytes;
-    this.#addAll(table, linesFrom(this.#files, table.path, table.indexedBytes));
+    for (const part of partsFrom(this.#files, table.path, table.indexedBytes))
+      this.#addAll(table, part);
   }
 
-  #addAll(table: Table, lines: Iterable<Uint8Array>): void {
-    for (const line of lines) {
-      this.#add(table, line as Buffer);
-      table.indexedBytes += line.length;
+  /** Decodes a window of whole lines at a time, because each search of a buffer is a native call. */
+  #addAll(table: Table, part: Buffer): void {
+    const last = part.lastIndexOf('\n');
+    for (let from = 0; from <= last;) {
+      const to = part.indexOf('\n', Math.min(from + WINDOW_BYTES, last));
+      for (const line of part.toString('latin1', from, to).split('\n')) {
+        this.#add(table, line);
+        table.indexedBytes += line.length + 1;
+      }
+      from = to + 1;
     }
   }
 
-  /** A quote inside a JSON string is escaped, so no text of a user can look like these keys. */
-  #add(table: Table, line: Buffer): void {
-    const textAfter = (key: Buffer, length: number): string => {
-      const at = line.indexOf(key);
-      return at < 0 ? '' : line.toString('latin1', at + key.length, at + key.length + length);
-    };
-    const item = textAfter(ITEM_KEY, 64);
-    const token = Number.parseInt(textAfter(TOKEN_KEY, TOKEN_DIGITS_MAX), 10);
+  #add(table: Table, line: string): void {
+    const item = textAfter(line, ITEM_KEY, 64);
+    const token = Number.parseInt(textAfter(line, TOKEN_KEY, TOKEN_DIGITS_MAX), 10);
     const bucket = bucketOf(item);
     if (Number.isNaN(bucket + token)) return;
-    if (this.#lines % PAGE_LINES === 0) this.#pages.push(new Uint32Array(PAGE_LINES * FIELDS));
-    const previous = this.#buckets[bucket] ?? 0;
-    const kept = [
-      ...shortKeyOf(item),
-      token,
-      table.number,
-      table.indexedBytes,
-      line.length,
-      previous,
-    ];
-    this.#pages.at(-1)?.set(kept, (this.#lines % PAGE_LINES) * FIELDS);
+    const start = (this.#lines % PAGE_LINES) * FIELDS;
+    if (start === 0) this.#pages.push(new Uint32Array(PAGE_LINES * FIELDS));
+    const page = this.#pages.at(-1) as Uint32Array;
+    page[start + FIELD.high] = highOf(item);
+    page[start + FIELD.low] = lowOf(item);
+    page[start + FIELD.token] = token;
+    page[start + FIELD.table] = table.number;
+    page[start + FIELD.offset] = table.indexedBytes;
+    page[start + FIELD.bytes] = line.length + 1;
+    page[start + FIELD.previous] = this.#buckets[bucket] ?? 0;
     this.#buckets[bucket] = ++this.#lines;
   }
 

@@ -45,6 +45,7 @@ interface FollowOptions {
 /** A stale handle reads as an absent file, so a job must be absent several times to be removed. */
 const LOOKS_BEFORE_REMOVED = 3;
 const LOOK_PAUSE_MS = 100;
+const CHANGES_PER_PAUSE = 32;
 
 const findJobRecord = async (ports: LedgerPorts): Promise<Job | null> => {
   const { directory } = ports;
@@ -100,7 +101,20 @@ export class LedgerFollower {
    * with `details.job` 'removed' or 'replaced', once the job that it has followed is gone.
    */
   changes(): AsyncGenerator<ItemChange> {
-    return this.#poll((shard) => (this.#unreported = shard.changes()));
+    return this.#poll((shard) => void (this.#unreported = shard.changes()));
+  }
+
+  /** Like `changes`, without the cost of a promise for each change. */
+  async visitChanges(visit: (change: ItemChange, shard: ShardState) => void): Promise<void> {
+    const pace = pacer(this.#ports.clock);
+    const visitShard = async (shard: ShardFollower): Promise<void> => {
+      let count = 0;
+      for (const change of shard.changes()) {
+        visit(change, shard.state);
+        if (++count % CHANGES_PER_PAUSE === 0) await pace();
+      }
+    };
+    for await (const _ of this.#poll(visitShard));
   }
 
   /** A poll for a caller that needs only `states`. */
@@ -108,7 +122,7 @@ export class LedgerFollower {
     for await (const _ of this.#poll((shard) => shard.skip()));
   }
 
-  async *#poll(onRead: (shard: ShardFollower) => void): AsyncGenerator<ItemChange> {
+  async *#poll(onRead: (shard: ShardFollower) => Promise<void> | void): AsyncGenerator<ItemChange> {
     const job = await this.#identify();
     if (job === null) return;
     if (this.#job === null) {
@@ -124,7 +138,7 @@ export class LedgerFollower {
       for (const shard of isAbsent ? [] : this.#shards) {
         await shard.read(job.incarnation);
         this.#isListing ||= isIncomplete || shard.state.selection > selection;
-        onRead(shard);
+        await onRead(shard);
         yield* this.#report();
       }
       this.#isListing = isIncomplete || this.states().some((it) => it.selection > selection);

@@ -32,12 +32,14 @@ export interface LeaseSurvey {
   readonly held: readonly HeldLease[];
 }
 
+type Grants = Map<string, { token: number; since: HeldLease['since'] }>;
+
 /** Reads the ledger without locks. */
 export const surveyLeases = async (
   options: LedgerReaderOptions,
   ports: LedgerPorts,
 ): Promise<LeaseSurvey> => {
-  const grants = new Map<string, { token: number; since: HeldLease['since'] }>();
+  const grants: Grants = new Map();
   const note = (transaction: Transaction): void => {
     options.applied?.(transaction);
     const { view, number, operations } = transaction;
@@ -52,13 +54,16 @@ export const surveyLeases = async (
         grants.delete(operation.item);
     }
   };
-  const states = await readLedger({ ...options, applied: note }, ports);
+  return surveyOf(await readLedger({ ...options, applied: note }, ports), grants);
+};
+
+export const surveyOf = (states: readonly ShardState[], grants?: Grants): LeaseSurvey => {
   const held = states.flatMap(({ items, leased, committing }) =>
     [...leased, ...committing].flatMap((item) => {
       const state = items.get(item);
       if (state === undefined) return [];
       // A delta may have skipped a later grant.
-      const grant = grants.get(item);
+      const grant = grants?.get(item);
       return [{ item, state, since: grant?.token === state.grants ? grant.since : null }];
     }),
   );

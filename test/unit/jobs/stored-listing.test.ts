@@ -8,6 +8,7 @@ import { readFilePart } from '../../../src/host/fs/read.ts';
 import { rowsForQueries } from '../../../src/jobs/reader/named-items.ts';
 import { findResults } from '../../../src/jobs/reader/results/item-query.ts';
 import { listingOfJob } from '../../../src/jobs/reader/results/job-listing.ts';
+import { ListingBuilder } from '../../../src/jobs/reader/results/listing.ts';
 import { keyOfName } from '../../../src/runner/ledger/selection/published-names.ts';
 import { contentDigest } from '../../../src/base/records/content.ts';
 import { sealRecord } from '../../../src/base/records/envelope.ts';
@@ -42,12 +43,14 @@ const scene = async (t: TestContext) => {
     const options = { output, dir: output, fields, storedRowsMin: 0 };
     return [...(await listingOfJob(await history.reader(output), options)).rows()];
   };
-  /** Whether the listing was a stored one, which alone comes with its samples, and which rows are current. */
+  /** Whether the listing was a stored one, and which rows are current. */
   const read = async (): Promise<string> => {
     const options = { output, dir: output, storedRowsMin: 0 };
+    const built = t.mock.method(ListingBuilder.prototype, 'finish').mock;
     const listing = await listingOfJob(await history.reader(output), options);
+    built.restore();
     const current = byItem(listing.rows()).map((row) => Number(row.current));
-    return `${listing.parts.samples === undefined ? 'made' : 'stored'} ${current.join('')}`;
+    return `${built.callCount() > 0 ? 'made' : 'stored'} ${current.join('')}`;
   };
   return { history, append, rows, read };
 };

@@ -272,10 +272,8 @@ export const results = async (parsed: Parsed): Promise<number> => {
     const rows = { alsoOpen: openItemsOfExport, retained: !wantsOnlyFailed(values) };
     const listing = await list({ ...dirs, ...rows, lastLines: false });
     const hasGap = warnOfUnrecorded(listing, parsed);
-    const ended = await withStates(choose(listing, { ...values, all: false }), job, {
-      output,
-      listing,
-    });
+    const chosen = choose(listing, { ...values, all: false });
+    const ended = await withStates(chosen, job, { output, listing });
     for (const state of ['outdated', 'edited'] as const) await noteState(ended, state, job);
     await noteOutside(ended);
     if (!isPartial) await noteUnfinished(listing, job);
@@ -294,6 +292,7 @@ export const results = async (parsed: Parsed): Promise<number> => {
   const listing = await list({
     ...dirs,
     unfinished: values.all === true,
+    keepsLedger: !wantsOnlyFailed(values),
     failedOnly: wantsOnlyFailed(values),
     lastLines: fields || reading.lastLines,
     fields: fields || reading.fields,

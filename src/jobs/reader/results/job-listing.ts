@@ -52,6 +52,8 @@ export interface ListOptions extends ResultsDirs, Omit<ResultsOptions, keyof Res
    * ones.
    */
   readonly ignoresStored?: boolean;
+  /** The caller will need the job's `ledger`, so the shards that are read stay in memory for it. */
+  readonly keepsLedger?: boolean;
   /** A listing with fewer rows is not stored. */
   readonly storedRowsMin?: number;
 }
@@ -116,25 +118,27 @@ class Reading {
   async addEnded(mentioning: readonly string[] | undefined): Promise<this> {
     const { onTransaction: applied } = this.#options;
     const options = { mentioning, applied, replays: applied !== undefined };
+    const read: ShardState[] = [];
+    const keepsLedger = this.#options.keepsLedger === true && !this.#job.hasReadLedger;
     let from: FollowPosition | undefined;
     for (let index = 0; index < (from?.shards.length ?? 1); index++) {
       const follower = new LedgerFollower(this.#job.ports, { ...options, from, only: () => index });
-      let shard: ShardState | undefined;
       this.rows.records.expireTables();
-      for await (const change of follower.changes()) {
-        shard ??= follower.states()[0] as ShardState;
+      await follower.visitChanges((change, shard) => {
         if (change.kind === 'ended' && !this.#isListedAsRetained(change.state))
           this.#addEnding(shard, change, mentioning === undefined);
-      }
-      shard = follower.states()[0];
+      });
+      const [shard] = follower.states();
       if (shard === undefined) break;
       this.#addRetained(shard);
       this.ends.push({ segment: shard.segment, number: shard.number, last: shard.last });
       if (mentioning === undefined) this.digests.push(shardDigests(shard));
       this.isCommitting ||= shard.committing.size > 0;
       if (mayHaveOpen(shard)) this.states.push(shard);
+      if (keepsLedger) read.push(shard);
       from = follower.position;
     }
+    if (read.length === from?.shards.length) this.#job.adoptLedger(read);
     return this;
   }
 

@@ -5,8 +5,8 @@ import { withProgress } from '../../../base/async/reading-progress.ts';
 import type { Sources } from '../../../base/records/record-kinds.ts';
 import type { ItemResult } from './item-result.ts';
 import { DuplicateNames, type Marks } from './duplicate-names.ts';
-import { samplesOf } from './samples.ts';
-import { mergeRuns, RowSorter, type Entry, type Run, type Status } from './sorted-rows.ts';
+import { Sampler, samplesOf } from './samples.ts';
+import { keyed, mergeRuns, RowSorter, type Entry, type Run, type Status } from './sorted-rows.ts';
 import type { LedgerDigests } from '../../../runner/ledger/rules/state-digest.ts';
 import type { Publications } from '../../../runner/ledger/selection/published-names.ts';
 import type { Loss } from '../../../base/ports/store.ts';
@@ -22,7 +22,8 @@ export interface ListingParts {
   readonly runs: readonly Run[];
   readonly marks: Marks;
   readonly hasFields: boolean;
-  readonly samples?: readonly ItemResult[];
+  /** Absent if they can only be found by reading the rows. */
+  readonly samples?: readonly ItemResult[] | undefined;
   /** Of the ledger that the rows were read from. Absent unless they include every ended item. */
   readonly digests?: LedgerDigests;
   /** The job may have waiting or running items that have no row. */
@@ -50,7 +51,7 @@ export class Listing {
   *rows(statuses = EVERY_STATUS): Generator<ItemResult> {
     const { runs, marks, hasFields, unrecorded, retained } = this.parts;
     const [superseded, rewritten] = [new Set(marks.superseded), new Set(marks.rewritten)];
-    const wanted = runs.filter(({ status }) => statuses.includes(status));
+    const wanted = runs.filter(({ template }) => statuses.includes(template.status));
     for (const { row } of mergeRuns(wanted, hasFields)) {
       if (retained !== undefined) Object.assign(row, retained.get(row.item));
       const loss = unrecorded?.lost.get(row.item);
@@ -79,6 +80,7 @@ export class ListingBuilder {
   /** Whether `finish` has found a superseded result whose successor has not begun. */
   hasAwaiting = false;
   readonly #sorter = new RowSorter();
+  readonly #sampler = new Sampler();
   readonly #duplicateNames = new DuplicateNames();
   readonly #retained = new Map<string, RetainedState>();
 
@@ -90,6 +92,7 @@ export class ListingBuilder {
   add(entry: Entry): void {
     this.count += 1;
     this.#sorter.add(entry);
+    if (!entry.row.superseded) this.#sampler.add(keyed(entry, entry.row));
     this.#duplicateNames.note(entry.row);
     const state = retainedStateOf(entry.row);
     if (state !== undefined) this.#retained.set(entry.row.item, state);
@@ -124,6 +127,8 @@ export class ListingBuilder {
     return new Listing({
       runs,
       hasFields,
+      // A mark changes the traits of a row after it was sampled.
+      samples: Object.values(marks).flat().length === 0 ? this.#sampler.samples() : undefined,
       ...(this.#retained.size > 0 && { retained: this.#retained }),
       marks: { ...marks, superseded: [...superseded] },
     });

@@ -65,6 +65,7 @@ const readOutput = (options: ListOptions): Listing => {
   return new Listing({
     ...parts,
     marks,
+    samples: lost.size === 0 ? parts.samples : undefined,
     unrecorded: { lost, gap, knowsCurrent: retired !== null },
   });
 };

@@ -7,6 +7,7 @@
 import { lossKindOf } from '../../../runner/changes/lost-items.ts';
 import { hasUnreadFields } from './fields.ts';
 import type { ItemResult } from './item-result.ts';
+import { compare, type Keyed } from './sorted-rows.ts';
 
 export const NOT_ASCII = /[\u0080-\uffff]/;
 
@@ -29,18 +30,33 @@ const traitsOf = (row: ItemResult): string[] => {
   return traits;
 };
 
+/** Collects the samples of rows that arrive in any order. */
+export class Sampler {
+  /** For each kind of row, the first row with each trait. */
+  readonly #firsts = new Map<string, Map<string, Keyed<ItemResult>>>();
+
+  add(next: Keyed<ItemResult>): void {
+    const { current, status } = next.value;
+    const kind = current ? status : `earlier ${status}`;
+    let firsts = this.#firsts.get(kind);
+    if (firsts === undefined)
+      this.#firsts.set(kind, (firsts = new Map<string, Keyed<ItemResult>>()));
+    for (const trait of traitsOf(next.value)) {
+      const first = firsts.get(trait);
+      if (first === undefined || compare(next, first) < 0) firsts.set(trait, next);
+    }
+  }
+
+  samples(): ItemResult[] {
+    const all = new Set([...this.#firsts.values()].flatMap((firsts) => [...firsts.values()]));
+    return [...all].sort(compare).map(({ value }) => value);
+  }
+}
+
 /** In the order of `rows`. */
 export const samplesOf = (rows: Iterable<ItemResult>): ItemResult[] => {
-  const samples: ItemResult[] = [];
-  const seenByKind = new Map<string, Set<string>>();
-  for (const row of rows) {
-    const kind = row.current ? row.status : `earlier ${row.status}`;
-    const seen = seenByKind.get(kind) ?? new Set<string>();
-    const { size } = seen;
-    for (const trait of traitsOf(row)) seen.add(trait);
-    if (seen.size === size) continue;
-    seenByKind.set(kind, seen);
-    samples.push(row);
-  }
-  return samples;
+  const sampler = new Sampler();
+  let place = 0;
+  for (const value of rows) sampler.add({ place: place++, name: '', rank: 0, value });
+  return sampler.samples();
 };

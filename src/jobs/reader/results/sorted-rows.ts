@@ -2,7 +2,8 @@
  * Sorts rows of results by their position among the inputs, in about 70 bytes of memory for each.
  *
  * Rows of one status are collected into sorted runs, and a run is kept as compressed blocks. Reading
- * merges the runs of the wanted statuses, and decodes one block of each at a time.
+ * merges the runs of the wanted statuses, and decodes one block of each at a time. Most values repeat
+ * from row to row, so a row stores only those that differ from the template of its run.
  */
 import { constants, deflateRawSync, inflateRawSync } from 'node:zlib';
 import { numberIn } from '../../../base/records/items/values.ts';
@@ -22,45 +23,88 @@ export interface Entry {
   readonly watchedNs: string | null;
 }
 
+/** The first row that was added to a run, without its fields and its state. */
+type Template = ItemResult;
+
 export interface Run {
-  readonly status: Status;
+  readonly template: Template;
   readonly blocks: readonly Uint8Array[];
 }
 
-const RUN_CHARACTERS = 4 * 1024 * 1024;
-const BLOCK_CHARACTERS = 32 * 1024;
+const RUN_CHARACTERS = 2 * 1024 * 1024;
+const BLOCK_CHARACTERS = 16 * 1024;
 
-const BLANK = resultOf('', { status: 'waiting', path: null });
-const BLANK_WITH_FIELDS = { fields: [], ...BLANK };
-/** The order of the values in an encoded row. */
-export const ROW_KEYS = Object.keys(BLANK) as readonly (keyof ItemResult)[];
+const ROW_KEYS = Object.keys(
+  resultOf('', { status: 'waiting', path: null }),
+) as readonly (keyof ItemResult)[];
+const PLAIN_KEYS = ROW_KEYS.filter((key) => key !== 'content' && key !== 'parameters');
+/** Identifies the encoding of rows, so that a stored listing with another one is not used. */
+export const ENCODING = ['differences', ...PLAIN_KEYS];
 
-type Encoded = [Entry['rank'], Entry['selection'], Entry['watchedNs'], unknown[], unknown[]];
+type Encoded = [
+  rank: Entry['rank'],
+  selection: Entry['selection'],
+  watchedNs: Entry['watchedNs'],
+  /** Null if it is the item's key, as for most items. */
+  content: string | null,
+  /** A string is the value of a parameter that has its name from the template. */
+  parameters: (string | Parameter)[],
+  fields: ItemResult['fields'] | null,
+  /** An index in PLAIN_KEYS, then the value of that key, and so on. */
+  differences: unknown[],
+];
+type Parameter = ItemResult['parameters'][number];
 
-/** The content of most items is their key, and is then left out. */
-const encode = ({ row, rank, selection, watchedNs }: Entry): string => {
-  const values = ROW_KEYS.map((key) =>
-    key === 'content' && row.content === row.item ? null : row[key],
+const templateOf = (row: ItemResult): Template =>
+  Object.fromEntries(ROW_KEYS.map((key) => [key, row[key]])) as unknown as Template;
+
+const encode = ({ row, rank, selection, watchedNs }: Entry, template: Template): string => {
+  const differences: unknown[] = [];
+  for (let at = 0; at < PLAIN_KEYS.length; at++) {
+    const key = PLAIN_KEYS[at] as keyof ItemResult;
+    const value = row[key];
+    if (value !== template[key]) differences.push(at, value);
+  }
+  const parameters = row.parameters.map((each, at) =>
+    each.name === template.parameters[at]?.name && Object.keys(each).length === 2
+      ? each.value
+      : each,
   );
-  return JSON.stringify([rank, selection, watchedNs, values, row.fields ?? []]);
+  const content = row.content === row.item ? null : row.content;
+  const encoded: Encoded = [
+    rank,
+    selection,
+    watchedNs,
+    content,
+    parameters,
+    row.fields ?? null,
+    differences,
+  ];
+  return JSON.stringify(encoded);
 };
 
-const decode = (encoded: Encoded, hasFields: boolean): Entry => {
-  const [rank, selection, watchedNs, values, fields] = encoded;
-  const row: Record<string, unknown> = hasFields ? { ...BLANK_WITH_FIELDS, fields } : { ...BLANK };
-  for (let at = 0; at < ROW_KEYS.length; at++) row[ROW_KEYS[at] as string] = values[at];
-  row['content'] ??= row['item'];
+/** The row gets its fields only if the template has that key. */
+const decode = (encoded: Encoded, template: Template): Entry => {
+  const [rank, selection, watchedNs, content, parameters, fields, differences] = encoded;
+  const row: Record<string, unknown> = { ...template };
+  for (let at = 0; at < differences.length; at += 2)
+    row[PLAIN_KEYS[differences[at] as number] as string] = differences[at + 1];
+  row['content'] = content ?? row['item'];
+  row['parameters'] = parameters.map((each, at) =>
+    typeof each === 'string' ? { name: template.parameters[at]?.name, value: each } : each,
+  );
+  if (template.fields !== undefined) row['fields'] = fields ?? [];
   return { row: row as unknown as ItemResult, rank, selection, watchedNs };
 };
 
-interface Keyed<T> {
+export interface Keyed<T> {
   readonly place: number;
   readonly name: string;
   readonly rank: number;
   readonly value: T;
 }
 
-const keyed = <T>({ row, rank }: Entry, value: T): Keyed<T> => ({
+export const keyed = <T>({ row, rank }: Entry, value: T): Keyed<T> => ({
   place: numberIn(row.parameters),
   name: row.name ?? '',
   rank,
@@ -68,7 +112,7 @@ const keyed = <T>({ row, rank }: Entry, value: T): Keyed<T> => ({
 });
 
 /** Items without a position come last, by name. */
-const compare = <T>(a: Keyed<T>, b: Keyed<T>): number =>
+export const compare = <T>(a: Keyed<T>, b: Keyed<T>): number =>
   a.place === b.place ? compareNames(a.name, b.name) || a.rank - b.rank : a.place - b.place;
 
 const blocksOf = (sorted: readonly Keyed<string>[]): Uint8Array[] => {
@@ -88,14 +132,16 @@ const blocksOf = (sorted: readonly Keyed<string>[]): Uint8Array[] => {
 
 export class RowSorter {
   readonly #runs: Run[] = [];
-  readonly #unsorted = new Map<Status, Keyed<string>[]>();
+  readonly #unsorted = new Map<Status, { template: Template; rows: Keyed<string>[] }>();
   #characters = 0;
 
   add(entry: Entry): void {
     const { status } = entry.row;
-    const text = encode(entry);
-    if (!this.#unsorted.has(status)) this.#unsorted.set(status, []);
-    this.#unsorted.get(status)?.push(keyed(entry, text));
+    let run = this.#unsorted.get(status);
+    if (run === undefined)
+      this.#unsorted.set(status, (run = { template: templateOf(entry.row), rows: [] }));
+    const text = encode(entry, run.template);
+    run.rows.push(keyed(entry, text));
     this.#characters += text.length;
     if (this.#characters >= RUN_CHARACTERS) this.#endRuns();
   }
@@ -107,17 +153,18 @@ export class RowSorter {
   }
 
   #endRuns(): void {
-    for (const [status, rows] of this.#unsorted)
-      this.#runs.push({ status, blocks: blocksOf(rows.sort(compare)) });
+    for (const { template, rows } of this.#unsorted.values())
+      this.#runs.push({ template, blocks: blocksOf(rows.sort(compare)) });
     this.#unsorted.clear();
     this.#characters = 0;
   }
 }
 
-function* entriesOf({ blocks }: Run, hasFields: boolean): Generator<Keyed<Entry>, void> {
-  for (const block of blocks)
+function* entriesOf(run: Run, hasFields: boolean): Generator<Keyed<Entry>, void> {
+  const template = hasFields ? { fields: [], ...run.template } : run.template;
+  for (const block of run.blocks)
     for (const encoded of JSON.parse(inflateRawSync(block).toString()) as Encoded[]) {
-      const entry = decode(encoded, hasFields);
+      const entry = decode(encoded, template);
       yield keyed(entry, entry);
     }
 }

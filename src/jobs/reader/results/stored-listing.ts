@@ -2,7 +2,7 @@
  * Keeps the listing of a large job in `derived/`, so that the next reader need not read the endings.
  *
  *   header line   flockstep-listing-v1, sealed; names the last transaction of each shard
- *   contents      compressed JSON: the marks, the samples, and the sizes of each run's blocks
+ *   contents      compressed JSON: the marks, the samples, and each run's template and block sizes
  *   blocks        of all runs, as sorted-rows.ts makes them
  *
  * The file is used only while the log has these transactions, the items have the same states
@@ -42,11 +42,15 @@ import type { Sources } from '../../../base/records/record-kinds.ts';
 import { highestNumber, segmentStart, TRANSACTION_NAME } from '../../../base/records/segment.ts';
 import type { JobReader } from '../open.ts';
 import { Listing, type ListingParts } from './listing.ts';
-import { ROW_KEYS, type Status } from './sorted-rows.ts';
+import { ENCODING, type Run } from './sorted-rows.ts';
 import { listNames } from '../../../host/fs/read.ts';
 
-interface Contents extends Required<Pick<ListingParts, 'marks' | 'samples'>> {
-  readonly runs: readonly { readonly status: Status; readonly sizes: readonly number[] }[];
+interface Contents extends Pick<ListingParts, 'marks'> {
+  readonly samples: ReturnType<Listing['samples']>;
+  readonly runs: readonly {
+    readonly template: Run['template'];
+    readonly sizes: readonly number[];
+  }[];
 }
 
 /** What a listing holds, or what a reader needs of it. */
@@ -82,7 +86,7 @@ const namesDigest = (output: string): string => {
 
 const basisOf = ({ roots, outline, output }: Scope, { items }: LedgerDigests): string =>
   contentDigest(
-    Buffer.from(JSON.stringify([ROW_KEYS, items, roots, outline, namesDigest(output)])),
+    Buffer.from(JSON.stringify([ENCODING, items, roots, outline, namesDigest(output)])),
   );
 
 /** False also if the log was put back from a copy, where the same attempts may have ended otherwise. */
@@ -165,7 +169,7 @@ const read = async (job: JobReader, needed: Scope): Promise<Listing | null> => {
   const take = readBody(job, path, { offset: line.length, sha256 });
   if (take === null) return null;
   const contents = JSON.parse(inflateRawSync(take(contentsBytes)).toString()) as Contents;
-  const runs = contents.runs.map(({ status, sizes }) => ({ status, blocks: sizes.map(take) }));
+  const runs = contents.runs.map(({ template, sizes }) => ({ template, blocks: sizes.map(take) }));
   const samples = contents.samples.map((row) => (needed.fields ? row : { ...row, fields: [] }));
   return new Listing({
     marks: contents.marks,
@@ -209,7 +213,10 @@ const store = async (job: JobReader, listing: Listing, about: Basis): Promise<vo
   const contents: Contents = {
     marks,
     samples: listing.samples(),
-    runs: runs.map(({ status, blocks }) => ({ status, sizes: blocks.map(({ length }) => length) })),
+    runs: runs.map(({ template, blocks }) => ({
+      template,
+      sizes: blocks.map(({ length }) => length),
+    })),
   };
   const packed = deflateRawSync(JSON.stringify(contents));
   const groups = [[packed], ...runs.map(({ blocks }) => blocks)];
