@@ -5,6 +5,8 @@ import type { ItemState } from '../records/items/item.ts';
 export interface Loss {
   readonly state: 'lost' | 'freed';
   readonly reason: string;
+  /** Its declared output still exists, but differs. Messages call such a result edited. */
+  readonly isEdited?: true;
 }
 
 /** The verdict on each item. `name` is known if the record was read. */

@@ -5,8 +5,11 @@ import type { ItemResult, ResultsOptions } from '../../jobs/reader/results/item-
 import { hasResults, locateResults } from '../../jobs/reader/locate.ts';
 import { statusesOf } from '../../jobs/reader/results/listing.ts';
 import { readListing } from '../../jobs/reader/results/results.ts';
+import type { JudgedRow } from '../../jobs/reader/results/samples.ts';
 import { stateMarker } from '../../jobs/reader/states/item-states.ts';
 import { noticesBefore } from '../../jobs/pipelines/outdated.ts';
+
+const publicRow = ({ judged: _, ...row }: JudgedRow): ItemResult => row;
 
 /**
  * Yields each item that has ended, once, with its newest result, in the order of the inputs. It also
@@ -27,7 +30,8 @@ export async function* readResults(options: ResultsOptions): AsyncGenerator<Item
   const { job, list } = await openResults(dirs);
   const listing = await list(wanted);
   const mark = await stateMarker(job, { ...dirs, listing }, (await noticesBefore(job)).whyAffected);
-  for (const row of listing.rows(statusesOf(options))) yield mark?.(row) ?? row;
+  for (const row of listing.rows(statusesOf(options)))
+    yield mark === null ? row : publicRow(mark(row));
   // Several jobs, each with a --dir of its own, may share this output directory. Its link leads only to
   // the last of them, so the results of the others are read from the files.
   const isLinked =

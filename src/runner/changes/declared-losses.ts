@@ -17,7 +17,7 @@ import type { ShardState } from '../ledger/rules/ledger.ts';
 import type { RevisionRequest } from '../ledger/rules/revisions.ts';
 import { visitEndings } from './verdicts.ts';
 import type { FaultOfMade } from '../../base/ports/inputs.ts';
-import type { LostAttempts } from '../../base/ports/store.ts';
+import type { Loss, LostAttempts } from '../../base/ports/store.ts';
 import type { AttemptResult } from '../../base/records/items/item.ts';
 import { escapeRawBytes } from '../../base/strings/bytes.ts';
 
@@ -37,6 +37,14 @@ interface Judged {
   readonly declarationAfter: (revision: number, template: string) => string;
 }
 
+type Fault = NonNullable<Awaited<ReturnType<FaultOfMade>>> | 'was written again since';
+
+const lossAt = (path: string, fault: Fault): Loss => ({
+  state: 'lost',
+  reason: `${escapeRawBytes(path)} ${fault}`,
+  ...(fault === 'has changed' && { isEdited: true }),
+});
+
 class Judge {
   private readonly job: Judged;
   /** For each path, when its last attempt began. This is read only for attempts that have not recorded the path. */
@@ -46,12 +54,8 @@ class Judge {
     this.job = job;
   }
 
-  /** Why the attempt has lost the path of this template, or null. */
-  async reasonOf(
-    { item, result }: Ending,
-    revision: number,
-    template: string,
-  ): Promise<string | null> {
+  /** Null unless the attempt has lost the path of this template. */
+  async lossOf({ item, result }: Ending, revision: number, template: string): Promise<Loss | null> {
     const { declaredBy, faultOf, isExpandable } = this.job;
     const made = result.made?.find((each) => each.template === template);
     const fault = made && (await faultOf(made));
@@ -65,17 +69,16 @@ class Judge {
     for (const name of new Set(paths)) {
       if (name === made?.name || (await faultOf({ ...made, name })) !== null) continue;
       if (made !== undefined) return null;
-      if (await this.isOverwritten(name, result))
-        return `${escapeRawBytes(name)} was written again since`;
+      if (await this.isOverwritten(name, result)) return lossAt(name, 'was written again since');
       const since = {
         ms: (result.startedAt ?? 0) + result.durationMs,
         path: this.job.declarationAfter(revision, template),
       };
       const later = await faultOf({ name }, since);
-      return later && `${escapeRawBytes(name)} ${later}`;
+      return later && lossAt(name, later);
     }
     const name = made?.name ?? paths[0];
-    return name === undefined ? null : `${escapeRawBytes(name)} ${fault ?? 'is missing'}`;
+    return name === undefined ? null : lossAt(name, fault ?? 'is missing');
   }
 
   /**
@@ -85,14 +88,14 @@ class Judge {
   async changeOfNarrowed(
     { item, result }: Ending,
     templates: readonly string[],
-  ): Promise<string | null> {
+  ): Promise<Loss | null> {
     for (const made of result.made ?? []) {
       if (templates.includes(made.template)) continue;
       const isNarrowed = this.job
         .declaredBy(result, item)
         .some(({ path }) => path.startsWith(`${made.name}/`));
       const fault = isNarrowed ? await this.job.faultOf(made) : null;
-      if (fault !== null) return `${escapeRawBytes(made.name)} ${fault}`;
+      if (fault !== null) return lossAt(made.name, fault);
     }
     return null;
   }
@@ -145,12 +148,11 @@ export const withDeclaredLosses = async (
   const losses = new Map(stored);
   const check = async ({ ending, state }: FoundEnding): Promise<void> => {
     const { item, token, result } = ending;
-    let reason: string | null = null;
+    let loss: Loss | null = null;
     for (const template of declared.makes)
-      reason ??= await judge.reasonOf(ending, state?.round ?? 0, template);
-    reason ??= await judge.changeOfNarrowed(ending, declared.makes);
-    if (reason !== null)
-      losses.set(item, { token, name: result.name, loss: { state: 'lost', reason } });
+      loss ??= await judge.lossOf(ending, state?.round ?? 0, template);
+    loss ??= await judge.changeOfNarrowed(ending, declared.makes);
+    if (loss !== null) losses.set(item, { token, name: result.name, loss });
   };
   const batch: FoundEnding[] = [];
   await visit(async (found) => {

@@ -1,5 +1,5 @@
 /** Chooses the items whose stored results are checked, and names those that are lost or edited. */
-import type { FinishedItems, ItemEntries, LostAttempts } from '../../base/ports/store.ts';
+import type { FinishedItems, ItemEntries, Loss, LostAttempts } from '../../base/ports/store.ts';
 import { plural, printable } from '../../base/strings/words.ts';
 import { searchEnded } from '../ledger/ended-items.ts';
 import { shardOf, type ShardState } from '../ledger/rules/ledger.ts';
@@ -22,12 +22,9 @@ export const finishedItems = (states: readonly ShardState[]): FinishedItems => (
   digest: () => attemptsDigest(states),
 });
 
-/** The state `lost` also covers declared output that still exists but differs. Messages call it edited. */
 export type LossKind = 'lost' | 'edited';
 
-/** Takes the reason, because a row of `results` has nothing else. */
-export const lossKindOf = (reason: string): LossKind =>
-  reason.endsWith(' has changed') ? 'edited' : 'lost';
+export const lossKindOf = ({ isEdited }: Loss): LossKind => (isEdited ? 'edited' : 'lost');
 
 /** Such as "2 results are lost" or "1 result was edited". */
 export const countedResults = (count: number, state: LossKind | 'outdated'): string => {
@@ -61,7 +58,7 @@ export const lossNotices = (
     return item.slice(0, 12);
   };
   return (['lost', 'edited'] as const).flatMap((kind) => {
-    const found = selected.filter(([, { loss }]) => lossKindOf(loss.reason) === kind);
+    const found = selected.filter(([, { loss }]) => lossKindOf(loss) === kind);
     if (found.length === 0) return [];
     const named = found
       .slice(0, NAMES_SHOWN)

@@ -27,6 +27,7 @@ test('an edited input file outdates its result, and only those of later steps th
   for (const reader of ['status a', 'why a', 'results a --export e', 'results a --print']) {
     const { stdout, stderr } = await shell.expect(0, reader);
     assert.match(stdout + stderr, /in\/bob has changed/, reader);
+    assert.doesNotMatch(stdout + stderr, /--touch/, reader);
   }
   assert.match((await shell.expect(0, ...second)).stderr, /step a is outdated: in\/bob has/);
   await shell.expect(0, ...first);

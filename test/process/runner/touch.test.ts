@@ -51,7 +51,8 @@ test('a corrected output stays in place, and the next step reruns that item', as
   const shell = new Shell(context);
   await twoSteps(shell);
   shell.write('text/a', 'the a\n');
-  assert.match((await shell.expect(0, ONE)).stderr, /edited.*--rerun changed.*--touch/);
+  for (const line of [ONE, 'results one'])
+    assert.match((await shell.expect(0, line)).stderr, /edited.*--rerun changed.*--touch/);
   const preview = await shell.expect(0, ONE.replace('run', 'run --touch --dry-run'));
   assert.match(preview.stderr, /would accept: a: text\/a has changed/);
   assert.deepEqual(await touch(shell, ONE), [1, 0, 1]);
@@ -71,7 +72,8 @@ test('an accepted script reruns nothing in either step, until it is edited again
   await twoSteps(shell);
   const printed = (await shell.expect(0, 'results one --print')).stdout;
   appendFileSync(join(shell.path, 'clean.sh'), '# a comment\n');
-  assert.match((await shell.expect(0, ONE)).stderr, /has changed.*--rerun changed.*--touch/);
+  for (const line of [ONE, 'results one'])
+    assert.match((await shell.expect(0, line)).stderr, /has changed.*--rerun changed.*--touch/);
   assert.deepEqual(await touch(shell, ONE), [2, 0, 0]);
   assert.deepEqual(await ranBy(shell, again(ONE)), []);
   assert.deepEqual(await ranBy(shell, TWO, COUNT), []);

@@ -7,7 +7,11 @@ import { wantsColour } from '../../../display/text/format.ts';
 import { openResults, type QueuedJob } from '../../../jobs/batch/queued-job.ts';
 import type { ItemResult } from '../../../jobs/reader/results/item-result.ts';
 import { statusesOf, type Listing } from '../../../jobs/reader/results/listing.ts';
-import { samplesOf, stateInWords } from '../../../jobs/reader/results/samples.ts';
+import {
+  isAcceptedByTouch,
+  samplesOf,
+  stateInWords,
+} from '../../../jobs/reader/results/samples.ts';
 import { withProgress } from '../../../base/async/reading-progress.ts';
 import { plural, printable } from '../../../base/strings/words.ts';
 import { NOT_BEGUN } from '../../../library/api/steering/queued.ts';
@@ -127,7 +131,8 @@ const noteState = async (
   const run = job === null ? 'only a run of all items' : rerun;
   const which = countedResults(count, state) + (count === 1 ? ':' : ', such as');
   const them = count === 1 ? 'it' : 'them';
-  const mayTouch = job !== null && !isWaiting && state !== 'lost' && callOf(first) === null;
+  const mayTouch =
+    chosen.samples.filter(hasState).every(isAcceptedByTouch) && callOf(first) === null;
   const touch = mayTouch ? `, and --touch accepts ${them}` : '';
   await printMessage(`flockstep: ${which} ${example}; ${run} remakes ${them}${touch}\n`);
 };

@@ -30,12 +30,21 @@ const readLists = async ({ directory, view }: JobReader): Promise<Lists> => {
   return { files: (await readStep(directory))?.tables ?? [] };
 };
 
-export const editedLists = async (job: JobReader): Promise<EditedLists> => {
+const compareLists = async (job: JobReader): Promise<EditedLists> => {
   const lists = await readLists(job);
   const names: string[] = [];
   for (const { given, relative, sha256 } of lists.files)
     if (((await sha256OfFile(pathOf(job, relative))) ?? sha256) !== sha256) names.push(given);
   return { ...lists, names };
+};
+
+const compared = new WeakMap<JobReader, Promise<EditedLists>>();
+
+/** Hashes the lists once for each reader, which also reads the ledger only once. */
+export const editedLists = (job: JobReader): Promise<EditedLists> => {
+  const lists = compared.get(job) ?? compareLists(job);
+  compared.set(job, lists);
+  return lists;
 };
 
 /** The order of the columns does not count. */

@@ -16,6 +16,7 @@ import { findLosses, judgeResults, type LossSearch } from '../../../runner/chang
 import type { JobReader } from '../open.ts';
 import type { ItemResult } from '../results/item-result.ts';
 import type { Listing } from '../results/listing.ts';
+import type { JudgedRow } from '../results/samples.ts';
 import { workingDirectoryOfJob } from '../stored-line.ts';
 import { ContentIndex, isMarkedWhole } from '../../store/content-index.ts';
 import { REPLACED } from '../../store/lost-results.ts';
@@ -121,7 +122,11 @@ export const readItemStates = async (
   ]) {
     const known = verdicts.get(item);
     const verdict = known?.token === token ? known : { token, edited: [] };
-    verdicts.set(item, { ...verdict, edited: [...new Set([...verdict.edited, name])] });
+    verdicts.set(item, {
+      ...verdict,
+      edited: [...new Set([...verdict.edited, name])],
+      hasNewInput: true,
+    });
   }
   return {
     of: (item) => {
@@ -183,7 +188,7 @@ export const stateMarker = async (
   /** Why the steps before the job make a current result outdated. */
   earlier?: (row: ItemResult) => string | undefined,
   onStates?: (states: ItemStates) => void,
-): Promise<((row: ItemResult) => ItemResult) | null> => {
+): Promise<((row: ItemResult) => JudgedRow) | null> => {
   if (job === null) return null;
   const { digests, retained } = listing.parts;
   const attempts = (earlier ?? retained) === undefined ? digests?.attempts : undefined;
@@ -208,6 +213,6 @@ export const stateMarker = async (
     }
     return found === null || found.state === 'up-to-date'
       ? row
-      : { ...row, state: found.state, stateReason: found.reason };
+      : { ...row, state: found.state, stateReason: found.reason, judged: found };
   };
 };

@@ -52,7 +52,7 @@ const readNotices = async (
     ...states
       .changes()
       .map((change) =>
-        noticeOf('outdated', changeText(change), remedyOf(change.misfits === undefined)),
+        noticeOf('outdated', changeText(change), remedyOf(!change.misfits && !change.hasNewInputs)),
       ),
     ...states.otherLists.map((name) =>
       noticeOf('outdated', editedListText(name), 'Repeat the run.'),

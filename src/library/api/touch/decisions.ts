@@ -11,7 +11,6 @@ import { Losses } from '../../../jobs/store/lost-results.ts';
 import { ResultRecords } from '../../../jobs/store/records.ts';
 import { DeclaredOwners } from '../../../runner/changes/declared-owners.ts';
 import type { Judgement } from '../../../runner/changes/judgement.ts';
-import { lossKindOf } from '../../../runner/changes/lost-items.ts';
 import { finishedState, whyOutdated } from '../../../runner/changes/rules/finished.ts';
 import { visitEndings } from '../../../runner/changes/verdicts.ts';
 import type { ShardState } from '../../../runner/ledger/rules/ledger.ts';
@@ -100,7 +99,7 @@ export class TouchDecisions {
     const { judgement, epoch } = job;
     const now = finishedState(item, state, judgement);
     if (now.state === 'up-to-date' || now.state === 'freed') return null;
-    const isEdited = now.state === 'lost' && lossKindOf(now.reason) === 'edited';
+    const isEdited = now.state === 'lost' && now.isEdited === true;
     const why = whyOutdated(item, state, judgement);
     if (!isEdited && now.state === 'lost') return leave(now.reason);
     if (why !== null && 'misfit' in why)

@@ -5,7 +5,9 @@ import type { CommandChange, JobRevision } from '../../ledger/rules/revisions.ts
 import { editedFor, type RerunVerdicts } from '../../ledger/rules/rerun-verdict.ts';
 
 export type FinishedState =
-  { readonly state: 'up-to-date' } | { readonly state: 'outdated'; readonly reason: string } | Loss;
+  | { readonly state: 'up-to-date' }
+  | { readonly state: 'outdated'; readonly reason: string; readonly mayTouch: boolean }
+  | Loss;
 
 /** The items whose last attempt would have ended differently under the current limits, with its token and why. */
 export type Misfits = ReadonlyMap<string, { readonly token: number; readonly reason: string }>;
@@ -57,9 +59,9 @@ export const finishedState = (
   const loss = found?.token === state.grants ? found.loss : undefined;
   if (loss?.state === 'lost') return loss;
   const why = whyOutdated(item, state, facts);
-  return why === null
-    ? (loss ?? { state: 'up-to-date' })
-    : { state: 'outdated', reason: textOf(why) };
+  if (why === null) return loss ?? { state: 'up-to-date' };
+  const mayTouch = !('misfit' in why) && facts.verdicts.get(item)?.hasNewInput !== true;
+  return { state: 'outdated', reason: textOf(why), mayTouch };
 };
 
 /** The verdicts by which `--rerun changed` runs every item that is outdated or lost. */

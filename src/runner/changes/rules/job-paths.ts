@@ -6,7 +6,7 @@ import type { FoundPath, PathKind } from '../../../base/ports/inputs.ts';
 import type { ComparedPath } from '../../../base/records/items/item.ts';
 import { escapeRawBytes } from '../../../base/strings/bytes.ts';
 import { EXPANDED } from '../../../base/template/shell/syntax.ts';
-import type { RerunVerdict } from '../../ledger/rules/rerun-verdict.ts';
+import type { Doubts, RerunVerdict } from '../../ledger/rules/rerun-verdict.ts';
 import { classOf, type ClassifiedPath, type Reason } from './path-classes.ts';
 import { isWithin, PathRule } from './path-rule.ts';
 
@@ -57,7 +57,7 @@ export class JobPaths {
   }
 
   /** Call this once the rule has noted all attempts. */
-  verdictOn(attempt: ComparedAttempt): Required<RerunVerdict> {
+  verdictOn(attempt: ComparedAttempt): RerunVerdict & Doubts {
     const { token, isDone, isSelected, revision, differing, same, missing } = attempt;
     const edited = new Set(attempt.edited);
     const doubted = new Set<string>();

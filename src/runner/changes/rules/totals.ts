@@ -11,6 +11,8 @@ export interface Change extends CommandChange {
   readonly commands: number;
   /** Present if the limits have changed: for the first few items, why they would now end differently. */
   readonly misfits?: readonly string[];
+  /** The input of some of these items was edited, which `--touch` does not accept. */
+  readonly hasNewInputs?: true;
 }
 
 const MISFITS_SHOWN = 3;
@@ -29,6 +31,7 @@ export const changesIn = (
   const ofCommands = { finished: 0, latest: 0, commands: new Set<string>() };
   const ofEdits = { finished: 0, edited: new Set<string>() };
   const ofLimits = { finished: 0, reasons: new Set<string>() };
+  const marks: Record<'commands' | 'edits', { hasNewInputs?: true }> = { commands: {}, edits: {} };
   for (const { items, selection } of states)
     for (const [item, state] of items.started()) {
       const { phase, round: revision = 0 } = state;
@@ -36,6 +39,8 @@ export const changesIn = (
       const why =
         isFinished && isSelected(state, selection) ? whyOutdated(item, state, facts) : null;
       if (why === null) continue;
+      if (verdicts.get(item)?.hasNewInput === true)
+        marks['change' in why ? 'commands' : 'edits'].hasNewInputs = true;
       if ('change' in why) {
         ofCommands.finished += 1;
         ofCommands.commands.add(why.change.before);
@@ -52,8 +57,19 @@ export const changesIn = (
   const present = { before: revisions.at(-1)?.command ?? '', commands: 1 };
   const reasons = [...ofLimits.reasons].toSorted(compareNames).slice(0, MISFITS_SHOWN);
   return [
-    { before: changes.get(latest)?.before ?? '', edited: [], finished, commands: commands.size },
-    { ...present, edited: [...ofEdits.edited].toSorted(compareNames), finished: ofEdits.finished },
+    {
+      before: changes.get(latest)?.before ?? '',
+      edited: [],
+      finished,
+      commands: commands.size,
+      ...marks.commands,
+    },
+    {
+      ...present,
+      edited: [...ofEdits.edited].toSorted(compareNames),
+      finished: ofEdits.finished,
+      ...marks.edits,
+    },
     { ...present, edited: [], finished: ofLimits.finished, misfits: reasons },
   ].filter((change) => change.finished > 0);
 };
