@@ -209,7 +209,7 @@ export class RealOutputFiles implements OutputFiles {
 
   async stillExists(path: string): Promise<boolean> {
     try {
-      // No cache can answer a change, and it takes one request where an open takes up to three.
+      // This fails for a file that another host has removed. It takes one request, and an open three.
       await this.#calls.utimes(this.hostPath(path), new Date(), new Date());
       return true;
     } catch (error) {

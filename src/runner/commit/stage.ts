@@ -5,7 +5,7 @@
  * Guarantee: `seal` hands on only files whose data is synced and is what the record names. No name in a
  * stage is durable, except that of a record after `keepRecord`.
  */
-import { isFlockstepError, storeErrnoOf, isProgrammingError } from '../../base/errors/errors.ts';
+import { storeErrnoOf, isProgrammingError } from '../../base/errors/errors.ts';
 import { isMomentary } from '../../base/errors/file-failure.ts';
 import type { SpooledStreams } from '../../base/ports/results.ts';
 import type { ContentFacts, FilePath, OutputFiles } from '../../base/ports/output-files.ts';
@@ -204,24 +204,23 @@ export class Stage {
     store: (file: StagedFile, known: ContentFacts) => Promise<void>,
   ): Promise<void> {
     const known = this.#knownOf(result.item, result.token);
-    const { hashed } = known;
-    const staged = stagedOf(result);
-    try {
-      await this.#syncFiles(
-        staged.map(({ path }) => path),
-        hashed,
-      );
-      // Checked after the sync, so that the durable bytes are the ones that the record names.
-      for (const [file, content] of await this.#verify(staged, hashed)) await store(file, content);
-    } catch (error) {
-      // A file that is gone, forbidden, a pipe or a socket cannot be synced or linked either.
-      const errno = lostOutputErrno(error) ?? storeErrnoOf(error);
-      if (CHANGED_FILE_ERRNOS.has(errno))
-        await this.#verify(staged, new HashedFiles(this.#files)).catch((second: unknown) => {
-          if (isChangedOutput(second) || isProgrammingError(second)) throw second;
-        });
-      throw error;
-    }
+    for (const file of stagedOf(result))
+      try {
+        // A file whose fsync fails is not saved by copying it: the kernel may have dropped the pages
+        // that it could not write, even before the file was first hashed.
+        const [error] = await known.hashed.sync([file.path]);
+        if (error !== undefined) throw isFailedSync(error) ? lostOutput(error) : error;
+        // Checked after the sync, so that the durable bytes are the ones that the record names.
+        await store(file, await this.#verify(file, known.hashed));
+      } catch (error) {
+        // A file that is gone, forbidden, a pipe or a socket cannot be synced or linked either.
+        const errno = lostOutputErrno(error) ?? storeErrnoOf(error);
+        if (CHANGED_FILE_ERRNOS.has(errno))
+          await this.#verify(file, new HashedFiles(this.#files)).catch((second: unknown) => {
+            if (isChangedOutput(second) || isProgrammingError(second)) throw second;
+          });
+        throw error;
+      }
     known.isSealed = true;
   }
 
@@ -242,32 +241,10 @@ export class Stage {
     await this.#directories.sync();
   }
 
-  async #verify(
-    staged: readonly StagedFile[],
-    hashed: HashedFiles,
-  ): Promise<Map<StagedFile, ContentFacts>> {
-    const contents = new Map<StagedFile, ContentFacts>();
-    for (const file of staged) {
-      const { content } = await hashed.hash(file.path);
-      if (content.kind !== 'content' || content.sha256 !== file.sha256)
-        throw changedOutput(this.#files.hostPath(String(file.path)));
-      contents.set(file, content);
-    }
-    return contents;
-  }
-
-  /**
-   * A file whose fsync fails is not saved by copying it: the kernel may have dropped the pages that
-   * it could not write, even before the file was first hashed.
-   */
-  async #syncFiles(paths: readonly FilePath[], hashed: HashedFiles): Promise<void> {
-    const errors = await hashed.sync(paths);
-    const failedSync = errors.find(isFailedSync);
-    if (failedSync !== undefined) throw lostOutput(failedSync);
-    // A full disk takes precedence, because any other error is retried, and the retry would sync
-    // again.
-    const full = errors.find((error) => isFlockstepError(error) && error.code === 'E_NO_SPACE');
-    if (errors.length > 0) throw full ?? errors[0];
+  async #verify({ path, sha256 }: StagedFile, hashed: HashedFiles): Promise<ContentFacts> {
+    const { content } = await hashed.hash(path);
+    if (content.kind === 'content' && content.sha256 === sha256) return content;
+    throw changedOutput(this.#files.hostPath(String(path)));
   }
 
   /**

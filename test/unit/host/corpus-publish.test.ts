@@ -351,6 +351,21 @@ test('a staged file that changes after the inventory cannot be sealed', async (t
   await assert.rejects(sealing, { code: 'E_STORE', message: /changed/ });
 });
 
+test('a staged file that changes while an earlier one is stored cannot be sealed', async (t) => {
+  const { master, at } = setUp(t);
+  const { link } = RealOutputFiles.prototype;
+  t.mock.method(
+    RealOutputFiles.prototype,
+    'link',
+    function (this: RealOutputFiles, source: string, target: string) {
+      writeFileSync(join(at.attempt(1), 'out/z'), 'other');
+      return link.call(this, source, target);
+    },
+  );
+  await assert.rejects(sealed(master(), 1, { a: 'a', z: 'z' }), /z: changed/);
+  assert.ok(!existsSync(at.file('z')));
+});
+
 test('a hard link to somebody else’s file is published as a copy', async (t) => {
   const { root, master, at } = setUp(t);
   const corpus = master();
