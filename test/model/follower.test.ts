@@ -299,7 +299,7 @@ test('a follower refuses a log that lacks its position, as one that was put back
   await history.kill();
   await follower.advance();
   const { job, shards } = follower.position as FollowPosition;
-  const refusal = { code: 'E_RECORD', message: /put back from a copy/ };
+  const refusal = { code: 'E_RECORD', message: /restored from a backup/ };
   for (const shift of [-1, 0, 1]) {
     const other = shards.map((each) => ({ ...each, number: each.number + shift, last: job }));
     const from = { job, shards: other };

@@ -183,7 +183,7 @@ export class JobReader<D extends SharedDirectory = RealDirectory> {
 
   /** Which members are alive. Takes several seconds if one has stopped without saying so. */
   members(): Promise<ViewLiveness> {
-    this.#step('watching for signs of life', layout.registers);
+    this.#step('watching for heartbeats', layout.registers);
     let leadMs: number | null | undefined;
     const lead = (): number | null => (leadMs ??= this.ports.clockLeadMs());
     const ports = { ...this.ports, clockLeadMs: lead };

@@ -12,7 +12,7 @@ import { noticesBefore } from '../../jobs/pipelines/outdated.ts';
 const publicRow = ({ judged: _, ...row }: JudgedRow): ItemResult => row;
 
 /**
- * Yields each item that has ended, once, with its newest result, in the order of the inputs. It also
+ * Yields each finished item once, with its newest result, in the order of the inputs. It also
  * works while the job runs. If the coordination directory was removed, it reads the files in `results/`
  * and `failures/`.
  *

@@ -217,7 +217,7 @@ const lastCovered = (directory: Readable, { epoch, shard }: Shard): number =>
 
 const damageError = (directory: Readable, { path, text }: Finding): FlockstepError => {
   const lost = isEndingsName(baseName(path)) ? 'it' : 'its directory';
-  const remedy = `put it back from a copy, or move ${lost} away and lose the exit statuses and times recorded there`;
+  const remedy = `restore it from a backup, or move ${lost} away and lose the exit statuses and times recorded there`;
   return new FlockstepError(
     'E_RECORD',
     `${directory.hostPath(path)}: ${withRemedy(text, remedy)}`,

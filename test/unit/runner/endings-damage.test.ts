@@ -64,7 +64,7 @@ for (const damage of ['garbled', 'empty', 'missing'] as const)
       if (damage === 'missing') world.files.delete(path);
       else write(path, damage === 'empty' ? '' : '{"schema":\n');
       const before = names();
-      const reported = { code: 'E_RECORD', message: new RegExp(`^${path}: .*from a copy`) };
+      const reported = { code: 'E_RECORD', message: new RegExp(`^${path}: .*from a backup`) };
       await assert.rejects(retire(), reported);
       assert.deepEqual(names(), before);
       assert.throws(read, reported);

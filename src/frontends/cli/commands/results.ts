@@ -127,7 +127,7 @@ const noteState = async (
   const count = countOf(chosen, hasState);
   const example = printable(`${first.name ?? first.item} (${first.stateReason})`);
   const isWaiting = retainedStateOf(first) !== undefined;
-  const rerun = isWaiting ? 'the line of the last run' : 'a run with --rerun changed';
+  const rerun = isWaiting ? 'the command line of the last run' : 'a run with --rerun changed';
   const run = job === null ? 'only a run of all items' : rerun;
   const which = countedResults(count, state) + (count === 1 ? ':' : ', such as');
   const them = count === 1 ? 'it' : 'them';
@@ -259,7 +259,7 @@ export const results = async (parsed: Parsed): Promise<number> => {
   if (wantsPrint(parsed)) return printStored(parsed);
   const { values } = parsed;
   const { csv = false, jsonl = false, raw = false, fields = false, columns: wanted } = values;
-  if (csv && jsonl) refuseUsage('--csv and --jsonl exclude each other');
+  if (csv && jsonl) refuseUsage('--csv and --jsonl are mutually exclusive');
   if (raw && !csv) refuseUsage('--raw needs --csv');
   const { output, dir } = locateResults(parsed.operands[0], namedDirs(parsed));
   if (values.findings === true) {

@@ -187,7 +187,7 @@ export class ShardFollower {
     return new FlockstepError(
       'E_RECORD',
       `${this.#context.ports.directory.hostPath(path)}: records that were read here are gone; ` +
-        'if the job was put back from a copy, start this command again',
+        'if the job was restored from a backup, run this command again',
       { details: { path } },
     );
   }
