@@ -1,4 +1,4 @@
-/** What differs between batch systems stays behind `BatchSystem` (docs/internals/hacking.md). */
+/** What differs between batch systems stays behind `BatchSystem` (docs/CONTRIBUTING.md). */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

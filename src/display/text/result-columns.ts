@@ -1,6 +1,6 @@
 /**
  * The table of the built-in columns of `results`. The default columns of each format, the names that
- * `--columns` accepts and the list in the help all follow from it. docs/internals/hacking.md says how
+ * `--columns` accepts and the list in the help all follow from it. docs/CONTRIBUTING.md says how
  * to add a column.
  */
 import { callOf, valueTextIn } from '../../base/records/items/python-call.ts';
