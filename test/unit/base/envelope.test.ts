@@ -22,7 +22,7 @@ const reasonOf = (text: string): string => {
 };
 const nest = (depth: number): string => '['.repeat(depth) + ']'.repeat(depth);
 
-test('what was sealed opens', () => {
+test('a sealed record can be read back', () => {
   assert.equal(reasonOf(sealText({ schema: 'anything-v1', content: [[1]] })), '');
 });
 

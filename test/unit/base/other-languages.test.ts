@@ -10,7 +10,7 @@ const expectUnknown = (command: readonly string[], expected: readonly string[]):
     assert.deepEqual(suspectPlaceholders(words, ['sample']).unknown, expected, words.join(' '));
 };
 
-test('the braces of other languages are no mistaken placeholders', () => {
+test('the braces of other languages are not mistaken for placeholders', () => {
   for (const command of [
     ['perl', '-ne', '$h{x}++; $r->{a}{b} = q{c}; s{d}{e}; END{print}'],
     ['awk', 'NR==1{next} /A{3}/{print s}'],

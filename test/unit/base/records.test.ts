@@ -56,7 +56,7 @@ test('a record whose size shows after its name is waited for', async () => {
   assert.equal((await readRecord({ ...ports, directory }, PATH, ABORT)).text, 'the lock failed');
 });
 
-test('what is there and no whole record is named soon', async () => {
+test('an incomplete record is reported promptly', async () => {
   const bytes = record.subarray(0, 40);
   const ports = portsOf({ listedMs: [0, Infinity], readableMs: 0, bytes });
   await assert.rejects(readRecord(ports, PATH, ABORT), { code: 'E_RECORD' });

@@ -53,7 +53,7 @@ test('the first record and the last 64 stay, whatever the number of generations'
   assert.deepEqual(auditEvidence(directory, EPOCH).findings, []);
 });
 
-test('the first word about a generation stands', async () => {
+test('the first record of a generation is never replaced', async () => {
   const disk = new Disk();
   const { directory } = new Client(disk);
   const result = await resultOf(0n);

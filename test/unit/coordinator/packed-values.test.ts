@@ -59,7 +59,7 @@ test('a part of a larger array arrives with memory of its own', () => {
   assert.deepEqual([part, part.byteOffset, part.buffer.byteLength], [Float64Array.of(2, 3), 0, 16]);
 });
 
-test('whatever would change is refused, with its place', () => {
+test('a value that would not survive transfer is rejected, with its path', () => {
   class Point {
     x = 1;
   }

@@ -170,7 +170,7 @@ test('data that is stale under a right lock fails, unless one way of reading is 
   assert.equal(both.results[0]?.releaseChecks, 0);
 });
 
-test('different ways under different locks are no way', async () => {
+test('carriers that work only under different locks do not qualify', async () => {
   const outcome = await runGeneration({
     masters: [
       { client: 'a', faults: { staleReopen: true } },

@@ -125,7 +125,7 @@ test('a master that does not come ends all the others alike', async (context) =>
     assert.match(error, /timed out waiting for (masters \[2\]|master 0)/);
 });
 
-test('P-33 whatever operation throws on whomever, all masters end alike', async (context) => {
+test('P-33 all masters reach the same verdict if any operation throws on any of them', async (context) => {
   let failures = 0;
   for (const rank of RANKS)
     for (let index = 0; index < 40; index += 3) {

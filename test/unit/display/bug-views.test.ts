@@ -167,7 +167,7 @@ test('the report shows open bugs first, each with its facts and its folded repor
   assert.equal(sectionOf([]), '');
 });
 
-test('text from the target is no markup in the report', () => {
+test('the report escapes text from the target', () => {
   const tagsOf = (text: string) => {
     const bug = bugOf({ type: text, frames: [{ function: text, file: text }] });
     const html = sectionOf([bug], () => Buffer.from(text));

@@ -48,7 +48,7 @@ test('each name is read back, whatever the label holds', () => {
   }
 });
 
-test('what is not known is not there', () => {
+test('unknown values are omitted', () => {
   const known = { ...JOB, labels: { output: 'o' } };
   const samples = parsePrometheus(
     metricsText({ ...known, proofAgeSeconds: null, exitStatus: null }),
@@ -71,7 +71,7 @@ test('of two masters: the job as the one knows it that has seen more, and both t
   });
 });
 
-test('a master that ended before it knew of any item tells of none', () => {
+test('a master that exited before seeing any item reports no items', () => {
   const items = { ...ITEMS, items: 0, pending: 0, leased: 0, done: 0, failed: 0 };
   const facts = { ...JOB, labels: {}, items, recent: null, proofAgeSeconds: null };
   const stateOf = (exitStatus: number): number | undefined =>

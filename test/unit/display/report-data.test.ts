@@ -225,7 +225,7 @@ test('times: every item is in one bin, and the slowest come first', () => {
   assert.equal(timesOf(reportData(facts([]))).count, 0);
 });
 
-test('a search finds words in whatever is known of an item; sorting counts as people do', () => {
+test('search covers every field of an item, and sorting uses natural order', () => {
   const selection = new Selection(
     reportData(
       facts([

@@ -454,7 +454,7 @@ test('a submitted job is not advised to start a master by hand', (t) => {
   golden(t, why.causes.map(({ remedy }) => remedy).join('\n'));
 });
 
-test('a retired job is not said to go on', () => {
+test('a retired job is not reported as continuing', () => {
   const [cause] = causesOf(seen({}, { job: null, isRetired: true }));
   assert.match(describeCause(cause!, { typed: [], dir: 'job' }).remedy, /starts a new job/);
 });

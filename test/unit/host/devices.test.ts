@@ -53,7 +53,7 @@ test('the driver is asked where nothing is named; parts of a device stand for it
   assert.deepEqual(devices?.environment([2]), { CUDA_VISIBLE_DEVICES: 'GPU-aaaa-2' });
 });
 
-test('none is none, whatever the driver lists', () => {
+test('a grant of no devices overrides the devices that the driver lists', () => {
   for (const text of ['', '-1', 'NoDevFiles'])
     assert.equal(find({ CUDA_VISIBLE_DEVICES: text }, { listing: LISTING }), null, text);
   assert.equal(find({}), null);

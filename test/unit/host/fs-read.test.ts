@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { readRegularFile } from '../../../src/host/fs/read.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 
-test('what is known is returned itself while the file rests, and never when it changed', (context) => {
+test('the cached value is returned only while the file is unchanged', (context) => {
   const path = join(temporaryDirectory(context), 'file');
   writeFileSync(path, 'first');
   const known = readRegularFile(path, 100);

@@ -216,7 +216,7 @@ describe('nudges', () => {
 });
 
 describe('clock and randomness', () => {
-  it('does not take a very long sleep for none', async () => {
+  it('does not treat a very long sleep as zero', async () => {
     const controller = new AbortController();
     let ended = false;
     const sleep = clock.sleep(2 ** 40, controller.signal).then(() => (ended = true));

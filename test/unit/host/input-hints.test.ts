@@ -59,7 +59,7 @@ test('what is not admitted gives no hint; time and an abort end the wait all the
   await aborted;
 });
 
-test('beyond its number of names it is closed, and waits go on', async (context) => {
+test('the watcher closes above its limit of names, and waiting still works', async (context) => {
   const { hints } = await open(context);
   await hints.note(4_096);
   assert.equal(hints.isOpen, true);

@@ -106,7 +106,7 @@ test('files that go, come or are replaced during a scan take no other one with t
   assert.equal(replaced?.id, contentDigest(Buffer.from('other')));
 });
 
-test('an input that is gone is no other file of its name in the working directory', async (t) => {
+test('a missing input does not resolve to a file of the same name in the working directory', async (t) => {
   const { root, inputs, corpus } = fixture(t);
   put(inputs, { a: 'a' });
   const [found] = taken(await scan(corpus()));

@@ -61,7 +61,7 @@ test('names of one letter that end with NUL are no UTF-16', async (t) => {
   assert.deepEqual(namesOf(await scan(corpus(join(root, 'list')))), ['1', '2', '3']);
 });
 
-test('with --null names may hold whatever a name may, and the text is asked nothing', async (t) => {
+test('with --null, names may contain any character and the text is not validated', async (t) => {
   const { root, corpus } = fixture(t);
   const names = ['new\nline', 'bell\x07', 'return\r', ' blanks '];
   put(root, Object.fromEntries(names.map((name) => [name, name])));
@@ -70,7 +70,7 @@ test('with --null names may hold whatever a name may, and the text is asked noth
   assert.deepEqual(namesOf(await scan(master)), names);
 });
 
-test('a name is what is written, if that is there', async (t) => {
+test('a name is taken literally if that file exists', async (t) => {
   const { root, corpus } = fixture(t);
   put(root, { a: 'short', 'a ': 'long', 'Icon\r': 'mac', list: 'a \nIcon\r\na\n' });
   assert.deepEqual(namesOf(await scan(corpus(join(root, 'list')))), ['a ', 'Icon\r', 'a']);
@@ -177,7 +177,7 @@ test('a listed directory in which a job works is no input', async (t) => {
   );
 });
 
-test('a copy ends in the name of its input, also if that is no text', async (t) => {
+test('a copy ends in the name of its input, even if that is not valid text', async (t) => {
   const { root, corpus } = fixture(t);
   const odd = Buffer.concat([Buffer.from(`${root}/in/x`), Buffer.from([0xff]), Buffer.from('.gz')]);
   writeFileSync(odd, 'odd');

@@ -64,7 +64,7 @@ test('a placeholder of GNU parallel that stays as it is causes a warning', () =>
   assert.match(placeholderWarnings(parsed('--input d c {1} {2} ::: a')).join(), /the file is \{\}/);
 });
 
-test('our own placeholders, values and the braces of other languages cause none', () => {
+test('valid placeholders, values and the braces of other languages cause no warning', () => {
   for (const line of [
     'c {} {#} {/.} {1} {2//} ::: {%} ::: {3}',
     '--input d c ${2} ${##} {1..3} {print} [0-9]{4} \\d{2} (ab){2} %{size} {%s}',

@@ -9,7 +9,7 @@ const options = { timeoutMs: 600_000, acceptExit: [10], feedback: false };
 const judge = (result: Partial<CommandResult>, isDraining = false): string | null =>
   failureOf({ ...noResult({ item: 'a', token: 1 }, 1), ...result }, options, isDraining);
 
-test('a command that was told to end has not failed, whatever it says of it', () => {
+test('a terminated command does not count as failed, however it exits', () => {
   assert.equal(judge({ exitStatus: 3 }), 'exit status 3');
   assert.equal(judge({ exitStatus: 3, isStopped: true }), STOPPED);
   assert.equal(judge({ signal: 'SIGTERM' }), 'ended by signal SIGTERM');
