@@ -47,7 +47,9 @@ const piecesOf = (screen) => {
   let how = [];
   for (const [row, line] of screen.split('\n').entries()) {
     let column = 0;
+    // oxlint-disable-next-line no-control-regex
     for (const part of line.split(/(\u001b\[[0-9;]*m)/)) {
+      // oxlint-disable-next-line no-control-regex
       const codes = /^\u001b\[([0-9;]*)m$/.exec(part)?.[1];
       if (codes === undefined) {
         if (part !== '') pieces.push({ text: part, row, column, how });
