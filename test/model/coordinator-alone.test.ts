@@ -17,6 +17,8 @@ const OPTIONS = {
 };
 
 const unused = (): never => assert.fail('work that never ends is not asked for this');
+const ignore = (): void => undefined;
+const done = (): Promise<void> => Promise.resolve();
 
 /** Work that never ends, and records what it is told. */
 const endlessWork = (calls: string[]): MemberWork => ({
@@ -33,14 +35,34 @@ const endlessWork = (calls: string[]): MemberWork => ({
     },
     controls: {
       statistics: unused,
-      unstartedLeases: unused,
-      releaseLeases: unused,
+      queuedItems: unused,
+      releaseQueued: unused,
       activeItems: unused,
+      procedures: [],
     },
     isDrained: true,
-    step: () => undefined,
+    mayEndInStop: false,
+    polling: { all: null, isWaiting: false, awaitsItems: false, expectsCall: false, key: ignore },
+    onRegistersRead: ignore,
+    readRequests: ignore,
+    step: ignore,
+    afterStep: ignore,
+    endLoop: done,
+    close: done,
+    settled: done,
   }),
+  contestedItems: () => [],
+  enterView: ignore,
+  pollWhileOpening: ignore,
+  open: done,
+  ready: done,
+  begin: ignore,
+  leaveView: () => true,
+  complete: unused,
   finish: unused,
+  stopped: done,
+  stopWorkers: done,
+  close: done,
   summary: () => ({ items: 0, done: 0, failed: 0, failedItems: [], statistics: [] }),
 });
 

@@ -128,7 +128,7 @@ export class MasterLifecycle {
   onProved(prover: Prover): void {
     this.prover = prover;
     this.dispatch({ kind: 'proved' });
-    if (!this.hasBegun) this.work.begin?.();
+    if (!this.hasBegun) this.work.begin();
     this.hasBegun = true;
   }
 

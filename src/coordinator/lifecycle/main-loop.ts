@@ -6,7 +6,6 @@ import { elapsedMs } from './outcome.ts';
 import type { MasterLifecycle } from './lifecycle.ts';
 import type { QuiescenceProof } from '../members/events.ts';
 import { HEARTBEAT_MS } from '../../base/records/limits.ts';
-import { BUSY_POLL_MS, nextPollMs } from '../members/rules/pace.ts';
 import type { View } from '../../base/records/record-kinds.ts';
 import { isLeaving, stopOf, type StopRequest } from './rules/lifecycle.ts';
 import { allLeave } from '../members/rules/view-change.ts';
@@ -20,11 +19,8 @@ import { prefetchRegisters } from '../members/parallel-reads.ts';
 import type { ViewMonitor } from '../members/view-monitor.ts';
 import type { MemberContext } from './context.ts';
 import type { ViewWork, ViewParts } from './work.ts';
+import { pollIntervalFor } from './rules/polling.ts';
 
-/** Initial poll interval while a worker is idle or this master waits for a peer. */
-const WAITING_POLL_MS = 25;
-/** Longest poll interval in a large view while a worker waits for the inputs to be added. */
-const IMPORT_POLL_MS = 500;
 /** Tolerance for a timer that fires early. */
 const EARLY_MS = 10;
 /** Root's longest sleep, which bounds how long candidates and wake-up files go unnoticed. */
@@ -34,7 +30,7 @@ const CALL_TURN_MS_MIN = 5;
 /** For this long after an iteration, a wake-up that brings only mail does not start the next. */
 const MAIL_ONLY_MS = 100;
 /**
- * How long root waits for the votes of the last ballot. Masters of release eefef21 and earlier never
+ * How long root waits for the votes of the last ballot. Masters that predate `--makes` never
  * vote in a stop.
  */
 const LAST_BALLOT_MS = 2_000;
@@ -104,17 +100,17 @@ export class MainLoop {
     while (proof === null && (!this.isDrained() || this.isLastBallotDue)) {
       const view = await this.poll();
       if (view !== null) return { kind: 'changed', view };
-      this.work.readRequests?.();
+      this.work.readRequests();
       this.applyStopRequests();
       this.work.step();
       proof = this.stepQuiescence();
       this.renew();
       this.context.pollCalls();
-      this.work.afterStep?.();
+      this.work.afterStep();
       if (proof === null) await this.sleep();
       if (failure.error !== null) throw failure.error;
     }
-    await Promise.all([this.work.endLoop?.(), renewal?.settled()]);
+    await Promise.all([this.work.endLoop(), renewal?.settled()]);
     if (failure.error !== null) throw failure.error;
     if (proof === null) return { kind: 'drained' };
     control.onEvent({ kind: 'quiescent', elapsedMs: elapsedMs(membership) });
@@ -166,37 +162,26 @@ export class MainLoop {
       change?.expectsNews === true ||
       membership.control.calls !== undefined ||
       hasCalls() ||
-      this.work.polling?.isWaiting === true ||
+      this.work.polling.isWaiting ||
       this.work.ballot.idle()
     );
   }
 
-  /**
-   * The poll interval, which grows while nothing changes [P-188]. Root's upper bound is higher,
-   * because it reads every member's register.
-   */
   private pollIntervalMs(now: number): number {
     const { membership, hasCalls, renewal } = this.context;
-    const { beatMs, pollMs } = paceOf(membership);
     if (membership.control.calls !== undefined || hasCalls()) return HEARTBEAT_MS;
-    // Root is about to request a renewal. No worker waits for it, so the base interval suffices.
-    if (membership.rank !== 0 && now >= (renewal?.dueAtMs ?? Number.POSITIVE_INFINITY))
-      return HEARTBEAT_MS;
-    const isAwaited = this.isWaitingForPeers || (membership.rank === 0 && this.hasIdleWorkers);
-    // Helpers that find logs changed restart their backoff, but a silent root has no news for them.
     const { isLargeView, root } = membership.peers;
-    const isRootSilent = isLargeView && (root?.silentForMs(now) ?? 0) > 2 * beatMs;
-    const leastMs = Math.max(
-      largeViewPollMsOf(membership),
-      isAwaited && !isRootSilent ? WAITING_POLL_MS : BUSY_POLL_MS,
-    );
-    // News of the first items passes through root, their owner and root again, so backoff adds up.
-    const awaitsItems = isLargeView && this.work.polling?.awaitsItems === true;
-    const mostMs = Math.min(
-      membership.rank === 0 ? beatMs : pollMs,
-      awaitsItems ? Math.max(leastMs, IMPORT_POLL_MS) : Infinity,
-    );
-    return nextPollMs(this.backoff.waitedMs(now), { leastMs, mostMs });
+    return pollIntervalFor(paceOf(membership), {
+      isRoot: membership.rank === 0,
+      isRenewalDue: now >= (renewal?.dueAtMs ?? Infinity),
+      isWaitingForPeers: this.isWaitingForPeers,
+      hasIdleWorkers: this.hasIdleWorkers,
+      waitedMs: this.backoff.waitedMs(now),
+      floorMs: largeViewPollMsOf(membership),
+      largeView: isLargeView
+        ? { rootSilentMs: root?.silentForMs(now) ?? 0, awaitsItems: this.work.polling.awaitsItems }
+        : null,
+    });
   }
 
   /** Polls only when due, because a busy master is mostly woken by its own commands. */
@@ -222,27 +207,27 @@ export class MainLoop {
       partners.beatIfDue();
       const rootSilentMs = Math.min(silentMs, ROOT_SILENT_MS);
       peers.pollWithoutRoot(now, { silentMs, all, rootSilentMs });
-      return this.work.onRegistersRead?.();
+      return this.work.onRegistersRead();
     }
     const isDue = now - this.polledAtMs >= this.pollIntervalMs(now) - EARLY_MS;
     if (!isDue && !isEarlyPoll) return;
     this.polledAtMs = now;
     await prefetchRegisters(ports, peers.due(now, silentMs));
     peers.poll(now, { silentMs, all });
-    this.work.onRegistersRead?.();
-    for (const each of this.work.polling?.all?.calling ?? [])
+    this.work.onRegistersRead();
+    for (const each of this.work.polling.all?.calling ?? [])
       if (each !== 0 && peers.ranks.includes(each)) peers.get(each).poll();
   }
 
   private get hasIdleWorkers(): boolean {
-    return (this.work.polling?.all?.hungry ?? 0) > 0;
+    return (this.work.polling.all?.hungry ?? 0) > 0;
   }
 
   private updateBackoff(now: number): void {
     const { lifecycle, membership, change } = this.context;
     const root = membership.peers.root?.frame ?? null;
     const news = JSON.stringify([
-      this.work.polling?.key(),
+      this.work.polling.key(),
       lifecycle.state.stage,
       lifecycle.state.stopRequest,
       this.quiescence.prepared,
@@ -289,7 +274,7 @@ export class MainLoop {
     const { membership, lifecycle, renewal, change } = this.context;
     if (lifecycle.state.stage !== 'working' || renewal?.inFlight === true) return null;
     const isAskedInStop =
-      membership.rank !== 0 && stopOf(lifecycle.state) !== null && this.work.mayEndInStop === true;
+      membership.rank !== 0 && stopOf(lifecycle.state) !== null && this.work.mayEndInStop;
     const isAwaited = stopOf(lifecycle.state) !== null || change?.isPending === true;
     if (this.isLastBallotDue && this.isDrained())
       this.lastBallotAtMs ??= membership.ports.clock.now();
@@ -304,7 +289,7 @@ export class MainLoop {
   private get isLastBallotDue(): boolean {
     const { membership, lifecycle } = this.context;
     if (membership.rank !== 0 || this.isLastBallotOverdue) return false;
-    return lifecycle.state.stage === 'working' && this.work.mayEndInStop === true;
+    return lifecycle.state.stage === 'working' && this.work.mayEndInStop;
   }
 
   private get isLastBallotOverdue(): boolean {

@@ -68,14 +68,14 @@ export class Session {
       }
       if (end.kind === 'quiescent') {
         this.proof = end.proof;
-        if (this.membership.rank === 0) await this.lifecycle.work.complete?.();
+        if (this.membership.rank === 0) await this.lifecycle.work.complete();
       }
       return await this.finish(end.kind);
     } catch (error) {
       return await this.fail(this.lifecycle.failure.set(error));
     } finally {
       this.lifecycle.partners?.close();
-      await this.lifecycle.work.close?.();
+      await this.lifecycle.work.close();
       for (const signal of signals) signal?.removeEventListener('abort', onStop);
     }
   }
@@ -93,7 +93,7 @@ export class Session {
     const { membership, lifecycle, viewRun } = this;
     await viewRun.end();
     if (lifecycle.failure.error !== null) throw lifecycle.failure.error;
-    const imported = lifecycle.work.leaveView?.(view) ?? true;
+    const imported = lifecycle.work.leaveView(view);
     lifecycle.partners?.endView();
     const next = await nextMembership(membership, view, imported);
     this.membership = next;
@@ -147,7 +147,7 @@ export class Session {
   }
 
   private stopWork(): Promise<void> {
-    const stopped = async (): Promise<void> => this.lifecycle.work.stopped?.();
+    const stopped = async (): Promise<void> => this.lifecycle.work.stopped();
     return shutdownStep(this.membership.ports, 'waiting for the work in progress', stopped);
   }
 
@@ -168,7 +168,7 @@ export class Session {
         : ((await this.viewRun.eviction(first)) ?? (await prover.explain(first)));
     const { own, options, ports, control, rank } = this.membership;
     publishFailure(own, error, prover.failedGeneration, 'stopping');
-    lifecycle.work.abandon?.(error);
+    lifecycle.work.abandon(error);
     const calls = Promise.all([this.viewRun.endCalls(), this.endMemberCalls({ isOrderly: false })]);
     // A generation in flight ends by its deadline, or as soon as a peer reports a failure, so all
     // masters count the same generations. A result that is being published completes now or never.
@@ -176,12 +176,7 @@ export class Session {
     prover.concede(error);
     prover.reportRenewals();
     const graceMs = options.shutdownGraceMs + KILL_MARGIN_MS;
-    await shutdownStep(
-      ports,
-      'ending the workers',
-      async () => lifecycle.work.stopWorkers?.(),
-      graceMs,
-    );
+    await shutdownStep(ports, 'ending the workers', () => lifecycle.work.stopWorkers(), graceMs);
     await prover.storeConceded(error);
     // An abort record ends all masters, so a failure of this master alone writes none [P-182].
     if (options.failFast === true || endsJob(error.code))

@@ -103,7 +103,7 @@ export class ViewRun {
       heartbeat: async () => {
         own.beat();
         own.flush();
-        return lifecycle.work.lostLeases?.() ?? [];
+        return lifecycle.work.contestedItems();
       },
       fatal: (error) => {
         if (this.isCurrent) lifecycle.fatal(error);
@@ -134,7 +134,7 @@ export class ViewRun {
   async end(): Promise<void> {
     const { membership } = this;
     this.loop?.release();
-    await this.viewWork?.settled?.();
+    await this.viewWork?.settled();
     await this.prover.settled();
     await shutdownStep(membership.ports, 'removing the nonce files', () => this.prover.close());
   }
@@ -214,7 +214,7 @@ export class ViewRun {
         this.lifecycle.fatal(error);
       }
       this.lifecycle.checkStopRequest();
-      this.lifecycle.work.pollWhileOpening?.();
+      this.lifecycle.work.pollWhileOpening();
       const why = this.interruptReason();
       if (why !== '') this.interruption.reject(new FlockstepError('E_CONTROL', why));
       else await ports.clock.sleep(pauseMs, signal);
@@ -248,11 +248,11 @@ export class ViewRun {
     const { membership, lifecycle, prover } = this;
     const { options, view, rank } = membership;
     const { failure, work } = lifecycle;
-    work.enterView?.(membership);
+    work.enterView(membership);
     await this.prove();
     const exchange = prover.exchange(options.clusterTimeoutMs);
     const isFounded = view.cause.kind === 'founded';
-    await work.open?.((step) =>
+    await work.open((step) =>
       agree({ exchange, rank, failure }, 'job-open', async () => (rank === 0 ? step() : null)),
     );
     await prover.prepareRenewal();
@@ -261,10 +261,10 @@ export class ViewRun {
       await agree({ exchange, rank, failure }, 'start', async () => {
         // An interruption is not a failure of this step; it also ends the exchange that follows.
         const interrupted = this.interruption.promise.catch(handledElsewhere);
-        await Promise.race([work.ready?.(), interrupted]);
+        await Promise.race([work.ready(), interrupted]);
         return null;
       });
-    else await Promise.race([work.ready?.(), this.interruption.promise]);
+    else await Promise.race([work.ready(), this.interruption.promise]);
     const why = this.interruptReason();
     if (why !== '') throw new FlockstepError('E_CONTROL', why);
     lifecycle.onProved(prover);
@@ -328,12 +328,12 @@ export class ViewRun {
     });
     this.calls = this.openCalls(this.loop, work);
     const close = (): Promise<unknown> =>
-      Promise.all([work.close?.(), this.wakeupFile.close(), this.examiner?.close()]);
+      Promise.all([work.close(), this.wakeupFile.close(), this.examiner?.close()]);
     let end: LoopEnd;
     try {
       end = await this.loop.run();
     } finally {
-      await shutdownStep(membership.ports, 'removing overview and bell', close);
+      await shutdownStep(membership.ports, 'removing the overview and the wake-up file', close);
     }
     if (end.kind === 'changed') {
       this.move(end.view);
@@ -358,14 +358,14 @@ export class ViewRun {
     // A caller creates a wake-up file. While the job stops, root lists its mail instead.
     const mayBeCalled =
       this.change?.expectsNews === true ||
-      work.polling?.expectsCall === true ||
+      work.polling.expectsCall ||
       stopOf(lifecycle.state) !== null;
     const isQuick = membership.rank === 0 && mayBeCalled;
     const listingMs = Math.min(
       membership.options.memberTtlMs / 2,
       isQuick ? CALLER_LISTING_MS : Infinity,
     );
-    const { calling = [], mailed = false } = work.polling?.all ?? {};
+    const { calling = [], mailed = false } = work.polling.all ?? {};
     const isAsked = membership.rank === 0 || mailed;
     return {
       pollMs,
@@ -378,7 +378,7 @@ export class ViewRun {
     const { membership, prover, lifecycle } = this;
     const { view, rank, incarnation, observation, own, peers, ports, control, options } =
       membership;
-    const { activeItems, procedures = [], ...hooks } = work.controls;
+    const { activeItems, procedures, ...hooks } = work.controls;
     const controls = controlProcedures({
       rank,
       view: view.view,

@@ -21,36 +21,36 @@ export interface MemberWork {
   readonly isSettled: boolean;
   /** Starts, pauses or stops the work when the master's state has changed. */
   apply(effect: MasterEffect): void;
-  /** The items whose leases were granted to another master. Any of them fails a renewal [P-93]. */
-  lostLeases?(): string[];
+  /** The items in progress that another master also took. Any of them fails a renewal [P-93]. */
+  contestedItems(): string[];
 
   /** Called before the lock is proved in a view. */
-  enterView?(membership: ViewMembership): void;
+  enterView(membership: ViewMembership): void;
   /** Called periodically until the view is open. */
-  pollWhileOpening?(): void;
+  pollWhileOpening(): void;
   /** Called after the proof. `fromRoot` runs a step on root, and gives all members its result. */
-  open?(fromRoot: (step: () => Promise<RootValues>) => Promise<RootValues>): Promise<void>;
+  open(fromRoot: (step: () => Promise<RootValues>) => Promise<RootValues>): Promise<void>;
   /** Resolves when the paused work can go on in this view. */
-  ready?(): Promise<void>;
+  ready(): Promise<void>;
   /** Called once, when the first view is open. */
-  begin?(): void;
+  begin(): void;
   inView(parts: ViewParts): ViewWork;
   /** Returns whether this master's inputs still count as imported in the next view. */
-  leaveView?(next: View): boolean;
+  leaveView(next: View): boolean;
 
   /** Root only: all members have agreed that no work is left. */
-  complete?(): Promise<void>;
+  complete(): Promise<void>;
   /** Ends the work without a failure, and decides the exit status. */
   finish(ending: Ending): Promise<Pick<MasterOutcome, 'exitCode' | 'error'>>;
   /** After a failure: refuses all further writes and kills what runs. */
-  abandon?(error: FlockstepError): void;
+  abandon(error: FlockstepError): void;
   /** Resolves when each result in progress is visible or never will be. */
-  stopped?(): Promise<void>;
+  stopped(): Promise<void>;
   /** After a failure: resolves when the worker processes have ended. */
-  stopWorkers?(): Promise<unknown>;
+  stopWorkers(): Promise<unknown>;
   summary(): WorkSummary;
   /** Called last, however the master ends. */
-  close?(): Promise<void>;
+  close(): Promise<void>;
 }
 
 export interface Ending {
@@ -86,26 +86,26 @@ export interface PollHints {
 export interface ViewWork {
   readonly ballot: BallotWork;
   /** What the built-in procedures report and do, and the work's own procedures. */
-  readonly controls: Pick<ControlHooks, 'statistics' | 'unstartedLeases' | 'releaseLeases'> & {
+  readonly controls: Pick<ControlHooks, 'statistics' | 'queuedItems' | 'releaseQueued'> & {
     readonly activeItems: () => number;
-    readonly procedures?: readonly Procedure[];
+    readonly procedures: readonly Procedure[];
   };
   /** True if a stopping master need not wait for its work. */
   readonly isDrained: boolean;
   /** True if the time limit is stopping the job, which may still end as finished [P-179]. */
-  readonly mayEndInStop?: boolean;
-  readonly polling?: PollHints;
+  readonly mayEndInStop: boolean;
+  readonly polling: PollHints;
 
-  onRegistersRead?(): void;
+  onRegistersRead(): void;
   /** Each iteration calls this before it applies the stop requests. */
-  readRequests?(): void;
+  readRequests(): void;
   /** Advances the work, and reports it in the register. */
   step(): void;
   /** Called last in each iteration, after the ballot, the renewal and the calls. */
-  afterStep?(): void;
+  afterStep(): void;
   /** Called after the last iteration, unless the view has changed or the master has failed. */
-  endLoop?(): Promise<void>;
-  close?(): Promise<void>;
+  endLoop(): Promise<void>;
+  close(): Promise<void>;
   /** Resolves when nothing of this view runs in the background any more. */
-  settled?(): Promise<void>;
+  settled(): Promise<void>;
 }

@@ -37,9 +37,9 @@ export interface ControlHooks {
   readonly renewedUpTo: () => bigint;
   readonly renew: (generation: bigint) => void;
   /** The number of leases whose command has not started. */
-  readonly unstartedLeases: () => number;
+  readonly queuedItems: () => number;
   /** Releases up to `count` unstarted leases, and resolves once that is durable. */
-  readonly releaseLeases: (count: number) => Promise<void>;
+  readonly releaseQueued: (count: number) => Promise<void>;
 }
 
 export const checker =
@@ -140,16 +140,15 @@ const steal = (hooks: ControlHooks): MarkedProcedure => ({
   checkResult: checker(CONTROL_STOLEN),
   prepare: async (args) => {
     const { rank, view } = hooks;
-    const count = Math.min((args as { count: number }).count, hooks.unstartedLeases());
+    const count = Math.min((args as { count: number }).count, hooks.queuedItems());
     const effect: Steal | null = count === 0 ? null : { view, count };
     return { outcome: { ok: true, result: { rank, view, count } }, effect };
   },
   apply: async (effect) => {
     const { view, count } = effect as Steal;
-    if (view === hooks.view) await hooks.releaseLeases(count);
+    if (view === hooks.view) await hooks.releaseQueued(count);
   },
-  isApplied: async (effect) =>
-    (effect as Steal).view !== hooks.view || hooks.unstartedLeases() === 0,
+  isApplied: async (effect) => (effect as Steal).view !== hooks.view || hooks.queuedItems() === 0,
 });
 
 export const controlProcedures = (hooks: ControlHooks): readonly Procedure[] => [

@@ -63,7 +63,7 @@ export class JobRunner implements MemberWork {
     if (kind === 'fail' && !job.isReady && error !== null) job.opened?.ledger.abandon(error);
   }
 
-  lostLeases(): string[] {
+  contestedItems(): string[] {
     return this.job.opened?.work.lostLeases() ?? [];
   }
 

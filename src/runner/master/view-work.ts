@@ -65,8 +65,8 @@ export class JobInView implements ViewWork {
     this.publisher = new WorkPublisher(context);
     this.controls = {
       statistics: () => statisticsOf(membership, this.work.counters, true),
-      unstartedLeases: () => this.work.queuedCount,
-      releaseLeases: (count) => this.work.releaseQueued(count),
+      queuedItems: () => this.work.queuedCount,
+      releaseQueued: (count) => this.work.releaseQueued(count),
       activeItems: () => this.work.active,
       procedures: steeringProcedures(membership, job, steering),
     };

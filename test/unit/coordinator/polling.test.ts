@@ -1,0 +1,42 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { HEARTBEAT_MS } from '../../../src/base/records/limits.ts';
+import {
+  pollIntervalFor,
+  type PollFacts,
+} from '../../../src/coordinator/lifecycle/rules/polling.ts';
+
+const BUSY: PollFacts = {
+  isRoot: false,
+  isRenewalDue: false,
+  isWaitingForPeers: false,
+  hasIdleWorkers: false,
+  waitedMs: 0,
+  floorMs: 0,
+  largeView: null,
+};
+
+const intervalMs = (facts: Partial<PollFacts>): number =>
+  pollIntervalFor({ beatMs: 3_000, pollMs: 2_000 }, { ...BUSY, ...facts });
+
+test('a master polls quickly only while it expects news', () => {
+  assert.equal(intervalMs({}), 1_000);
+  assert.equal(intervalMs({ isWaitingForPeers: true }), 25);
+  assert.equal(intervalMs({ hasIdleWorkers: true }), 1_000);
+  assert.equal(intervalMs({ hasIdleWorkers: true, isRoot: true }), 25);
+});
+
+test('a due renewal ends the backoff of every master but root', () => {
+  const waitedMs = 60_000;
+  assert.equal(intervalMs({ waitedMs }), 2_000);
+  assert.equal(intervalMs({ waitedMs, isRenewalDue: true }), HEARTBEAT_MS);
+  assert.equal(intervalMs({ waitedMs, isRenewalDue: true, isRoot: true }), 3_000);
+});
+
+test('a large view polls a silent root slowly, and limits the backoff during an import', () => {
+  const waiting = { isWaitingForPeers: true, floorMs: 100 };
+  const largeView = { rootSilentMs: 0, awaitsItems: true };
+  assert.equal(intervalMs({ ...waiting, largeView }), 100);
+  assert.equal(intervalMs({ ...waiting, largeView, waitedMs: 60_000 }), 500);
+  assert.equal(intervalMs({ ...waiting, largeView: { ...largeView, rootSilentMs: 6_001 } }), 1_000);
+});
