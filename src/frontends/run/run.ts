@@ -40,7 +40,7 @@ import { checkExport, exportAtEnd, hasJobEnded, type ExportFailure } from './fin
 import { FiguresPublisher } from './figures.ts';
 import type { FlagValues } from '../../library/options/flags.ts';
 import { stopScope } from './stop-scope.ts';
-import { leavingWhenIdle, type MasterRunner } from './idle.ts';
+import { leavingWhenIdle } from './idle.ts';
 import { isCoordination } from '../../jobs/reader/locate.ts';
 import { failureMessages } from '../../jobs/reader/logs/last-lines.ts';
 import { processorsBesideFuzzers } from './hybrid.ts';
@@ -72,6 +72,7 @@ import { workingDirectory } from '../../host/process/raw-bytes.ts';
 import { handOverToLaterSteps, withEarlierSteps } from './step.ts';
 import { storeCommandLine } from '../../library/api/status/command-line.ts';
 import { layout } from '../../base/records/layout.ts';
+import type { MasterHooks } from './hooks.ts';
 
 /** The message with its path and cause; with --verbose, with all fields. */
 const lineOf = (fields: Record<string, unknown>, message: string, isVerbose: boolean): string => {
@@ -242,17 +243,6 @@ const awaitsSecondCtrlC = ({ quiet, parent, master }: Settings, stop: StopReques
   !stop.now.aborted &&
   !quiet &&
   (parent === null || master.rank === 0);
-
-/** Lets a caller take part in the life of the one master of this process. */
-interface MasterHooks {
-  readonly around?: (run: MasterRunner) => MasterRunner;
-  /** Called a second time if the export fails. */
-  readonly onOutcome?: (outcome: MasterOutcome) => void;
-  /** Asked before `--notify` reports the end of this master as that of the job. */
-  readonly mayNotify?: MayNotify;
-  /** See `Settings.isEmbedded`. */
-  readonly isEmbedded?: boolean;
-}
 
 const partToPrint = (settings: Settings, outcome: MasterOutcome): 'whole' | 'failure' | 'line' => {
   // A master that never joined a view reports as the root, unless it was given another rank.

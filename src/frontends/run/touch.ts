@@ -21,12 +21,7 @@ import { isExploring } from '../../library/options/unused.ts';
 import { searchEnded } from '../../runner/ledger/ended-items.ts';
 import { isFromSetup } from '../../runner/ledger/rules/programs.ts';
 import { printJson, printMessage } from '../terminal/output.ts';
-import type { MasterRunner } from './idle.ts';
-
-interface MasterHooks {
-  readonly around: (run: MasterRunner) => MasterRunner;
-  readonly onOutcome: (outcome: MasterOutcome) => void;
-}
+import type { MasterHooks } from './hooks.ts';
 
 /** The usual command line may have these, but they concern only commands that run. */
 const IGNORED: readonly FlagName[] = [

@@ -309,20 +309,29 @@ const warnOfAbandonedRerun = async (
   if (text !== null) ports.log.warn({}, text);
 };
 
+/** Copies a job into memory as the next run would find it. `next` is the number of that run's view. */
+export const copyJob = async (
+  { ports, job: { epoch, shards }, view }: StoredJob,
+  inputs: PreviewOptions,
+): Promise<{ states: readonly ShardState[]; corpus: RealCorpus; next: number }> => {
+  const states = await readLedger({ epoch, shards }, ports);
+  const catalog = catalogInMemory(await readSources(ports, epoch));
+  const next = Math.max(view, ...states.map((state) => state.view)) + 1;
+  return { states, corpus: previewCorpus({ ...inputs, epoch, catalog }), next };
+};
+
 const previewInJob = async (
-  { ports, job, view }: StoredJob,
+  stored: StoredJob,
   line: PreviewedRun,
   count: number,
   onOpen?: OnOpen,
 ): Promise<RunPreview> => {
-  const { epoch, shards } = job;
+  const { ports, job, view } = stored;
+  const { epoch } = job;
   const { inputs, options } = line;
   warnOfOtherJob(job, options, ports.log);
-  const states = await readLedger({ epoch, shards }, ports);
+  const { states, corpus, next } = await copyJob(stored, inputs);
   const timeMarks = countsOf(states).leased > 0 ? null : timeMarksOf(ports.directory, epoch, null);
-  const catalog = catalogInMemory(await readSources(ports, epoch));
-  const corpus = previewCorpus({ ...inputs, epoch, catalog });
-  const next = Math.max(view, ...states.map((state) => state.view)) + 1;
   const before = { ...(await lastSelection(ports.directory, epoch)), items: selectedIn(states) };
   const last = corpus.namesInputs() ? null : before;
   if (last !== null) checkContinued(last);

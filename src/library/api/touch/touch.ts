@@ -7,15 +7,12 @@ import type { FoundInput, InputPort } from '../../../base/ports/inputs.ts';
 import type { MasterPorts } from '../../../base/ports/master.ts';
 import type { WorkerPool } from '../../../base/ports/workers.ts';
 import type { TouchedItem } from '../../../base/records/generated/touch.ts';
-import { catalogInMemory } from '../../../base/ports/sources.ts';
 import { OutputRecords } from '../../../host/inputs/paths/output-records.ts';
 import { previewCorpus, scanInputs } from '../../../host/inputs/preview.ts';
 import { ledgerCopy } from '../../../runner/ledger/copy.ts';
-import { readLedger } from '../../../runner/ledger/reader.ts';
 import { emptyShard, type ShardState } from '../../../runner/ledger/rules/ledger.ts';
 import { restoreRetained } from '../../../runner/ledger/rules/retained.ts';
 import { Selector } from '../../../runner/ledger/selection/selector.ts';
-import { readSources } from '../../../runner/ledger/selection/source-catalog.ts';
 import type { LedgerPorts } from '../../../runner/ledger/types.ts';
 import type { MasterControl } from '../../../runner/master/membership.ts';
 import type { MasterOptions } from '../../../runner/master/options.ts';
@@ -25,7 +22,7 @@ import { silentLog } from '../../../base/ports/log.ts';
 import type { HostOptions } from '../../options/host-options.ts';
 import { directoriesOf } from '../host.ts';
 import { corpusOptions } from '../master.ts';
-import { findChanges, storedJob } from '../preview.ts';
+import { findChanges, storedJob, copyJob } from '../preview.ts';
 import { TouchDecisions, type JudgedJob } from './decisions.ts';
 import { storeIn, type Store } from './store.ts';
 
@@ -95,22 +92,17 @@ export class Touch {
     const { host, options } = this;
     const inputs = { ...(await corpusOptions(host, options)), isLocal: true };
     const stored = await storedJob(inputs.directory, host.log ?? silentLog);
-    const { epoch, shards } = stored?.job ?? { epoch: '', shards: 1 };
-    const states = stored
-      ? await readLedger({ epoch, shards }, stored.ports)
-      : [emptyShard(epoch, 0, 1)];
+    const epoch = stored?.job.epoch ?? '';
+    const { states, corpus, next } = stored
+      ? await copyJob(stored, inputs)
+      : { states: [emptyShard(epoch, 0, 1)], corpus: previewCorpus({ ...inputs, epoch }), next: 1 };
     restoreRetained(states);
     const job = stored && (await this.judge(stored.ports, epoch, states));
-    const view = Math.max(stored?.view ?? 0, ...states.map((state) => state.view)) + 1;
-    const run = { view, selection: view, outdated: new Set<number>() };
+    const run = { view: next, selection: next, outdated: new Set<number>() };
     const selector = new Selector(run, ledgerCopy(states, run, silentLog));
     selector.identity = stored
       ? identityRuleOf(stored.job)
       : { isNamed: options.oncePerContent !== true, byName: false };
-    const catalog = stored
-      ? { catalog: catalogInMemory(await readSources(stored.ports, epoch)) }
-      : {};
-    const corpus = previewCorpus({ ...inputs, epoch, ...catalog });
     corpus.enterJob(enteredJob(selector));
     const take = (input: FoundInput): void => void this.inputs.push(input);
     this.refused.push(...(await scanInputs(corpus, take, knownTo(selector, selector.count))));
