@@ -156,15 +156,15 @@ export const latestIn = <T extends { digest: string; sequence: number }>(
 };
 
 /**
- * Opens a frame that repeats the state of the valid frame `previous`, and parses only what follows that
- * state. The digest is checked over the whole text. Returns null for any other text.
+ * Opens a later frame that repeats the state of the valid frame `previous`, and parses only what follows
+ * that state. The digest is checked over the whole text. Returns null for any other text.
  */
 const openSuccessor = (text: string, previous: Frame): Opened<Frame> | null => {
   const head = headOf(previous);
   if (text.slice(0, head.length) !== head) return null;
   const rest = parseJson(`{${text.slice(head.length)}`) as Partial<Frame> | undefined;
   const { calls = null, sequence = 0, digest = '' } = rest ?? {};
-  if (!Number.isSafeInteger(sequence) || sequence < 1) return null;
+  if (!Number.isSafeInteger(sequence) || sequence <= previous.sequence) return null;
   const tail = jsonTextOf({ calls, sequence });
   if (tail === null || sealCanonical(head + tail.slice(1)) !== text) return null;
   const frame = { ...previous, calls, sequence, digest };
