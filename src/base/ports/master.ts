@@ -40,7 +40,7 @@ export interface ControlPorts {
   readonly reach?: (reach: Reach) => void;
   /** Ends helper processes that were started in advance and not used. The result is awaited. */
   readonly close?: () => unknown;
-  /** Ignored. Accepted so that programs written against release 818a2a4 still compile. */
+  /** Ignored. Accepted so that programs written against version 0.1.0 still compile. */
   readonly provers?: unknown;
   /** Whether a register can be read again without a round trip to a server. */
   readonly readsQuickly?: () => boolean;

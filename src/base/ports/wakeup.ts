@@ -8,7 +8,7 @@ export interface Wakeup {
    * `attempt` counts the waits since the caller last made progress, so that the interval can grow.
    */
   wait(untilMs: number, attempt: number): Promise<void>;
-  /** Ignored. Accepted so that programs written against release 818a2a4 still compile. */
+  /** Ignored. Accepted so that programs written against version 0.1.0 still compile. */
   looks?(attempt: number): number;
   /**
    * Waits without polling until `untilMs`, a call of `nudge`, or a change that a local file system

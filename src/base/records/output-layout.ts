@@ -7,7 +7,7 @@ export const SHARED_DIRECTORY = `${STAGE_DIRECTORY}/with`;
 
 /**
  * Whether a name in the directory of stages is a folder that groups stages under one common mark. Only
- * builds between releases eefef21 and 399451b made such folders, and `gc` still removes them.
+ * some builds of version 0.1.0 created such folders, and `gc` still removes them.
  */
 export const isOutFolder = (name: string): boolean => /^[0-9a-f]{12}-[0-9a-f]{16}$/.test(name);
 

@@ -69,7 +69,7 @@ export const isNewsTo = ({ after, firstView }: Position, outcome: Outcome): bool
 const describe = ({ kind, root }: Part): string =>
   root === null ? kind : `${kind} with root ${root}`;
 
-/** A client up to release eefef21 names no root, which matches every root. */
+/** A client of version 0.1.0 may name no root, which matches every root. */
 const areAlike = (a: Part, b: Part): boolean =>
   a.kind === b.kind && (a.root ?? b.root) === (b.root ?? a.root);
 

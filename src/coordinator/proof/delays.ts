@@ -1,6 +1,6 @@
 /**
  * Stores how long each client took to see a holder's write, with one file per proof [P-109]. The
- * times are not part of the evidence, whose readers up to release eefef21 refuse unknown keys.
+ * times are not part of the evidence, whose readers in version 0.1.0 refuse unknown keys.
  *
  * Not guaranteed: that a proof has its file. Nothing but `why` reads them, so a failed write is
  * ignored.

@@ -1,6 +1,6 @@
 /**
- * Carries mail between the masters of a view. The sender's register announces each piece with a
- * announcement. Small envelopes travel inside the register, and larger ones as files (folders.ts).
+ * Carries mail between the masters of a view. The sender's register announces each piece.
+ * Small envelopes travel inside the register, and larger ones as files (folders.ts).
  *
  * A call is announced until it is withdrawn. An answer is announced only while its call is, so a
  * received answer takes no space. Announcements never displace other fields of a frame, and a peer's

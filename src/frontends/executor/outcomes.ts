@@ -225,7 +225,7 @@ export class Outcomes {
     if (fields.edited === true || versionIn(ended.item) !== call.version)
       return { ...answer, doubt: 'code', functions: [stored?.function ?? null, call.function] };
     if ((fields.argv ?? call.argv) !== call.argv) return { ...answer, doubt: 'argv' };
-    // Release f8b0a56 has not recorded what pickled arguments share. Those in JSON share nothing.
+    // Version 0.1.0 may not have recorded what pickled arguments share. Those in JSON share nothing.
     const shared = fields.shared ?? (stored?.arguments.startsWith('[') === true ? '' : call.shared);
     if (shared !== call.shared) return { ...answer, doubt: 'sharing' };
     const file = differences.inputs[0] ?? outputs[0];

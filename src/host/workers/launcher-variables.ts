@@ -78,8 +78,8 @@ const READABLE_RANKS = /\b(SLURM_(PROCID|LOCALID|NODEID)|OMPI_COMM_WORLD_(LOCAL_
 
 /**
  * The master's values of the rank variables that the command line names, as in
- * `CUDA_VISIBLE_DEVICES=$SLURM_LOCALID`. Such a line asks for the rank, and lines written for releases up
- * to eefef21 rely on it.
+ * `CUDA_VISIBLE_DEVICES=$SLURM_LOCALID`. Such a line asks for the rank, and lines written for version
+ * 0.1.0 rely on it.
  */
 export const ranksNamedBy = (
   command: readonly string[],

@@ -20,7 +20,7 @@ const readText = (path: string): string =>
   withStoreError('read', path, () => textOfBytes(readFileSync(path)));
 
 /**
- * The releases up to f8b0a56 stored only the script, with a line for each option and one for the
+ * Releases that predate `--with` stored only the script, with a line for each option and one for the
  * command. An option with control characters is left out, and such a word of the command stays escaped.
  */
 export const argumentsOfReleasedScript = (script: string): string[] =>

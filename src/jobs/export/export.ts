@@ -254,7 +254,7 @@ export class Export {
     const of = attemptOf(result);
     const occupants = this.occupants.get(`${folder}/stdout`) ?? [];
     const isCurrent = before?.of === of && occupants.length === 1 && before === occupants[0];
-    // Releases up to f8b0a56 have exported no pickles.
+    // Releases that predate `--with` exported no pickles.
     const isComplete = before?.withPickles === true || callOf(result) === null;
     if (isCurrent && isComplete && this.isWhole(before) && !this.mayBeEdited(before, result))
       return this.noteChanged(before);
@@ -350,7 +350,7 @@ export class Export {
   }
 
   /**
-   * The entries of this job whose items are not current. An entry written up to release 7f1ba5e
+   * The entries of this job whose items are not current. An entry written before format 5
    * names no job, so it counts as this job's only if it is of the item's present attempt.
    */
   private unwanted(): ManifestEntry[] {

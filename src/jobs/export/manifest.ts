@@ -11,7 +11,7 @@ import { parseJsonLines } from '../../base/strings/json.ts';
 
 export const MANIFEST = '.flockstep-export';
 
-/** Releases up to 7f1ba5e wrote none of the optional keys. */
+/** Releases before format 5 wrote none of the optional keys. */
 export interface ManifestEntry {
   readonly item: string;
   /** Identifies the attempt. */

@@ -1,5 +1,5 @@
 /**
- * Beside `--input`, `--table` or `--each-line`, releases up to eefef21 passed `:::` and the values on to
+ * Beside `--input`, `--table` or `--each-line`, releases that predate `--makes` passed `:::` and the values on to
  * the command. A job that has run such a line keeps that meaning. A new one is told how to get it.
  */
 import { readFile, stat } from 'node:fs/promises';

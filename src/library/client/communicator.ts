@@ -29,7 +29,7 @@ export interface MessageFilter {
   readonly tag?: number;
 }
 
-/** Every client wraps its data in this way, so that one up to release eefef21 can tell bytes from JSON. */
+/** Every client wraps its data in this way, so that one of version 0.1.0 can tell bytes from JSON. */
 type Wrapped = { readonly json: unknown } | { readonly base64: string };
 
 /** As base64, this many bytes still travel within a line. */

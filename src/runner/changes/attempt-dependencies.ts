@@ -77,7 +77,7 @@ export class DependencyRecorder {
       await this.nextLook(mayWait);
       const paths = (await named?.paths(hasFailed)) ?? [];
       // A failed attempt stores `paths` even if it is empty. Without that key it would look like an
-      // attempt up to release eefef21, whose values all count as absent paths.
+      // attempt that predates `--makes`, whose values all count as absent paths.
       const hasPaths =
         paths.length > 0 || (hasFailed && named !== null && valuesOf(lease.parameters).length > 0);
       const programs = this.differing(await programsRun());

@@ -3,7 +3,7 @@ import { basename } from 'node:path';
 import { FAILED_CHECK, splitType, UNCAUGHT, type Cause, type Frame } from './bugs.ts';
 import { isFatalHelper, isLogging } from './reporting-frames.ts';
 
-/** Without a stack, release f8b0a56 has named a frame after its file, as in `main_rs`. */
+/** Without a stack, version 0.1.0 may have named a frame after its file, as in `main_rs`. */
 const isNamedAfterFile = ({ function: name, file }: Frame): boolean =>
   file !== undefined && name === basename(file).replaceAll(/\W/g, '_');
 

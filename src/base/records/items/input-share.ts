@@ -55,7 +55,7 @@ export class TextsDigest {
 }
 
 /**
- * The digest of a listing includes the rule by which its inputs are divided. A master up to release eefef21
+ * The digest of a listing includes the rule by which its inputs are divided. A master that predates `--makes`
  * divides them by name and so gets another digest, and the second scan adds the inputs that were in
  * no master's share [P-155].
  */

@@ -1,4 +1,4 @@
-/** Reads the `namedFiles` of releases f8b0a56 and eefef21 as the `paths` that replace them. */
+/** Reads the `namedFiles` of version 0.1.0 as the `paths` that replace them. */
 import type { AttemptResult, ComparedPath } from '../items/item.ts';
 import { valuesOf } from '../items/values.ts';
 

@@ -56,7 +56,7 @@ export const withSanitizerBuild = async (
   const found = await hashFile(target, { maxBytes: Number.MAX_SAFE_INTEGER, follow: true });
   if (found.kind !== 'content') return refuse(`${program} ${found.text}`);
   const own = anchoredWords(words.length > 0 ? words : withoutWrappers(coverageLine).slice(1));
-  // The constant changes the digest of jobs up to release eefef21, which did not run kept inputs with this
+  // The constant changes the digest of jobs that predate `--makes`, which did not run kept inputs with this
   // build. Their corpus is therefore measured again.
   const parts = ['kept inputs', coverage.digest, found.sha256, portableWords(words)];
   const build = {

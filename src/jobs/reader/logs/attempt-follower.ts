@@ -13,7 +13,7 @@ import type { Transaction } from '../../../base/records/record-kinds.ts';
 import { entryOf, headOf, incarnationOf, listLogs, type LogEntry } from './log-reader.ts';
 import { LogTail } from './log-tail.ts';
 
-/** A master up to release f8b0a56 keeps its log open, and Linux writes a changed page back within 35 s. */
+/** A master that predates `--with` keeps its log open, and Linux writes a changed page back within 35 s. */
 const WRITE_BACK_MS = 45_000;
 /** A master collects records for up to 1.25 s before it writes them. */
 const WRITE_MS = 3_000;

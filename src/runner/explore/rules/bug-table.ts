@@ -109,7 +109,7 @@ export class BugTable {
     return { bug, ...seen, kept: 0, discarded: 0 };
   }
 
-  /** Release f8b0a56 has stored a failed check under its signal. */
+  /** Version 0.1.0 may have stored a failed check under its signal. */
   #matchSignal(group: Group): BugState | undefined {
     if (group.type !== FAILED_CHECK) return undefined;
     return [...this.#all().values()].find(
