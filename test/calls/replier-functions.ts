@@ -3,6 +3,6 @@ export * from '../../src/coordinator/rpc/rules/replier/admission.ts';
 export * from '../../src/coordinator/rpc/rules/replier/execution.ts';
 export * from '../../src/coordinator/rpc/rules/replier/leases.ts';
 export * from '../../src/coordinator/rpc/rules/replier/resize.ts';
-export * from '../../src/coordinator/rpc/rules/replier/restart.ts';
+export * from '../../src/coordinator/rpc/rules/replier/recovery.ts';
 export * from '../../src/coordinator/rpc/rules/replier/state.ts';
 export * from '../../src/coordinator/rpc/rules/replier/table.ts';

@@ -24,7 +24,7 @@ import type { Prover } from '../proof/prover.ts';
 import type { FirstError } from '../members/membership.ts';
 import { CallTally, Partners, type MemberCallService } from '../rpc/index.ts';
 import { linkMember } from '../group/member-link.ts';
-import { PastMembers } from '../members/past-members.ts';
+import { PastMembers } from '../members/candidates.ts';
 import type { MemberContext } from './context.ts';
 import type { MemberWork } from './work.ts';
 

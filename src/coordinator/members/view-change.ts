@@ -20,10 +20,9 @@ import {
   type MemberState,
 } from './rules/view-change.ts';
 import type { Member } from './rules/view.ts';
-import { Candidates } from './candidates.ts';
+import { Candidates, type PastMembers } from './candidates.ts';
 import type { ViewMembership } from './membership.ts';
 import { isLost, paceOf } from './pace.ts';
-import type { PastMembers } from './past-members.ts';
 import type { PeerRegister } from './peers.ts';
 import { prefetchRegisters } from './parallel-reads.ts';
 import { hasEnded } from './rules/register.ts';

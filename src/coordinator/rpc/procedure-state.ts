@@ -8,7 +8,6 @@
  */
 import { FlockstepError, messageOf } from '../../base/errors/errors.ts';
 import { Journal } from './journal.ts';
-import { LocalMail } from './local-mail.ts';
 import type { MemberCallContext } from './member-calls.ts';
 import { Replier } from './replier.ts';
 import { REQUESTED_LIMITS } from './rules/requester/state.ts';
@@ -16,6 +15,14 @@ import { Requester } from './requester.ts';
 import { CREDENTIAL } from './rules/authentication.ts';
 import type { Procedure } from './rules/procedure.ts';
 import { resultOf, type CallResult } from './service.ts';
+import type { Clock } from '../../base/ports/clock.ts';
+import type {
+  Announcement,
+  MailKind,
+  MailReading,
+  Posting,
+  ReplierMail,
+} from '../../base/ports/mail.ts';
 
 const STATE = 'flockstep.state';
 const EFFECT = 'flockstep.effect';
@@ -57,6 +64,57 @@ const proceduresOf = (apply: ApplyEffect): Procedure[] => [
     apply: (entry) => apply(entry as Entry),
   },
 ];
+
+/** The mail of an endpoint that only calls itself. It touches no file. */
+class LocalMail implements ReplierMail {
+  readonly endpoint: string;
+  private readonly clock: Clock;
+  private readonly posted = new Map<string, Announcement & { readonly text: string }>();
+  private changed = new AbortController();
+
+  constructor(endpoint: string, clock: Clock) {
+    this.endpoint = endpoint;
+    this.clock = clock;
+  }
+
+  async post(_to: string, kind: MailKind, name: string, text: string): Promise<Posting> {
+    this.posted.set(`${kind} ${name}`, { from: this.endpoint, kind, name, text });
+    this.wake();
+    return 'posted';
+  }
+
+  async withdraw(_to: string, kind: MailKind, name: string): Promise<void> {
+    this.posted.delete(`${kind} ${name}`);
+  }
+
+  announced(): readonly Announcement[] {
+    return [...this.posted.values()];
+  }
+
+  read({ kind, name }: Announcement): MailReading {
+    const text = this.posted.get(`${kind} ${name}`)?.text;
+    if (text === undefined) return { kind: 'absent' };
+    return { kind: 'text', text, bytes: Buffer.byteLength(text) };
+  }
+
+  answers(): readonly never[] {
+    return [];
+  }
+
+  setAside({ from, kind, name }: Announcement): Promise<void> {
+    return this.withdraw(from, kind, name);
+  }
+
+  wait(untilMs: number): Promise<void> {
+    return this.clock.sleep(Math.max(0, untilMs - this.clock.now()), this.changed.signal);
+  }
+
+  /** Ends all waits. */
+  wake(): void {
+    this.changed.abort();
+    this.changed = new AbortController();
+  }
+}
 
 export class KeptState {
   /** False once the journal has failed or was closed. Another `KeptState` may then open it again. */

@@ -18,8 +18,7 @@ import {
   snapshotLine,
   type JournalPosition,
 } from './rules/replier/journal.ts';
-import { recover } from './rules/replier/recovery.ts';
-import { restarted } from './rules/replier/restart.ts';
+import { recover, restarted } from './rules/replier/recovery.ts';
 import type { ReplierRules, ReplierState } from './rules/replier/state.ts';
 import { emptyTable, type CallTable, type Change } from './rules/replier/table.ts';
 import type { ReplierContext } from './replier-options.ts';

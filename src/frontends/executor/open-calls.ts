@@ -1,7 +1,7 @@
 /** The calls of a program from their submission until it is told their outcome. */
 import { shardOf, type ShardState } from '../../runner/ledger/rules/ledger.ts';
 import type { NewItem } from '../../runner/ledger/rules/requests.ts';
-import type { EndedItem, ItemChange } from '../../runner/ledger/shard/follower.ts';
+import { type EndedItem, type ItemChange, hasEnded } from '../../runner/ledger/shard/follower.ts';
 import {
   ARGUMENTS,
   callKeyOf,
@@ -19,7 +19,11 @@ import type { CallRequests } from './requests.ts';
 import { CALLS_AT_ONCE, PythonFiles } from '../../jobs/reader/states/python-files.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { invariant } from '../../base/errors/assert.ts';
-import { doneItem, endedIn } from './stored-endings.ts';
+import type { ResultRecords } from '../../jobs/store/records.ts';
+import { searchEnded } from '../../runner/ledger/ended-items.ts';
+import type { Ending } from '../../runner/ledger/endings.ts';
+import type { ItemState } from '../../base/records/items/item.ts';
+import { attemptIn } from '../../base/records/result.ts';
 
 /** A record that stays unseen for longer than a client caches a directory was removed. */
 const UNSEEN_MS_MAX = 65_000;
@@ -56,6 +60,56 @@ const itemOf = ({ call, item, name }: OpenCall): NewItem => ({
     { name: ARGUMENTS, value: call.arguments },
   ],
 });
+
+const doneItem = (epoch: string, item: string, state: ItemState): EndedItem => ({
+  kind: 'ended',
+  epoch,
+  item,
+  token: state.grants,
+  status: 'done',
+  isCurrent: true,
+  state,
+  ending: undefined,
+});
+
+/**
+ * The items that had ended at the first poll. They are taken from the states of the shards, because
+ * their endings are spread over all transactions. Only a failure needs its ending, and its record
+ * usually says the same. The ending of a failed item is read when it is first used.
+ */
+function* endedIn(
+  shard: ShardState,
+  directory: SharedDirectory,
+  records: Pick<ResultRecords, 'ofAttempt'>,
+): Generator<EndedItem> {
+  let searched: Map<string, Ending> | undefined;
+  const endingOf = ({ epoch, item, token, state }: EndedItem): Ending | undefined => {
+    if (state.cancelled === true) return undefined;
+    const record = records.ofAttempt({ epoch, item, token }, 'failed');
+    if (record !== null) return { item, token, reason: state.reason, result: attemptIn(record) };
+    searched ??= new Map(
+      Array.from(searchEnded(directory, shard, { mentioning: [] }), ({ ending }) => [
+        `${ending.item} ${ending.token}`,
+        ending,
+      ]),
+    );
+    return searched.get(`${item} ${token}`);
+  };
+  for (const [item, state] of shard.items.started()) {
+    if (!hasEnded(state)) continue;
+    const ended = doneItem(shard.epoch, item, state);
+    let read: Pick<EndedItem, 'ending'> | undefined;
+    yield state.phase === 'failed'
+      ? {
+          ...ended,
+          status: 'failed',
+          get ending() {
+            return (read ??= { ending: endingOf(ended) }).ending;
+          },
+        }
+      : ended;
+  }
+}
 
 export class OpenCalls {
   private readonly states: () => readonly ShardState[];

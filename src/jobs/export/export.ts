@@ -20,8 +20,7 @@ import {
 } from './manifest.ts';
 import { ExportTree, WRITES_AT_ONCE } from './tree.ts';
 import { COPIED_BYTES_MAX } from '../store/file-digests.ts';
-import { itemLayout, type ItemLayout } from './item-layout.ts';
-import { withResultPickle } from './result-pickle.ts';
+import { itemLayout, type ItemLayout, withResultPickle } from './item-layout.ts';
 import { callOf } from '../../base/records/items/python-call.ts';
 import { printable } from '../../base/strings/words.ts';
 import { isCut, type Result } from '../../base/records/result.ts';

@@ -2,8 +2,8 @@
  * What the directory of one item holds in an export: `stdout`, `stderr`, and its {out} as the
  * command left it. `ExportTree` writes it.
  */
-import { readFileSync, realpathSync } from 'node:fs';
 import { join, posix } from 'node:path';
+import { readFileSync, realpathSync } from 'node:fs';
 import { withStoreError } from '../../base/errors/errors.ts';
 import {
   outputLayout,
@@ -16,6 +16,11 @@ import type { Attributes } from '../../base/ports/output-files.ts';
 import { digestOf } from './guard.ts';
 import { shortDigest } from '../store/file-digests.ts';
 import { exportPathOf, type Content } from './tree.ts';
+import { pickleNameIn, PYTHON_FOLDER } from '../../base/records/items/python-call.ts';
+import { freshStatus } from '../../host/fs/file-stamp.ts';
+import { packedResultOf } from '../store/pickles.ts';
+
+const RESULT_PICKLE = 'result.pickle';
 
 export type ItemFile = Content & { readonly size: number; readonly digest: string };
 
@@ -132,4 +137,29 @@ export const itemLayout = (
     (directory, at) => [paths[record.files.length + at] as string, directory] as const,
   );
   return { files, directories: new Map(placed) };
+};
+
+const fileOfPacked = (packed: string, output: string): ItemFile | null => {
+  const name = pickleNameIn(packed);
+  if (name === undefined) {
+    const bytes = Buffer.from(packed, 'base64');
+    return { bytes, size: bytes.length, digest: digestOf({ bytes }) };
+  }
+  const path = join(output, PYTHON_FOLDER, name);
+  const status = freshStatus(path);
+  return status && { path, size: Number(status.size), digest: name };
+};
+
+/** Adds the pickled result of a call, if it has one. Null if this host does not see its file. */
+export const withResultPickle = (
+  layout: ItemLayout,
+  record: Result | null,
+  { output, folder }: Readonly<Record<'output' | 'folder', string>>,
+): ItemLayout | null => {
+  const packed = record?.exitStatus === 0 ? packedResultOf(record, output) : undefined;
+  if (packed === undefined) return layout;
+  const file = fileOfPacked(packed, output);
+  return (
+    file && { ...layout, files: new Map(layout.files).set(`${folder}/${RESULT_PICKLE}`, file) }
+  );
 };

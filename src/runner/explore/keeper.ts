@@ -32,8 +32,7 @@ import { FlockstepError } from '../../base/errors/errors.ts';
 import { Adoption, type AdoptionContext } from './adoption.ts';
 import { CoverageLog, readEntry, type NewEntry, type OnEntry } from './log.ts';
 import type { CoverageMap } from './rules/coverage-map.ts';
-import { Discards } from './rules/discards.ts';
-import { judge, type Candidate, type Policy } from './rules/judge.ts';
+import { Discards, judge, type Candidate, type Policy } from './rules/judge.ts';
 
 /** By default the reserve lasts for two rounds of all workers, but has at least this many items. */
 const RESERVE_MIN = 64;

@@ -16,8 +16,7 @@ import {
   JOURNAL_START,
   snapshotLine,
 } from '../../../src/coordinator/rpc/rules/replier/journal.ts';
-import { recover } from '../../../src/coordinator/rpc/rules/replier/recovery.ts';
-import { restarted } from '../../../src/coordinator/rpc/rules/replier/restart.ts';
+import { recover, restarted } from '../../../src/coordinator/rpc/rules/replier/recovery.ts';
 import {
   type Admission,
   type Answer,

@@ -2,8 +2,18 @@
 import assert from 'node:assert/strict';
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { hash, randomUUID } from 'node:crypto';
-import { chmodSync, copyFileSync, existsSync, mkdirSync, mkdtempSync, readdirSync } from 'node:fs';
-import { readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
@@ -13,10 +23,9 @@ import type { CoverageBuild } from '../../../src/base/records/exploration/option
 import { BatchExaminer } from '../../../src/host/fuzzing/crashes/batch.ts';
 import { causeOf } from '../../../src/host/fuzzing/crashes/cause.ts';
 import { examine, Examiner } from '../../../src/host/fuzzing/crashes/examine.ts';
-import { shellWord } from '../../../src/host/fuzzing/crashes/invocation.ts';
+import { shellWord, reproducingCommand } from '../../../src/host/fuzzing/crashes/invocation.ts';
 import { minimize } from '../../../src/host/fuzzing/crashes/minimize.ts';
 import { Processes } from '../../../src/host/fuzzing/crashes/processes.ts';
-import { reproducingCommand } from '../../../src/host/fuzzing/crashes/reproducing-command.ts';
 import { withSanitizerBuild } from '../../../src/host/fuzzing/crashes/sanitizer-build.ts';
 import { findSymbolizers, Symbolizer } from '../../../src/host/fuzzing/crashes/symbolizer.ts';
 import { Target } from '../../../src/host/fuzzing/crashes/target.ts';

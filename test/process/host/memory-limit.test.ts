@@ -18,7 +18,7 @@ import { Workspace } from '../../../src/host/fuzzing/coverage/workspace.ts';
 import { killMarked } from '../../../src/host/process/process-group.ts';
 import { processState } from '../../../src/host/process/process-table.ts';
 import { examine } from '../../../src/host/fuzzing/crashes/examine.ts';
-import { reproducingCommand } from '../../../src/host/fuzzing/crashes/reproducing-command.ts';
+import { reproducingCommand } from '../../../src/host/fuzzing/crashes/invocation.ts';
 import { command } from '../../support/command.ts';
 import { makeFixture } from '../cli-helpers.ts';
 import { missingPrograms, repository, scratchDirectory } from '../targets/support.ts';

@@ -6,8 +6,7 @@ import { storeError } from '../../../src/base/errors/errors.ts';
 import type { View } from '../../../src/base/records/generated/view.ts';
 import { layout } from '../../../src/base/records/layout.ts';
 import type { SharedDirectory } from '../../../src/base/ports/directory.ts';
-import { Candidates } from '../../../src/coordinator/members/candidates.ts';
-import { PastMembers } from '../../../src/coordinator/members/past-members.ts';
+import { Candidates, PastMembers } from '../../../src/coordinator/members/candidates.ts';
 import type { OwnRegister } from '../../../src/coordinator/members/register.ts';
 import { encodeLine, newFrameState } from '../../../src/coordinator/members/rules/register.ts';
 

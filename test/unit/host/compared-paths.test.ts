@@ -7,8 +7,7 @@ import { test, type TestContext } from 'node:test';
 import { fileWordsOf, type NamedPath } from '../../../src/base/template/file-words.ts';
 import type { CommandSource } from '../../../src/base/template/template.ts';
 import { realDependencies } from '../../../src/host/inputs/paths/dependencies.ts';
-import { FileFinder } from '../../../src/host/inputs/paths/file-finder.ts';
-import { PathRecorder } from '../../../src/host/inputs/paths/path-recorder.ts';
+import { FileFinder, PathRecorder } from '../../../src/host/inputs/paths/path-recorder.ts';
 import {
   hasDigests,
   digestsOf,

@@ -12,9 +12,10 @@ import {
   idCharactersOf,
   listText,
   minimizationText,
+  type FindingsView,
+  type ListedBug,
 } from '../../../src/display/text/findings.ts';
-import type { FindingsView, ListedBug } from '../../../src/display/text/findings.ts';
-import { removeBlocks } from '../../../src/host/fuzzing/crashes/reduction.ts';
+import { removeBlocks } from '../../../src/host/fuzzing/crashes/minimize.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 import { golden } from '../../support/golden.ts';
 

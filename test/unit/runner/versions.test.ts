@@ -14,7 +14,7 @@ import { UNKNOWN_VERSION, type Lease } from '../../../src/base/records/items/ite
 import { DependencyRecorder } from '../../../src/runner/changes/attempt-dependencies.ts';
 import { RewrittenInputs } from '../../../src/runner/scheduler/rewritten-inputs.ts';
 import { fixture } from '../support/inputs.ts';
-import { FileFinder } from '../../../src/host/inputs/paths/file-finder.ts';
+import { FileFinder } from '../../../src/host/inputs/paths/path-recorder.ts';
 
 test('a program that is edited and restored under a command counts as unknown; a new link does not', async (t) => {
   const path = join(fixture(t).inputs, 'solve');

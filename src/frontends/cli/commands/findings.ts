@@ -27,8 +27,7 @@ import {
 } from '../../../display/text/findings.ts';
 import { withFormerVariables } from '../../../host/fuzzing/crashes/former-variables.ts';
 import { hintOf } from '../../../host/fuzzing/crashes/hints.ts';
-import { invocationOf } from '../../../host/fuzzing/crashes/invocation.ts';
-import { reproducingCommand } from '../../../host/fuzzing/crashes/reproducing-command.ts';
+import { invocationOf, reproducingCommand } from '../../../host/fuzzing/crashes/invocation.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
 import { namedDirs, typedDirs } from '../job-dirs.ts';
 import { printData, printMessage, printRecord, printWarning } from '../../terminal/output.ts';

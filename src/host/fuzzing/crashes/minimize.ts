@@ -3,6 +3,7 @@
  * so each of its results is examined. Where that is not enough, blocks are removed one by one, with
  * an examination of each step.
  */
+import { hash } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { titleOf, type Cause } from '../../../base/records/exploration/bugs.ts';
@@ -11,7 +12,6 @@ import type { CoverageBuild } from '../../../base/records/exploration/options.ts
 import { isSameBug } from '../../../runner/explore/rules/bug-table.ts';
 import { Examiner } from './examine.ts';
 import { Processes } from './processes.ts';
-import { removeBlocks } from './reduction.ts';
 import { runTmin } from './tmin.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import { TIMER_MS_MAX } from '../../process/clock.ts';
@@ -47,6 +47,34 @@ const within = async <T>(
     return await use(AbortSignal.any([outer, limit.signal]));
   } finally {
     clearTimeout(timer);
+  }
+};
+
+/**
+ * Shrinks bytes by removing blocks, for a test that costs too much to try anything else. Tries
+ * blocks of half the size, then of a quarter, and so on, and repeats that until no single byte can
+ * be removed. `accepts` is asked once for each content. Returns early once `stop` is aborted.
+ */
+export const removeBlocks = async (
+  start: Uint8Array,
+  accepts: (candidate: Uint8Array) => Promise<boolean>,
+  stop: AbortSignal,
+): Promise<void> => {
+  const refused = new Set<string>();
+  let best = start;
+  for (let before = Infinity; best.length < before;) {
+    before = best.length;
+    for (let size = 2 ** Math.floor(Math.log2(Math.max(1, before - 1))); size >= 1; size /= 2)
+      for (let at = 0; at < best.length;) {
+        if (stop.aborted) return;
+        const candidate = Buffer.concat([best.subarray(0, at), best.subarray(at + size)]);
+        const key = hash('sha256', candidate);
+        if (!refused.has(key) && (await accepts(candidate))) best = candidate;
+        else {
+          refused.add(key);
+          at += size;
+        }
+      }
   }
 };
 

@@ -6,6 +6,7 @@
  * first look may then be older than its start, and its second later than its end. So a command may be
  * taken for the writer of a file that it has only read, but never the other way round.
  */
+import { readdir } from 'node:fs/promises';
 import type { BigIntStats } from 'node:fs';
 import type { NamedPath } from '../../../base/template/file-words.ts';
 import {
@@ -16,6 +17,8 @@ import {
   keyAcrossMounts,
   stampOf,
   renewedStatAsync,
+  touchedNs,
+  versionKey,
 } from '../../fs/file-stamp.ts';
 import type { FilesOfCommand } from '../../../base/ports/inputs.ts';
 import type { ComparedPath } from '../../../base/records/items/item.ts';
@@ -23,7 +26,6 @@ import { DIRECTORY_NAMES_MAX } from '../../../base/records/limits.ts';
 import { EXPANDED } from '../../../base/template/shell/syntax.ts';
 import { bytesOfText } from '../../../base/strings/bytes.ts';
 import { isAtOrBelow } from '../../../base/strings/paths.ts';
-import { FileFinder } from './file-finder.ts';
 import { FileClocks } from '../files/file-clocks.ts';
 import {
   digestsOf,
@@ -36,14 +38,17 @@ import {
   type PathState,
   type Scope,
 } from './path-states.ts';
-import { onFailure } from '../../../base/errors/expected-failures.ts';
+import { onFailure, ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import { BoundedMap } from '../../../base/async/bounded-map.ts';
+import { Batcher } from '../../../base/async/queues.ts';
 
 const CREATED_REMEMBERED = 65_536;
 /** Up to this many files in an item's own directory get entries, and more share one digest. */
 const OWN_FILES_MAX = 64;
 /** The entries that one directory may add. */
 const MEMBERS_MAX = 512;
+/** A listing is made once it would have saved this many lookups, and one more for each KiB of it. */
+const LOOKUPS_PER_LISTING = 16;
 
 type Look = Promise<PathState | null>;
 type Status = BigIntStats | undefined;
@@ -58,6 +63,63 @@ const outputEntries = ({ name, outputs, except }: NamedPath): ComparedPath[] =>
   (except === undefined ? [] : outputs)
     .filter((below) => !below.includes(EXPANDED))
     .map((below) => ({ name: `${name}/${below}`, during: 'created' }));
+
+/**
+ * Finds out whether a word names anything, relative to the working directory.
+ *
+ * Most values and words name no file, and a stat for each would be a request to the server. So
+ * while the working directory stays unchanged, one listing of it rules those out.
+ */
+export class FileFinder {
+  private readonly clocks = new FileClocks();
+  private stamp = '';
+  private readonly checks = new Batcher(() => this.checkDirectory());
+  /** The check of the directory that follows the last `expire`. */
+  private checked: Promise<void> | null = null;
+  /** The names in the working directory, in Latin-1, which keeps every byte. */
+  private names: ReadonlySet<string> | null = null;
+  /** The lookups of absent names since the directory last changed. */
+  private misses = 0;
+
+  /** Call this when commands have ended, which may have made files. */
+  expire(): void {
+    this.checked = null;
+  }
+
+  async exists(word: string): Promise<boolean> {
+    const path = bytesOfText(word);
+    const [first = ''] = path.toString('latin1').split('/', 1);
+    if (!['', '.', '..'].includes(first) && this.misses >= LOOKUPS_PER_LISTING) {
+      await (this.checked ??= this.checks.add(''));
+      if (this.names?.has(first) === false) return false;
+    }
+    const status = await cachedStatusAsync(path);
+    if (status === null) this.misses += 1;
+    return status !== null;
+  }
+
+  private async checkDirectory(): Promise<void> {
+    const status = await freshStatusAsync('.');
+    const stamp = status === null ? 'absent' : versionKey(status);
+    if (this.stamp !== '' && stamp !== this.stamp) {
+      this.names = null;
+      this.misses = 0;
+    }
+    this.stamp = stamp;
+    if (status === null || this.names !== null) return;
+    if (this.misses < LOOKUPS_PER_LISTING + Number(status.size) / 1024) return;
+    // A file that is made in the same tick of the file system's clock would not change the directory's
+    // stamp, so a listing that is made now could become stale unnoticed.
+    if (this.clocks.waitMs({ device: status.dev, changedNs: touchedNs(status) }) > 0) return;
+    try {
+      this.names = new Set(await readdir('.', 'latin1'));
+    } catch (error) {
+      ignoreFailure(error);
+      // The directory may be searched but not listed.
+      this.misses = 0;
+    }
+  }
+}
 
 export class PathRecorder {
   private readonly finder = new FileFinder();

@@ -4,6 +4,7 @@
  * Each cluster numbers its jobs by itself. So if a submission may use several clusters, an id is the
  * number, a dot and the cluster, and every command that takes a number goes to that cluster alone.
  */
+import { open } from 'node:fs/promises';
 import { FlockstepError } from '../../../base/errors/errors.ts';
 import { printable } from '../../../base/strings/words.ts';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
@@ -18,12 +19,20 @@ import { asRefusal, batchError } from '../program.ts';
 import { locateHere } from '../../../host/process/locate-program.ts';
 import { ask, isSeveral, onCluster, settingOf } from './slurm-commands.ts';
 import { exceededResources } from './slurm-limits.ts';
-import { logsOutOfMemory } from './slurm-log.ts';
 import { roomOf } from './slurm-needs.ts';
 import { valueIn, without } from './slurm-options.ts';
 import { isCancelled, requeue, slurmJob } from './slurm-own-job.ts';
 import { chosenCluster, plan } from './slurm-plan.ts';
 import { outlookOf, type Outlook } from './slurm-reasons.ts';
+
+const OUTPUT = '--output=';
+/** Slurm's messages come last, and a requeued batch job appends to its log. */
+const TAIL_BYTES = 2048;
+/**
+ * The first is from OverMemoryKill (jobacct_gather.c, job_mem_limit.c). The second is from a cgroup
+ * (task_cgroup_memory.c), where older versions write a hyphen.
+ */
+const OUT_OF_MEMORY = /exceeded (?:job |virtual )?memory limit|Detected \d+ oom[-_]kill event/i;
 
 /** A number of a batch job, with the cluster that has it. */
 interface JobAddress {
@@ -240,6 +249,24 @@ const queueOfUser: BatchSystem['queueOfUser'] = async (jobs) =>
 const ownId = (jobs: BatchJobs): string | undefined => {
   const { SLURM_JOB_ID: number, SLURM_CLUSTER_NAME: cluster } = process.env;
   return number && idOf(jobs, { number, cluster: cluster?.toLowerCase() });
+};
+
+const tailOf = async (path: string): Promise<string> => {
+  const file = await open(path);
+  try {
+    const position = Math.max(0, (await file.stat()).size - TAIL_BYTES);
+    const { buffer, bytesRead } = await file.read(Buffer.alloc(TAIL_BYTES), { position });
+    return buffer.toString('latin1', 0, bytesRead);
+  } finally {
+    await file.close();
+  }
+};
+
+/** Reads from the log of a batch job why Slurm has ended it. Unlike sacct, this needs no accounting. */
+const logsOutOfMemory = async (options: readonly string[], number: string): Promise<boolean> => {
+  const pattern = options.findLast((word) => word.startsWith(OUTPUT))?.slice(OUTPUT.length) ?? '';
+  const path = pattern.replaceAll(/%[%j]/g, (found) => (found === '%j' ? number : '%'));
+  return pattern.includes('%j') && OUT_OF_MEMORY.test(await tailOf(path).catch(onFailure('')));
 };
 
 export const slurm: BatchSystem<'Slurm'> = {

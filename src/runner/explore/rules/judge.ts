@@ -9,6 +9,7 @@ import {
   shortHash,
   type Examination,
   type SanitizerCrash,
+  type BugState,
 } from '../../../base/records/exploration/bugs.ts';
 import {
   INPUT_NAME_CHARACTERS_MAX,
@@ -31,9 +32,9 @@ import {
   signalGroupOf,
   type Group,
   type Sample,
+  type BugStates,
 } from './bug-table.ts';
 import type { CoverageMap } from './coverage-map.ts';
-import { Discards } from './discards.ts';
 
 /** What is new about an item. Lower ranks start first. */
 export const RANKS = { edge: 0, count: 1, signature: 2, nothing: 3, failingSeed: 4 } as const;
@@ -68,6 +69,46 @@ export interface Policy {
   readonly keep: 'new' | 'all';
   /** How many files may be kept that have nothing new but their signature. */
   readonly reserveRoom: number;
+}
+
+type Counts = Pick<CoverageEntry, 'totals' | 'bugs'>;
+
+/** Counts the files that were not kept, until an entry of the coverage log reports them. */
+export class Discards {
+  children = 0;
+  unexamined = 0;
+  /** The number of findings for each bug id. */
+  readonly #findings = new Map<string, number>();
+
+  get isEmpty(): boolean {
+    return this.children + this.unexamined + this.#findings.size === 0;
+  }
+
+  addFinding(bug: string, count = 1): void {
+    const sum = (this.#findings.get(bug) ?? 0) + count;
+    if (sum === 0) this.#findings.delete(bug);
+    else this.#findings.set(bug, sum);
+  }
+
+  add(other: Discards, sign: 1 | -1 = 1): this {
+    this.children += sign * other.children;
+    this.unexamined += sign * other.unexamined;
+    for (const [bug, count] of other.#findings) this.addFinding(bug, sign * count);
+    return this;
+  }
+
+  /** The counts of an entry with these discards added. `stored` are the bugs before that entry. */
+  addTo({ totals, bugs = [] }: Counts, stored: BugStates): Counts {
+    const changed = new Map(bugs.map((state) => [state.bug, state]));
+    const sums = { ...totals, discarded: totals.discarded + this.children };
+    if (this.unexamined > 0) sums.unexamined = (totals.unexamined ?? 0) + this.unexamined;
+    for (const [bug, count] of this.#findings) {
+      const state = (changed.get(bug) ?? stored.get(bug)) as BugState;
+      changed.set(bug, { ...state, discarded: state.discarded + count });
+      sums.discardedFindings = (sums.discardedFindings ?? 0) + count;
+    }
+    return { totals: sums, ...(changed.size === 0 ? {} : { bugs: [...changed.values()] }) };
+  }
 }
 
 export interface BatchVerdict {

@@ -31,10 +31,12 @@ import {
   type Change,
   type Reducer,
   type SessionEntry,
+  applyChanges,
 } from './table.ts';
 import type { JournalContents } from '../../../../base/ports/journal.ts';
 import { callForeign } from '../../../../base/errors/expected-failures.ts';
 import { parseJson } from '../../../../base/strings/json.ts';
+import { liveSession, newReplierState, type ReplierRules, type ReplierState } from './state.ts';
 
 export interface DamagedLine {
   /** The line number across all segments, from 1. */
@@ -346,3 +348,38 @@ const tableOf = (snapshot: CallSnapshot, life: number): CallTable => ({
 
 export const recover = (input: JournalContents, options: RecoveryOptions): Recovery =>
   new Fold(options).recover(input);
+
+/**
+ * Builds the state from a recovered table. A slot that is still `running` had begun an `outside`
+ * effect, so it becomes in doubt and its session dead. `changes` must be durable before any mail is
+ * read.
+ */
+export const restarted = (
+  table: CallTable,
+  rules: ReplierRules,
+  nowMs: number,
+): { readonly state: ReplierState; readonly changes: readonly Change[] } => {
+  const changes: Change[] = [];
+  for (const { record, slots } of table.sessions.values()) {
+    const { session } = record;
+    let isInDoubt = false;
+    for (const [slot, kept] of slots.entries()) {
+      if (kept.state === 'running')
+        changes.push({
+          kind: 'slot',
+          session,
+          slot,
+          record: { ...kept, state: 'in-doubt', body: '' },
+        });
+      isInDoubt ||= kept.state === 'running' || kept.state === 'in-doubt';
+    }
+    if (!record.dead && (isInDoubt || rules.afterRestart === 'dead'))
+      changes.push({ kind: 'session', record: { ...record, dead: true } });
+  }
+  applyChanges(table, changes, rules.reduce);
+  const state = newReplierState(table, rules);
+  // The replier's downtime must not count against its clients, so each gets a full lease.
+  for (const clientId of table.clients.keys()) state.leases.set(clientId, nowMs);
+  for (const session of table.sessions.keys()) liveSession(state, session).usedAtMs = nowMs;
+  return { state, changes };
+};
