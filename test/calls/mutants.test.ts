@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { openCall, RPC_VERSION, sealCall } from '../../src/coordinator/rpc/rules/envelope.ts';
 import { headerRefused } from '../../src/coordinator/rpc/rules/replier/answers.ts';
-import { endClient } from '../../src/coordinator/rpc/rules/replier/clients.ts';
+import { endClients } from '../../src/coordinator/rpc/rules/replier/clients.ts';
 import { FREE_SLOT, type SlotRecord } from '../../src/coordinator/rpc/rules/replier/judge.ts';
 import type {
   Admission,
@@ -161,7 +161,7 @@ const MUTANTS: readonly { bug: string; wrapped: Wrapped; fails: readonly string[
       const { owner, verifier } = call.steps[0]!.arguments as Partial<ClientRecord>;
       for (const client of state.table.clients.values())
         if (client.owner === owner && client.verifier !== verifier)
-          replier.applyChanges(state.table, endClient(state, client).changes, state.rules.reduce);
+          replier.applyChanges(state.table, endClients(state, [client]).changes, state.rules.reduce);
     }),
     fails: ['EID-RESTART'],
   },

@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { DirectoryAnchor, LockDescriptor } from '../../src/base/ports/locks.ts';
 import { layout } from '../../src/base/records/layout.ts';
-import { createNonceFiles } from '../../src/coordinator/proof/nonce-files.ts';
+import { NonceFiles } from '../../src/coordinator/proof/nonce-files.ts';
 import type { ProofInput } from '../../src/coordinator/proof/prove.ts';
 import { runGeneration, type Faults, type MasterPlan } from '../unit/support/proof-world.ts';
 import { overriding } from '../support/overriding.ts';
@@ -98,7 +98,7 @@ const CASES: readonly Case[] = [
     masters: all({ staleReopen: 1_500, staleListing: 1_500, lockTakesMs: 1_000 }),
     error: /data was not current/,
     mutant: (input) => {
-      const files = createNonceFiles(input, input.epoch);
+      const files = new NonceFiles(input, input.epoch);
       let nonce = '';
       return {
         ...input,

@@ -15,6 +15,11 @@ export const mustPropagate = (error: unknown): boolean =>
   isProgrammingError(error) ||
   (error instanceof Error && error.name === 'AbortError');
 
+/** Ignores an ordinary error, and rethrows any other. */
+export const contain = (error: unknown): void => {
+  if (mustPropagate(error)) throw error;
+};
+
 /**
  * Describes any thrown value in one line, even if converting it to a string throws. Never empty.
  */

@@ -6,10 +6,8 @@
  * deadline [P-32]. The last decision stays in root's register for late readers [P-34].
  */
 import { boundedText } from '../../base/errors/errors.ts';
-import type { Clock } from '../../base/ports/clock.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import type { Log } from '../../base/ports/log.ts';
-import type { Wakeup } from '../../base/ports/wakeup.ts';
 import { contentDigest } from '../../base/records/content.ts';
 import { contributionOf, decisionOf, type PhaseKey } from './rules/exchange.ts';
 import {
@@ -27,15 +25,13 @@ import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import type { Peers } from './peers.ts';
 import type { OwnRegister } from './register.ts';
 import { prefetchRegisters } from './parallel-reads.ts';
+import type { ControlPorts } from '../../base/ports/master.ts';
 
-export interface ExchangeContext {
+export interface ExchangeContext extends Pick<ControlPorts, 'directory' | 'clock' | 'wakeup'> {
   readonly rank: number;
   readonly size: number;
   readonly own: OwnRegister;
   readonly peers: Peers;
-  readonly directory: SharedDirectory;
-  readonly clock: Clock;
-  readonly wakeup: Wakeup;
   /** Gets a debug line when root refuses a message because of its token. */
   readonly log?: Log;
   /** The reason to abandon the exchange, such as a view change, or ''. */

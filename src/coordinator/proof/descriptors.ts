@@ -6,21 +6,20 @@
  * the descriptor.
  */
 import { FlockstepError } from '../../base/errors/errors.ts';
-import type { Clock } from '../../base/ports/clock.ts';
 import type { SharedDirectory, SharedPath } from '../../base/ports/directory.ts';
 import type {
   DirectoryAnchor,
   FileIdentity,
   LockDescriptor,
   LockOutcome,
-  LockPort,
 } from '../../base/ports/locks.ts';
 import { layout } from '../../base/records/layout.ts';
 import { LOCK_FAILURES } from './rules/messages.ts';
 import { retryProofStep } from '../../base/async/retry-policy.ts';
-import { boundedBy, mustPropagate, type Bounded } from '../../base/async/containment.ts';
+import { boundedBy, type Bounded, contain } from '../../base/async/containment.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { LOCK_TEXTS } from '../../base/records/lock-texts.ts';
+import type { ControlPorts } from '../../base/ports/master.ts';
 
 const CLOSE_GRACE_MS = 1000;
 /** Longest sleep between attempts to open a file that another client has just created. */
@@ -73,12 +72,10 @@ export interface ProvedFiles {
 
 export const noFiles = (): ProvedFiles => ({ root: null, locks: new Map() });
 
-interface DescriptorSources {
+interface DescriptorSources extends Pick<ControlPorts, 'locks' | 'clock'> {
   readonly proved?: ProvedFiles;
   readonly epoch: string;
   readonly view: number | string;
-  readonly locks: LockPort;
-  readonly clock: Clock;
   readonly directory: Pick<SharedDirectory, 'listFresh'>;
 }
 
@@ -228,13 +225,8 @@ export class ProofDescriptors {
    */
   async closeAll(also: () => Promise<void>): Promise<void> {
     const { clock } = this.#sources;
-    const quietly = async (operation: () => Promise<unknown>): Promise<void> => {
-      try {
-        await boundedBy(clock, clock.now() + CLOSE_GRACE_MS)('closing', operation);
-      } catch (error) {
-        if (mustPropagate(error)) throw error;
-      }
-    };
+    const quietly = (operation: () => Promise<unknown>): Promise<unknown> =>
+      boundedBy(clock, clock.now() + CLOSE_GRACE_MS)('closing', operation).catch(contain);
     this.#isOver = true;
     const open = [...this.#open];
     this.#open.clear();

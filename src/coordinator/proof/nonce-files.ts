@@ -22,6 +22,7 @@ import type { RegisterWriter, SharedDirectory } from '../../base/ports/directory
 import { withRetry } from '../../base/async/retry-policy.ts';
 import type { Random } from '../../base/ports/random.ts';
 import { describe, mustPropagate, type Bounded } from '../../base/async/containment.ts';
+import type { ControlPorts } from '../../base/ports/master.ts';
 
 export const NONCE_BYTES = 16;
 export const NONCE_FILE_BYTES_MAX = 2 * REGISTER_PAGE_BYTES + REGISTER_TAIL_MODULUS;
@@ -57,32 +58,6 @@ const whatIsWrongIn = (bytes: Uint8Array | null): string => {
 /** For each read method: '' if it returned the nonce, otherwise what was wrong. */
 export type NonceReadings = Readonly<Record<Way, string>>;
 
-export interface NonceFiles {
-  /** Creates this master's nonce file on the first call, and returns its name. */
-  open(): Promise<string>;
-  /** Writes a new random nonce in place and under a fresh name. The caller must hold its lock. */
-  write(): Promise<string>;
-  /**
-   * Loads a holder's file into this client's caches before the holder writes. Returns false while
-   * the file is not yet visible here.
-   */
-  prime(file: string): boolean;
-  /** Reads the nonce once by each method, without waiting. The caller must hold the lock. */
-  read(file: string, nonce: string): NonceReadings;
-  /** Removes the fresh name of the last write. */
-  withdraw(): Promise<void>;
-  /** The nonce and proof files that exist now. None for a proof that must not sweep. */
-  list(): string[];
-  /**
-   * Removes the files that dead masters left: those of `listed` that no member announced. The
-   * listing must precede the announcements, or a master that stalled would remove the files of a
-   * later view.
-   */
-  sweep(listed: readonly string[], announced: ReadonlySet<string>): Promise<void>;
-  /** Removes this master's own files. */
-  close(): Promise<void>;
-}
-
 /** Longer than the slowest measured delay of a new name (5 s on CephFS). */
 const NAME_VISIBLE_MS_MAX = 6_000;
 
@@ -108,22 +83,13 @@ export const primeWhenVisible = async (
   }
 };
 
-export interface NoncePorts {
-  readonly directory: SharedDirectory;
-  readonly random: Random;
-}
+export type NoncePorts = Pick<ControlPorts, 'directory' | 'random'>;
 
 /**
  * The files are created by the first `open`. A proof that runs beside others must not sweep, because
  * it does not know their files.
  */
-export const createNonceFiles = (
-  ports: NoncePorts,
-  epoch: string,
-  { sweeps = true } = {},
-): NonceFiles => new SharedNonceFiles(ports, layout.litmus(epoch), sweeps);
-
-class SharedNonceFiles implements NonceFiles {
+export class NonceFiles {
   readonly #directory: SharedDirectory;
   readonly #random: Random;
   readonly #root: string;
@@ -134,13 +100,14 @@ class SharedNonceFiles implements NonceFiles {
   #sequence = 0;
   #closed = false;
 
-  constructor(ports: NoncePorts, root: string, sweeps: boolean) {
+  constructor(ports: NoncePorts, epoch: string, { sweeps = true } = {}) {
     this.#sweeps = sweeps;
     this.#directory = ports.directory;
     this.#random = ports.random;
-    this.#root = root;
+    this.#root = layout.litmus(epoch);
   }
 
+  /** Creates this master's nonce file on the first call, and returns its name. */
   async open(): Promise<string> {
     if (this.#own !== null) return this.#own.name;
     await this.#directory.makeDirectory(this.#root);
@@ -155,6 +122,7 @@ class SharedNonceFiles implements NonceFiles {
     return name;
   }
 
+  /** Writes a new random nonce in place and under a fresh name. The caller must hold its lock. */
   async write(): Promise<string> {
     const nonce = this.#random.hex(NONCE_BYTES);
     await this.#writeInPlace(nonce);
@@ -170,6 +138,10 @@ class SharedNonceFiles implements NonceFiles {
     return nonce;
   }
 
+  /**
+   * Loads a holder's file into this client's caches before the holder writes. Returns false while
+   * the file is not yet visible here.
+   */
   prime(file: string): boolean {
     try {
       this.#directory.listFresh(this.#root);
@@ -181,6 +153,7 @@ class SharedNonceFiles implements NonceFiles {
     }
   }
 
+  /** Reads the nonce once by each method, without waiting. The caller must hold the lock. */
   read(file: string, nonce: string): NonceReadings {
     const reopen = this.#contained(() => {
       const bytes = this.#directory.readFresh(this.#filePath(file), NONCE_FILE_BYTES_MAX);
@@ -192,6 +165,7 @@ class SharedNonceFiles implements NonceFiles {
     };
   }
 
+  /** Removes the fresh name of the last write. */
   async withdraw(): Promise<void> {
     const nonce = this.#fresh;
     if (nonce === null) return;
@@ -199,17 +173,24 @@ class SharedNonceFiles implements NonceFiles {
     await this.#directory.remove(this.#freshPath(nonce));
   }
 
+  /** The nonce and proof files that exist now. None for a proof that must not sweep. */
   list(): string[] {
     const names = this.#sweeps ? this.#directory.listFresh(this.#root) : null;
     return (names ?? []).filter((name) => OWN_NAME.test(name));
   }
 
+  /**
+   * Removes the files that dead masters left: those of `listed` that no member announced. The
+   * listing must precede the announcements, or a master that stalled would remove the files of a
+   * later view.
+   */
   async sweep(listed: readonly string[], announced: ReadonlySet<string>): Promise<void> {
     for (const name of listed)
       if (!announced.has(name.slice(0, 2 * NONCE_BYTES)))
         await this.#directory.remove(`${this.#root}/${name}`);
   }
 
+  /** Removes this master's own files. */
   async close(): Promise<void> {
     this.#closed = true;
     await this.withdraw();

@@ -8,18 +8,14 @@
 import { envelopeToken, exchangeToken, lockIdentity } from './rules/digest.ts';
 import { describe } from '../../base/async/containment.ts';
 import type { Exchange } from '../../base/ports/exchange.ts';
-import type { LocalObservation } from '../../base/ports/identity.ts';
-import type { ControlPorts } from '../../base/ports/master.ts';
 import { contentDigest } from '../../base/records/content.ts';
 import type { View } from '../../base/records/record-kinds.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { makeExchange, observedExchange } from '../members/exchange.ts';
 import type { Invitation } from '../members/invitation.ts';
-import type { MembershipOptions } from '../members/options.ts';
 import { PeerRegister, Peers } from '../members/peers.ts';
-import type { OwnRegister } from '../members/register.ts';
 import { exchangeFacts } from './evidence.ts';
-import { createNonceFiles } from './nonce-files.ts';
+import { NonceFiles } from './nonce-files.ts';
 import { prove } from './prove.ts';
 import {
   CANDIDATE,
@@ -28,24 +24,21 @@ import {
   probationVerdict,
   type ProbationVerdict,
 } from './rules/probation.ts';
-import type { LockChoice } from '../members/lock-choice.ts';
 import { proveSomeKind } from './lock-kind.ts';
+import type { ViewMembership } from '../members/membership.ts';
 
 /** Root may examine many candidates at once, and each poll blocks its event loop. */
 const POLL_MS = 20;
 /** Fraction of the member TTL after which root gives a silent candidate up. */
 const SILENCE_SHARE = 1 / 2;
 
-export interface ProbationSide {
+export interface ProbationSide extends Pick<
+  ViewMembership,
+  'options' | 'ports' | 'observation' | 'lock' | 'own'
+> {
   readonly rank: typeof CANDIDATE | typeof EXAMINER;
   readonly invitation: Invitation;
   readonly view: View;
-  readonly options: MembershipOptions;
-  readonly ports: ControlPorts;
-  readonly observation: LocalObservation;
-  readonly lock: LockChoice;
-  /** The register in which this side writes its messages. */
-  readonly own: OwnRegister;
   /** The number of clients among the members. Only root knows it. */
   readonly clients?: number;
   /** Notes that the candidate's client has failed against root, and returns how many have. Root only. */
@@ -105,7 +98,7 @@ const examine = async (side: ProbationSide): Promise<ProbationVerdict> => {
     roundTripMs: 0,
     lock: side.lock.wish,
   });
-  const nonceFiles = createNonceFiles(ports, view.epoch, { sweeps: false });
+  const nonceFiles = new NonceFiles(ports, view.epoch, { sweeps: false });
   try {
     // The members' kind comes first, so that a candidate which lacks it is refused with the cause.
     const { lock: ofRoot = 'flock' } = hosts.get(EXAMINER) ?? {};

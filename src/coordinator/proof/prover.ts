@@ -26,14 +26,14 @@ import { proofMs } from './rules/phases.ts';
 import { failedAtFirst, renewalMetrics, renewalOf, renewalTiming } from './rules/renewal.ts';
 import { withLikelyCause, type HostFacts } from '../../base/mounts/mount-diagnoses.ts';
 import { failedResult, type ProofResult } from './rules/result.ts';
-import { boundedBy, describe, mustPropagate } from '../../base/async/containment.ts';
+import { boundedBy, describe, mustPropagate, contain } from '../../base/async/containment.ts';
 import { DelayStore } from './delays.ts';
 import { EvidenceStore, exchangeFacts } from './evidence.ts';
 import { makeExchange, observedExchange } from '../members/exchange.ts';
 import { prove } from './prove.ts';
 import { noFiles, type ProvedFiles } from './descriptors.ts';
 import { shutdownStep, type ViewMembership } from '../members/membership.ts';
-import { createNonceFiles, type NonceFiles } from './nonce-files.ts';
+import { NonceFiles } from './nonce-files.ts';
 import { largeViewPollMsOf } from '../members/pace.ts';
 import { pollMsForViewSize } from '../members/rules/pace.ts';
 import { Renewal } from './renewal.ts';
@@ -159,18 +159,14 @@ export class Prover {
   exchange(timeoutMs: number, generation: Generation = 0n): Exchange {
     const { membership, interrupted, countsFailure } = this.context;
     const { own, peers, rank, view, ports } = membership;
-    const { directory, clock, wakeup, log } = ports;
     const token = exchangeToken(lockIdentity(view.epoch), generation);
     const exchange = makeExchange(
       {
+        ...ports,
         rank,
         size: view.members.length,
         own,
         peers,
-        directory,
-        clock,
-        wakeup,
-        log,
         ...(interrupted === undefined ? {} : { interrupted }),
         ...(countsFailure === undefined ? {} : { countsFailure }),
         largeViewPollMs: largeViewPollMsOf(membership),
@@ -178,7 +174,7 @@ export class Prover {
         ...(generation === 0n ? {} : { sleepFraction: RENEWAL_SLEEP_FRACTION }),
       },
       envelopeToken(token, view.digest),
-      clock.now() + timeoutMs,
+      ports.clock.now() + timeoutMs,
     );
     return observedExchange(exchange, (outcome) => {
       if (!outcome.ok && outcome.silent === true) this.timedOut = true;
@@ -191,7 +187,7 @@ export class Prover {
    */
   async proveFirst(): Promise<ProofResult> {
     const { options, ports, view, rank, observation, control, own } = this.context.membership;
-    const { directory, random, clock } = ports;
+    const { clock } = ports;
     const { localCode, localError } = observation;
     const beganMs = clock.now();
     await this.exchangeFacts(this.exchange(options.clusterTimeoutMs));
@@ -233,12 +229,10 @@ export class Prover {
       });
     if (result.verified && this.context.measuresVisibility === true)
       this.measured = await measureVisibility({
+        ...ports,
         epoch: view.epoch,
         rank,
         representatives: result.representatives,
-        directory,
-        clock,
-        random,
         exchange: () => this.exchange(options.clusterTimeoutMs + VISIBILITY_DEADLINE_MS),
       });
     await Promise.all([this.storeEvidence(result, this.measured), this.storeDelays(result)]);
@@ -250,26 +244,20 @@ export class Prover {
     deadlineMs: number,
   ): Promise<ProofResult> {
     const { ports, view, rank } = this.context.membership;
-    const { locks, directory, random, clock, roots } = ports;
     // A failed attempt may have opened this view's lock files on some masters only.
     this.proved.locks.clear();
     return prove({
+      ...ports,
       generation: 0n,
       epoch: view.epoch,
       view: view.view,
       rank,
       members: view.members.map((member) => member.rank),
-      exchange: ofAttempt(this.exchange(deadlineMs - clock.now())),
-      locks,
+      exchange: ofAttempt(this.exchange(deadlineMs - ports.clock.now())),
       lock,
-      directory,
-      random,
-      clock,
       deadlineMs,
       observation,
-      roots,
       proved: this.proved,
-      log: ports.log,
       admitted: (known) => ports.reach?.(reachOf(known, rank)),
     });
   }
@@ -353,11 +341,7 @@ export class Prover {
     const largeViewMs = pollMsForViewSize(membership.view.members.length, null);
     const timing = { renewalDeadlineMs, pollMs: Math.max(sleepMs, largeViewMs) };
     const bounded = boundedBy(clock, clock.now() + DELAYS_STORE_MS);
-    try {
-      await bounded('storing the delays', () => this.delays.store(result, timing));
-    } catch (error) {
-      if (mustPropagate(error)) throw error;
-    }
+    await bounded('storing the delays', () => this.delays.store(result, timing)).catch(contain);
   }
 
   /** Enables renewals, if the lock was verified across clients and renewal is on. */
@@ -366,7 +350,7 @@ export class Prover {
     const { options, view, ports } = membership;
     const proof = this.first;
     if (proof?.verified !== true || options.renewIntervalMs === 0) return;
-    this.nonceFiles = createNonceFiles(ports, view.epoch);
+    this.nonceFiles = new NonceFiles(ports, view.epoch);
     this.renewals = new Renewal(
       {
         membership,

@@ -195,6 +195,7 @@ export class Renewal {
     const deadlineMs = clock.now() + this.state.timing.timeoutSeconds * 1000;
     let isSilent = false;
     const result = await prove({
+      ...ports,
       generation,
       isWhole: options.renewWhole === true,
       epoch: view.epoch,
@@ -204,21 +205,15 @@ export class Renewal {
       exchange: observedExchange(exchange(generation, deadlineMs), (reported) => {
         if (!reported.ok && reported.silent === true) isSilent = true;
       }),
-      locks: ports.locks,
       lock: this.first.lock ?? 'flock',
-      directory: ports.directory,
-      random: ports.random,
-      clock,
       deadlineMs,
       observation: await observeHost({
         localError: await this.heartbeatError(deadlineMs),
         capability: { known: this.first.capability },
         identity: ports.identity,
       }),
-      roots: ports.roots,
       nonceFiles,
       proved,
-      log: ports.log,
     });
     const refusal = resultRefusal(this.state, result);
     if (refusal === '') {

@@ -12,9 +12,7 @@ import {
   type DirectoryAnchor,
   type LockDescriptor,
   type LockOutcome,
-  type LockPort,
 } from '../../base/ports/locks.ts';
-import type { Random } from '../../base/ports/random.ts';
 import { lockRecord } from './rules/digest.ts';
 import { layout } from '../../base/records/layout.ts';
 import {
@@ -43,15 +41,11 @@ import {
 } from './descriptors.ts';
 import { retryOutcome, retryProofStep } from '../../base/async/retry-policy.ts';
 import { momentaryErrnoIn } from '../../base/errors/file-failure.ts';
-import {
-  createNonceFiles,
-  primeWhenVisible,
-  type NonceFiles,
-  type NonceReadings,
-} from './nonce-files.ts';
+import { NonceFiles, primeWhenVisible, type NonceReadings } from './nonce-files.ts';
 import type { LockKind } from '../../base/records/lock-kinds.ts';
 import { LOCK_TEXTS } from '../../base/records/lock-texts.ts';
 import { lockError, ProofNames, type NameSources } from './names.ts';
+import type { ControlPorts } from '../../base/ports/master.ts';
 
 /**
  * Local operations time out this long before the exchange does, so that the peers still learn of
@@ -84,12 +78,10 @@ const opened = <T>(value: T | null | undefined): T => {
   return value;
 };
 
-export interface ProofSources extends NameSources {
-  readonly locks: LockPort;
+export interface ProofSources
+  extends NameSources, Pick<ControlPorts, 'locks' | 'random' | 'clock'> {
   /** Default: flock. */
   readonly lock?: LockKind;
-  readonly random: Random;
-  readonly clock: Clock;
   readonly deadlineMs: number;
   /** Nonce files that outlive this generation. By default they are created for it alone. */
   readonly nonceFiles?: NonceFiles;
@@ -122,7 +114,7 @@ export class ProofSteps {
     const locks = locksOfKind(input.locks, () => input.lock ?? 'flock');
     this.#descriptors = new ProofDescriptors({ ...input, locks }, this.#record, bound);
     this.#names = input.lock === 'names' ? new ProofNames(input, this.bounded) : null;
-    this.#nonceFiles = input.nonceFiles ?? createNonceFiles(input, input.epoch);
+    this.#nonceFiles = input.nonceFiles ?? new NonceFiles(input, input.epoch);
   }
 
   /** Closes everything. This cannot fail the proof or delay it for long. */

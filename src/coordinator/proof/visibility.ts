@@ -7,7 +7,6 @@
  */
 import type { Clock } from '../../base/ports/clock.ts';
 import type { RegisterWriter, SharedDirectory } from '../../base/ports/directory.ts';
-import type { Random } from '../../base/ports/random.ts';
 import { sealRecord } from '../../base/records/envelope.ts';
 import type { Exchange } from '../../base/ports/exchange.ts';
 import type { PayloadVisibility } from '../../base/records/generated/payload-visibility.ts';
@@ -24,21 +23,19 @@ import {
   type VisibilityProgress,
   type VisibilityStep,
 } from './rules/visibility.ts';
-import { describe, mustPropagate } from '../../base/async/containment.ts';
+import { describe, mustPropagate, contain } from '../../base/async/containment.ts';
 import { NONCE_FILE_BYTES_MAX, NONCE_BYTES, nonceIn, nonceLine } from './nonce-files.ts';
 import { NONCE } from '../../base/records/generated/nonce.ts';
 import { doublingPauses } from '../../base/async/waiting.ts';
+import type { ControlPorts } from '../../base/ports/master.ts';
 
 const POLL_MS_MAX = 10;
 
-export interface VisibilityContext {
+export interface VisibilityContext extends Pick<ControlPorts, 'directory' | 'clock' | 'random'> {
   readonly epoch: string;
   readonly rank: number;
   /** The representatives of the proof, ascending. */
   readonly representatives: readonly number[];
-  readonly directory: SharedDirectory;
-  readonly clock: Clock;
-  readonly random: Random;
   /**
    * Creates an exchange with a new deadline for each phase, because some phases wait for slow
    * readers.
@@ -192,12 +189,7 @@ class VisibilityFiles {
     const paths =
       made === null ? [] : ENDINGS_PREPARED.map((ending) => this.#path(made.name, ending));
     if (this.#created !== null) paths.push(this.#path(this.#created, 'fresh'));
-    for (const path of paths)
-      try {
-        await directory.remove(path);
-      } catch (error) {
-        if (mustPropagate(error)) throw error;
-      }
+    for (const path of paths) await directory.remove(path).catch(contain);
   }
 
   #rewrite(nonce: string): void {

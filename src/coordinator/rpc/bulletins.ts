@@ -5,8 +5,7 @@
  */
 import { SerialQueue } from '../../base/async/queues.ts';
 import { ignoreFailure, onFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
-import type { Clock } from '../../base/ports/clock.ts';
-import type { SharedDirectory, SharedPath } from '../../base/ports/directory.ts';
+import type { SharedPath } from '../../base/ports/directory.ts';
 import type { ClusterKey } from '../../base/records/cluster-key.ts';
 import { contentDigest } from '../../base/records/content.ts';
 import type { RecordKind } from '../../base/records/envelope.ts';
@@ -21,17 +20,16 @@ import { parseJson } from '../../base/strings/json.ts';
 import type { OwnRegister } from '../members/register.ts';
 import type { Senders } from './mail.ts';
 import { announcedBulletin, announcementOfBulletin, bodyOf } from './rules/bulletin.ts';
+import type { ControlPorts } from '../../base/ports/master.ts';
 
 /** This name comes first among the register's announcers, so it is offered half the room for calls. */
 const ANNOUNCER = 'without-session';
 /** Less than that half, because the work status may take some of the room. */
 const INLINE_BYTES_MAX = CALL_ROOM_BYTES / 2 - 1024;
 
-interface BulletinsContext {
+interface BulletinsContext extends Pick<ControlPorts, 'directory' | 'clock'> {
   readonly incarnation: string;
   readonly own: Pick<OwnRegister, 'setCallAnnouncer'>;
-  readonly directory: SharedDirectory;
-  readonly clock: Clock;
   readonly clusterKey: ClusterKey;
   /** Has the register written at the end of this turn. */
   readonly announce: () => void;

@@ -211,12 +211,12 @@ export class MemberCallService implements MemberCalls {
     if (known !== undefined) return known;
     const { epoch, ports, host, incarnation: endpoint } = this.context;
     const requester = new Requester({
+      clock: ports.clock,
+      random: ports.random,
       endpoint,
       peer,
       epoch,
       mail: this.mail,
-      clock: ports.clock,
-      random: ports.random,
       principal: { flavor: CREDENTIAL.NAMED, id: endpoint, groups: [] },
       machine: host,
       limits: { slots: 2 * PROGRAM_CALLS_MAX },
@@ -229,17 +229,14 @@ export class MemberCallService implements MemberCalls {
 
   private async reply(): Promise<void> {
     const { epoch, incarnation, ports, mayAct, tally } = this.context;
-    const { clock, random, log, clusterKey } = ports;
     const replier = new Replier({
+      ...ports,
       epoch,
       endpoint: incarnation,
       incarnation,
       mail: this.mail,
       journal: null,
-      clock,
-      random,
-      log,
-      key: clusterKey,
+      key: ports.clusterKey,
       procedures: this.procedures,
       isPaused: () => !mayAct(),
       isAlive: (endpoint) => this.members.has(endpoint),

@@ -7,8 +7,6 @@
  */
 import { layout } from '../../base/records/layout.ts';
 import type { ClusterKey } from '../../base/records/cluster-key.ts';
-import type { Clock } from '../../base/ports/clock.ts';
-import type { SharedDirectory } from '../../base/ports/directory.ts';
 import type {
   Announcement,
   MailKind,
@@ -16,7 +14,6 @@ import type {
   MailReading,
   Posting,
 } from '../../base/ports/mail.ts';
-import type { Random } from '../../base/ports/random.ts';
 import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
 import { wakeupPath, wakeRoot } from '../members/wakeup-file.ts';
 import { nextPollMs } from '../members/rules/pace.ts';
@@ -24,17 +21,14 @@ import { endpointOfRank, MailFolders, stemOf } from './folders.ts';
 import { Requester } from './requester.ts';
 import { resultOf, type CallResult } from './service.ts';
 import { CREDENTIAL } from './rules/authentication.ts';
+import type { ControlPorts } from '../../base/ports/master.ts';
 
 const ROOT = endpointOfRank(0);
 const WAKE_MS = 1_000;
 const POLL = { leastMs: 20, mostMs: 500 };
 const FOLDERS = ['calls', 'replies', 'refusals'];
 
-interface OutsidePorts {
-  readonly directory: SharedDirectory;
-  readonly clock: Clock;
-  readonly random: Random;
-}
+type OutsidePorts = Pick<ControlPorts, 'directory' | 'clock' | 'random'>;
 
 export interface OutsideCall {
   readonly epoch: string;

@@ -6,10 +6,7 @@
  * Guarantee: a call is found without root too, because each member also scans the registers that it does
  * not follow, one after another.
  */
-import type { Clock } from '../../base/ports/clock.ts';
-import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { SerialQueue } from '../../base/async/queues.ts';
-import type { Wakeup } from '../../base/ports/wakeup.ts';
 import { HEARTBEAT_MS, MASTERS_INLINE_MAX, RANKS_NAMED_MAX } from '../../base/records/limits.ts';
 import type { Frame } from '../../base/records/record-kinds.ts';
 import { prefetchRegisters } from '../members/parallel-reads.ts';
@@ -18,6 +15,7 @@ import type { OwnRegister } from '../members/register.ts';
 import { hasEnded } from '../members/rules/register.ts';
 import { CallerList } from './caller-list.ts';
 import { callersOf } from './rules/callers.ts';
+import type { ControlPorts } from '../../base/ports/master.ts';
 
 /** A partner is forgotten this long after its last mail. */
 const PARTNER_MS = 5_000;
@@ -34,11 +32,8 @@ const SCAN_SHARE = 1 / 16;
 /** A register whose writes are notified is polled this often, in case a notification is lost. */
 const NOTIFIED_POLL_MS = 2 * HEARTBEAT_MS;
 
-export interface PartnersContext {
+export interface PartnersContext extends Pick<ControlPorts, 'clock' | 'directory' | 'wakeup'> {
   readonly own: OwnRegister;
-  readonly clock: Clock;
-  readonly directory: SharedDirectory;
-  readonly wakeup: Wakeup;
 }
 
 export class Partners {

@@ -28,9 +28,6 @@ type OnFailure = (error: unknown) => void;
 
 export class ReplierLife {
   readonly state: ReplierState;
-  /** Counts of the lines and snapshots written so far. */
-  lines = 0;
-  snapshots = 0;
   private readonly journal: JournalPort | null;
   private readonly failed: OnFailure;
   private position: JournalPosition;
@@ -88,7 +85,6 @@ export class ReplierLife {
         this.turn = null;
         const { line, position } = commitLine(this.position, changes);
         this.position = position;
-        this.lines += 1;
         resolve(journal.append([line]));
       };
       this.turn = { changes, end };
@@ -103,7 +99,6 @@ export class ReplierLife {
     const { line, position } = snapshotLine(this.position, this.state.table);
     this.position = position;
     this.snapshotBytes = Buffer.byteLength(line) + 1;
-    this.snapshots += 1;
     const replaced = this.journal.replace([line]);
     this.written = replaced.catch(this.failed);
     return replaced;

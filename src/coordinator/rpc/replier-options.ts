@@ -2,14 +2,13 @@
 import { refuseUsage } from '../../base/errors/errors.ts';
 import type { Clock } from '../../base/ports/clock.ts';
 import type { JournalPort } from '../../base/ports/journal.ts';
-import type { Log } from '../../base/ports/log.ts';
 import type { ReplierMail } from '../../base/ports/mail.ts';
-import type { Random } from '../../base/ports/random.ts';
 import { authenticate } from './rules/authentication.ts';
 import type { ClusterKey } from '../../base/records/cluster-key.ts';
 import type { Procedure } from './rules/procedure.ts';
 import type { ReplierLimits, ReplierRules } from './rules/replier/state.ts';
 import type { PublisherPoint } from './publisher.ts';
+import type { ControlPorts } from '../../base/ports/master.ts';
 
 /** Session limits and timeouts. */
 export interface ReplierSettings extends ReplierLimits {
@@ -53,7 +52,7 @@ export type ReplierPoint =
   | 'recovery.durable'
   | 'recovery.end';
 
-export interface ReplierContext {
+export interface ReplierContext extends Pick<ControlPorts, 'random' | 'log'> {
   readonly epoch: string;
   /** The replier's endpoint, which must equal that of `mail`. */
   readonly endpoint: string;
@@ -63,8 +62,6 @@ export interface ReplierContext {
   /** With null, nothing survives a restart and no session is persistent. */
   readonly journal: JournalPort | null;
   readonly clock: Pick<Clock, 'now' | 'sleep'>;
-  readonly random: Random;
-  readonly log: Log;
   readonly key: ClusterKey;
   readonly procedures: readonly Procedure[];
   /** While true, the replier takes no call. Default: never. */

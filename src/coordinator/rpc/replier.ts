@@ -21,7 +21,13 @@ import type { Procedure } from './rules/procedure.ts';
 import { admit, refusalWithdrawn } from './rules/replier/admission.ts';
 import { expire } from './rules/replier/leases.ts';
 import { enforce, setTarget } from './rules/replier/resize.ts';
-import type { Answer, GoneSession, ReplierRules, Run } from './rules/replier/state.ts';
+import type {
+  Answer,
+  GoneSession,
+  ReplierRules,
+  Run,
+  ReplierCounters,
+} from './rules/replier/state.ts';
 import type { Change, PendingEffect } from './rules/replier/table.ts';
 import { beginReplierLife, type ReplierLife } from './replier-life.ts';
 import { Inbox, type Picked } from './inbox.ts';
@@ -34,7 +40,6 @@ import {
   type ReplierPoint,
   type ReplierSettings,
 } from './replier-options.ts';
-import { statisticsOf, type ReplierStatistics } from './replier-statistics.ts';
 import { doublingPauses, within } from '../../base/async/waiting.ts';
 
 const REOPEN_MS_MIN = 100;
@@ -47,6 +52,20 @@ const PAUSED_MS = 50;
 /** File errors that may clear up, by themselves or when space is freed. */
 const isTransient = (error: unknown): boolean =>
   isFlockstepError(error) && (error.code === 'E_STORE' || error.code === 'E_NO_SPACE');
+
+/** A replier's counters and sizes, for diagnostics and for tests of its limits. */
+export interface ReplierStatistics {
+  readonly counters: ReplierCounters | null;
+  readonly clients: number;
+  readonly sessions: number;
+  /** Total size of the reply cache. */
+  readonly cachedBytes: number;
+  readonly replies: number;
+  readonly refusals: number;
+  /** How many times an answer's name was already taken by other content. */
+  readonly conflicts: number;
+  readonly setAside: number;
+}
 
 export class Replier {
   private readonly context: ReplierContext;
@@ -62,7 +81,6 @@ export class Replier {
   private expiryAtMs = 0;
   private isDelaying = false;
   private wake: (() => void) | null = null;
-  private reopened = 0;
 
   constructor(context: ReplierContext) {
     this.context = context;
@@ -181,7 +199,17 @@ export class Replier {
   }
 
   statistics(): ReplierStatistics {
-    return statisticsOf(this.life, this.publisher, this.inbox, this.reopened);
+    const { table, counters = null } = this.life?.state ?? {};
+    return {
+      counters: counters && { ...counters },
+      clients: table?.clients.size ?? 0,
+      sessions: table?.sessions.size ?? 0,
+      cachedBytes: table?.cachedBytes ?? 0,
+      replies: this.publisher.count('reply'),
+      refusals: this.publisher.count('refusal'),
+      conflicts: this.publisher.conflicts,
+      setAside: this.inbox.noise,
+    };
   }
 
   /**
@@ -243,7 +271,6 @@ export class Replier {
       if (signal.aborted) return;
       try {
         await this.begin();
-        this.reopened += 1;
         this.wake?.();
         return;
       } catch (error) {

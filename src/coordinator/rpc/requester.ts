@@ -8,10 +8,8 @@
  * outbox has been reopened. If another process has opened it, this requester closes.
  */
 import { errnoOf, isFlockstepError, messageOf } from '../../base/errors/errors.ts';
-import type { Clock } from '../../base/ports/clock.ts';
 import type { JournalPort } from '../../base/ports/journal.ts';
 import type { Announcement, MailPort } from '../../base/ports/mail.ts';
-import type { Random } from '../../base/ports/random.ts';
 import { credentialOf, isVerified, signed } from './rules/authentication.ts';
 import type { ClusterKey } from '../../base/records/cluster-key.ts';
 import type { CallStep, Principal } from './rules/envelope.ts';
@@ -33,6 +31,7 @@ import {
 import type { SessionLimits } from './rules/replier/table.ts';
 import { SerialQueue } from '../../base/async/queues.ts';
 import { ignoreFailure, handledElsewhere } from '../../base/errors/expected-failures.ts';
+import type { ControlPorts } from '../../base/ports/master.ts';
 
 export interface RequesterOutbox {
   readonly journal: JournalPort;
@@ -43,13 +42,11 @@ export interface RequesterOutbox {
   readonly onResumed?: (call: ResumedCall, outcome: CallOutcome) => void;
 }
 
-export interface RequesterOptions {
+export interface RequesterOptions extends Pick<ControlPorts, 'clock' | 'random'> {
   readonly endpoint: string;
   readonly peer: string;
   readonly epoch: string;
   readonly mail: MailPort;
-  readonly clock: Clock;
-  readonly random: Random;
   readonly principal: Principal;
   /** The host name in the credential, for diagnostics only. */
   readonly machine?: string;

@@ -13,12 +13,7 @@ import type { Procedure } from './rules/procedure.ts';
 import type { CallOutcome, Known } from './rules/requester/state.ts';
 import { STATUS, statusName } from './rules/status.ts';
 import { layout } from '../../base/records/layout.ts';
-import type { Clock } from '../../base/ports/clock.ts';
-import type { SharedDirectory } from '../../base/ports/directory.ts';
-import type { Log } from '../../base/ports/log.ts';
-import type { Random } from '../../base/ports/random.ts';
-import type { Wakeup } from '../../base/ports/wakeup.ts';
-import type { CallPorts } from '../../base/ports/master.ts';
+import type { CallPorts, ControlPorts } from '../../base/ports/master.ts';
 import { ignoreFailure, callForeign } from '../../base/errors/expected-failures.ts';
 import type { Peers } from '../members/peers.ts';
 import type { OwnRegister } from '../members/register.ts';
@@ -141,13 +136,8 @@ export interface CallServiceContext {
   readonly host: string;
   readonly own: OwnRegister;
   readonly peers: Peers;
-  readonly ports: CallPorts & {
-    readonly directory: SharedDirectory;
-    readonly clock: Clock;
-    readonly random: Random;
-    readonly wakeup: Wakeup;
-    readonly log: Log;
-  };
+  readonly ports: CallPorts &
+    Pick<ControlPorts, 'directory' | 'clock' | 'random' | 'wakeup' | 'log'>;
   /** False once this master may neither start work nor publish anything. */
   readonly mayAct: () => boolean;
   readonly tally: CallTally;
@@ -291,18 +281,16 @@ export class CallService implements Calls {
     const known = this.requesters.get(peer);
     if (known !== undefined) return known;
     const { epoch, ports, host, persistent } = this.context;
-    const { clock, random, clusterKey } = ports;
     const requester = new Requester({
+      ...ports,
       endpoint: this.endpoint,
       peer,
       epoch,
       mail: this.mail,
-      clock,
-      random,
       principal: { flavor: CREDENTIAL.NAMED, id: this.endpoint, groups: [] },
       machine: host,
       persistent,
-      key: clusterKey,
+      key: ports.clusterKey,
       outbox: this.outboxOf(peer),
       onResent: this.context.tally.onResent,
     });
@@ -344,18 +332,15 @@ export class CallService implements Calls {
 
   private async reply(): Promise<void> {
     const { epoch, incarnation, ports, drainMs, tally } = this.context;
-    const { clock, random, log, clusterKey } = ports;
     await this.mail.open();
     const replier = new Replier({
+      ...ports,
       epoch,
       endpoint: this.endpoint,
       incarnation,
       mail: this.mail,
       journal: new Journal(ports.journal(epoch, this.endpoint)),
-      clock,
-      random,
-      log,
-      key: clusterKey,
+      key: ports.clusterKey,
       procedures: [...this.procedures.values()],
       settings: { drainMs },
       onReplayed: tally.onReplayed,

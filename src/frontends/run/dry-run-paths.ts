@@ -19,19 +19,21 @@ import { companionsOf } from '../../jobs/pipelines/shared/files.ts';
 import type { RunPreview } from '../../library/api/preview.ts';
 import type { Settings } from '../../library/options/settings.ts';
 
+const wordsHere = (
+  master: Settings['master'],
+  companions?: string[],
+): ReturnType<typeof fileWordsOf> => {
+  const place = { environment: exactEnvironment(), here: process.cwd() };
+  return fileWordsOf(master, place, namesFile, companions);
+};
+
 /** Covers the items that the dry run lists. */
 export const classifiedPathsIn = async (
   { first, job }: RunPreview,
   { master, step }: Settings,
 ): Promise<ClassifiedPath[]> => {
   const { command, workdir, shared = {} } = master;
-  const place = { environment: exactEnvironment(), here: process.cwd() };
-  const wordsOf = fileWordsOf(
-    master,
-    place,
-    namesFile,
-    Object.values(shared).flatMap(companionsOf),
-  );
+  const wordsOf = wordsHere(master, Object.values(shared).flatMap(companionsOf));
   const programs = await programFiles(command, undefined, workdir);
   const found = await findPaths([...first, ...(job?.listed ?? [])], wordsOf, programs);
   // Only the results of today's command have been compared.
@@ -107,11 +109,7 @@ export const outputWarnings = async (
   { first, job }: RunPreview,
   { master }: Settings,
 ): Promise<string[]> => {
-  const wordsOf = fileWordsOf(
-    master,
-    { environment: exactEnvironment(), here: process.cwd() },
-    namesFile,
-  );
+  const wordsOf = wordsHere(master);
   const targets = targetsOfAll(first, wordsOf);
   const texts = [sharedTargetText(targets)];
   if (job?.timeMarks) {

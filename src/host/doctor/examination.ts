@@ -5,16 +5,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Diagnosis, DiagnosisCode } from '../../base/mounts/diagnoses.ts';
 import type { MountFacts } from '../fs/mount/mount.ts';
+import type { Doctor } from '../../base/records/generated/doctor.ts';
 
-/** The outcome of one probe. */
-export interface Reading {
-  /** The probe's name, which is stable so that programs can match it. */
-  readonly probe: string;
-  readonly outcome: 'passed' | 'failed' | 'skipped';
-  /** The measurement for display: "0.8 ms", "EBADF", "3.1 GB of 8.0 GB free". */
-  readonly figure: string;
-  readonly elapsedMs: number;
-}
+/** The outcome of one probe. Its name is stable, so that programs can match it. */
+export type Reading = Readonly<Doctor['probes'][number]>;
 
 /** A message from the child. `creating` lists the paths that it is about to create. */
 export type Line =

@@ -58,6 +58,7 @@ import { hangText } from '../fs/hangs/deadline.ts';
 import { watchPool } from '../fs/hangs/pool-watch.ts';
 import { pooledCallsInProgress, watchDirectory } from '../fs/hangs/watched-calls.ts';
 import type { CommandOptions } from './command/options.ts';
+import type { WorkerNotice } from '../../base/records/generated/worker-notice.ts';
 
 mapUncaughtErrors();
 
@@ -101,15 +102,6 @@ const ENDED_MS_MAX = 2_000;
 const LOG_LATE_MS = 3_000;
 /** Limits an item's name in a notice. */
 const NAME_BYTES_MAX = 200;
-
-type NoticeKind =
-  | 'log-failed'
-  | 'escaped-process'
-  | 'leftovers-killed'
-  | 'quarantined'
-  | 'output-cut'
-  | 'above-memory'
-  | 'call-hung';
 
 const leftoversWarning = (name: string, { isOutputClosed }: RunEnd): string => {
   const effect = isOutputClosed ? '' : '; its output may be incomplete';
@@ -478,7 +470,7 @@ class Host {
       this.outbox.send({ schema: 'flockstep-worker-ready-v1', worker: worker.number });
   }
 
-  private notice(kind: NoticeKind, text: string): void {
+  private notice(kind: WorkerNotice['kind'], text: string): void {
     this.outbox.send({ schema: 'flockstep-worker-notice-v1', kind, text: boundedText(text) });
   }
 

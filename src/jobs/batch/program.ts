@@ -48,9 +48,7 @@ const start = (
     });
   } catch (error) {
     ignoreFailure(error);
-    const details = { status: null, isRefusal: true } satisfies DeclaredDetails;
-    const text = boundedText(printable(`${program}: ${messageOf(error)}`));
-    throw new FlockstepError('E_BATCH', text, { details });
+    throw batchError(`${program}: ${messageOf(error)}`, { status: null, isRefusal: true });
   }
 };
 
@@ -72,16 +70,14 @@ export const runProgram = async (
   const lacksDirectory = startError !== null && directory !== undefined && !existsSync(directory);
   const isNotInPath = !lacksDirectory && errnoOf(startError) === 'ENOENT';
   const failure = (cause: string): FlockstepError =>
-    new FlockstepError('E_BATCH', boundedText(printable(`${program}: ${cause}`)), {
-      details: {
-        lines,
-        stderr: child.stderrTail,
-        status,
-        signal: timedOut ? null : signal,
-        isRefusal: startError !== null,
-        isTimedOut: timedOut,
-        isNotInPath,
-      } satisfies DeclaredDetails,
+    batchError(`${program}: ${cause}`, {
+      lines,
+      stderr: child.stderrTail,
+      status,
+      signal: timedOut ? null : signal,
+      isRefusal: startError !== null,
+      isTimedOut: timedOut,
+      isNotInPath,
     });
   if (lacksDirectory) throw failure(`its working directory ${directory} does not exist`);
   if (startError !== null) throw failure(isNotInPath ? 'not found in PATH' : messageOf(startError));
@@ -110,5 +106,5 @@ export const asRefusal = (error: FlockstepError): FlockstepError => {
   return new FlockstepError('E_BATCH', error.message, { details });
 };
 
-export const batchError = (text: string): FlockstepError =>
-  new FlockstepError('E_BATCH', boundedText(printable(text)));
+export const batchError = (text: string, details: DeclaredDetails = {}): FlockstepError =>
+  new FlockstepError('E_BATCH', boundedText(printable(text)), { details: { ...details } });

@@ -18,7 +18,6 @@ import { hasPauseMark } from '../../base/records/legacy/steering.ts';
 import { REQUEST_RECORD_BYTES_MAX } from '../../base/records/limits.ts';
 import { STORED_REQUEST, type StoredRequest } from '../../base/records/record-kinds.ts';
 import { highestNumber } from '../../base/records/segment.ts';
-import type { Clock } from '../../base/ports/clock.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import type { Random } from '../../base/ports/random.ts';
 import { damagedRecord, readRecord } from '../../base/async/record-reader.ts';
@@ -32,11 +31,9 @@ import {
   type RequestState,
   type SteeringRequest,
 } from './rules/state.ts';
+import type { ControlPorts } from '../../base/ports/master.ts';
 
-export interface LogPorts {
-  readonly directory: SharedDirectory;
-  readonly clock: Clock;
-}
+export type LogPorts = Pick<ControlPorts, 'directory' | 'clock'>;
 
 export type WritingPorts = LogPorts & { readonly random: Random };
 

@@ -11,9 +11,9 @@ import { PeerRegister, pollQuietly, REGISTER_BYTES_MAX } from '../../coordinator
 import { BEAT_MS_MAX, paceFor } from '../../coordinator/members/rules/pace.ts';
 import { hasEnded } from '../../coordinator/members/rules/register.ts';
 import type { Clock } from '../../base/ports/clock.ts';
-import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { VISIBILITY_DEADLINE_MS } from '../../base/records/limits.ts';
 import type { View } from '../../base/records/record-kinds.ts';
+import type { ControlPorts } from '../../base/ports/master.ts';
 
 /** The pauses between polls double, so that a user waits little and a long watch costs few requests. */
 const POLL_MS = { first: 25, max: 250 };
@@ -28,9 +28,7 @@ const RECENT_MS = 2_000;
 
 type Member = View['members'][number];
 
-export interface LivenessPorts {
-  readonly directory: SharedDirectory;
-  readonly clock: Clock;
+export interface LivenessPorts extends Pick<ControlPorts, 'directory' | 'clock'> {
   /** Whether the member's process is known to be gone. */
   readonly isMissing?: (member: Member) => boolean;
   readonly isStopped?: (member: Member) => boolean;

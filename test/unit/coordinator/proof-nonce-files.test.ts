@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { layout } from '../../../src/base/records/layout.ts';
-import { createNonceFiles } from '../../../src/coordinator/proof/nonce-files.ts';
+import { NonceFiles } from '../../../src/coordinator/proof/nonce-files.ts';
 import type { ProofInput } from '../../../src/coordinator/proof/prove.ts';
 import {
   Client,
@@ -17,7 +17,7 @@ import { isLong } from '../../support/long.ts';
 const LITMUS = layout.litmus(EPOCH);
 
 const filesOf = (client: Client) =>
-  createNonceFiles({ directory: client.directory, random: testRandom }, EPOCH);
+  new NonceFiles({ directory: client.directory, random: testRandom }, EPOCH);
 
 const GENERATIONS = isLong ? 1_000 : 100;
 

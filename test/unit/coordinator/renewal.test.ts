@@ -5,7 +5,7 @@ import { exchangeToken, lockIdentity } from '../../../src/coordinator/proof/rule
 import { FlockstepError } from '../../../src/base/errors/errors.ts';
 import { silentLog } from '../../../src/base/ports/log.ts';
 import { layout } from '../../../src/base/records/layout.ts';
-import { createNonceFiles } from '../../../src/coordinator/proof/nonce-files.ts';
+import { NonceFiles } from '../../../src/coordinator/proof/nonce-files.ts';
 import { Renewal, type RenewalContext } from '../../../src/coordinator/proof/renewal.ts';
 import { renewalTiming } from '../../../src/coordinator/proof/rules/renewal.ts';
 import type { ProofResult } from '../../../src/coordinator/proof/rules/result.ts';
@@ -100,7 +100,7 @@ class World {
           rank,
           exchangeToken(lockIdentity(EPOCH), generation),
         ),
-      nonceFiles: createNonceFiles({ directory, random: testRandom }, EPOCH),
+      nonceFiles: new NonceFiles({ directory, random: testRandom }, EPOCH),
       proved: { root: disk.rootIdentity, locks: new Map() },
       heartbeat: () => this.heartbeat(),
       record: async (result) => void reported.results.push(result),

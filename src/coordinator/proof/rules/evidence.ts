@@ -7,6 +7,7 @@
  * proof took place, because no digest has a key. Descriptions of hosts and mounts serve diagnosis
  * only, and are not part of the transcript.
  */
+import { isDeepStrictEqual } from 'node:util';
 import { check } from '../../../base/errors/assert.ts';
 import { GENERATION_MAX, proofTranscript } from './digest.ts';
 import { sealRecord } from '../../../base/records/envelope.ts';
@@ -25,7 +26,7 @@ import {
 } from './phases.ts';
 import { EVIDENCE_KEPT_MAX } from '../../../base/records/limits.ts';
 import { EVIDENCE } from '../../../base/records/record-kinds.ts';
-import { isClient, type ProofResult } from './result.ts';
+import { isClient, type ProofResult, COUNT_NAMES } from './result.ts';
 import { operationsFor } from '../../../base/ports/identity.ts';
 import { bounded } from '../../../base/strings/error-text.ts';
 import { verifyVisibility, type Visibility } from './visibility.ts';
@@ -149,12 +150,7 @@ export const sealEvidence = (sources: EvidenceSources): Uint8Array => {
 /** Tolerance for comparing two rounded durations. */
 const ROUNDING_MS = 0.002;
 
-const COUNT_NAMES = Object.keys(NO_COUNTS) as (keyof Counts)[];
-
 const listed = (values: readonly unknown[]): string => `[${values.join(', ')}]`;
-
-const equalLists = (left: readonly unknown[], right: readonly unknown[]): boolean =>
-  left.length === right.length && left.every((value, index) => value === right[index]);
 
 /** Checks the fields that are derived from the list of members. */
 const topologyFindings = (record: Evidence, topology: Topology): string[] => {
@@ -168,7 +164,7 @@ const topologyFindings = (record: Evidence, topology: Topology): string[] => {
   );
   say(ascending, `members are not in strictly ascending rank order`);
   say(
-    equalLists(representatives, topology.representatives),
+    isDeepStrictEqual(representatives, topology.representatives),
     `representatives are ${listed(representatives)}, ` +
       `the lowest rank of each client is ${listed(topology.representatives)}`,
   );

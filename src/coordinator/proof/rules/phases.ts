@@ -231,14 +231,11 @@ export interface Progress {
   readonly nonces: ReadonlyMap<number, string>;
 }
 
-export type Admission<T> =
-  ({ readonly ok: true } & T) | { readonly ok: false; readonly error: string };
+type Refusal = { readonly ok: false; readonly error: string };
+export type Admission<T> = ({ readonly ok: true } & T) | Refusal;
 
-const refuse = (error: string): { ok: false; error: string } => ({
-  ok: false,
-  error: bounded(error),
-});
-const malformed = (rank: number): { ok: false; error: string } =>
+const refuse = (error: string): Refusal => ({ ok: false, error: bounded(error) });
+const malformed = (rank: number): Refusal =>
   refuse(`malformed cluster exchange from master ${rank}`);
 
 const isMembershipOf = (payload: unknown, rank: number): payload is PayloadMembership =>

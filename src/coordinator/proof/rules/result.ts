@@ -5,6 +5,7 @@
  * never for a single client [P-45]. Not guaranteed: that the lock still works later; renewals check
  * that.
  */
+import { isDeepStrictEqual } from 'node:util';
 import { check } from '../../../base/errors/assert.ts';
 import { isGeneration, type Generation } from './digest.ts';
 import { isToken, type Token } from '../../../base/records/ids.ts';
@@ -118,7 +119,7 @@ export interface Evidence extends Counts {
   readonly ways: readonly Way[];
 }
 
-const COUNT_NAMES = Object.keys(NO_COUNTS) as readonly (keyof Counts)[];
+export const COUNT_NAMES = Object.keys(NO_COUNTS) as readonly (keyof Counts)[];
 
 const membersRefusal = (members: readonly Member[]): string => {
   const ranks = new Set<number>();
@@ -131,11 +132,6 @@ const membersRefusal = (members: readonly Member[]): string => {
   }
   return members.length < 2 ? 'fewer than two members' : '';
 };
-
-const inRankOrder = (members: readonly Member[]): readonly Member[] =>
-  members.every(({ rank }, index) => index === 0 || rank > (members[index - 1]?.rank ?? -1))
-    ? members
-    : [...members].sort((left, right) => left.rank - right.rank);
 
 /**
  * Why the lock must not be called verified, or ''. This runs several times per generation while
@@ -150,12 +146,9 @@ export const verificationRefusal = (evidence: Evidence): string => {
     return 'local lock exclusion and release are not both proved';
   const refusal = membersRefusal(members);
   if (refusal !== '') return refusal;
-  const topology = topologyOf(inRankOrder(members));
+  const topology = topologyOf(members.toSorted((left, right) => left.rank - right.rank));
   if (topology.representatives.length < 2) return 'fewer than two clients';
-  if (
-    representatives.length !== topology.representatives.length ||
-    !representatives.every((rank, index) => rank === topology.representatives[index])
-  )
+  if (!isDeepStrictEqual(representatives, topology.representatives))
     return 'representatives are not the lowest rank of each client';
   if (!areHoldersOf(holders, representatives, generation))
     return 'not all clients held a lock whose turn it was';
@@ -190,7 +183,7 @@ export interface WriteDelay {
  * The result of a proof. It has one of three forms: clean and verified; clean and unverified,
  * because there is only one client; or not clean, with the error and the counts reached.
  */
-export interface ProofResult extends Evidence {
+export interface ProofResult extends Evidence, ResultFacts {
   readonly clean: boolean;
   readonly verified: boolean;
   readonly scope: Scope;
@@ -200,10 +193,6 @@ export interface ProofResult extends Evidence {
   /** A token if verified, otherwise ''. */
   readonly transcript: string;
   readonly error: string;
-  readonly phases: readonly PhaseTime[];
-  /** Only on root, and only if the proof got that far. */
-  readonly delays?: readonly WriteDelay[];
-  readonly elapsedMs: number;
 }
 
 /** The fields that every result has, whatever the outcome. */
@@ -212,17 +201,14 @@ export interface ResultFacts {
   readonly generation: Generation;
   readonly capability: Capability | null;
   readonly phases: readonly PhaseTime[];
+  /** Only on root, and only if the proof got that far. */
   readonly delays?: readonly WriteDelay[];
   readonly elapsedMs: number;
 }
 
-const factsOf = (
-  topology: Topology,
-): Pick<ProofResult, 'members' | 'representatives' | 'clients' | 'syntheticTopology'> => ({
-  members: topology.members,
-  representatives: topology.representatives,
+const factsOf = (topology: Topology): Topology & Pick<ProofResult, 'clients'> => ({
+  ...topology,
   clients: topology.representatives.length,
-  syntheticTopology: topology.syntheticTopology,
 });
 
 export const verifiedResult = (

@@ -16,6 +16,7 @@ import {
 } from '../../../base/records/generated/payload-visibility.ts';
 import { VISIBILITY_DEADLINE_MS } from '../../../base/records/limits.ts';
 import { bounded } from '../../../base/strings/error-text.ts';
+import type { Admission } from './phases.ts';
 
 /**
  * In the order of measurement. The kind that lists the directory is last, because a listing
@@ -82,10 +83,6 @@ export const beginVisibility = (representatives: readonly number[]): VisibilityP
   measurements: [],
 });
 
-export type AdmittedVisibility =
-  | { readonly ok: true; readonly progress: VisibilityProgress }
-  | { readonly ok: false; readonly error: string };
-
 const messagesIn = (payloads: readonly unknown[]): readonly PayloadVisibility[] | null =>
   payloads.every(
     (payload, rank): payload is PayloadVisibility =>
@@ -109,7 +106,7 @@ export const admitVisibility = (
   progress: VisibilityProgress,
   step: VisibilityStep,
   payloads: readonly unknown[],
-): AdmittedVisibility => {
+): Admission<{ readonly progress: VisibilityProgress }> => {
   const messages = messagesIn(payloads);
   const writerMessage = messages?.[step.writer];
   if (messages === null || writerMessage === undefined)

@@ -30,7 +30,7 @@ export const doctor = async ({ operands: [dir = ''], values }: Parsed): Promise<
     ...examination,
     directory,
     peerDirectory: peer,
-    readings: examination.readings.map((reading) => ({ ...reading })),
+    readings: [...examination.readings],
     host: hostname(),
     kernel: `${type()} ${release()}`,
     elapsedMs: performance.now() - startedMs,

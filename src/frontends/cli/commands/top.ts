@@ -19,6 +19,7 @@ import { followJob, readCommand } from './top-children.ts';
 import { LiveScreen } from './live-screen.ts';
 import { printMessage } from '../../terminal/output.ts';
 import { printStatus } from './status.ts';
+import { deferred } from '../../../base/async/queues.ts';
 
 interface Output {
   readonly entry: Entry;
@@ -203,17 +204,15 @@ class Top {
 }
 
 const live = async (dirs: JobDirs, keyFile: string | undefined): Promise<number> => {
-  const { exitCode, message } = await new Promise<{ exitCode: number; message: string }>(
-    (settle) => {
-      const top = new Top(dirs, keyFile, (status, text) => {
-        clearInterval(timer);
-        top.close();
-        settle({ exitCode: status, message: text });
-      });
-      const timer = setInterval(() => top.draw(), TICK_MS);
-      top.open();
-    },
-  );
+  const ended = deferred<{ exitCode: number; message: string }>();
+  const top = new Top(dirs, keyFile, (exitCode, message) => {
+    clearInterval(timer);
+    top.close();
+    ended.resolve({ exitCode, message });
+  });
+  const timer = setInterval(() => top.draw(), TICK_MS);
+  top.open();
+  const { exitCode, message } = await ended.promise;
   if (message !== '') await printMessage(message);
   return exitCode;
 };

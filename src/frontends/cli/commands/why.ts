@@ -131,18 +131,8 @@ const gatherInChild = async (parsed: Parsed): Promise<Answer> => {
   return { kind: 'error', code: 'E_INVARIANT', message: `${what} ended early` };
 };
 
-const recordOf = (
-  {
-    seen,
-    outdated,
-    earlyEnd,
-    allocations,
-    queued,
-    steps,
-    ranks,
-  }: Extract<Answer, { kind: 'seen' }>,
-  parsed: Parsed,
-): Why => {
+const recordOf = (answer: Extract<Answer, { kind: 'seen' }>, parsed: Parsed): Why => {
+  const { seen, outdated, earlyEnd, allocations, queued, steps, ranks } = answer;
   const ofRun = whyWithRanks(whyRecord(seen, typedDirs(parsed)), ranks);
   const ofJob = { ...ofRun, causes: [...ofRun.causes, ...outdated] };
   const withNodes = whyWithAllocations(

@@ -4,6 +4,7 @@ import { onFailure } from '../../../base/errors/expected-failures.ts';
 import { printable } from '../../../base/strings/words.ts';
 import { SUSPENDED, type BatchJob, type BatchJobs, type BatchSystem } from '../batch-system.ts';
 import { ask, REQUEST_TIMEOUT_MS } from './lsf-commands.ts';
+import { batchError } from '../program.ts';
 
 const REASON_CHARACTERS_MAX = 256;
 /** ZOMBI is a job that was cancelled while its host did not answer. */
@@ -61,10 +62,7 @@ const requireVisible = async ({ user }: BatchJobs): Promise<void> => {
   if (user === process.getuid?.()) return;
   const lines = await ask(['bparams', '-a']).catch(onFailure([]));
   if (!lines.some((line) => /SECURE_JOB_INFO_LEVEL *= *[2-4]/.test(line))) return;
-  throw new FlockstepError(
-    'E_BATCH',
-    'LSF may show batch jobs only to their owner (SECURE_JOB_INFO_LEVEL)',
-  );
+  throw batchError('LSF may show batch jobs only to their owner (SECURE_JOB_INFO_LEVEL)');
 };
 
 export const queue = async (jobs: BatchJobs): Promise<BatchJob[]> => {

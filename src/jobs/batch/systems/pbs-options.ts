@@ -2,7 +2,6 @@
  * The arguments of qsub. They go on its command line, where no text needs quoting. A submission
  * stores each option as one word with its value, such as `-qlong`.
  */
-import { FlockstepError } from '../../../base/errors/errors.ts';
 import type { Resources } from '../../../base/records/items/needs.ts';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
 import type {
@@ -14,6 +13,7 @@ import type {
 import { refuseOption, wordsIn } from '../native-options.ts';
 import { ask, secondsIn, serverIn } from './pbs-commands.ts';
 import { chunkIn, chunksFor, pairOf, roomIn, selectOf } from './pbs-resources.ts';
+import { batchError } from '../program.ts';
 
 /** What the batch script is told. Not FLOCKSTEP_, because those variables are flags. */
 export const VARIABLES = {
@@ -71,8 +71,7 @@ const walltimeText = (seconds: number): string =>
 const refuseTorque = async (): Promise<void> => {
   const lines = await ask(['qsub', '--version'], undefined).catch(onFailure(null));
   if (lines === null || lines.some((line) => line.startsWith('pbs_version'))) return;
-  throw new FlockstepError(
-    'E_BATCH',
+  throw batchError(
     'this qsub is not that of OpenPBS or PBS Professional; ' +
       'under Torque, start `flockstep master` from a batch script of your own',
   );

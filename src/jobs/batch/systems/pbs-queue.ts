@@ -1,5 +1,4 @@
 /** The queue of PBS. qselect finds the ids, because the tables of qstat cut ids and names short. */
-import { FlockstepError } from '../../../base/errors/errors.ts';
 import { printable } from '../../../base/strings/words.ts';
 import { ignoreFailure, onFailure } from '../../../base/errors/expected-failures.ts';
 import { SUSPENDED, type BatchJob, type BatchJobs, type BatchSystem } from '../batch-system.ts';
@@ -11,6 +10,7 @@ import {
   REQUEST_TIMEOUT_MS,
   type Attributes,
 } from './pbs-commands.ts';
+import { batchError } from '../program.ts';
 
 export const JOB_ID = /^[0-9]+(\.[\w.-]+)?$/;
 const REASON_CHARACTERS_MAX = 256;
@@ -85,10 +85,7 @@ const requireVisible = async ({ user, cluster }: BatchJobs): Promise<void> => {
   const lines = await ask(['qstat', '-B', '-f', '-w', ...(cluster ? [cluster] : [])], cluster);
   const [server] = objectsIn(lines).values();
   if (server?.get('query_other_jobs') === 'True') return;
-  throw new FlockstepError(
-    'E_BATCH',
-    'PBS shows batch jobs only to their owner (query_other_jobs)',
-  );
+  throw batchError('PBS shows batch jobs only to their owner (query_other_jobs)');
 };
 
 export const queue = async (jobs: BatchJobs): Promise<BatchJob[]> => {

@@ -83,7 +83,6 @@ const refuse = (state: ReplierState, mailName: MailName, answer: Answer): Admiss
     }
     strayRefusals.set(answer.to, names.add(answer.name));
   }
-  counters.refused += 1;
   return { kind: 'answer', answer };
 };
 
@@ -136,7 +135,6 @@ const garbage = (
   addressee: Addressee,
   mayGrow: boolean,
 ): Admission => {
-  state.counters.garbage += 1;
   const answer = acceptedWith(state, addressee, ACCEPT.GARBAGE_ARGS);
   return refuse(state, mailName, { ...answer, mayGrow });
 };
@@ -201,7 +199,6 @@ const decisionOf = (
           workDigest: run.workDigest,
           body: '',
         };
-  if (header.highest < header.slot) state.counters.oddHighest += 1;
   let replyBytesMin = 0;
   for (const step of call.steps) {
     const shape = state.rules.shape(step.step);
@@ -317,7 +314,6 @@ const admitCall = (
   if (wrong !== null) return refuse(state, mailName, wrong);
   const authentication = state.rules.authenticate(call, from);
   if (!authentication.ok) {
-    state.counters.denied += 1;
     return refuse(state, mailName, denied(state, addressee, authentication.status));
   }
   const { principal } = authentication;

@@ -106,16 +106,8 @@ export const headerRefused = (
   changes: readonly Change[] = [],
 ): Answer => {
   const isKnown = status !== STATUS.BADSESSION && status !== STATUS.CONN_NOT_BOUND;
-  return answer(
-    state,
-    'refusal',
-    call,
-    {
-      accepted: SUCCESS,
-      header: headerOf(state, address, status, isKnown),
-    },
-    changes,
-  );
+  const header = headerOf(state, address, status, isKnown);
+  return answer(state, 'refusal', call, { accepted: SUCCESS, header }, changes);
 };
 
 export const result = (step: string, status: Status, text = ''): StepResult => ({
@@ -158,3 +150,8 @@ export const replied = (
   const header = address === null ? null : headerOf(state, address, STATUS.OK);
   return answer(state, 'reply', call, { accepted: SUCCESS, header, body }, changes, gone);
 };
+
+export const succeeded = ({ step }: CallStep, value: object): StepResult => ({
+  ...result(step, STATUS.OK),
+  result: value,
+});

@@ -26,18 +26,17 @@ export const samePrincipal = (a: Principal, b: Principal): boolean =>
 
 export const hex8 = (value: number): string => value.toString(16).padStart(8, '0');
 
-/** Removes a client with its lease and all its sessions. */
-export const endClient = (
-  state: ReplierState,
-  client: ClientRecord,
-): { readonly changes: Change[]; readonly gone: GoneSession[] } => {
-  const ended = sessionsOf(state, client.clientId).map((session) => endSession(state, session));
-  state.leases.delete(client.clientId);
-  return {
-    changes: [
-      ...ended.map(({ change }) => change),
-      { kind: 'client-gone', clientId: client.clientId },
-    ],
-    gone: ended.map(({ gone }) => gone),
-  };
+export type Ended = Omit<Decided, 'result'>;
+
+/** Removes clients with their leases and all their sessions. */
+export const endClients = (state: ReplierState, clients: readonly ClientRecord[]): Ended => {
+  const changes: Change[] = [];
+  const gone: GoneSession[] = [];
+  for (const { clientId } of clients) {
+    const ended = sessionsOf(state, clientId).map((session) => endSession(state, session));
+    state.leases.delete(clientId);
+    changes.push(...ended.map(({ change }) => change), { kind: 'client-gone', clientId });
+    gone.push(...ended.map((each) => each.gone));
+  }
+  return { changes, gone };
 };

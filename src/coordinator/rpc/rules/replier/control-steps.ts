@@ -5,16 +5,16 @@
  * Each step returns all its changes as one list. Client and session ids are never reused, because
  * they contain the replier's life number and a counter.
  */
-import { result } from './answers.ts';
+import { succeeded } from './answers.ts';
 import { createSession } from './create-session.ts';
 import type { CallStep, StepResult } from '../envelope.ts';
 import {
-  endClient,
   hex8,
   samePrincipal,
   statusOnly,
   withoutChanges,
   type Decided,
+  endClients,
 } from './clients.ts';
 import { STEP_DESTROY_CLIENT } from '../../../../base/records/generated/step-destroy-client.ts';
 import { STEP_DESTROY_SESSION } from '../../../../base/records/generated/step-destroy-session.ts';
@@ -24,8 +24,14 @@ import {
 } from '../../../../base/records/generated/step-exchange-id.ts';
 import { FREE_SLOT } from './judge.ts';
 import { leastRecentlyUsed } from './leases.ts';
-import { endSession, hasRuns, isApplyingFor, sessionsOf } from './state.ts';
-import type { ReplierState, Run } from './state.ts';
+import {
+  endSession,
+  hasRuns,
+  isApplyingFor,
+  sessionsOf,
+  type ReplierState,
+  type Run,
+} from './state.ts';
 import { STATUS } from '../status.ts';
 import type { ClientRecord } from './table.ts';
 import { successor } from '../sequence.ts';
@@ -39,16 +45,12 @@ export const CONTROL_STEPS: ReadonlySet<string> = new Set([
 
 const UPDATE_CONFIRMED = 1;
 
-const identified = (step: CallStep, client: ClientRecord): StepResult => ({
-  step: step.step,
-  status: STATUS.OK,
-  result: {
+const identified = (step: CallStep, client: ClientRecord): StepResult =>
+  succeeded(step, {
     clientId: client.clientId,
     sequence: successor(client.creation.sequence),
     confirmed: client.confirmed,
-  },
-  text: '',
-});
+  });
 
 /**
  * Creates an unconfirmed client. It removes the clients in `replaced`, and evicts one if the table
@@ -62,15 +64,14 @@ const newClient = (
   replaced: readonly ClientRecord[],
   nowMs: number,
 ): Decided => {
-  const { table, counters } = state;
+  const { table } = state;
   const leaving = [...replaced];
   if (table.clients.size - leaving.length >= state.rules.clientsMax) {
     const evicted = leastRecentlyUsed(state, nowMs);
     if (evicted === null) return statusOnly(step, STATUS.NOSPC, 'as many clients as there may be');
-    counters.evictedClients += 1;
     leaving.push(evicted);
   }
-  const ended = leaving.map((client) => endClient(state, client));
+  const { changes, gone } = endClients(state, leaving);
   const client: ClientRecord = {
     clientId: hex8(table.life) + hex8(table.clientsMade + 1),
     owner: args.owner,
@@ -82,8 +83,8 @@ const newClient = (
   state.leases.set(client.clientId, nowMs);
   return {
     result: identified(step, client),
-    changes: [...ended.flatMap(({ changes }) => changes), { kind: 'client', client }],
-    gone: ended.flatMap(({ gone }) => gone),
+    changes: [...changes, { kind: 'client', client }],
+    gone,
   };
 };
 
@@ -141,11 +142,7 @@ const destroySession = (
   if (!force && isBusy)
     return statusOnly(step, STATUS.DELAY, 'one of its requests is being executed');
   const { change, gone } = endSession(state, session);
-  return {
-    result: { ...result(step.step, STATUS.OK), result: {} },
-    changes: [change],
-    gone: [gone],
-  };
+  return { result: succeeded(step, {}), changes: [change], gone: [gone] };
 };
 
 const destroyClient = (state: ReplierState, run: Run, step: CallStep): Decided => {
@@ -157,7 +154,7 @@ const destroyClient = (state: ReplierState, run: Run, step: CallStep): Decided =
     return statusOnly(step, STATUS.STALE_CLIENTID);
   if (sessionsOf(state, client.clientId).length > 0)
     return statusOnly(step, STATUS.CLIENTID_BUSY, 'it has sessions');
-  return { result: { ...result(step.step, STATUS.OK), result: {} }, ...endClient(state, client) };
+  return { result: succeeded(step, {}), ...endClients(state, [client]) };
 };
 
 export const controlStep = (

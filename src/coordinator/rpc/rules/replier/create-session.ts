@@ -8,12 +8,13 @@
  */
 import { hash } from 'node:crypto';
 import {
-  endClient,
   hex8,
   samePrincipal,
   statusOnly,
   withoutChanges,
   type Decided,
+  endClients,
+  type Ended,
 } from './clients.ts';
 import { bodyText, openBody, sortedText, type CallStep, type StepResult } from '../envelope.ts';
 import { check } from '../../../../base/errors/assert.ts';
@@ -23,11 +24,19 @@ import {
 } from '../../../../base/records/generated/step-create-session.ts';
 import { judge } from './judge.ts';
 import { evictable } from './leases.ts';
-import { endSession, liveSession, sessionsOf } from './state.ts';
-import type { GoneSession, ReplierRules, ReplierState, Run } from './state.ts';
+import {
+  endSession,
+  liveSession,
+  sessionsOf,
+  type GoneSession,
+  type ReplierRules,
+  type ReplierState,
+  type Run,
+} from './state.ts';
 import { grantSlots } from './resize.ts';
 import { STATUS, type Status } from '../status.ts';
 import type { Change, ClientRecord, SessionLimits, SessionRecord } from './table.ts';
+import { succeeded } from './answers.ts';
 
 const PERSIST = 1;
 /** No useful reply or request fits into less. */
@@ -72,10 +81,8 @@ const limitsFor = (args: StepCreateSession, rules: ReplierRules): SessionLimits 
   };
 };
 
-interface Created {
+interface Created extends Ended {
   readonly record: SessionRecord;
-  readonly changes: readonly Change[];
-  readonly gone: readonly GoneSession[];
 }
 
 /**
@@ -96,7 +103,6 @@ const create = (
   if (own.length >= state.rules.sessionsPerClientMax) {
     const evicted = evictable(state, own);
     if (evicted === null) return null;
-    state.counters.evictedSessions += 1;
     ending.push(evicted);
     const ended = endSession(state, evicted);
     changes.push(ended.change);
@@ -125,10 +131,8 @@ const createdResult = (
   step: CallStep,
   args: StepCreateSession,
   record: SessionRecord,
-): StepResult => ({
-  step: step.step,
-  status: STATUS.OK,
-  result: {
+): StepResult =>
+  succeeded(step, {
     session: record.session,
     sequence: args.sequence,
     flags: record.persistent ? PERSIST : 0,
@@ -138,9 +142,7 @@ const createdResult = (
     requestBytes: record.limits.requestBytesMax,
     replyBytes: record.limits.replyBytesMax,
     cachedReplyBytes: record.limits.cachedReplyBytesMax,
-  },
-  text: '',
-});
+  });
 
 /** Phases 3 and 4. Their outcome is cached, even if it is a failure. */
 const confirmAndCreate = (
@@ -167,13 +169,13 @@ const confirmAndCreate = (
   const created = create(state, run, client, args, leaving);
   if (created === null)
     return failed(STATUS.NOSPC, 'as many sessions as there may be, all at work');
-  const ended = earlier.map((other) => endClient(state, other));
+  const ended = endClients(state, earlier);
   state.leases.set(client.clientId, nowMs);
   liveSession(state, created.record.session).usedAtMs = nowMs;
   return {
     result: createdResult(step, args, created.record),
-    changes: [...ended.flatMap(({ changes }) => changes), ...created.changes],
-    gone: [...ended.flatMap(({ gone }) => gone), ...created.gone],
+    changes: [...ended.changes, ...created.changes],
+    gone: [...ended.gone, ...created.gone],
     confirmed: true,
   };
 };

@@ -207,7 +207,6 @@ const release = (state: ReplierState, run: Run): void => {
 export const finish = (state: ReplierState, run: Run, nowMs: number): Answer | null => {
   const status = run.results.at(-1)?.status ?? STATUS.OK;
   const body: ReplyBody = { status, results: run.results };
-  state.counters.executed += 1;
   if (run.address === null) {
     if (status === STATUS.OK) return replied(state, run, null, body, run.changes, run.gone);
     return { ...bodyRefused(state, run, body), changes: run.changes, gone: run.gone };

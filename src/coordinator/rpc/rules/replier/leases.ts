@@ -4,10 +4,9 @@
  * Leases use only the replier's monotonic clock, never wall time or file times, and a restart gives
  * every client a full lease. A client is never removed while one of its requests is executing.
  */
-import { endClient } from './clients.ts';
-import { hasRuns, applyAndCollect, sessionsOf } from './state.ts';
-import type { GoneSession, ReplierState } from './state.ts';
-import type { Change, ClientRecord } from './table.ts';
+import { endClients, type Ended } from './clients.ts';
+import { hasRuns, applyAndCollect, sessionsOf, type ReplierState } from './state.ts';
+import type { ClientRecord } from './table.ts';
 
 const idleMs = (state: ReplierState, clientId: string, nowMs: number): number =>
   nowMs - (state.leases.get(clientId) ?? nowMs);
@@ -19,24 +18,13 @@ const isBusy = (state: ReplierState, clientId: string): boolean =>
  * Removes the clients whose lease has expired. The driver commits `changes`, then removes the mail
  * of `gone`.
  */
-export const expire = (
-  state: ReplierState,
-  nowMs: number,
-): { readonly changes: readonly Change[]; readonly gone: readonly GoneSession[] } => {
+export const expire = (state: ReplierState, nowMs: number): Ended => {
   const boundMs = state.rules.leaseMs + state.rules.graceMs;
   const overdue = [...state.table.clients.values()].filter(
     ({ clientId }) => idleMs(state, clientId, nowMs) > boundMs && !isBusy(state, clientId),
   );
-  if (overdue.length === 0) return { changes: [], gone: [] };
-  state.counters.expiredClients += overdue.length;
-  const ended = overdue.map((client) => endClient(state, client));
-  return {
-    changes: applyAndCollect(
-      state,
-      ended.flatMap(({ changes }) => changes),
-    ),
-    gone: ended.flatMap(({ gone }) => gone),
-  };
+  const { changes, gone } = endClients(state, overdue);
+  return { changes: applyAndCollect(state, changes), gone };
 };
 
 /**

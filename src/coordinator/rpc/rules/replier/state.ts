@@ -24,7 +24,7 @@ import type {
 } from '../envelope.ts';
 import type { SlotRecord } from './judge.ts';
 import type { Mark, Procedure } from '../procedure.ts';
-import { applyChange, type CallTable, type Change, type Reducer } from './table.ts';
+import { type CallTable, type Change, type Reducer, applyChanges } from './table.ts';
 import type { Authenticated } from '../authentication.ts';
 
 /** The parts of a procedure that admission needs. */
@@ -67,18 +67,9 @@ export interface ReplierRules extends ReplierLimits {
 
 export interface ReplierCounters {
   noise: number;
-  garbage: number;
-  denied: number;
-  refused: number;
   /** Refusals that were suppressed because their sender had too many. */
   unanswered: number;
   replayed: number;
-  executed: number;
-  /** Requests whose highest slot is below their own slot. */
-  oddHighest: number;
-  evictedClients: number;
-  evictedSessions: number;
-  expiredClients: number;
 }
 
 /** The part of a session's state that is kept only in memory. */
@@ -197,19 +188,7 @@ export const newReplierState = (table: CallTable, rules: ReplierRules): ReplierS
   leases: new Map(),
   live: new Map(),
   strayRefusals: new Map(),
-  counters: {
-    noise: 0,
-    garbage: 0,
-    denied: 0,
-    refused: 0,
-    unanswered: 0,
-    replayed: 0,
-    executed: 0,
-    oddHighest: 0,
-    evictedClients: 0,
-    evictedSessions: 0,
-    expiredClients: 0,
-  },
+  counters: { noise: 0, unanswered: 0, replayed: 0 },
   isDelaying: false,
 });
 
@@ -236,7 +215,7 @@ export const applyAndCollect = (
   const durable = state.rules.persistent
     ? changes.filter((change) => isDurable(state, change))
     : [];
-  for (const change of changes) applyChange(state.table, change, state.rules.reduce);
+  applyChanges(state.table, changes, state.rules.reduce);
   return durable;
 };
 
