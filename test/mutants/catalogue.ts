@@ -571,7 +571,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'root-names-no-caller',
-    file: 'coordinator/rpc/caller-list.ts',
+    file: 'coordinator/rpc/partners.ts',
     text: "if (paired.length === 0) return '';",
     replacement: "if (paired.length >= 0) return '';",
     tests: ['model/group-size'],
@@ -739,7 +739,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'export-trusts-a-cached-status',
-    file: 'jobs/export/removed-paths.ts',
+    file: 'jobs/export/tree.ts',
     text: 'return isGone(error);',
     replacement: 'return false;',
     tests: ['process/jobs/export'],

@@ -456,6 +456,13 @@ export const withStoreError = <T>(operation: string, path: string, call: () => T
   }
 };
 
+/** The same for a promise: `await readFile(path).catch(asStoreError('read', path))`. */
+export const asStoreError =
+  (operation: string, path: string) =>
+  (error: unknown): never => {
+    throw storeError(operation, path, error);
+  };
+
 /**
  * Wraps the error of a system call on a file that no caller has wrapped, so that it counts as a failed
  * file operation and not as a bug. Returns any other error unchanged.

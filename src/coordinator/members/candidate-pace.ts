@@ -1,7 +1,6 @@
 /** When a master that waits for a view polls, and when it writes its register [P-188]. */
 import { HEARTBEAT_MS, RENDEZVOUS_POLL_MS } from '../../base/records/limits.ts';
-import { paceOf } from './pace.ts';
-import { PollBackoff } from './poll-backoff.ts';
+import { paceOf, PollBackoff } from './pace.ts';
 import {
   NO_TOKEN,
   SEEN_PHASE,

@@ -19,8 +19,7 @@ import { OwnRegister } from '../members/register.ts';
 import { newFrameState } from '../members/rules/register.ts';
 import type { Examination, Joiner } from '../members/view-change.ts';
 import { lockLabelOf, runProbation, undecidedBy } from './probation.ts';
-import { reachOf } from './reach.ts';
-import type { Member } from './rules/phases.ts';
+import { reachOf, type Member } from './rules/phases.ts';
 import { EXAMINER, type ProbationVerdict } from './rules/probation.ts';
 
 /** Each probation costs root about 150 requests, most of which block its event loop. */

@@ -22,7 +22,7 @@ import {
   RECORD_BYTES_MAX,
   VISIBILITY_DEADLINE_MS,
 } from '../../base/records/limits.ts';
-import { proofMs } from './rules/phases.ts';
+import { proofMs, reachOf } from './rules/phases.ts';
 import { failedAtFirst, renewalMetrics, renewalOf, renewalTiming } from './rules/renewal.ts';
 import { withLikelyCause, type HostFacts } from '../../base/mounts/mount-diagnoses.ts';
 import { failedResult, type ProofResult } from './rules/result.ts';
@@ -37,7 +37,6 @@ import { NonceFiles } from './nonce-files.ts';
 import { largeViewPollMsOf } from '../members/pace.ts';
 import { pollMsForViewSize } from '../members/rules/pace.ts';
 import { Renewal } from './renewal.ts';
-import { reachOf } from './reach.ts';
 import { measureVisibility } from './visibility.ts';
 import type { RenewalMetrics } from '../../base/records/generated/renewal-metrics.ts';
 import type { Visibility } from './rules/visibility.ts';

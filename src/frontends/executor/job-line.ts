@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { basename, join } from 'node:path';
 import { RESIDENT_EXITED, RESIDENT_MARK } from '../../base/template/resident.ts';
 import { exactEnvironment, workingDirectory } from '../../host/process/raw-bytes.ts';
-import { refuseUsage, storeError } from '../../base/errors/errors.ts';
+import { refuseUsage, asStoreError } from '../../base/errors/errors.ts';
 import { ARGUMENTS, FUNCTION, PYTHON_FOLDER } from '../../base/records/items/python-call.ts';
 import { shellWords } from '../../base/strings/words.ts';
 import { JOB_FLAGS, type FlagName, type FlagValues } from '../../library/options/flags.ts';
@@ -122,6 +122,4 @@ export class JobLine {
 }
 
 export const writeJobFile = (path: string, text: string): Promise<void> =>
-  replaceFile(path, Buffer.from(text)).catch((error: unknown) => {
-    throw storeError('write', path, error);
-  });
+  replaceFile(path, Buffer.from(text)).catch(asStoreError('write', path));

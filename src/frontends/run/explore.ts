@@ -1,4 +1,5 @@
 /** Applies the flags of exploration: `explore` is `run` with these settings. */
+import { join, resolve } from 'node:path';
 import { existsSync } from 'node:fs';
 import type { ExploreOptions } from '../../base/records/exploration/options.ts';
 import { refuseUsage } from '../../base/errors/errors.ts';
@@ -10,14 +11,24 @@ import { withSanitizerBuild } from '../../host/fuzzing/crashes/sanitizer-build.t
 import { printable, splitWords } from '../../base/strings/words.ts';
 import type { Parsed } from '../../library/options/parse.ts';
 import { isExploring } from '../../library/options/unused.ts';
-import { hybridOf } from './hybrid.ts';
 import { withoutWrappers } from '../../host/process/wrappers.ts';
 import type { Settings } from '../../library/options/settings.ts';
+import { outputLayout } from '../../base/records/output-layout.ts';
+import { FUZZER } from '../../host/fuzzing/afl/fuzzer.ts';
+import { locateHere } from '../../host/process/locate-program.ts';
+import type { FlagValues } from '../../library/options/flags.ts';
+import { placementOf, type Launched } from '../../jobs/site/launcher.ts';
+import { tasksHere } from '../../jobs/site/processors.ts';
 
 /** The time that SymCC's own drivers allow. */
 const TIMEOUT_MS = 90_000;
 /** The default of libFuzzer's -rss_limit_mb. */
 const BUILD_MEMORY_BYTES = 2 ** 31;
+/**
+ * flockstep sets the paths and instance names itself. -N would trim the explorer's queue through its
+ * links.
+ */
+const RESERVED_FUZZER_OPTION = /^-(?:[iofMSN]|-$)/;
 
 const wordsOf = (flag: string, typed: string): string[] =>
   (existsSync(typed) ? [typed] : splitWords(typed)) ??
@@ -92,6 +103,46 @@ const openBuilds = async (
   const words = wordsOf('--sanitizer-build', other);
   const own = words.length > 1 ? coverageWords(other, master, how) : words;
   return withSanitizerBuild(build, own, argv);
+};
+
+/**
+ * Applies the flags of a hybrid campaign: `--afl-sync`, `--fuzzers` and `--fuzzer-options`. Throws
+ * E_USAGE.
+ */
+const hybridOf = (values: FlagValues, settings: Settings): Pick<ExploreOptions, 'hybrid'> => {
+  const { fuzzers, 'afl-sync': sync, 'fuzzer-options': typed } = values;
+  if (typed !== undefined && fuzzers === undefined) refuseUsage('--fuzzer-options needs --fuzzers');
+  if (fuzzers === undefined && sync === undefined) return {};
+  const fuzzerOptions =
+    splitWords(typed ?? '') ?? refuseUsage(`--fuzzer-options: unterminated quote in ${typed}`);
+  const reserved = fuzzerOptions.find((word) => RESERVED_FUZZER_OPTION.test(word));
+  if (reserved !== undefined) refuseUsage(`--fuzzer-options cannot include ${reserved}`);
+  if (values.extension !== undefined && fuzzerOptions.some((word) => word.startsWith('-e')))
+    refuseUsage('--extension and -e in --fuzzer-options are mutually exclusive');
+  if ((fuzzers ?? 0) > 0) {
+    if (values.coverage === undefined)
+      refuseUsage('--fuzzers needs --coverage, the build that they run');
+    const missing = locateHere(FUZZER).refusal;
+    if (missing !== null) refuseUsage(`--fuzzers: ${missing}; it comes with AFL++`);
+  }
+  const hybrid = {
+    sync: resolve(sync ?? join(settings.output, outputLayout.afl)),
+    fuzzers: fuzzers ?? 0,
+    sharesHost: settings.parent !== null || tasksHere(process.env, placementOf(process.env)) > 1,
+    fuzzerOptions,
+  };
+  return { hybrid };
+};
+
+/** Each fuzzer takes a processor. A task of a Slurm step has counted only its own part of the host. */
+export const processorsBesideFuzzers = (
+  processors: number,
+  fuzzers: number,
+  launched: Launched,
+): number => {
+  const isOfHost = launched.kind === 'task' && launched.placement.localSize !== null;
+  const tasks = isOfHost ? 1 : tasksHere(process.env, launched);
+  return Math.max(1, processors - Math.ceil(fuzzers / tasks));
 };
 
 /** Leaves the settings of a job that does not explore unchanged. Throws E_USAGE. */

@@ -6,14 +6,14 @@
  * files, and long output is streamed. A failed write does not stop the job. The command fails at
  * its end (output.ts), and the next run reports the gap (output-gaps.ts).
  */
+import { resolve } from 'node:path';
 import { writeFileSync } from 'node:fs';
 import { unlink } from 'node:fs/promises';
-import { resolve } from 'node:path';
 import { FlockstepError, storeError, refuseUsage } from '../../base/errors/errors.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { RealDirectory } from '../../host/fs/directory.ts';
 import { LockProcess } from '../../host/fs/locks/lock-process.ts';
-import { printable, shellWords } from '../../base/strings/words.ts';
+import { printable, shellWords, plural } from '../../base/strings/words.ts';
 import type { MasterMessage } from '../../base/records/generated/master-message.ts';
 import type { FlagValues } from '../../library/options/flags.ts';
 import { JoblogLock } from '../../display/monitoring/joblog-lock.ts';
@@ -40,7 +40,7 @@ import type { LockKind } from '../../base/records/lock-kinds.ts';
 import { streams } from '../terminal/streams.ts';
 import { NEWLINE, printStream } from '../terminal/item-output.ts';
 import type { Report } from '../../jobs/reader/report-record.ts';
-import { printLine, unprintedWarning } from './unprinted.ts';
+import { COORDINATION_DIRECTORY } from '../../host/inputs/files/job-directories.ts';
 
 const WAITING_BYTES_MAX = 16 * 1024 * 1024;
 
@@ -67,6 +67,39 @@ export const hasAllMasters = ({
   localMasters,
 }: Pick<Settings, 'master' | 'localMasters'>): boolean =>
   master.size === localMasters && !master.join;
+
+type Dirs = Pick<Settings, 'output' | 'outputAsTyped' | 'dir'>;
+
+/** The line that prints what a run of all present inputs would print, quoted for a shell. */
+const printLine = ({ output, outputAsTyped, dir }: Dirs, tag: boolean): string =>
+  shellWords([
+    'flockstep',
+    'results',
+    ...(resolve(dir) === resolve(output, COORDINATION_DIRECTORY) ? [] : ['--dir', dir, '--output']),
+    outputAsTyped.startsWith('-') ? `./${outputAsTyped}` : outputAsTyped,
+    '--current',
+    '--print',
+    ...(tag ? ['--tag'] : []),
+  ]);
+
+/**
+ * `printed` is the number of items that this process has printed, or null if each master prints its
+ * own. Returns null if no item that has ended was left out.
+ */
+const unprintedWarning = (
+  { items, published, failed, earlier = 0, perMaster, masters, resumed }: Report,
+  printed: number | null,
+  line: string,
+): string | null => {
+  if (printed === null && (!resumed || perMaster.length < masters)) return null;
+  const ofRun = printed ?? perMaster.reduce((sum, each) => sum + each.published + each.failed, 0);
+  const left = published - earlier + failed - ofRun;
+  if (left <= 0) return null;
+  return (
+    `--print omitted ${left} of ${plural(items - earlier, 'item')}, which this run did not execute; ` +
+    `\`${line}\` prints the whole output`
+  );
+};
 
 export class Outputs {
   private readonly requested: OutputWishes;

@@ -5,18 +5,18 @@
  *
  * Many steps here go on after a file error, because the master meets the same error and reports it.
  */
-import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { randomUUID } from 'node:crypto';
 import { endingOf, historyOf, whyNoStart, type Start } from '../../jobs/batch/rules/replacement.ts';
 import { detachLaterSteps } from '../../jobs/batch/later-steps.ts';
 import { OwnTicket } from '../../jobs/batch/own-ticket.ts';
 import { reconcile } from '../../jobs/batch/reconcile.ts';
-import type { End, StoredSubmission } from '../../jobs/batch/submission.ts';
-import { locateJob } from '../../jobs/reader/locate.ts';
+import { type End, StoredSubmission } from '../../jobs/batch/submission.ts';
+import { locateJob, isCoordination } from '../../jobs/reader/locate.ts';
 import type { MasterEvent, MasterOutcome } from '../../coordinator/members/events.ts';
 import type { MasterOptions } from '../../runner/master/options.ts';
 import type { MasterPorts } from '../../base/ports/master.ts';
-import { ERRORS, messageOf } from '../../base/errors/errors.ts';
+import { ERRORS, messageOf, refuseUsage } from '../../base/errors/errors.ts';
 import { layout } from '../../base/records/layout.ts';
 import { TASK_DEFAULTS } from '../../runner/scheduler/options.ts';
 import { printable } from '../../base/strings/words.ts';
@@ -36,11 +36,12 @@ import { failedOutcome, runOrMaster } from '../run/run.ts';
 import { eitherSignal, type MasterRunner } from '../run/idle.ts';
 import { onFirstProgress } from './first-progress.ts';
 import { refusalToFound } from './local-locks.ts';
-import { openOwn, type OwnBatchJob } from './own-batch-job.ts';
 import { Release } from './release.ts';
 import { asOneRun } from './one-run.ts';
 import { Recall } from './recall.ts';
 import { handOverToLaterSteps } from '../run/step.ts';
+import { openCoordinationForReading } from '../../host/fs/open.ts';
+import { VISIBILITY_TIMEOUT_MS } from '../../base/records/limits.ts';
 
 /** How long other masters wait for root to record the end, because root knows the job's exit status. */
 const ROOT_WAIT_MS = 3_000;
@@ -50,6 +51,44 @@ const SLOW_ANSWER_MS = 2_000;
 const LOST_PAUSES_MS = [1_000, 4_000, 10_000];
 
 const say = (text: string): Promise<void> => printMessage(`flockstep: ${printable(text)}\n`);
+
+interface OwnBatchJob {
+  readonly submission: StoredSubmission;
+  readonly slot: string;
+  /** Null in a submission of version 1. */
+  readonly ticket: number | null;
+}
+
+const WITH_TICKET = /^(?<identity>[0-9a-f]{32})\.(?<number>[1-9]\d{0,9})-(?<ticket>\d{1,15})$/;
+const OF_VERSION_1 = /^(?<number>[1-9]\d{0,9})\.(?<slot>[\w-]{1,64})$/;
+const LOOK_AGAIN_MS = 500;
+
+/** A batch job may start before this host sees the files of its submission. */
+const awaitSubmission = async (dir: string, number: number): Promise<StoredSubmission | null> => {
+  for (let waitedMs = 0; ; waitedMs += LOOK_AGAIN_MS) {
+    const directory = isCoordination(dir) ? openCoordinationForReading(dir) : null;
+    const submission = directory && (await StoredSubmission.open(directory, number));
+    if (submission !== null || waitedMs >= VISIBILITY_TIMEOUT_MS) return submission;
+    await sleep(LOOK_AGAIN_MS);
+  }
+};
+
+/**
+ * Finds the submission and the ticket that the batch script names in `--allocation`. Null if the
+ * directory holds another submission under that number, or none.
+ */
+const openOwn = async (dir: string, allocation: string): Promise<OwnBatchJob | null> => {
+  const { identity, number, ticket, slot } =
+    (WITH_TICKET.exec(allocation) ?? OF_VERSION_1.exec(allocation))?.groups ?? {};
+  if (number === undefined) refuseUsage('this script runs only if `flockstep submit` submits it');
+  // `submit` tries changed options with the number 0.
+  if (Number(ticket) === 0) return null;
+  const submission = await awaitSubmission(dir, Number(number));
+  if (submission === null || submission.record.identity !== identity) return null;
+  if (slot !== undefined) return { submission, slot, ticket: null };
+  const record = await submission.tickets.record(Number(ticket));
+  return { submission, slot: `${record.slot}`, ticket: record.number };
+};
 
 class Allocation {
   private readonly submission: StoredSubmission;

@@ -13,7 +13,7 @@ import { checkPaths } from '../../library/api/host.ts';
 import { inputSources } from '../../host/inputs/files/source.ts';
 import { filesOf, withFiles } from '../../host/inputs/values/load.ts';
 import { isRegular, shownAs } from '../../host/inputs/values/text.ts';
-import { messageOf, refuseUsage, storeError } from '../../base/errors/errors.ts';
+import { messageOf, refuseUsage, asStoreError } from '../../base/errors/errors.ts';
 import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
 import { STDIN, type Settings } from '../../library/options/settings.ts';
 import { renewName } from '../../host/fs/name-cache.ts';
@@ -42,9 +42,7 @@ const readAll = async (path: string, bytesMax: number): Promise<Buffer | null> =
 };
 
 const readStream = async (path: string): Promise<Buffer> =>
-  (await readAll(path, STREAM_BYTES_MAX).catch((error: unknown) => {
-    throw storeError('read', shownAs(path), error);
-  })) ??
+  (await readAll(path, STREAM_BYTES_MAX).catch(asStoreError('read', shownAs(path)))) ??
   refuseUsage(`the list has more than ${STREAM_BYTES_MAX / 2 ** 20} MiB: write it to a file`);
 
 const readFile = async (path: string): Promise<Buffer> => {

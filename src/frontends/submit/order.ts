@@ -1,5 +1,5 @@
 /** Turns the description of a job into what is asked of the batch system and of each master. */
-import { randomBytes } from 'node:crypto';
+import { createHash, randomBytes } from 'node:crypto';
 import { drawName } from '../../jobs/batch/names.ts';
 import { basename, join } from 'node:path';
 import type { AllocationPlan, BatchJobs, BatchSystem } from '../../jobs/batch/batch-system.ts';
@@ -19,12 +19,23 @@ import { itemNeedsOf, noticeOfMemoryFlag } from '../../library/options/item-need
 import { requestedOutput } from '../run/outputs.ts';
 import { settingsOf, sourcesOfItems, type Settings } from '../../library/options/settings.ts';
 import { selfWords } from '../../host/process/spawn-self.ts';
-import { readLists } from './lists.ts';
+import { readLists, isStream } from './lists.ts';
 import { planOf } from './plan.ts';
 import { stepOf } from '../../library/api/master.ts';
 import type { Step } from '../../jobs/pipelines/step.ts';
-import { flagArguments, type JobSpec } from '../../library/options/job-spec.ts';
-import { digestOfWork, masterSpecOf } from './work.ts';
+import {
+  flagArguments,
+  type JobSpec,
+  pickFlags,
+  textsOf,
+  type JobFlags,
+} from '../../library/options/job-spec.ts';
+import {
+  JOB_FLAGS,
+  LEAVE_IDLE_SECONDS_DEFAULT,
+  type FlagName,
+} from '../../library/options/flags.ts';
+import { beginOfSources } from '../../base/records/items/combinations.ts';
 
 /** The login node can check the columns of the items' needs, but not whether they fit a node. */
 const ANY_HOST = { processors: Infinity, memory: Infinity, devices: Infinity, masters: 1 };
@@ -81,6 +92,53 @@ const settingsOfNode = (parsed: Parsed, directory: string): Promise<Settings> =>
   const { setup } = parsed.values;
   return withExploration({ ...settings, equipment: setup === undefined ? {} : { setup } }, parsed);
 };
+
+/** `submit` answers these job flags itself. All others go to the masters. */
+const OWN_FLAGS: ReadonlySet<FlagName> = new Set(['dry-run', 'json', 'quiet']);
+
+/**
+ * Flags from the environment are written out too, because a site may not export it. The digest `work`
+ * of stored submissions depends on the order of the flags.
+ */
+const masterFlagsOf = (given: JobFlags): JobFlags => {
+  const listsOf = (name: FlagName): string[] =>
+    textsOf(given, name).map((path) => (isStream(path) ? '-' : path));
+  const flags: JobFlags = {
+    'leave-idle': LEAVE_IDLE_SECONDS_DEFAULT,
+    ...given,
+    input: listsOf('input'),
+    'each-line': listsOf('each-line'),
+    table: listsOf('table'),
+  };
+  return pickFlags(flags, ['leave-idle', ...JOB_FLAGS.filter((name) => !OWN_FLAGS.has(name))]);
+};
+
+const commandOf = (parsed: Parsed): string[] => {
+  const { command, combinations } = sourcesOfItems(parsed);
+  let areFiles = false;
+  const sources = combinations.map((word) => {
+    if (beginOfSources([word]) === 0) areFiles = word.startsWith('::::');
+    return areFiles && isStream(word) ? '-' : word;
+  });
+  return [...command, ...sources];
+};
+
+export const masterSpecOf = (parsed: Parsed): JobSpec => ({
+  flags: masterFlagsOf(parsed.flags),
+  operands: commandOf(parsed),
+});
+
+type Work = Pick<Order, 'directory' | 'spec' | 'replacementsMax'>;
+
+/** The digest by which a later `submit` is compared with the submission. */
+export const digestOfWork = (
+  { directory, spec, replacementsMax }: Work,
+  lists: string | Buffer,
+): string =>
+  createHash('sha256')
+    .update(JSON.stringify([directory, flagArguments(spec.flags), spec.operands, replacementsMax]))
+    .update(lists)
+    .digest('hex');
 
 /** Throws E_USAGE. */
 export const orderOf = async (

@@ -1,6 +1,6 @@
 /** Prints the output of one command, for `run --print` and `results --print`. */
 import { createReadStream } from 'node:fs';
-import { storeError } from '../../base/errors/errors.ts';
+import { asStoreError } from '../../base/errors/errors.ts';
 import { plural, printable } from '../../base/strings/words.ts';
 import { DATA, printMessage } from './output.ts';
 import { streams } from './streams.ts';
@@ -73,6 +73,6 @@ export const printStream = (
   stream: Stream,
   isTagged: boolean,
 ): Promise<number | null> =>
-  writeStream(ended, stream, isTagged).catch((error: unknown) => {
-    throw storeError('read', ended[stream].file?.path ?? stream, error);
-  });
+  writeStream(ended, stream, isTagged).catch(
+    asStoreError('read', ended[stream].file?.path ?? stream),
+  );

@@ -37,7 +37,7 @@ import { inPlace, freshName, roundTrip, ROUND_DEADLINE_MS, toText } from './carr
 import type { LocalOperation } from '../../base/ports/identity.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { sizeText } from '../../base/strings/words.ts';
-import { withFileSync } from '../fs/descriptor.ts';
+import { withFileSync } from '../fs/descriptors.ts';
 
 export interface LocalContext extends ProbeContext {
   /** The directory under examination. */

@@ -1,8 +1,8 @@
 /**
- * Calls on plain descriptors that run in the thread pool. A FileHandle would not do, because the
- * same descriptors also get synchronous calls.
+ * Calls on plain descriptors. A FileHandle would not do for the thread pool, because the same
+ * descriptors also get synchronous calls.
  */
-import { close, fstat, fsync, open, write } from 'node:fs';
+import { closeSync, openSync, close, fstat, fsync, open, write } from 'node:fs';
 import { promisify } from 'node:util';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
@@ -30,4 +30,18 @@ export const closeAfter = async (
     throw error;
   }
   await closeAsync(descriptor);
+};
+
+/** Opens a file for one synchronous use. */
+export const withFileSync = <T>(
+  path: string | Buffer,
+  flags: string | number,
+  use: (descriptor: number) => T,
+): T => {
+  const descriptor = openSync(path, flags);
+  try {
+    return use(descriptor);
+  } finally {
+    closeSync(descriptor);
+  }
 };

@@ -3,7 +3,7 @@ import { closeSync, constants, fstatSync, openSync, readSync } from 'node:fs';
 import { errnoOf, storeError } from '../../base/errors/errors.ts';
 import { callsFor } from './file-calls.ts';
 import { readFilePartWith } from './read.ts';
-import { withFileSync } from './descriptor.ts';
+import { withFileSync } from './descriptors.ts';
 
 /** The first `bytesMax` bytes. Node's errors are passed on. */
 export const readHead = (

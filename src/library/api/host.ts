@@ -50,11 +50,9 @@ import type { Result } from '../../base/records/result.ts';
 import { forgetRenewedNames, renewDirectoryAsync } from '../../host/fs/name-cache.ts';
 import { declarationsOf } from '../../base/template/declared-paths.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
+import type { OwnDirectories } from '../../jobs/pipelines/step.ts';
 
-export const directoriesOf = ({
-  output,
-  dir,
-}: HostOptions): { directory: string; output: string } => ({
+export const directoriesOf = ({ output, dir }: HostOptions): OwnDirectories => ({
   directory: resolve(dir ?? join(output, COORDINATION_DIRECTORY)),
   output: resolve(output),
 });

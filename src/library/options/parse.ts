@@ -1,4 +1,6 @@
 /** Checks the flags of a job or of another command, and adds those of the environment and the defaults. */
+import { existsSync } from 'node:fs';
+import { homedir } from 'node:os';
 import type { Environment } from '../../base/records/environment.ts';
 import { refuseUsage } from '../../base/errors/errors.ts';
 import { FLAGS, environmentName, type FlagName, type FlagSpec, type FlagValues } from './flags.ts';
@@ -8,8 +10,11 @@ import { requireUtf8 } from '../../host/process/raw-bytes.ts';
 import { invariant } from '../../base/errors/assert.ts';
 import { splitLine, type HelpOrVersion } from './arguments.ts';
 import { hintForValue } from './parallel-options.ts';
-import { withHome } from './home-paths.ts';
 import { namesOf, textsOf, type JobFlags, type JobSpec } from './job-spec.ts';
+import { printable } from '../../base/strings/words.ts';
+
+/** `~`, or the `~name` of a user's home before a slash. */
+const HOME = /^~$|^~[\w.-]*(?=\/)/;
 
 /** Its `flags` include those of the environment, and have only the values that count. */
 export interface Parsed extends JobSpec {
@@ -60,6 +65,21 @@ const readValue = (name: FlagName, source: string, raw: string): unknown => {
   const accepts = spec.value?.accepts ?? 'one of 1, 0, yes, no';
   const hint = hintForValue(name, raw);
   throw refuseValue(source, raw, hint === null ? accepts : `${accepts}; ${hint}`, name);
+};
+
+/**
+ * Replaces `~` at the start of a path by the home directory. A shell leaves it alone in quotes and
+ * in `--flag=~/path`, and a directory of that name invites `rm -r ~`. `source` is the flag or
+ * variable. A job that already has a directory `~` keeps it. Throws E_USAGE.
+ */
+const withHome = (path: string, source: string, environment: Environment): string => {
+  const [start] = HOME.exec(path) ?? [];
+  if (start === undefined || existsSync(start)) return path;
+  if (start !== '~')
+    refuseUsage(
+      `${source} ${printable(path)}: only a shell expands ${start}, so use the full path`,
+    );
+  return (environment['HOME'] || homedir()) + path.slice(start.length);
 };
 
 /** The flags keep the expanded text, so that other masters and stored lines have the same path. */

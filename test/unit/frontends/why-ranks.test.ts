@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MpiRanks } from '../../../src/base/records/generated/mpi-ranks.ts';
-import { whyWithRanks } from '../../../src/frontends/cli/commands/why-ranks.ts';
+import { whyWithRanks } from '../../../src/frontends/cli/commands/why.ts';
 
 type Why = Parameters<typeof whyWithRanks>[0];
 

@@ -8,7 +8,7 @@ import { Medium, type SyncMode } from '../../../src/host/fs/mount/medium.ts';
 import { createRegisterFile } from '../../../src/host/fs/registers/register.ts';
 import { openCoordinationDirectory } from '../../../src/host/fs/open.ts';
 import { layout } from '../../../src/base/records/layout.ts';
-import { reachOf } from '../../../src/coordinator/proof/reach.ts';
+import { reachOf } from '../../../src/coordinator/proof/rules/phases.ts';
 import { lineOf, temporaryDirectory } from '../../support/fs.ts';
 
 const QUICK_MS = 0.01;

@@ -7,7 +7,7 @@ import { withoutWrappers } from '../../../src/host/process/wrappers.ts';
 import { campaignHints } from '../../../src/display/text/campaign.ts';
 import { noResult } from '../../../src/runner/scheduler/attempt.ts';
 import { splitWords } from '../../../src/base/strings/words.ts';
-import { BuildWatch } from '../../../src/host/fuzzing/coverage/build-watch.ts';
+import { BuildWatch } from '../../../src/host/fuzzing/coverage/local-children.ts';
 import {
   clearTargetDirectory,
   returnMovedFiles,

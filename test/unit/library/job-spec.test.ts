@@ -7,7 +7,7 @@ import { fromArguments } from '../../../src/library/options/arguments.ts';
 import { FLAGS, JOB_FLAGS } from '../../../src/library/options/flags.ts';
 import { joinFlags, toArguments } from '../../../src/library/options/job-spec.ts';
 import { readSpec } from '../../../src/library/options/parse.ts';
-import { digestOfWork, masterSpecOf } from '../../../src/frontends/submit/work.ts';
+import { digestOfWork, masterSpecOf } from '../../../src/frontends/submit/order.ts';
 import { projectRoot } from '../../tidy/files.ts';
 
 /** The release f8b0a56 has submitted these lines in this directory. */

@@ -32,6 +32,7 @@ import { bounded } from '../../../base/strings/error-text.ts';
 import type { LockKind } from '../../../base/records/lock-kinds.ts';
 import { phaseFailure } from '../../../base/records/lock-texts.ts';
 import { NAME_WON_TWICE } from './messages.ts';
+import type { Reach } from '../../../base/ports/reach.ts';
 
 /**
  * Methods of reading another client's write: reopen a known name, or find a fresh name by listing.
@@ -380,4 +381,16 @@ export const admitTranscripts = (
     (record) => record.generation === generation && record.transcript === own.transcript,
   );
   return agreed ? { ok: true } : refuse('cluster qualification transcript mismatch');
+};
+
+/**
+ * Counts the members that share a client with this master, and those that do not. Members with
+ * injected identities (in tests) count as sharing one client, because they share a kernel.
+ */
+export const reachOf = (members: readonly Member[], rank: number): Reach => {
+  const own = members.find((member) => member.rank === rank);
+  const isHere = (member: Member): boolean =>
+    member.client === own?.client || (member.synthetic && own?.synthetic === true);
+  const here = members.filter(isHere).length;
+  return { here, elsewhere: members.length - here };
 };

@@ -18,6 +18,7 @@ import {
   messageOf,
   refuseUsage,
   storeError,
+  asStoreError,
 } from '../../../base/errors/errors.ts';
 import { isProgrammingError } from '../../../base/errors/expected-failures.ts';
 import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
@@ -47,12 +48,6 @@ const NOT_OPEN: Partial<Record<ListedBug['state'], string>> = {
   fixed: 'it is fixed',
 };
 
-const failed =
-  (operation: string, path: string) =>
-  (error: unknown): never => {
-    throw storeError(operation, path, error);
-  };
-
 const requireBuild = (build: CoverageBuild | null): CoverageBuild => {
   if (build === null)
     refuseUsage('--minimize: the job does not record a build; resume it with --coverage first');
@@ -77,7 +72,9 @@ const minimizeOne = async (
   const paths = [input, ...(isMinimized ? [keptPathOf(output, bug)] : [])].filter(existsSync);
   if (paths.length === 0)
     return { outcome: 'impossible', bytesBefore, reason: 'its input is missing' };
-  const starts = await Promise.all(paths.map((path) => readFile(path).catch(failed('read', path))));
+  const starts = await Promise.all(
+    paths.map((path) => readFile(path).catch(asStoreError('read', path))),
+  );
   const result = await minimize(bug, starts, options).catch((error: unknown) => {
     if (isFlockstepError(error) || isProgrammingError(error)) throw error;
     throw new FlockstepError('E_BUILD', `--minimize: ${messageOf(error)}`);

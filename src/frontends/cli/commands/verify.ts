@@ -1,16 +1,16 @@
 /** `verify DIR`: runs the offline audit of jobs/reader/audit.ts and prints its findings. */
 import { statSync } from 'node:fs';
 import { openCoordinationForReading, openForReading } from '../../../host/fs/open.ts';
-import { plural, printable } from '../../../base/strings/words.ts';
+import { plural, printable, shellWords } from '../../../base/strings/words.ts';
 import { assertValid } from '../../../base/records/envelope.ts';
 import { VERIFICATION, type Verification } from '../../../base/records/generated/verification.ts';
-import { auditDirectory, type Audit } from '../../../jobs/reader/audit.ts';
+import { auditDirectory, type Audit, RECORD_IS_MISSING } from '../../../jobs/reader/audit.ts';
 import {
   auditKeptFiles,
   auditRetiredCopies,
 } from '../../../jobs/reader/exploration/corpus-files.ts';
 import { locateJob } from '../../../jobs/reader/locate.ts';
-import { findJob } from '../../../jobs/reader/open.ts';
+import { findJob, type JobReader } from '../../../jobs/reader/open.ts';
 import { FlockstepError, refuseUsage } from '../../../base/errors/errors.ts';
 import { NOT_BEGUN, openSubmission } from '../../../library/api/steering/queued.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
@@ -20,10 +20,11 @@ import { auditContents, auditRetired } from '../../../jobs/reader/states/content
 import { auditInputs } from '../../../jobs/reader/states/input-audit.ts';
 import { auditIterations } from '../../../jobs/reader/states/iteration-audit.ts';
 import { ContentIndex } from '../../../jobs/store/content-index.ts';
-import { judgeLosses } from './verify-losses.ts';
 import type { RealDirectory } from '../../../host/fs/directory.ts';
 import type { Finding } from '../../../base/records/inspection.ts';
 import { outputLayout } from '../../../base/records/output-layout.ts';
+import { replacedItems } from '../../../jobs/gc/replaced.ts';
+import { remakeAdvice } from '../../../jobs/reader/states/remake-line.ts';
 
 const FINDINGS_MAX = 10_000;
 const FINDINGS_SHOWN = 100;
@@ -93,6 +94,47 @@ const withContents = async (
   const kept = new Set(Array.from(audit.kept?.keys() ?? [], outputLayout.file));
   const others = audit.findings.filter(({ path }) => !kept.has(path));
   return { ...audit, contents: files + kept.size, findings: [...inOutput(findings), ...others] };
+};
+
+interface Judged {
+  readonly findings: Audit['findings'];
+  readonly advice: readonly string[];
+}
+
+/**
+ * Decides which findings are losses, and what fixes each. The last line of a job remakes only the
+ * items that it names. Nothing remakes a result that a newer one has replaced, so the removal of
+ * its record is no fault, whether by `gc` or by a site's purge.
+ */
+const judgeLosses = async (
+  audit: Audit,
+  job: JobReader | null,
+  output: RealDirectory | null,
+): Promise<Judged> => {
+  if (output === null) return { findings: audit.findings, advice: [] };
+  const isEarlier = (item: string): boolean => audit.isSelected?.(item) === false;
+  const isLedgerIntact = audit.findings.every(({ root }) => root === 'output');
+  const hasEarlier = audit.findings.some(({ items = [] }) => items.some(isEarlier));
+  const replaced = isLedgerIntact && hasEarlier ? await replacedItems(job, output) : new Set();
+  const findings = audit.findings.filter(
+    ({ text, items = [] }) => text !== RECORD_IS_MISSING || !replaced.has(items[0]),
+  );
+  const losses = findings.filter(({ root, isUnfinished }) => root === 'output' && !isUnfinished);
+  const earlier = losses.flatMap(({ items = [] }) => items.filter(isEarlier));
+  const advice: string[] = [];
+  if (losses.some(({ items }) => items?.every(isEarlier) !== true))
+    advice.push(`to remake what is lost, ${remakeAdvice(job, 'the job', 'lost')}`);
+  if (earlier.some((item) => !replaced.has(item)))
+    advice.push(
+      'to remake the results that the last run did not select, ' +
+        'repeat the command that selected them with --rerun changed',
+    );
+  if (earlier.some((item) => replaced.has(item)))
+    advice.push(
+      'to remove the results that newer ones have replaced, ' +
+        `run: ${shellWords(['flockstep', 'gc', output.root, '--replaced', '--yes'])}`,
+    );
+  return { findings, advice };
 };
 
 export const verify = async (parsed: Parsed): Promise<number> => {

@@ -34,7 +34,6 @@ import { printRecord } from '../../terminal/output.ts';
 import type { JobReader } from '../../../jobs/reader/open.ts';
 import { readOutdated } from '../../../library/api/status/outdated.ts';
 import { readRanks } from '../../../jobs/reader/mpi-ranks.ts';
-import { whyWithRanks } from './why-ranks.ts';
 import type { MpiRanks } from '../../../base/records/generated/mpi-ranks.ts';
 import { gatherFacts, type Diagnosis } from '../../../jobs/reader/why/facts.ts';
 import { readEarlierSteps } from '../../../jobs/pipelines/overview.ts';
@@ -46,6 +45,8 @@ const SILENCE_MS = 15_000;
 const BEAT_MS = 1_000;
 /** After this long, the current step is printed on a terminal. */
 const NOTICE_MS = 2_000;
+const RANK_LINES_MAX = 20;
+const LINE_CHARACTERS_MAX = 180;
 
 type ChildMessage =
   | { readonly kind: 'doing'; readonly what: string }
@@ -129,6 +130,38 @@ const gatherInChild = async (parsed: Parsed): Promise<Answer> => {
   if (startError !== null)
     return { kind: 'error', code: 'E_LIMIT', message: messageOf(startError) };
   return { kind: 'error', code: 'E_INVARIANT', message: `${what} ended early` };
+};
+
+const shownLine = (line: string): string => printable(line).slice(0, LINE_CHARACTERS_MAX);
+
+const indentedLines = (lines: readonly string[]): string => {
+  const more =
+    lines.length > RANK_LINES_MAX ? [`and ${lines.length - RANK_LINES_MAX} more lines`] : [];
+  return [...lines.slice(0, RANK_LINES_MAX), ...more]
+    .map((line) => `\n  ${shownLine(line)}`)
+    .join('');
+};
+
+/**
+ * Adds the ranks of flockstep.mpi, whose masters are a group. What `why` has found out about the
+ * group concerns the masters, so only its faults are kept.
+ */
+export const whyWithRanks = (why: Why, records: readonly MpiRanks[]): Why => {
+  if (records.length === 0) return why;
+  const failure = records.find(({ hasFailed }) => hasFailed)?.lines[0];
+  const ranks = indentedLines(
+    records.flatMap(({ hasFailed, lines }) => lines.slice(Number(hasFailed))),
+  );
+  const common = { remedy: '', master: null, item: null };
+  if (failure !== undefined) {
+    const text = `The run has failed: ${shownLine(failure)}. Shortly before, this was so:${ranks}`;
+    return { ...why, exitCode: 1, causes: [{ ...common, cause: 'interrupted-group', text }] };
+  }
+  // Masters of protocol 1 look idle while their ranks compute. All masters end a real deadlock themselves.
+  const faults = why.exitCode === 0 ? [] : why.causes.filter(({ cause }) => cause !== 'deadlock');
+  const exitCode = faults.length === 0 ? 0 : why.exitCode;
+  const text = `The ranks of the MPI program:${ranks}`;
+  return { ...why, exitCode, causes: [...faults, { ...common, cause: 'working-group', text }] };
 };
 
 const recordOf = (answer: Extract<Answer, { kind: 'seen' }>, parsed: Parsed): Why => {

@@ -1,7 +1,7 @@
 /** Facts about a file system for `doctor` and `why`. They decide nothing in a run. */
 import { constants, fstatSync, futimesSync, linkSync, statfsSync, unlinkSync } from 'node:fs';
 import { unlessFailing } from '../../../base/errors/expected-failures.ts';
-import { withFileSync } from '../descriptor.ts';
+import { withFileSync } from '../descriptors.ts';
 
 export interface SpaceFacts {
   readonly bytesFree: number;

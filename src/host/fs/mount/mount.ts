@@ -8,7 +8,7 @@ import { constants, readFileSync, readlinkSync, realpathSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { unescaped } from '../../../base/mounts/escapes.ts';
 import { unlessFailing } from '../../../base/errors/expected-failures.ts';
-import { withFileSync } from '../descriptor.ts';
+import { withFileSync } from '../descriptors.ts';
 
 export interface MountFacts {
   readonly type: string;

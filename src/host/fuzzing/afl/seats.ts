@@ -11,7 +11,7 @@
 import { readFile } from 'node:fs/promises';
 import { makeDirectoriesDurable } from '../../fs/durable.ts';
 import { createOnceAt } from '../../fs/publish.ts';
-import { storeError } from '../../../base/errors/errors.ts';
+import { asStoreError } from '../../../base/errors/errors.ts';
 import { namesIn } from './names.ts';
 
 export interface Seat {
@@ -62,10 +62,7 @@ export class Seats {
   async #try(number: number, listed: number, view: SeatView): Promise<Seat | null> {
     const path = `${this.#directory}/${number}.${listed}`;
     let line: string | null = '- 0 free';
-    if (listed > 0)
-      line = await readFile(path, 'latin1').catch((error: unknown) => {
-        throw storeError('read', path, error);
-      });
+    if (listed > 0) line = await readFile(path, 'latin1').catch(asStoreError('read', path));
     // This master has made the claim, but was told of an error.
     if (line.startsWith(this.#incarnation) && line.endsWith('held\n'))
       return { number, claim: listed, wasLost: true };

@@ -6,8 +6,8 @@
  * The scratch directory is registered with neighbours.ts, so the next master on this host removes
  * it after a crash.
  */
+import { type BigIntStats, chmodSync, rmSync, statSync } from 'node:fs';
 import { randomBytes } from 'node:crypto';
-import { chmodSync, rmSync, statSync } from 'node:fs';
 import { basename } from 'node:path';
 import { copyInput } from '../../fs/input-calls.ts';
 import { removeGradually } from '../../fs/remove-gradually.ts';
@@ -22,7 +22,7 @@ import type {
   Unmeasured,
 } from '../../../base/ports/children.ts';
 import type { Assignment } from '../../../base/ports/workers.ts';
-import type { ExploreOptions } from '../../../base/records/exploration/options.ts';
+import type { ExploreOptions, CoverageBuild } from '../../../base/records/exploration/options.ts';
 import { invariant } from '../../../base/errors/assert.ts';
 import { errnoOf, isFlockstepError, storeError } from '../../../base/errors/errors.ts';
 import { OUTPUT_FILES_MAX } from '../../../base/records/limits.ts';
@@ -31,13 +31,16 @@ import { printable } from '../../../base/strings/words.ts';
 import { killMarked } from '../../process/process-group.ts';
 import { makePrivateDirectory, scratchParent } from '../../workers/host-resources.ts';
 import { type Neighbours, newScratch, registerScratch } from '../../workers/neighbours.ts';
-import { BuildWatch } from './build-watch.ts';
 import { configureEngine, warnOfVariables } from './engines.ts';
 import { TargetChecks } from './target-checks.ts';
 import { Workspace, type Source } from './workspace.ts';
 import { ignoreFailure, isProgrammingError } from '../../../base/errors/expected-failures.ts';
+import { cachedStatus, isUnchanged } from '../../fs/file-stamp.ts';
+import { withoutWrappers } from '../../process/wrappers.ts';
 
 const FEATURES = '.features';
+/** The builds may lie on a file server, which must not get a request for each execution. */
+const BUILD_CHECK_MS = 5_000;
 
 export interface LocalChildrenOptions {
   readonly explore: ExploreOptions;
@@ -46,6 +49,41 @@ export interface LocalChildrenOptions {
   /** Larger files are left out. */
   readonly bytesMax: number;
   readonly warn: (text: string) => void;
+}
+
+/** Warns once of each build whose file changes during the run. */
+export class BuildWatch {
+  readonly #warn: (text: string) => void;
+  /** The status of each path, until its change has been reported. */
+  readonly #versions = new Map<string, BigIntStats | null>();
+  #checkedAtMs = performance.now();
+
+  constructor(build: CoverageBuild | null, warn: (text: string) => void) {
+    this.#warn = warn;
+    for (const argv of [build?.argv, build?.sanitizerArgv]) {
+      const [path] = withoutWrappers(argv ?? []);
+      if (path !== undefined) this.#versions.set(path, cachedStatus(bytesOfText(path)));
+    }
+  }
+
+  checkIfDue(): void {
+    if (performance.now() - this.#checkedAtMs >= BUILD_CHECK_MS) this.check();
+  }
+
+  check(): void {
+    this.#checkedAtMs = performance.now();
+    for (const [path, before] of this.#versions) {
+      // A missing build is no change here, because each attempt to start it reports an error.
+      const now = cachedStatus(bytesOfText(path)) ?? before;
+      this.#versions.set(path, now);
+      if (isUnchanged(before, now)) continue;
+      this.#versions.delete(path);
+      this.#warn(
+        `${printable(path)} changed during the run, so edges and bugs of two builds may be mixed; ` +
+          'the next run measures the corpus and the findings again',
+      );
+    }
+  }
 }
 
 export class LocalChildren implements ChildrenPort {

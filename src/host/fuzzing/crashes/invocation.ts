@@ -7,7 +7,7 @@ import { bytesOfText, replaceRawBytes } from '../../../base/strings/bytes.ts';
 import { shellWords } from '../../../base/strings/words.ts';
 import { AFL_INPUT, standaloneDriverWords, withExtension } from '../coverage/harness.ts';
 import { unlessFailing } from '../../../base/errors/expected-failures.ts';
-import { withFileSync } from '../../fs/descriptor.ts';
+import { withFileSync } from '../../fs/descriptors.ts';
 import { OUT_OF_MEMORY } from '../../../base/records/exploration/memory.ts';
 import { limitingWords } from './out-of-memory.ts';
 import { sanitizerVariables } from './sanitizer-options.ts';

@@ -24,7 +24,7 @@ import { join } from 'node:path';
 import { errnoOf } from '../../../base/errors/errors.ts';
 import { NO_BYTES } from './output-limit.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
-import { withFileSync } from '../../fs/descriptor.ts';
+import { withFileSync } from '../../fs/descriptors.ts';
 
 const READ_BYTES = 64 * 1024;
 /**

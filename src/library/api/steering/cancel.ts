@@ -2,8 +2,8 @@
 import { QueuedJob } from '../../../jobs/batch/queued-job.ts';
 import { refuseUsage } from '../../../base/errors/errors.ts';
 import { printable } from '../../../base/strings/words.ts';
-import type { CancelOutcome } from '../../../runner/steering/cancel.ts';
-import { storeCancel } from '../../../runner/steering/store.ts';
+import { type CancelOutcome, CANCELLED } from '../../../runner/steering/cancel.ts';
+import { storeCancel, storeHeldCancel } from '../../../runner/steering/store.ts';
 import { StoredLogs, storedSelector } from '../../../runner/steering/target.ts';
 import {
   ID_CHARACTERS_MIN,
@@ -15,7 +15,6 @@ import {
 import type { ItemResult } from '../../../jobs/reader/results/item-result.ts';
 import { listingOf } from '../../../jobs/reader/results/listing.ts';
 import { rowsForQueries } from '../../../jobs/reader/named-items.ts';
-import { cancelInQueue } from './cancel-queued.ts';
 import { NOT_BEGUN, queuedJob } from './queued.ts';
 import {
   checkRelease,
@@ -28,6 +27,10 @@ import {
   type Steerable,
 } from './request.ts';
 import { sha256OfFile } from '../../../host/fs/content.ts';
+import type { Confirmation } from '../../../runner/steering/confirm.ts';
+import type { StoredRequest } from '../../../base/records/record-kinds.ts';
+
+const BEGUN = 'a master started in the meantime, and may have missed it: cancel the items again';
 
 const TEXTS: Readonly<Record<CancelOutcome | 'requested', string>> = {
   requested: 'will be cancelled, unless it finishes first',
@@ -81,6 +84,60 @@ const itemsOf = async (rowsFor: RowsFor, queries: readonly string[]): Promise<It
   const items = Array.from(fitting, ([query, found]) => itemOf(found, query));
   // An item of a queued job has an empty key.
   return [...new Map(items.map((row) => [row.item === '' ? row : row.item, row])).values()];
+};
+
+const outcomeOf = ({ status, reason }: ItemResult): CancelOutcome => {
+  if (status === 'done') return 'done';
+  if (status !== 'failed') return 'cancelled-waiting';
+  return reason === CANCELLED ? 'cancelled-before' : 'failed';
+};
+
+/** The request names each item, so no other item that waits may have its name. */
+const checkUnique = (names: ReadonlySet<string>, results: Iterable<ItemResult>): void => {
+  const seen = new Map<string, ItemResult>();
+  for (const result of results) {
+    const { name, status, current } = result;
+    if (name === null || !names.has(name) || status !== 'waiting' || !current) continue;
+    const other = seen.get(name);
+    if (other !== undefined)
+      refuseAmbiguous(
+        `${JSON.stringify(printable(name))} until a master has started`,
+        [other, result].map(({ origin }) => origin ?? name),
+      );
+    seen.set(name, result);
+  }
+};
+
+/**
+ * `cancel` for a job whose masters have not listed the inputs yet. `found` are the items to cancel,
+ * among all `results` of the queued job.
+ */
+const cancelInQueue = async (
+  { steerable, queued }: { readonly steerable: Steerable; readonly queued: QueuedJob },
+  {
+    found,
+    results,
+  }: { readonly found: readonly ItemResult[]; readonly results: Iterable<ItemResult> },
+): Promise<{ record: StoredRequest; confirmation: Confirmation }> => {
+  const open = found.filter(({ status }) => status === 'waiting' || status === 'running');
+  const names = new Set(open.flatMap(({ name, current }) => (current ? (name ?? []) : [])));
+  checkUnique(names, results);
+  const items = open.map(({ item }) => item).filter((item) => item !== '');
+  const { record } = await storeHeldCancel(
+    steerable.ports,
+    queued.end.state.epoch,
+    { items, names: [...names] },
+    (await queued.job?.ledger())?.states[0]?.applied,
+  );
+  // A master reads these requests once, when it begins to list.
+  const hasBegun = (await QueuedJob.open(steerable.directory)) === null;
+  const confirmation = await confirm(steerable, record);
+  const outcomes = found.map(outcomeOf);
+  const trouble = hasBegun ? BEGUN : confirmation.trouble;
+  return {
+    record,
+    confirmation: { ...confirmation, trouble, outcomes: trouble === '' ? outcomes : [] },
+  };
 };
 
 const store = async (
