@@ -120,7 +120,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'failed-member-keeps-its-work',
     file: 'coordinator/lifecycle/session.ts',
-    text: 'lifecycle.work.abandon(error);',
+    text: 'lifecycle.work.abandon?.(error);',
     replacement: '',
     tests: ['model/coordinator-alone'],
     pattern: /fail closed/,
@@ -571,7 +571,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'root-names-no-caller',
-    file: 'coordinator/rpc/partners.ts',
+    file: 'coordinator/rpc/caller-list.ts',
     text: "if (paired.length === 0) return '';",
     replacement: "if (paired.length >= 0) return '';",
     tests: ['model/group-size'],
@@ -739,7 +739,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'export-trusts-a-cached-status',
-    file: 'jobs/export/tree.ts',
+    file: 'jobs/export/removed-paths.ts',
     text: 'return isGone(error);',
     replacement: 'return false;',
     tests: ['process/jobs/export'],

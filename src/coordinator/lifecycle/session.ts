@@ -168,7 +168,7 @@ export class Session {
         : ((await this.viewRun.eviction(first)) ?? (await prover.explain(first)));
     const { own, options, ports, control, rank } = this.membership;
     publishFailure(own, error, prover.failedGeneration, 'stopping');
-    lifecycle.work.abandon(error);
+    lifecycle.work.abandon?.(error);
     const calls = Promise.all([this.viewRun.endCalls(), this.endMemberCalls({ isOrderly: false })]);
     // A generation in flight ends by its deadline, or as soon as a peer reports a failure, so all
     // masters count the same generations. A result that is being published completes now or never.

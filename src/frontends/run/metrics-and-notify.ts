@@ -5,13 +5,14 @@
 import type { Report } from '../../jobs/reader/report-record.ts';
 import type { MasterMessage } from '../../base/records/generated/master-message.ts';
 import type { FlagValues } from '../../library/options/flags.ts';
-import { BugNotices, endEvent, Notifier, type Event } from '../../display/monitoring/notify.ts';
+import { BugNotices } from '../../display/monitoring/bug-notices.ts';
 import {
   MetricsFile,
   mergeFigures,
   type FinalCounts,
 } from '../../display/monitoring/metrics-file.ts';
 import type { Figures } from '../../display/text/metrics.ts';
+import { endEvent, Notifier, type Event } from '../../display/monitoring/notify.ts';
 import { failureWarning, noteWriteFailure } from '../terminal/output.ts';
 import type { Settings } from '../../library/options/settings.ts';
 

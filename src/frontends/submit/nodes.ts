@@ -1,6 +1,6 @@
 /** Asks for the nodes of a `submit` line, and changes those of a submission that is still in the queue. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { BatchJob, BatchJobs } from '../../jobs/batch/batch-system.ts';
+import type { BatchJob } from '../../jobs/batch/batch-system.ts';
 import { storeEnvironment } from '../../jobs/batch/environment.ts';
 import { redrawName } from '../../jobs/batch/names.ts';
 import { allocationsOf, forgetQueue, queueOf } from '../../jobs/batch/queue.ts';
@@ -9,7 +9,6 @@ import {
   reconcile,
   type Nodes,
   type ReconcileOptions,
-  isBatchError,
 } from '../../jobs/batch/reconcile.ts';
 import { ENDING_MS, MISSING_MS, validOf } from '../../jobs/batch/rules/queue-plan.ts';
 import { isStopped, stopAllocations } from '../../jobs/batch/stop.ts';
@@ -17,7 +16,13 @@ import type { StoredSubmission } from '../../jobs/batch/submission.ts';
 import { addMissing } from '../../jobs/batch/version-1.ts';
 import { FlockstepError, messageOf } from '../../base/errors/errors.ts';
 import { plural } from '../../base/strings/words.ts';
-import { ignoreFailure, onFailure } from '../../base/errors/expected-failures.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
+import {
+  choicesOf,
+  isAboveMemoryLimit,
+  withAcceptedMemory,
+  type Accepted,
+} from './memory-fallback.ts';
 import type { Order } from './order.ts';
 import { announceToEarlier } from './step.ts';
 
@@ -83,69 +88,6 @@ export const wantNodes = async (submission: StoredSubmission, wanted: Nodes): Pr
   const { nodes, options = [] } = (await submission.wanted()) ?? {};
   if (nodes !== wanted.nodes || optionsDigest(options) !== optionsDigest(wanted.options))
     await submission.want(wanted);
-};
-
-type Options = BatchJobs['options'];
-
-interface Accepted {
-  readonly options: Options;
-  readonly ids: readonly string[];
-  /** The batch system has queued the batch jobs, but will not start them. */
-  readonly isAboveLimit: boolean;
-}
-
-/** The options of the order, and then its fallbacks. */
-const choicesOf = ({ jobs, plan }: Order): Options[] => [
-  jobs.options,
-  ...(plan.fallbacks ?? []).map((options) => [...options]),
-];
-
-const isAboveMemoryLimit = async (
-  order: Order,
-  jobs: BatchJobs,
-  id: string | undefined,
-): Promise<boolean> => {
-  if (id === undefined || choicesOf(order).length === 1) return false;
-  return (await order.system.exceedsMemoryLimit?.(jobs, id).catch(onFailure(false))) === true;
-};
-
-const warnOfLess = ({ jobs, warn }: Order, options: Options, cause: string): void => {
-  const instead = options.filter((word) => !jobs.options.includes(word) && /mem|h_/.test(word));
-  const given =
-    instead.length === 0 ? "get the site's default memory" : `ask for ${instead.join(' ')}`;
-  warn(
-    `warning: the site refuses the request for all memory of a node (${cause}), so the batch jobs ${given}; ` +
-      '--batch-option can request another amount',
-  );
-};
-
-/**
- * Asks for less memory at a site that refuses that of a whole node. Calls `submit` with one choice
- * of options after another. Throws the refusal of the last.
- */
-const withAcceptedMemory = async (
-  order: Order,
-  submit: (options: Options) => Promise<Accepted>,
-): Promise<Accepted> => {
-  let choices = choicesOf(order);
-  let cause: string | undefined;
-  for (;;) {
-    const [options = [], ...others] = choices;
-    try {
-      const accepted = await submit(options);
-      if (!accepted.isAboveLimit && cause !== undefined) warnOfLess(order, options, cause);
-      if (!accepted.isAboveLimit || others.length === 0) return accepted;
-      cause ??= 'it exceeds a limit';
-      choices = others;
-    } catch (error) {
-      const isRefusal = isBatchError(error) && error.details.isRefusal === true;
-      if (!isRefusal || others.length === 0) throw error;
-      if (order.system.refusalKind(error.message) === 'job-limit') throw error;
-      cause ??= error.message;
-      // A refusal that does not mention memory probably has another cause, which one more request shows.
-      choices = /mem/i.test(error.message) ? others : others.slice(-1);
-    }
-  }
 };
 
 /** As `askForNodes`, for a new submission, whose options the site has not seen yet. */

@@ -7,28 +7,27 @@
  * Paths are text, so that JSON can hold them. In a name that is not UTF-8, each byte from 0x80 is
  * written as a lone surrogate from U+DC80.
  */
+import { isUtf8 } from 'node:buffer';
 import {
-  constants,
-  readdirSync,
-  readlinkSync,
-  type Stats,
   chmodSync,
+  constants,
   createReadStream,
   createWriteStream,
   existsSync,
   linkSync,
   lstatSync,
   mkdirSync,
+  readdirSync,
   renameSync,
   rmdirSync,
   unlinkSync,
   utimesSync,
   statSync,
   type BigIntStats,
+  type Stats,
 } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { isUtf8 } from 'node:buffer';
 import { copyFile, link, symlink } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { FlockstepError, errnoOf, storeError, withStoreError } from '../../base/errors/errors.ts';
 import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
@@ -46,14 +45,9 @@ import {
 } from '../../host/fs/user-files.ts';
 import { freshStatus, modifiedUsOf } from '../../host/fs/file-stamp.ts';
 import { yoursName } from '../../base/strings/yours.ts';
+import { RemovedPaths } from './removed-paths.ts';
 import { renewName } from '../../host/fs/name-cache.ts';
 import { COPIED_BYTES_MAX } from '../store/file-digests.ts';
-import { closeQuietly, isGone, openFresh } from '../../host/fs/read.ts';
-import { BoundedMap } from '../../base/async/bounded-map.ts';
-
-const FLAGS = constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOFOLLOW;
-/** An export works on a few directories at a time. */
-const LISTINGS_MAX = 256;
 
 export type Content =
   | { readonly bytes: Uint8Array }
@@ -106,49 +100,6 @@ export const fitsBelow = (root: string, path: string): boolean => {
 
 /** Resolves to null, or to a text such as "is damaged". */
 type FaultOf = (path: string) => Promise<string | null>;
-
-/** Nothing but a file or directory is opened, because that can wake the writer of a FIFO. */
-const isGoneFromServer = (path: Buffer, status: Stats): boolean => {
-  try {
-    if (status.isSymbolicLink()) readlinkSync(path);
-    else if (status.isFile() || status.isDirectory()) closeQuietly(openFresh(path, FLAGS));
-    return false;
-  } catch (error) {
-    ignoreFailure(error);
-    return isGone(error);
-  }
-};
-
-/**
- * Finds the paths of an export that another client has removed, while this one still has their
- * status in its cache. A listing and an open both reach the server. The listing comes first,
- * because one serves all files of a directory.
- */
-class RemovedPaths {
-  private readonly hostPath: (path: string) => Buffer;
-  /** The paths in each directory, the most recently used last. */
-  private readonly listings = new BoundedMap<ReadonlySet<string>>(LISTINGS_MAX);
-
-  constructor(hostPath: (path: string) => Buffer) {
-    this.hostPath = hostPath;
-  }
-
-  /** `status` is what this client says of the path. */
-  has(path: string, status: Stats): boolean {
-    // A listing also lacks a newer file, and may spell a name otherwise.
-    return (
-      !this.listingOf(dirname(path)).has(path) && isGoneFromServer(this.hostPath(path), status)
-    );
-  }
-
-  private listingOf(folder: string): ReadonlySet<string> {
-    const list = (): string[] => unlessFailing(() => readdirSync(this.hostPath(folder))) ?? [];
-    return this.listings.remembered(
-      folder,
-      () => new Set(list().map((name) => join(folder, name))),
-    );
-  }
-}
 
 export class ExportTree {
   readonly root: string;

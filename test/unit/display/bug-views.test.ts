@@ -3,7 +3,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Bug } from '../../../src/jobs/reader/exploration/bugs.ts';
 import type { FoundInput } from '../../../src/jobs/reader/exploration/campaign.ts';
-import { BugNotices, type Notice } from '../../../src/display/monitoring/notify.ts';
+import { BugNotices } from '../../../src/display/monitoring/bug-notices.ts';
+import type { Notice } from '../../../src/display/monitoring/notify.ts';
 import type { Campaign } from '../../../src/base/records/exploration/entry.ts';
 import {
   BUGS_SHOWN,

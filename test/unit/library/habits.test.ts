@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { PARALLEL_OPTIONS } from '../../../src/library/options/parallel-options.ts';
-import { hintForOption } from '../../../src/library/options/arguments.ts';
+import { hintForOption } from '../../../src/library/options/foreign-options.ts';
 import { parse, type Parsed } from '../../../src/library/options/parse.ts';
 import { placeholderWarnings } from '../../../src/library/options/placeholders.ts';
 import { fixture } from '../support/values.ts';

@@ -1,0 +1,47 @@
+/**
+ * The event `bug` of `--notify-bugs`. One command runs at a time, and the bugs that are found meanwhile
+ * share the next one, so that many bugs neither start many commands nor delay the end of the run.
+ */
+import type { MasterMessage } from '../../base/records/generated/master-message.ts';
+import { campaignLines, findingsHint, newBugsText } from '../text/campaign.ts';
+import type { Notice } from './notify.ts';
+import { SerialQueue } from '../../base/async/queues.ts';
+
+type Found = Omit<Extract<MasterMessage, { kind: 'bug' }>, 'schema' | 'kind'>;
+
+const noticeOf = ({ count, done, failed, left, campaign }: Found, output: string): Notice => {
+  const { id = '', title = '' } = campaign.newestBug ?? {};
+  const message = [
+    `flockstep: ${newBugsText({ count, id, title })}`,
+    ...campaignLines(campaign).map((line) => `  ${line}`),
+    ...findingsHint(campaign, [output]),
+  ].join('\n');
+  return { event: 'bug', message, counts: { done, failed, left }, exitStatus: null, campaign };
+};
+
+export class BugNotices {
+  private readonly send: (notice: Notice) => Promise<void>;
+  /** The output directory, for the command that the message suggests. */
+  private readonly output: string;
+  private waiting: Found | null = null;
+  private readonly sending = new SerialQueue();
+
+  constructor(send: (notice: Notice) => Promise<void>, output: string) {
+    this.send = send;
+    this.output = output;
+  }
+
+  add(found: Found): void {
+    this.waiting = { ...found, count: found.count + (this.waiting?.count ?? 0) };
+    void this.sending.run(async () => {
+      const { waiting } = this;
+      this.waiting = null;
+      if (waiting !== null) await this.send(noticeOf(waiting, this.output));
+    });
+  }
+
+  /** Resolves when all bugs so far have been sent. */
+  settled(): Promise<void> {
+    return this.sending.idle();
+  }
+}

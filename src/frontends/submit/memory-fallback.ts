@@ -1,0 +1,65 @@
+/** Asks for less memory at a site that refuses that of a whole node. */
+import type { BatchJobs } from '../../jobs/batch/batch-system.ts';
+import { isBatchError } from '../../jobs/batch/reconcile.ts';
+import type { Order } from './order.ts';
+import { onFailure } from '../../base/errors/expected-failures.ts';
+
+type Options = BatchJobs['options'];
+
+export interface Accepted {
+  readonly options: Options;
+  readonly ids: readonly string[];
+  /** The batch system has queued the batch jobs, but will not start them. */
+  readonly isAboveLimit: boolean;
+}
+
+/** The options of the order, and then its fallbacks. */
+export const choicesOf = ({ jobs, plan }: Order): Options[] => [
+  jobs.options,
+  ...(plan.fallbacks ?? []).map((options) => [...options]),
+];
+
+export const isAboveMemoryLimit = async (
+  order: Order,
+  jobs: BatchJobs,
+  id: string | undefined,
+): Promise<boolean> => {
+  if (id === undefined || choicesOf(order).length === 1) return false;
+  return (await order.system.exceedsMemoryLimit?.(jobs, id).catch(onFailure(false))) === true;
+};
+
+const warnOfLess = ({ jobs, warn }: Order, options: Options, cause: string): void => {
+  const instead = options.filter((word) => !jobs.options.includes(word) && /mem|h_/.test(word));
+  const given =
+    instead.length === 0 ? "get the site's default memory" : `ask for ${instead.join(' ')}`;
+  warn(
+    `warning: the site refuses the request for all memory of a node (${cause}), so the batch jobs ${given}; ` +
+      '--batch-option can request another amount',
+  );
+};
+
+/** Calls `submit` with one choice of options after another. Throws the refusal of the last. */
+export const withAcceptedMemory = async (
+  order: Order,
+  submit: (options: Options) => Promise<Accepted>,
+): Promise<Accepted> => {
+  let choices = choicesOf(order);
+  let cause: string | undefined;
+  for (;;) {
+    const [options = [], ...others] = choices;
+    try {
+      const accepted = await submit(options);
+      if (!accepted.isAboveLimit && cause !== undefined) warnOfLess(order, options, cause);
+      if (!accepted.isAboveLimit || others.length === 0) return accepted;
+      cause ??= 'it exceeds a limit';
+      choices = others;
+    } catch (error) {
+      const isRefusal = isBatchError(error) && error.details.isRefusal === true;
+      if (!isRefusal || others.length === 0) throw error;
+      if (order.system.refusalKind(error.message) === 'job-limit') throw error;
+      cause ??= error.message;
+      // A refusal that does not mention memory probably has another cause, which one more request shows.
+      choices = /mem/i.test(error.message) ? others : others.slice(-1);
+    }
+  }
+};

@@ -1,0 +1,54 @@
+/** Says what flockstep has for an option of sbatch, GNU parallel, xargs or make that it does not know. */
+import type { FlagName } from './flags.ts';
+import { PARALLEL_OPTIONS } from './parallel-options.ts';
+import type { CommandSpec } from './table.ts';
+
+/** The foreign spellings, and each flag that may be meant with what it sets. */
+const MEANINGS: readonly (readonly [string, Partial<Record<FlagName, string>>])[] = [
+  ['-o --out --outdir --output-dir', { output: 'the directory of the job' }],
+  ['--chdir --wd --cwd --work-dir -C -D', { workdir: 'where each command starts' }],
+  [
+    '--mem --memory --mem-per-cpu --mem-per-gpu --memfree --memsuspend',
+    {
+      'memory-per-item': 'the memory of one command',
+      'batch-option': 'an option of the batch job',
+    },
+  ],
+  [
+    '--cpus-per-task --cpus --threads -c',
+    { 'cpus-per-item': 'the CPUs of one command', cpus: 'those of each batch job' },
+  ],
+  [
+    '--gres --gpus --gpus-per-task --gpus-per-node -G',
+    { 'gpus-per-item': 'the GPUs of one command', gpus: 'those of each batch job' },
+  ],
+  ['--retries', { 'max-attempts': 'the attempts of an item' }],
+  ['-p', { partition: 'the partition' }],
+  ['-A', { account: 'the account' }],
+  ['-t', { time: 'the time limit of each batch job' }],
+  ['-N', { nodes: 'the number of batch jobs' }],
+];
+
+/** `typed` may have a value, as in `--mem=4G` and `-c4`. Null if the command has nothing for it. */
+export const hintForOption = (
+  typed: string,
+  { flags, takesCommand }: CommandSpec,
+): string | null => {
+  const name = typed.startsWith('--') ? typed.replace(/=.*/s, '') : typed.slice(0, 2);
+  if (name === '--touch' && takesCommand === true)
+    return 'only `flockstep run` can accept existing results';
+  const [, meanings = {}] = MEANINGS.find(([names]) => names.split(' ').includes(name)) ?? [];
+  const hints = Object.entries(meanings)
+    .filter(([flag]) => flags.includes(flag as FlagName))
+    .map(([flag, what]) => `--${flag} sets ${what}`);
+  const own = hints.length === 0 ? null : hints.join(', and ');
+  const [, advice] = PARALLEL_OPTIONS.find(([names]) => names.split(' ').includes(name)) ?? [];
+  if (advice === undefined || takesCommand !== true) return own;
+  const named = Array.from(advice.matchAll(/(?<!\S)--([a-z-]+)/g), ([, flag]) => flag as FlagName);
+  if (!named.every((flag) => flags.includes(flag))) return own ?? 'this command has no equivalent';
+  const guess = `if you mean GNU parallel’s ${name}: ${advice}`;
+  // For `submit`, a single letter is more likely an option of the batch system.
+  if (flags.includes('batch-option') && name.length === 2)
+    return own ?? `--batch-option sets an option of the batch job; ${guess}`;
+  return own === null ? advice : `${own}; ${guess}`;
+};
