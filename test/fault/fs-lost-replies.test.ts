@@ -227,6 +227,22 @@ describe('lost replies and late errors', { skip: shimMissing }, () => {
     assert.ok(performance.now() - fromMs >= 2_000, 'it was tried for two seconds');
   });
 
+  it('syncs each parent of new directories once, and a directory that must survive empty', async (test) => {
+    const root = await freshRoot(test);
+    const syncedBy = (call: DriverCall): string[] => {
+      const earlier = shim.struck().length;
+      valueOf(under(root, [`fsync delay 1 * ${root}`], call));
+      return shim
+        .struck()
+        .slice(earlier)
+        .map((line) => line.slice(line.indexOf(root)).replace(root, '.'));
+    };
+    assert.deepEqual(syncedBy({ call: 'makeDirectory', root, path: 'a/b' }), ['./a/b', './a', '.']);
+    const paths = ['c/1', 'c/2', 'd'];
+    assert.deepEqual(syncedBy({ call: 'makeContainers', root, paths }), ['./c', '.']);
+    assert.deepEqual(readdirSync(`${root}/c`), ['1', '2']);
+  });
+
   it('counts a failed sync of a register and of a new directory', async (test) => {
     const root = await freshRoot(test);
     const register = under(root, ['fsync fail EIO 2 registers/'], {

@@ -19,11 +19,7 @@ interface Fault {
 
 const FAULTS: readonly Fault[] = [
   { probe: 'file_fsync', rule: 'fsync fail EIO * left/current' },
-  {
-    probe: 'directory_fsync',
-    // The second sync of this directory: the first one belongs to its making.
-    rule: 'fsync fail EINVAL 2 /left$',
-  },
+  { probe: 'directory_fsync', rule: 'fsync fail EINVAL 1 /left$' },
   { probe: 'same_directory_replace', rule: 'rename fail EACCES * left/current' },
   { probe: 'same_directory_replace', rule: 'rename grant - * left/current' },
   { probe: 'cross_directory_replace', rule: 'rename fail EXDEV * right/cross' },

@@ -25,6 +25,7 @@ export type DriverCall =
       readonly writes: number;
     }
   | { readonly call: 'append'; readonly root: string; readonly path: string; readonly text: string }
+  | { readonly call: 'makeContainers'; readonly root: string; readonly paths: string[] }
   | { readonly call: 'makeDirectory'; readonly root: string; readonly path: string }
   | { readonly call: 'remove'; readonly root: string; readonly path: string }
   | { readonly call: 'lock'; readonly root: string; readonly path: string; readonly times: number }
@@ -82,6 +83,8 @@ const perform = async (call: DriverCall): Promise<unknown> => {
       return new RealDirectory(call.root).append(call.path, Buffer.from(call.text));
     case 'makeDirectory':
       return new RealDirectory(call.root).makeDirectory(call.path);
+    case 'makeContainers':
+      return new RealDirectory(call.root).makeContainers(call.paths);
     case 'remove':
       return new RealDirectory(call.root).remove(call.path);
     case 'lock':

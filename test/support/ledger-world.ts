@@ -4,13 +4,14 @@
  */
 import { FlockstepError } from '../../src/base/errors/errors.ts';
 import { isNumberName } from '../../src/base/records/ids.ts';
+import { layout } from '../../src/base/records/layout.ts';
+import { segmentName } from '../../src/base/records/segment.ts';
 import type { Lease } from '../../src/base/records/items/item.ts';
 import type { Clock } from '../../src/base/ports/clock.ts';
 import type { CreateOnceOutcome, SharedDirectory } from '../../src/base/ports/directory.ts';
 import type { LockDescriptor, LockOutcome, LockPort } from '../../src/base/ports/locks.ts';
 import { silentLog } from '../../src/base/ports/log.ts';
 import { Ledger } from '../../src/runner/ledger/ledger.ts';
-import { makeLedger } from '../../src/runner/ledger/selection/job-record.ts';
 import type { LedgerOptions, LedgerPorts } from '../../src/runner/ledger/types.ts';
 
 export interface Faults {
@@ -111,16 +112,13 @@ export class World {
     this.random = seeded(seed);
     this.faults = { ...noFaults, ...faults };
     // As whoever creates the job does.
-    void makeLedger(
-      {
-        makeDirectory: async (path) => {
-          const segments = path.split('/');
-          for (let i = 1; i <= segments.length; i++)
-            this.directories.add(segments.slice(0, i).join('/'));
-        },
-      },
-      { epoch: EPOCH, shards: 16, origin: ORIGIN },
-    );
+    for (let shard = 0; shard < 16; shard++)
+      this.#addDirectory(layout.segment(EPOCH, shard, segmentName(1, ORIGIN)));
+  }
+
+  #addDirectory(path: string): void {
+    const segments = path.split('/');
+    for (let i = 1; i <= segments.length; i++) this.directories.add(segments.slice(0, i).join('/'));
   }
 
   chance(probability: number): boolean {
@@ -217,9 +215,11 @@ export class World {
       createOnce: (path, bytes) => this.#createOnce(path, bytes, life),
       makeDirectory: async (path) => {
         await this.#delay(life);
-        const segments = path.split('/');
-        for (let i = 1; i <= segments.length; i++)
-          this.directories.add(segments.slice(0, i).join('/'));
+        this.#addDirectory(path);
+      },
+      makeContainers: async (paths) => {
+        await this.#delay(life);
+        for (const path of paths) this.#addDirectory(path);
       },
       retire: async (path, target) => {
         await this.#delay(life);

@@ -210,6 +210,7 @@ const DIRECTORY_METHODS: Retryable<SharedDirectory> = {
   // A second sync may succeed although the first has dropped the data.
   makeDurable: false,
   makeDirectory: true,
+  makeContainers: true,
   examine: true,
   keepsOwnTime: true,
   hasOneClock: true,

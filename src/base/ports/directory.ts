@@ -133,6 +133,11 @@ export interface SharedDirectory {
   /** Durably creates a directory and its missing parents. The directory may already exist. */
   makeDirectory(path: SharedPath): Promise<void>;
   /**
+   * Like `makeDirectory` with fewer syncs, for directories that matter only for their contents. A crash
+   * may lose one that has no durable entry yet, so a later run must create it again.
+   */
+  makeContainers(paths: readonly SharedPath[]): Promise<void>;
+  /**
    * Like `readFresh`, for a path that may hold any kind of file. Returns refusals instead of
    * throwing.
    */

@@ -251,7 +251,7 @@ const openRegister = async (
   failure: FirstError,
 ): Promise<OwnRegister> => {
   const { incarnation } = ports;
-  for (const path of FIXED_DIRECTORIES) await ports.directory.makeDirectory(path);
+  await ports.directory.makeContainers(FIXED_DIRECTORIES);
   const callRoomBytes = control.calls === undefined ? 0 : CALL_ROOM_BYTES;
   const joins = options.join !== undefined;
   const masters = joins ? MASTERS_INLINE_MAX : options.size;

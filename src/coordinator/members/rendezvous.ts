@@ -40,7 +40,7 @@ const announce = async (context: RendezvousContext): Promise<Roster> => {
   // [P-15].
   own.beat();
   own.flush();
-  await directory.makeDirectory(layout.roster(roster.run));
+  await directory.makeContainers([layout.roster(roster.run)]);
   const bytes = sealRecord(roster);
   // Durable, because a name without content after a crash would block later masters with this run
   // id.
@@ -67,7 +67,13 @@ const propose = async (
       'E_IN_USE',
       `job ${epoch} is being retired; \`flockstep gc --yes\` finishes that`,
     );
-  await prepareEpoch(directory, epoch);
+  await directory.makeContainers([
+    layout.litmus(epoch),
+    layout.ledger(epoch),
+    layout.locks(epoch),
+    layout.logs(epoch),
+    layout.inputs(epoch),
+  ]);
   const view = ((previous ?? retirement)?.view ?? 0) + 1;
   const body = {
     schema: 'flockstep-view-v2',
@@ -80,18 +86,6 @@ const propose = async (
     cause: foundedBy(members),
   };
   await directory.createOnce(layout.view(view), sealRecord(body));
-};
-
-const prepareEpoch = async (directory: SharedDirectory, epoch: string): Promise<void> => {
-  for (const path of [
-    layout.state(epoch),
-    layout.litmus(epoch),
-    layout.ledger(epoch),
-    layout.locks(epoch),
-    layout.logs(epoch),
-    layout.inputs(epoch),
-  ])
-    await directory.makeDirectory(path);
 };
 
 /**

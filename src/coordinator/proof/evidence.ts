@@ -102,7 +102,7 @@ export class EvidenceStore {
   async #listed(): Promise<EvidenceKey[]> {
     if (this.#keys !== null) return this.#keys;
     const { epoch } = this.#about;
-    await this.#directory.makeDirectory(layout.evidences(epoch));
+    await this.#directory.makeContainers([layout.evidences(epoch)]);
     this.#keys = (await withRetry(this.#directory, () => keysIn(this.#directory, epoch))) ?? [];
     return this.#keys;
   }

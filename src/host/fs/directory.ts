@@ -21,6 +21,7 @@ import { appendChunks } from './append.ts';
 import {
   fsyncDirectory,
   isDirectoryAt,
+  makeDirectoriesTogether,
   makeDirectoryDurable,
   removeEmptyDirectory,
   renameIfPresent,
@@ -250,21 +251,27 @@ export class RealDirectory implements SharedDirectory {
     await this.#directorySync.add(dirname(hostPath));
   }
 
-  async makeDirectory(path: SharedPath): Promise<void> {
-    hostPathOf(this.root, path); // Refuses a bad path before anything is made.
-    const segments = path.split('/');
-    for (let count = 1; count <= segments.length; count++) {
-      const hostPath = `${this.root}/${segments.slice(0, count).join('/')}`;
-      await this.#making.run(() => this.#makeDurable(hostPath), hostPath);
-    }
+  makeDirectory(path: SharedPath): Promise<void> {
+    return this.#making.run(() => this.#makeDurable([path], { keepsEmpty: true }), path);
   }
 
-  async #makeDurable(hostPath: string): Promise<void> {
-    // Another process may have created the directory without syncing it, so sync it on first use.
+  makeContainers(paths: readonly SharedPath[]): Promise<void> {
+    return this.#makeDurable(paths, { keepsEmpty: false });
+  }
+
+  async #makeDurable(
+    paths: readonly SharedPath[],
+    options: { keepsEmpty: boolean },
+  ): Promise<void> {
+    const withParents = (hostPath: string): string[] =>
+      hostPath === this.root ? [] : [...withParents(dirname(hostPath)), hostPath];
+    // Another process may have created a directory without syncing it, so sync it on first use.
     // Later calls only check that it still exists.
-    if (this.#durableDirectories.has(hostPath) && isDirectoryAt(hostPath)) return;
-    await makeDirectoryDurable(hostPath);
-    this.#durableDirectories.set(hostPath, true);
+    const pending = [...new Set(paths.flatMap((path) => withParents(this.hostPath(path))))].filter(
+      (hostPath) => !this.#durableDirectories.has(hostPath) || !isDirectoryAt(hostPath),
+    );
+    await makeDirectoriesTogether(pending, options);
+    for (const hostPath of pending) this.#durableDirectories.set(hostPath, true);
   }
 
   examine(path: SharedPath, maxBytes: number): FileReading {

@@ -295,22 +295,49 @@ export const makeDirectoryOnce = async (path: string): Promise<void> => {
     }
 };
 
-/** Creates one directory under an existing parent. Syncs the directory first, and then its name. */
-export const makeDirectoryDurable = async (path: string): Promise<void> => {
+/** Detects a mkdir race as a sync would, by opening the directory. */
+const confirmDirectory = async (path: string): Promise<void> => {
+  const calls = callsFor(path);
+  try {
+    await calls.close(await openWith(calls, path, DIRECTORY_FLAGS));
+  } catch (error) {
+    throw storeError('open', path, error);
+  }
+};
+
+/**
+ * Creates directories, which are listed parents first, and syncs each of their parents once.
+ *
+ * A file system without a journal may still lose a directory that was never synced itself. Its first
+ * durable entry syncs it, so only a directory that must survive while empty needs `keepsEmpty`.
+ */
+export const makeDirectoriesTogether = async (
+  paths: readonly string[],
+  { keepsEmpty }: { readonly keepsEmpty: boolean },
+): Promise<void> => {
+  const [first] = paths;
+  if (first === undefined) return;
+  const synced = new Set(
+    paths.flatMap((path) => (keepsEmpty ? [dirname(path), path] : dirname(path))),
+  );
   const untilMs = performance.now() + MKDIR_RACE_MS;
   for (;;)
     try {
-      await makeDirectoryOnce(path);
-      await fsyncDirectory(path);
-      break;
+      for (const path of paths) await makeDirectoryOnce(path);
+      for (const path of paths) if (!synced.has(path)) await confirmDirectory(path);
+      for (const path of [...synced].toReversed()) await fsyncDirectory(path);
+      return;
     } catch (error) {
-      // In a mkdir race, the directory may disappear again between the check and the sync.
+      // In a mkdir race, a directory may disappear again between the check and the sync.
       const cause = error instanceof FlockstepError ? error.cause : error;
-      if (performance.now() >= untilMs || !isMkdirRace(cause, path)) throw error;
+      if (performance.now() >= untilMs || !isMkdirRace(cause, first)) throw error;
       await sleep(MKDIR_RETRY_MS);
     }
-  await fsyncDirectory(dirname(path));
 };
+
+/** Creates one directory under an existing parent. Syncs the directory first, and then its name. */
+export const makeDirectoryDurable = (path: string): Promise<void> =>
+  makeDirectoriesTogether([path], { keepsEmpty: true });
 
 const leadsToDirectory = (path: string): boolean =>
   unlessFailing(() => statSync(path).isDirectory()) ?? false;
@@ -372,19 +399,6 @@ export const renameOver = async (
     await unlinkQuietly(source);
     throw storeError('rename', `${String(source)} to ${String(target)}`, error);
   }
-};
-
-/**
- * Renames a synced file over `target`. Syncs the target's directory first, and then the source's.
- */
-export const renameDurable = async (source: string, target: string): Promise<void> => {
-  try {
-    await renameWithRetry(source, target);
-  } catch (error) {
-    throw storeError('rename', `${source} to ${target}`, error);
-  }
-  await fsyncDirectory(dirname(target));
-  if (dirname(source) !== dirname(target)) await fsyncDirectory(dirname(source));
 };
 
 /** rename(2) returns these errnos if a directory cannot replace the target. */

@@ -237,7 +237,7 @@ export const openCoordinationDirectory = async (
   checkCapabilities(root);
   const directory = new RealDirectory(root, options);
   directory.calibrate(layout.marker, MARKER_BYTES_MAX);
-  for (const name of FIXED_DIRECTORIES) await directory.makeDirectory(name);
+  await directory.makeContainers(FIXED_DIRECTORIES);
   return directory;
 };
 

@@ -46,7 +46,7 @@ export class RequestFollower {
 
   /** Called for each incarnation. Stops that are stored after the first call apply to this master. */
   async begin(ports: LogPorts): Promise<void> {
-    await ports.directory.makeDirectory(layout.requests);
+    await ports.directory.makeContainers([layout.requests]);
     const position = await listedPosition(ports.directory);
     this.beganAt ??= position;
     this.memberSince = null;

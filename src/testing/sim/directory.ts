@@ -277,6 +277,10 @@ export class SimulatedDirectory implements SharedDirectory {
     }
   }
 
+  async makeContainers(paths: readonly string[]): Promise<void> {
+    for (const path of paths) await this.makeDirectory(path);
+  }
+
   async retire(path: string, target: string): Promise<'moved' | 'absent' | 'taken'> {
     const { client, files } = this.context;
     return this.context.perform('rename', path, () => {

@@ -290,6 +290,7 @@ export class Client {
       return { outcome: 'created' };
     },
     makeDirectory: async () => this.#operation(),
+    makeContainers: async () => this.#operation(),
     remove: async (path) => {
       this.#operation();
       this.#disk.files.delete(path);

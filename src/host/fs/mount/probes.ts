@@ -9,6 +9,7 @@
  */
 import { randomBytes } from 'node:crypto';
 import { closeSync, constants, existsSync, linkSync, openSync, statSync } from 'node:fs';
+import { dirname } from 'node:path';
 import {
   FlockstepError,
   NO_SPACE_ERRNOS,
@@ -21,8 +22,8 @@ import { inodeOf } from '../file-stamp.ts';
 import {
   fsyncDirectory,
   makeDirectoriesDurable,
-  makeDirectoryDurable,
-  renameDurable,
+  makeDirectoryOnce,
+  renameOver,
   unlinkIfPresent,
   writeNewFile,
 } from '../durable.ts';
@@ -126,7 +127,8 @@ const writeSynced = (path: string, content: string): Promise<void> =>
 
 const replaceAndCheck = async (source: string, target: string, content: string): Promise<void> => {
   await writeSynced(source, content);
-  await renameDurable(source, target);
+  await renameOver(source, target);
+  await fsyncDirectory(dirname(target));
   expectContent(target, content);
 };
 
@@ -161,7 +163,7 @@ const expectContended = async ({ witness, timeoutMs }: ProbeContext): Promise<vo
  */
 const checkExclusion = async (context: ProbeContext): Promise<void> => {
   const { lockFile, witness, timeoutMs, kind = 'flock' } = context;
-  await writeSynced(lockFile, '');
+  await writeNewFile(lockFile, Buffer.of(), { durable: false, isOwn: true });
   const firstAnswer = await witness.ask(timeoutMs);
   if (firstAnswer !== 'acquired')
     throw new Error(`another process cannot take a free lock: ${answerText(firstAnswer)}`);
@@ -234,7 +236,7 @@ const probeIn = async (
   const right = `${directories.state}/right`;
   try {
     for (const path of [directories.state, left, right, directories.publication])
-      await makeDirectoryDurable(path);
+      await makeDirectoryOnce(path);
   } catch (error) {
     throw failure('setup', error);
   }
@@ -251,6 +253,7 @@ const probeIn = async (
 export const probeCapabilities = async (options: ProbeOptions): Promise<void> => {
   const roots = { state: options.stateRoot, publication: options.publicationRoot };
   try {
+    // Also for a root that exists: whoever created it may not have synced its name.
     for (const path of [roots.state, roots.publication]) await makeDirectoriesDurable(path);
   } catch (error) {
     throw failure('setup', error);

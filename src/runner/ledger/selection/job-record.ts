@@ -41,10 +41,13 @@ export interface OpenedJob {
  * stale listing.
  */
 export const makeLedger = async (
-  directory: Pick<SharedDirectory, 'makeDirectory'>,
+  directory: Pick<SharedDirectory, 'makeDirectory' | 'makeContainers'>,
   about: { readonly epoch: string; readonly shards: number; readonly origin: string },
 ): Promise<void> => {
   const { epoch, shards, origin } = about;
+  await directory.makeContainers(
+    Array.from({ length: shards }, (_, shard) => layout.shard(epoch, shard)),
+  );
   for (let shard = 0; shard < shards; shard++)
     await directory.makeDirectory(layout.segment(epoch, shard, segmentName(1, origin)));
 };

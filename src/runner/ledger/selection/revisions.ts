@@ -51,7 +51,7 @@ export const openRevision = async (
   request: RevisionRequest,
 ): Promise<number> => {
   const { directory } = ports;
-  await directory.makeDirectory(layout.revisions(epoch));
+  await directory.makeContainers([layout.revisions(epoch)]);
   if (request.declared !== undefined)
     await directory.makeDirectory(capabilityMark('declared-paths'));
   for (;;) {
