@@ -525,7 +525,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'python-takes-a-value-with-another-digest',
     file: 'python/flockstep/_member/unpack.py',
-    text: 'if checksums.fields()[name] != expected[name]:',
+    text: 'if checksums.fields()[name] != wanted:',
     replacement: 'if False:',
     tests: ['unit/python/python-packing'],
     pattern: /rules of values/,

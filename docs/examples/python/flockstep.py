@@ -635,10 +635,10 @@ def unpack(stream: io.BufferedIOBase, size: int, expected: Json | None = None) -
     if expected is None:
         return _read_value(_Source(stream, lambda chunk: None), size, lambda: None)
     name = "crc32" if "crc32" in expected else "sha256"
-    checksums = Checksums([name])
+    checksums, wanted = Checksums([name]), expected[name]
 
     def check_digest() -> None:
-        if checksums.fields()[name] != expected[name]:
+        if checksums.fields()[name] != wanted:
             raise ValueError("it does not match its sender's checksum")
 
     return _read_value(_Source(stream, checksums.update), size, check_digest)
