@@ -114,38 +114,45 @@ export const refusalWarnings = (status: Status, adviceOf: ExcludeHostAdvice): st
   );
 };
 
-type Cause = Why['causes'][number];
+export type Cause = Why['causes'][number];
+
+/** A cause that concerns no particular master or item. */
+export const jobCause = (cause: Cause['cause'], text: string, remedy = ''): Cause => ({
+  cause,
+  text,
+  remedy,
+  master: null,
+  item: null,
+});
 
 const causeOf = (allocations: Allocations): Cause => {
   const { system, running, waiting, trouble, reasons } = allocations;
   const text = `Allocations: ${allocationsText(allocations).replace(/\.$/, '')}.`;
-  const common = { text, master: null, item: null };
   if (trouble !== undefined)
-    return {
-      ...common,
-      cause: 'queued',
-      remedy: `Try again as the user who submitted them, on a host that can reach ${system}.`,
-    };
+    return jobCause(
+      'queued',
+      text,
+      `Try again as the user who submitted them, on a host that can reach ${system}.`,
+    );
   if (hasExceededMemory(allocations))
-    return {
-      ...common,
-      cause: 'allocations-ended',
-      text: text.replace(`; ${MEMORY_REMEDY}`, ''),
-      remedy: `${MEMORY_REMEDY.replace(/^s/, 'S')}.`,
-    };
+    return jobCause(
+      'allocations-ended',
+      text.replace(`; ${MEMORY_REMEDY}`, ''),
+      `${MEMORY_REMEDY.replace(/^s/, 'S')}.`,
+    );
   if (running + waiting === 0)
-    return {
-      ...common,
-      cause: 'allocations-ended',
-      remedy: 'Repeat the submit command, or use `flockstep resume`, which keeps the stored lists.',
-    };
+    return jobCause(
+      'allocations-ended',
+      text,
+      'Repeat the submit command, or use `flockstep resume`, which keeps the stored lists.',
+    );
   const cause = reasons.some(needsAction) ? 'never-starts' : 'queued';
   const verdict = reasons.some(({ isStuck }) => isStuck) ? 'They cannot start as submitted. ' : '';
-  return { ...common, cause, remedy: `${verdict}${remedyOf(allocations)}` };
+  return jobCause(cause, text, `${verdict}${remedyOf(allocations)}`);
 };
 
 /** These causes say that no master is alive. While allocations are queued, that is no fault. */
-const NOBODY: ReadonlySet<Cause['cause']> = new Set(['nobody-works', 'finished']);
+export const NOBODY: ReadonlySet<Cause['cause']> = new Set(['nobody-works', 'finished']);
 
 /** Nobody starts the masters of a submitted job by hand. */
 const withRemedy = (cause: Cause, allocations: Allocations, adviceOf: ExcludeHostAdvice): Cause => {
@@ -159,16 +166,14 @@ const withRemedy = (cause: Cause, allocations: Allocations, adviceOf: ExcludeHos
 
 const withRefusal = (causes: Cause[], { refusal }: Allocations): Cause[] => {
   if (refusal === undefined || causes.some(({ cause }) => cause === 'refused-hosts')) return causes;
-  const text = `It has refused a node: ${refusal}`;
-  return [...causes, { cause: 'refused-hosts', text, remedy: '', master: null, item: null }];
+  return [...causes, jobCause('refused-hosts', `It has refused a node: ${refusal}`)];
 };
 
 /** `end` is why a submission has ended before any of its masters began, or ''. */
 export const whyWithEarlyEnd = (why: Why, end: string): Why => {
   if (end === '') return why;
   const text = `The submission ended before any node started: ${end.replace(/\.$/, '')}.`;
-  const remedy = 'Submit it again.';
-  const cause: Cause = { cause: 'allocations-ended', text, remedy, master: null, item: null };
+  const cause = jobCause('allocations-ended', text, 'Submit it again.');
   const others = why.causes.filter((each) => each.cause !== 'nobody-works');
   return { ...why, exitCode: 1, causes: [cause, ...others] };
 };

@@ -210,7 +210,7 @@ export class Progress {
   #stopShown = 0;
   readonly #printedOnce = new Set<string>();
   #failures = 0;
-  #waiting: NodeJS.Timeout | null = null;
+  #waiting: NodeJS.Timeout | undefined;
 
   constructor(options: ProgressOptions) {
     this.#options = options;
@@ -230,7 +230,7 @@ export class Progress {
       return;
     }
     if (event.kind === 'joined') {
-      this.#stopWaiting();
+      clearTimeout(this.#waiting);
       this.#isRoot = event.rank === 0;
       this.#isResumed = event.resumed;
     }
@@ -259,7 +259,7 @@ export class Progress {
 
   /** Clears the live line before the final report is printed. */
   finish(): void {
-    this.#stopWaiting();
+    clearTimeout(this.#waiting);
     if (this.#drawn !== null) this.#options.sink.write(CLEAR_LINE);
     this.#drawn = null;
     this.#latest = null;
@@ -267,14 +267,9 @@ export class Progress {
 
   #wait(why: string): void {
     if (this.#options.mayLead === false) return;
-    this.#stopWaiting();
+    clearTimeout(this.#waiting);
     this.#waiting = setTimeout(() => this.print(printable(why)), WAITING_MS);
     this.#waiting.unref();
-  }
-
-  #stopWaiting(): void {
-    if (this.#waiting !== null) clearTimeout(this.#waiting);
-    this.#waiting = null;
   }
 
   #isShown(event: MasterEvent): boolean {

@@ -5,7 +5,7 @@ import { ERRORS } from '../../base/errors/errors.ts';
 import type { Status } from '../../base/records/generated/status.ts';
 import type { Why } from '../../base/records/generated/why.ts';
 import { shellWords } from '../../base/strings/words.ts';
-import { areAllStuck, type Allocations } from './allocations.ts';
+import { areAllStuck, type Allocations, jobCause, type Cause } from './allocations.ts';
 
 export type EarlierSteps = NonNullable<Status['from']>;
 type Steps = EarlierSteps['steps'];
@@ -46,16 +46,6 @@ export const statusWithSteps = (given: Status, from: EarlierSteps | null): Statu
   return isOpen ? { ...status, state: 'resumable', exitCode: 1, incomplete: true } : status;
 };
 
-type Cause = Why['causes'][number];
-
-const causeOf = (text: string, remedy: string): Cause => ({
-  cause: 'earlier-step',
-  text,
-  remedy,
-  master: null,
-  item: null,
-});
-
 /** An awaited step explains these. */
 const EXPLAINED: readonly Cause['cause'][] = [
   'waits-for-inputs',
@@ -77,7 +67,8 @@ export const whyWithSteps = (
     const isOpen = from.problems.some(({ kind }) => kind === 'unfinished');
     const { remedy } = ERRORS[isOpen ? 'E_EARLIER_UNFINISHED' : 'E_EARLIER_FAILED'];
     const text = `It is incomplete: ${from.problems.map((each) => each.text).join('; ')}.`;
-    return { ...why, exitCode: 1, causes: [causeOf(text, remedy), ...without(['finished'])] };
+    const cause = jobCause('earlier-step', text, remedy);
+    return { ...why, exitCode: 1, causes: [cause, ...without(['finished'])] };
   }
   const awaited = awaitedIn(from);
   const first = awaited.at(-1);
@@ -85,7 +76,8 @@ export const whyWithSteps = (
     allocations !== null &&
     (allocations.isDeferred === true || (allocations.waiting > 0 && !areAllStuck(allocations)));
   if (first === undefined) return why;
-  const cause = causeOf(
+  const cause = jobCause(
+    'earlier-step',
     `It is waiting for ${listText(awaited)}.`,
     `\`${shellWords(['flockstep', 'why', first.name])}\` shows details.`,
   );

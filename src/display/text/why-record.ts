@@ -6,6 +6,7 @@ import type { Diagnosis } from '../../jobs/reader/why/facts.ts';
 import { wrap } from './format.ts';
 import { withinSelection } from './selection-text.ts';
 import { describeCause, type JobArguments } from './why.ts';
+import { jobCause } from './allocations.ts';
 
 const COLUMNS = 79;
 
@@ -48,15 +49,12 @@ export const hangingRecord = (step: string, waitedMs: number): Why => ({
   items: null,
   readMs: null,
   causes: [
-    {
-      cause: 'hanging-files',
-      text:
-        `The file system does not answer: ${printable(step)} has not returned for ` +
+    jobCause(
+      'hanging-files',
+      `The file system does not answer: ${printable(step)} has not returned for ` +
         `${waitedMs / 1000} s, and was abandoned.`,
-      remedy: 'Check that its server is up and reachable from this host.',
-      master: null,
-      item: null,
-    },
+      'Check that its server is up and reachable from this host.',
+    ),
   ],
 });
 

@@ -1,7 +1,6 @@
 /** Parses the command line and runs the command. The files of bundles/ say which commands there are. */
 import { fstatSync } from 'node:fs';
-import { isFlockstepError } from '../../base/errors/errors.ts';
-import { reportFailedStart } from './commands/agent-start.ts';
+import { isFlockstepError, boundedText, type FlockstepError } from '../../base/errors/errors.ts';
 import { printPlacement } from './commands/placement.ts';
 import { exitWith, guardJob } from '../run/guard.ts';
 import { helpFor, overview } from './help/help.ts';
@@ -12,6 +11,7 @@ import {
   printWarning,
   reportFailure,
   terminalColumns,
+  printJson,
 } from '../terminal/output.ts';
 import { parse, type Parsed } from '../../library/options/parse.ts';
 import { commandNamed } from '../../library/options/arguments.ts';
@@ -24,6 +24,8 @@ import { version } from './version.ts';
 import { streams, type Streams } from '../terminal/streams.ts';
 import { mapUncaughtErrors } from '../../host/process/stack-traces.ts';
 import { requireLinux } from '../../host/process/platform.ts';
+import type { AgentMessage } from '../../coordinator/wire/messages.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
 /** Resolves to the exit status. */
 export type Perform = (parsed: Parsed) => Promise<number>;
@@ -63,6 +65,18 @@ const RUNS_MASTERS = /^(run|master|explore|agent|qualify)$/;
 /** `executor` is no command for people, so the command table lacks it. */
 const isExecutor = (words: readonly string[]): boolean =>
   words[0] === 'executor' && words.includes('--') && fstatSync(0).isSocket();
+
+/** Tells the client why the agent cannot start, because a client may not read standard error. */
+const reportFailedStart = async (cause: FlockstepError): Promise<void> => {
+  const { code, message, exitCode } = cause;
+  const ended: AgentMessage = {
+    type: 'ended',
+    exitCode,
+    error: { code, message: boundedText(message) },
+    report: null,
+  };
+  await printJson(ended).catch(ignoreFailure);
+};
 
 const codeOf = async (commands: Commands, words: readonly string[]): Promise<number> => {
   const { perform, withUserCommand, executor } = commands;

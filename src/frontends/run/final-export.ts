@@ -1,6 +1,6 @@
 /** `--export` of a run: when the job has ended, exports what `results --done --current` lists. */
-import { accessSync, constants, existsSync, realpathSync } from 'node:fs';
-import { basename, dirname, join, resolve } from 'node:path';
+import { accessSync, constants, existsSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
 import { findJob } from '../../jobs/reader/open.ts';
 import type { Report } from '../../jobs/reader/report-record.ts';
 import { readManifest } from '../../jobs/export/manifest.ts';
@@ -13,16 +13,13 @@ import { isExpectedFailure } from '../../base/errors/expected-failures.ts';
 import { outputLayout, STAGE_DIRECTORY } from '../../base/records/output-layout.ts';
 import { openItemsOfExport } from '../../jobs/export/rivals.ts';
 import { exportResults } from './export.ts';
-
-/** Resolves the links of a path whose last components may not exist yet. */
-const canonical = (path: string): string =>
-  existsSync(path) ? realpathSync(path) : join(canonical(dirname(path)), basename(path));
+import { realPathOf } from '../../jobs/pipelines/step.ts';
 
 const nearestExisting = (path: string): string =>
   existsSync(path) ? path : nearestExisting(dirname(path));
 
 const isWithin = (path: string, folder: string): boolean =>
-  join(canonical(path), '/').startsWith(join(canonical(folder), '/'));
+  join(realPathOf(path), '/').startsWith(join(realPathOf(folder), '/'));
 
 /** Refuses before the first command what the export would refuse after the last. Writes nothing. */
 export const checkExport = (typed: string, { output, dir, input }: Settings): void => {

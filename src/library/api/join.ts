@@ -6,10 +6,12 @@
  * member keeps this process alive until the member has ended. The other members may notice a killed
  * agent only after the member TTL.
  */
-import { resolve } from 'node:path';
+import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { isAbsolute, resolve } from 'node:path';
 import { isatty } from 'node:tty';
 import { Cluster, type ClusterEvent } from '../client/cluster.ts';
-import type { AgentChannel } from '../../coordinator/wire/channel.ts';
+import type { AgentChannel, MainProgram } from '../../coordinator/wire/channel.ts';
 import type { Procedures } from '../client/procedures.ts';
 import { memberFiles } from '../../host/fs/member-files.ts';
 import { isInSlurmShell, isOneOfSeveral, memberPlacementOf } from '../../jobs/site/launcher.ts';
@@ -28,7 +30,7 @@ import { exactEnvironment } from '../../host/process/raw-bytes.ts';
 import { tightestTaskLimit, withTaskLimit } from '../../host/process/task-limits.ts';
 import { agentPoolVariables, requireRoomForAgent } from '../../jobs/site/agent-threads.ts';
 import { toArguments, type JobFlags, type JobSpec } from '../options/job-spec.ts';
-import { readMainProgram } from './main-program.ts';
+import { callForeign } from '../../base/errors/expected-failures.ts';
 
 /** This much of the agent's standard error is kept, as the cause if it exits without a message. */
 const STDERR_CHARACTERS_MAX = 2000;
@@ -81,6 +83,15 @@ const specOf = (options: JoinOptions<unknown>): JobSpec => {
   const flags = flagsOf(options) as JobFlags;
   const join = flags.join ?? (options.size === undefined && !isPlacedByLauncher(options));
   return { flags: { ...flags, join }, operands: [] };
+};
+
+/** Reads the arguments and the main file of the program that uses the library. */
+const readMainProgram = (): MainProgram => {
+  const path = process.argv[1] ?? '';
+  if (!isAbsolute(path)) return { words: process.argv.slice(1), source: null };
+  // Node lets a user omit the extension.
+  const read = callForeign(() => readFileSync(createRequire(path).resolve(path), 'utf8'));
+  return { words: process.argv.slice(2), source: read.value ?? null };
 };
 
 class ProcessChannel implements AgentChannel {

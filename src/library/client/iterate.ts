@@ -1,5 +1,5 @@
 /** The client's side of `Cluster.iterate`. It follows the agent's instructions, which have the rules. */
-import { createHash, hash } from 'node:crypto';
+import { hash, createHash } from 'node:crypto';
 import { inspect } from 'node:util';
 import {
   FlockstepError,
@@ -8,9 +8,8 @@ import {
   refuseUsage,
 } from '../../base/errors/errors.ts';
 import type { GroupClient } from './group-client.ts';
-import { describeMainProgram } from './main-program.ts';
 import type { MapHistory } from './map/identity.ts';
-import type { AgentChannel } from '../../coordinator/wire/channel.ts';
+import type { AgentChannel, MainProgram } from '../../coordinator/wire/channel.ts';
 import type { AgentMessageOf, AgentRequestOf } from '../../coordinator/wire/messages.ts';
 import { warnOfIgnored } from './operands.ts';
 import type { Ranks } from './membership.ts';
@@ -129,6 +128,23 @@ const reportOf = ({ json, packed }: LineValue): Report =>
 
 const sha256Of = ({ packed }: LineValue): string | undefined =>
   packed !== undefined && 'sha256' in packed ? packed.sha256 : undefined;
+
+type UsedValues = NonNullable<AgentRequestOf<'iterate'>['used']>;
+
+/**
+ * JavaScript hides the variables of a function, so `iterate` compares what they are likely to come
+ * from. The text of the step is left out of the main file, because `compareCode` decides about
+ * that.
+ */
+const describeMainProgram = ({ words, source }: MainProgram, step: string): UsedValues => {
+  const ofArguments = {
+    name: 'the list of arguments',
+    digest: hash('sha256', JSON.stringify(words)),
+  };
+  if (source === null) return [ofArguments];
+  const compared = source.replace(step, '');
+  return [ofArguments, { name: 'the main file', digest: hash('sha256', compared) }];
+};
 
 export class IterationClient {
   isRunning = false;

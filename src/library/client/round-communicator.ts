@@ -13,13 +13,8 @@ export const handled = <T>(operation: Promise<T>): Promise<T> => {
 };
 
 export class RoundCommunicator extends Communicator {
-  override send(
-    to: number | string,
-    tag: number,
-    data: unknown,
-    options?: WaitOptions,
-  ): Promise<void> {
-    return handled(super.send(to, tag, data, options));
+  override send(...args: Parameters<Communicator['send']>): Promise<void> {
+    return handled(super.send(...args));
   }
 
   override receive<Data = unknown>(

@@ -24,6 +24,8 @@ import type { ProcessContext } from './context.ts';
 import { SimulatedDirectory } from './directory.ts';
 import { joinPath } from './files.ts';
 import { readListed, SimulatedOutputFiles } from './output-files.ts';
+import { parentOf } from '../../base/strings/paths.ts';
+import { outputLayout } from '../../base/records/output-layout.ts';
 
 /** The input directory in `world.files`. */
 export const INPUT_ROOT = 'input';
@@ -48,8 +50,6 @@ export interface CorpusBudgets {
  */
 const VISIBILITY_WAIT_MS = 100;
 const POLL_MS = 20;
-
-const fanOut = (id: string): string => `${id.slice(0, 2)}/${id}`;
 
 /**
  * The inputs and results of a simulated master.
@@ -140,7 +140,7 @@ export class SimulatedCorpus extends ResultStore implements CorpusPort {
     await this.context.pass(`open ${item.id.slice(0, 8)}`);
     const isInput = !item.adopted && item.name !== null && this.inputs.kind === 'directory';
     const [directory, path] = item.adopted
-      ? ([this.output, `files/${fanOut(item.id)}`] as const)
+      ? ([this.output, outputLayout.file(item.id)] as const)
       : isInput
         ? ([this.input, item.name as string] as const)
         : ([this.shared, layout.input(this.epoch, item.id)] as const);
@@ -164,7 +164,7 @@ export class SimulatedCorpus extends ResultStore implements CorpusPort {
     const { bytes } = content;
     if (bytes.length > this.budgets.itemBytesMax) return { refused: `has ${bytes.length} bytes` };
     const id = contentDigest(bytes);
-    await this.store(this.output, `files/${fanOut(id)}`, bytes);
+    await this.store(this.output, outputLayout.file(id), bytes);
     return { id, bytes: bytes.length };
   }
 
@@ -177,17 +177,17 @@ export class SimulatedCorpus extends ResultStore implements CorpusPort {
     try {
       const bytes = this.input.readFresh(name, Number.MAX_SAFE_INTEGER);
       if (bytes === null) return null;
-      if (bytes.length > this.budgets.itemBytesMax) return refused(name, 'too-large', bytes.length);
+      if (bytes.length > this.budgets.itemBytesMax) return tooLarge(name, bytes);
       const input: FoundInput = { name, id: contentDigest(bytes), bytes: bytes.length };
       return { kind: 'input', input };
     } catch (error) {
       ignoreFailure(error);
-      return refused(name, 'unreadable', messageOf(error));
+      return { kind: 'refused', name, reason: 'unreadable', text: messageOf(error) };
     }
   }
 
   private async storeInput(name: string, bytes: Uint8Array): Promise<ScanEntry> {
-    if (bytes.length > this.budgets.itemBytesMax) return refused(name, 'too-large', bytes.length);
+    if (bytes.length > this.budgets.itemBytesMax) return tooLarge(name, bytes);
     const id = contentDigest(bytes);
     await this.store(this.shared, layout.input(this.epoch, id), bytes);
     return { kind: 'input', input: { name, id, bytes: bytes.length } };
@@ -235,15 +235,9 @@ export class SimulatedCorpus extends ResultStore implements CorpusPort {
   }
 }
 
-const parentOf = (path: string): string => path.split('/').slice(0, -1).join('/');
-
-const refused = (
-  name: string,
-  reason: 'unreadable' | 'too-large',
-  what: string | number,
-): ScanEntry => ({
+const tooLarge = (name: string, { length }: Uint8Array): ScanEntry => ({
   kind: 'refused',
   name,
-  reason,
-  text: typeof what === 'number' ? `has ${what} bytes` : what,
+  reason: 'too-large',
+  text: `has ${length} bytes`,
 });

@@ -91,21 +91,15 @@ export class History<T> {
 
   private forget(nowMs: number): void {
     const needed = Math.min(
-      this.lastIndex((version) => isSeenByAll(version, nowMs)),
+      this.versions.findLastIndex((version) => isSeenByAll(version, nowMs)),
       // Keep the versions that a crash can revert to. The limit models the kernel's background
       // writeback.
       Math.max(
-        this.lastIndex((version) => version.durable || version.observed),
+        this.versions.findLastIndex((version) => version.durable || version.observed),
         this.versions.length - UNSYNCED_KEPT,
       ),
     );
     const first = Math.max(0, needed - SUPERSEDED_KEPT);
     if (first > 0) this.versions.splice(0, first);
-  }
-
-  private lastIndex(holds: (version: Version<T>) => boolean): number {
-    for (let index = this.versions.length - 1; index > 0; index -= 1)
-      if (holds(this.versions[index] as Version<T>)) return index;
-    return 0;
   }
 }

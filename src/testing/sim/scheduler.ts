@@ -31,11 +31,7 @@ export interface Owner {
   readonly stoppedUntilMs: number;
 }
 
-interface MutableOwner {
-  readonly name: string;
-  alive: boolean;
-  stoppedUntilMs: number;
-}
+type MutableOwner = { -readonly [Key in keyof Owner]: Owner[Key] };
 
 /**
  * A scheduled event that can be cancelled.
@@ -271,8 +267,5 @@ export class Scheduler {
  */
 let pendingTurns = 0;
 
-const immediatesPending = (): boolean => {
-  let count = 0;
-  for (const resource of process.getActiveResourcesInfo()) if (resource === 'Immediate') count += 1;
-  return count > pendingTurns;
-};
+const immediatesPending = (): boolean =>
+  process.getActiveResourcesInfo().filter((kind) => kind === 'Immediate').length > pendingTurns;

@@ -53,7 +53,6 @@ interface Worker {
   assignment: Assignment | null;
   startedMs: number;
   ending: Timer | null;
-  acknowledged: boolean;
 }
 
 const toBytes = (content: Uint8Array | string | undefined): Uint8Array =>
@@ -97,7 +96,6 @@ export class SimulatedWorkers implements WorkerPool {
       assignment: null,
       startedMs: 0,
       ending: null,
-      acknowledged: false,
     }));
   }
 
@@ -142,7 +140,7 @@ export class SimulatedWorkers implements WorkerPool {
       if (!isMeant(assignment)) continue;
       worker.ending?.cancel();
       worker.ending = this.after(KILL_MS, `killed worker ${index}`, () =>
-        this.finish(index, assignment, { signal: 'SIGTERM' }, { timedOut: false }),
+        this.finish(index, assignment, { signal: 'SIGTERM' }),
       );
     }
   }
@@ -160,7 +158,6 @@ export class SimulatedWorkers implements WorkerPool {
         const worker = this.workerAt(index);
         if (this.dead || deaf.has(index) || worker.state === 'busy') continue;
         worker.state = 'stopped';
-        worker.acknowledged = true;
       }
       const elapsedMs = scheduler.now - startedMs;
       const outcome = this.outcome(elapsedMs);
@@ -176,7 +173,7 @@ export class SimulatedWorkers implements WorkerPool {
     if (inputPath !== undefined && input === null) {
       const execution = { exitStatus: 66, stderr: `${inputPath}: no such file\n` };
       worker.ending = this.after(1, `worker ${index} failed`, () =>
-        this.finish(index, assignment, execution, { timedOut: false }),
+        this.finish(index, assignment, execution),
       );
       return;
     }
@@ -192,7 +189,7 @@ export class SimulatedWorkers implements WorkerPool {
           for (const [name, content] of Object.entries(execution.files ?? {}))
             this.host.write(`${outPath}/${name}`, toBytes(content));
         const ended = timedOut ? { ...execution, signal: 'SIGKILL' } : execution;
-        this.finish(index, assignment, ended, { timedOut });
+        this.finish(index, assignment, ended, timedOut);
       },
     );
   }
@@ -201,15 +198,12 @@ export class SimulatedWorkers implements WorkerPool {
     index: number,
     assignment: Assignment,
     execution: SimulatedExecution,
-    options: { timedOut: boolean },
+    timedOut = false,
   ): void {
     const worker = this.workerAt(index);
     if (this.dead || worker.assignment !== assignment) return;
-    const { faults, random, scheduler } = this.context;
-    const result = this.resultOf(index, assignment, execution, {
-      timedOut: options.timedOut,
-      durationMs: scheduler.now - worker.startedMs,
-    });
+    const { faults, random } = this.context;
+    const result = this.resultOf(index, assignment, execution, timedOut);
     worker.assignment = null;
     worker.ending = null;
     worker.state = 'down';
@@ -226,12 +220,12 @@ export class SimulatedWorkers implements WorkerPool {
     index: number,
     assignment: Assignment,
     execution: SimulatedExecution,
-    ending: { timedOut: boolean; durationMs: number },
+    timedOut: boolean,
   ): CommandResult {
     const [stdout, stderr] = [toBytes(execution.stdout), toBytes(execution.stderr)];
     const isStarted = execution.startError === undefined;
     const isAbove =
-      !ending.timedOut && (execution.memoryBytes ?? 0) > (assignment.memoryBytes ?? Infinity);
+      !timedOut && (execution.memoryBytes ?? 0) > (assignment.memoryBytes ?? Infinity);
     const signal = isStarted ? (isAbove ? 'SIGKILL' : (execution.signal ?? null)) : null;
     return {
       worker: index,
@@ -239,11 +233,11 @@ export class SimulatedWorkers implements WorkerPool {
       token: assignment.token,
       exitStatus: isStarted && signal === null ? (execution.exitStatus ?? 0) : null,
       signal,
-      timedOut: ending.timedOut,
+      timedOut,
       ...(isAbove && { exceededMemory: true }),
       ...(execution.lackedMemory && { lackedMemory: true }),
       startError: execution.startError ?? null,
-      durationMs: Math.round(ending.durationMs),
+      durationMs: Math.round(this.context.scheduler.now - this.workerAt(index).startedMs),
       stdout: digestOf(stdout),
       stderr: digestOf(stderr),
       stdoutBase64: keptOf(stdout),
@@ -280,7 +274,7 @@ export class SimulatedWorkers implements WorkerPool {
     const acknowledged: number[] = [];
     const pending: number[] = [];
     for (const index of this.numbers())
-      (this.workerAt(index).acknowledged ? acknowledged : pending).push(index);
+      (this.workerAt(index).state === 'stopped' ? acknowledged : pending).push(index);
     return {
       clean: pending.length === 0,
       acknowledged,

@@ -12,6 +12,7 @@ import { fewNames, plural, printable } from '../../../base/strings/words.ts';
 import { searchEnded } from '../../../runner/ledger/ended-items.ts';
 import { hasResult, isSelected } from '../../../runner/ledger/rules/selection.ts';
 import type { LossKind } from '../../../runner/changes/lost-items.ts';
+import { jobCause } from '../../../display/text/allocations.ts';
 
 interface Notice {
   readonly kind: LossKind | 'outdated' | 'not compared';
@@ -78,7 +79,7 @@ const readAdopted = async (job: JobReader): Promise<Why['causes']> => {
   if (names.size === 0) return [];
   const shown = fewNames([...names.values()].toSorted(compareNames));
   const text = `--touch adopted ${plural(names.size, 'item')} without running the command: ${shown}.`;
-  return [{ cause: 'adopted-results', text, remedy: '', master: null, item: null }];
+  return [jobCause('adopted-results', text)];
 };
 
 /** Also names the adopted items. */
@@ -86,13 +87,9 @@ export const readOutdated = async (
   job: JobReader,
   output: string | null,
 ): Promise<Why['causes']> => [
-  ...(await readNotices(job, output)).map(({ kind, text, remedy }): Why['causes'][number] => ({
-    cause: kind === 'outdated' ? 'outdated-results' : 'lost-results',
-    text,
-    remedy,
-    master: null,
-    item: null,
-  })),
+  ...(await readNotices(job, output)).map(({ kind, text, remedy }) =>
+    jobCause(kind === 'outdated' ? 'outdated-results' : 'lost-results', text, remedy),
+  ),
   ...(await readAdopted(job)),
 ];
 

@@ -8,6 +8,7 @@ import type { Why } from '../../../base/records/generated/why.ts';
 import type { LedgerCounts } from '../../../base/records/items/item.ts';
 import { printable } from '../../../base/strings/words.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
+import { jobCause, NOBODY } from '../../../display/text/allocations.ts';
 
 /** `counts` is null unless the job is queued. */
 export const statusWithQueued = (status: Status, counts: LedgerCounts | null): Status => {
@@ -49,30 +50,20 @@ export const readQueuedFacts = async (directory: RealDirectory): Promise<QueuedF
   };
 };
 
-type Cause = Why['causes'][number];
-
-/** These speak of the run before the submission, or of none. */
-const OUTDATED: ReadonlySet<Cause['cause']> = new Set(['nobody-works', 'finished']);
-
 export const whyWithQueued = (given: Why, facts: QueuedFacts | null): Why => {
   if (facts === null) return given;
   const { counts, missing, failure } = facts;
   const why = { ...given, items: counts };
   const text = missing === '' ? failure : `The input directory ${missing} no longer exists`;
   if (text === '') return why;
-  const others = why.causes.filter(({ cause }) => !OUTDATED.has(cause));
+  const others = why.causes.filter(({ cause }) => !NOBODY.has(cause));
   const isWaiting = others.some(({ cause }) => cause === 'queued');
   const remedy =
     missing !== '' && isWaiting
       ? 'Restore it before a node starts, or run `flockstep stop`.'
       : 'Fix the cause and submit again.';
-  const cause: Cause = {
-    cause: isWaiting ? 'never-starts' : 'allocations-ended',
-    text: `${printable(text).replace(/\.$/, '')}.`,
-    remedy,
-    master: null,
-    item: null,
-  };
+  const kind = isWaiting ? 'never-starts' : 'allocations-ended';
+  const cause = jobCause(kind, `${printable(text).replace(/\.$/, '')}.`, remedy);
   const rest = others.filter((each) => each.cause !== 'allocations-ended');
   return { ...why, exitCode: 1, causes: [cause, ...rest] };
 };
