@@ -164,7 +164,7 @@ for (const request of ['stop', 'pause'] as const) {
         const masters = await job.working(3);
         masters[2]?.master.pause(100_000);
         const isSuspended = ({ master }: Started): boolean =>
-          master.logLines.some(({ message }) => message.startsWith('commands go on'));
+          master.logLines.some(({ message }) => message.startsWith('commands keep running'));
         await world.until(() => masters.slice(0, 2).every(isSuspended), 40_000, 'a suspension');
         assert.ok((await job.startsWithin(2_000)) > 0, 'suspended masters start commands');
         const { unconfirmed } = await job.ask(request, 10_000);

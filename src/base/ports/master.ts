@@ -71,7 +71,7 @@ export interface MemberPorts extends ControlPorts {
 }
 
 /**
- * The files, locks, clock and workers of one master. `openHost` makes them, and a program passes
+ * The files, locks, clock and workers of one master. `openHost` creates them, and a program passes
  * them to `runMaster` unchanged.
  */
 export interface MasterPorts extends MemberPorts {

@@ -58,7 +58,7 @@ export const PLAIN_BARRIER: Part = { kind: 'barrier', root: null, values: [] };
 const isPlainBarrier = (part: Part): boolean => isDeepStrictEqual(part, PLAIN_BARRIER);
 
 export const replyOf = (result: object): GroupReply => {
-  if (!isGroupReply(result)) throw groupFailure('unknown', `${GROUP} has got an invalid answer`);
+  if (!isGroupReply(result)) throw groupFailure('unknown', `${GROUP} received an invalid answer`);
   return result;
 };
 

@@ -33,9 +33,9 @@ export type WorkFactory = (lifecycle: MasterLifecycle) => MemberWork;
 const DRAINING_TEXTS: Readonly<Record<StopRequest, string>> = {
   none: '',
   leave: 'leaving; finishing the running commands',
-  'leave-now': 'leaving; ending the running commands',
+  'leave-now': 'leaving; terminating the running commands',
   drain: 'finishing the running commands',
-  now: 'ending the running commands',
+  now: 'terminating the running commands',
 };
 
 export class MasterLifecycle {
@@ -149,8 +149,8 @@ export class MasterLifecycle {
       ports.log.warn(
         { error: cause.message },
         this.current.mayStart
-          ? 'commands go on, but their results wait until the lock of the shared directory is proved again'
-          : 'no command is begun until the lock of the shared directory is proved again',
+          ? 'commands keep running, but their results wait until the lock of the shared directory is proved again'
+          : 'no command starts until the lock of the shared directory is proved again',
       );
   }
 

@@ -143,7 +143,7 @@ const readJournal = async (context: ReplierContext, rules: ReplierRules): Promis
   if (outcome.kind === 'refused')
     throw new FlockstepError(
       'E_RECORD',
-      `${journal.path}: ${outcome.reason}; put the journal back from a copy, or move it away and lose ` +
+      `${journal.path}: ${outcome.reason}; restore the journal from a backup, or move it away and lose ` +
         'its sessions and the state of its procedures',
       { details: { path: journal.path, damaged: outcome.damaged.map(({ line }) => line) } },
     );

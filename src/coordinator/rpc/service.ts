@@ -76,7 +76,7 @@ export interface CallOutboxControl {
 
 /** The options of one call. */
 export interface CallOptions {
-  /** Aborting ends the call at once: `refused` if it was not yet sent, otherwise `unknown`. */
+  /** Aborting cancels the call at once: `refused` if it was not yet sent, otherwise `unknown`. */
   readonly signal?: AbortSignal | undefined;
   /**
    * A timeout in milliseconds, after which the call ends as if aborted. Default: it waits until the
@@ -90,9 +90,9 @@ export interface CallOptions {
   readonly guarded?: boolean;
 }
 
-/** How a call has ended. `Result` is what its procedure returns. */
+/** How a call ended. `Result` is what its procedure returns. */
 export type CallResult<Result = object> =
-  /** The procedure has succeeded. Its effect has happened exactly once, unless the call is `guarded`. */
+  /** The procedure succeeded. Its effect happened exactly once, unless the call is `guarded`. */
   | { readonly kind: 'replied'; readonly ok: true; readonly result: Result }
   /**
    * The callee processed the call, and it failed. docs/reference/calls.md lists the values of `status`.

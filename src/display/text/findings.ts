@@ -125,7 +125,7 @@ const placeLines = (groups: readonly ListedBug[][], { idCharacters }: FindingsVi
     const top = bugs[0]?.frames[0];
     if (bugs.length < 2 || top === undefined) return [];
     const ids = bugs.map(({ id }) => id.slice(0, idCharacters)).join(', ');
-    return [`one place:  ${ids} crash in ${frameText(top)}, and may be one fault`];
+    return [`one place:  ${ids} crash in ${frameText(top)}, and may be one bug`];
   });
 
 export const listText = (record: Findings, view: FindingsView): string => {
@@ -166,7 +166,7 @@ export const detailText = (bug: ListedBug, view: FindingsView): string => {
     `state:      ${stateText(bug)}${since}${movedText(bug, view)}`,
     `seen:       ${seen}; ${plural(bug.kept, 'input')} kept`,
     ...(otherLinesText(bug) !== ''
-      ? [`lines:      ${bug.lines.join(', ')}; each may be a fault of its own`]
+      ? [`lines:      ${bug.lines.join(', ')}; each may be a separate bug`]
       : []),
     ...(bug.hint === undefined ? [] : [`hint:       ${bug.hint}`]),
     `report:     ${report ?? 'none'}`,

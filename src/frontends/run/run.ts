@@ -234,7 +234,7 @@ const figuresFor = (monitoring: MetricsAndNotify | null, { master }: Settings): 
     else monitoring.onMessage(message);
   });
 
-const CTRL_C_HINT = 'a second Ctrl-C ends the running commands at once';
+const CTRL_C_HINT = 'a second Ctrl-C terminates the running commands immediately';
 
 /** If `run` has started several masters, only the first prints the hint. */
 const awaitsSecondCtrlC = ({ quiet, parent, master }: Settings, stop: StopRequests): boolean =>
@@ -437,7 +437,7 @@ export const runOrMaster = async (line: Parsed, hooks: MasterHooks = {}): Promis
     return touches ? touchJob(settings, null) : dryRun(settings, hostOptions(settings, silentLog));
   if (notice !== '' && isFirst && !settings.quiet) await printMessage(`flockstep: ${notice}\n`);
   if (settings.master.continuesSelection === true && isFirst && !settings.quiet)
-    await printMessage('flockstep: no inputs are given: continuing with those of the last run\n');
+    await printMessage('flockstep: no inputs specified: continuing with those of the last run\n');
   // The parent `run` has already checked the limits for all its masters.
   if (settings.parent === null)
     checkResources({ masters: settings.localMasters, workers: settings.master.workers });

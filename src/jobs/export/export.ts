@@ -38,7 +38,7 @@ import { writeErrorsFromLogs } from './logged-errors.ts';
 import { rivalsOf } from './rivals.ts';
 
 const HAS_FAILED =
-  'it has failed, so the files of its earlier success stay; move them away to export the failure';
+  'it failed, so the files of its earlier success stay; move them away to export the failure';
 const TOO_LONG = 'a file of its {out} would get too long a path; try a shorter directory';
 
 const attemptOf = ({ startedAt, attempts, status }: ItemResult): string =>

@@ -97,7 +97,7 @@ export const readManifest = (root: string): Map<string, ManifestEntry> => {
   if (!names.includes(MANIFEST) && holdsFiles(root))
     refuseUsage(
       `--export: ${root} holds something else, or has lost its ${MANIFEST}; ` +
-        `name an empty directory or a new one`,
+        `choose an empty directory or a new one`,
     );
   const written = new Map<string, ManifestEntry>();
   if (!names.includes(MANIFEST)) return written;

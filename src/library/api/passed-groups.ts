@@ -19,7 +19,7 @@ const SCRIPT_BYTES_MAX = 64 * 1024;
 
 const AS_BEFORE =
   'the command gets ::: and the values after it as arguments, as in an earlier run of this job; ' +
-  'to run it once for each value, give another --output';
+  'to run it once for each value, use a different --output';
 
 const hasRunWhole = async ({ operands, values }: Parsed, given?: string): Promise<boolean> => {
   const { placeholder, workdir } = values;

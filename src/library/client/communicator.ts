@@ -6,16 +6,16 @@ import { checkFilter, checkPeer, checkTag } from './operands.ts';
 import type { Ranks } from './membership.ts';
 import { noSuchRank, type WaitOptions } from '../../coordinator/wire/wait.ts';
 
-/** A message that `Communicator.receive` has taken. */
+/** A message that `Communicator.receive` returned. */
 export interface ReceivedMessage<Data = unknown> {
   /**
    * The sender's rank in the communicator. It is -1 if the sender had left before the communicator was
-   * made, and another member has its rank.
+   * created, and another member has its rank.
    */
   readonly from: number;
   /** The sender's id. The property is not enumerable. */
   readonly sender?: string;
-  /** The tag that the sender has given. */
+  /** The tag that the sender specified. */
   readonly tag: number;
   /** The value that was sent. */
   readonly data: Data;
@@ -62,7 +62,7 @@ const unwrapped = (data: unknown): unknown => {
 export class Communicator {
   /** This member's rank. */
   readonly rank: number;
-  /** The number of members when the communicator was made. */
+  /** The number of members when the communicator was created. */
   readonly size: number;
   /** The ids of the members, by rank. */
   readonly members: readonly string[];
@@ -85,8 +85,8 @@ export class Communicator {
    * promise resolves when the message is in the receiver's inbox, and waits while that is full.
    *
    * Messages that wait for the same receiver travel together, so `Promise.all` over many sends is far
-   * quicker than awaiting each in turn. A value above 32 KiB is written only while the event loop runs,
-   * so await such a send before you begin a long computation.
+   * faster than awaiting each in turn. A value above 32 KiB is written only while the event loop runs,
+   * so await such a send before you start a long computation.
    *
    * @throws `E_EXCHANGE` with the reason `view` if the receiver is gone.
    * @throws `E_USAGE` if the communicator has no such rank.

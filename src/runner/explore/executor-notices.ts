@@ -20,7 +20,7 @@ export class ExecutorNotices {
   noteMemoryLimit(): void {
     this.warnOnce(
       'memory',
-      'an executor above --memory-limit was ended, and its children count; `flockstep results` names each such input',
+      'an executor above --memory-limit was killed, and its children count; `flockstep results` lists each such input',
     );
   }
 
@@ -30,7 +30,7 @@ export class ExecutorNotices {
     this.warnOnce(
       'crash',
       `the executor crashed on ${printable(name)} (${signal ?? `exit status ${exitStatus}`}), ` +
-        'but the coverage build does not, so this is no finding; ' +
+        'but the coverage build does not, so this is not a finding; ' +
         'the children written before the crash count',
     );
   }

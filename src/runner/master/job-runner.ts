@@ -186,7 +186,7 @@ export class JobRunner implements MemberWork {
     const cause = timeUp === '' ? asked : `in time (${timeUp})`;
     const rest = open === 0 && !this.isIncomplete ? '' : ` ${left}`;
     // The other masters may have the same time limit, so do not promise that they go on.
-    const others = timeUp === '' ? '; the others go on' : '';
+    const others = timeUp === '' ? '; the others continue' : '';
     const message = kind === 'left' ? `left ${cause}${others}${rest}` : `stopped ${cause} ${left}`;
     return { exitCode: ERRORS.E_INTERRUPTED.exitCode, error: { code: 'E_INTERRUPTED', message } };
   }
@@ -233,7 +233,7 @@ export class JobRunner implements MemberWork {
     if (!outcome.clean && outcome.communicationErrors === 0)
       ports.log.warn(
         { ...outcome },
-        'a command, or the process that runs commands, did not end in time',
+        'a command, or the process that runs commands, did not exit in time',
       );
     return outcome.clean;
   }

@@ -137,7 +137,7 @@ export interface Appended {
 /** A slow writer of a retired job must not replace the state of the job that has followed it. */
 const checkStillThere = async (ports: LogPorts, epoch: string): Promise<void> => {
   if (((await latestView(ports))?.epoch ?? epoch) === epoch) return;
-  const text = 'another job has begun in this directory, so the request had no effect';
+  const text = 'another job has started in this directory, so the request had no effect';
   throw new FlockstepError('E_UNANSWERED', text);
 };
 

@@ -137,12 +137,12 @@ test(
     const fixture = makeFixture(t, 1);
     await command(['run', '--input', fixture.input, '--output', fixture.output, '--', 'true']);
     const piped = await flockstep(t, ['top', fixture.output]).ended;
-    assert.deepEqual([piped.status, piped.stderr.includes('this is the state once')], [0, true]);
+    assert.deepEqual([piped.status, piped.stderr.includes('printing the status once')], [0, true]);
     assert.match(piped.stdout, /done, nothing is left\n {2}items {2}1 done/);
     const terminal = openTerminal(t, { columns: 80, rows: 24, cwd: fixture.path });
     terminal.keys('export TERM=dumb', 'Enter');
     top(terminal);
-    const text = await terminal.until(/this is the state once/);
+    const text = await terminal.until(/printing the status once/);
     assert.match(text, /done, nothing is left/);
     assert.equal(terminal.ask('#{alternate_on}'), '0');
     terminal.keys('clear; export TERM=xterm NO_COLOR=1', 'Enter');

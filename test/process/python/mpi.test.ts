@@ -147,7 +147,7 @@ describe('flockstep.mpi', { skip: missingCloudpickle, concurrency: 2 }, () => {
     const { statuses, stderr } = await ended;
     assert.deepEqual(statuses, [1, 1]);
     for (const wait of [...WAITS, /rank 1: ended/]) assert.match(stderr, wait);
-    assert.match(why().stdout, /^The run has failed: deadlock/);
+    assert.match(why().stdout, /^The run failed: deadlock/);
     for (const name of ['status', 'wait']) {
       const reported = await start(context, [
         process.execPath,

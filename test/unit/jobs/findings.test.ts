@@ -87,7 +87,7 @@ test('open bugs that crash at one line are listed together, and named as such', 
   }));
   assert.deepEqual(list(bugs).match(/^\d{8}/gm), ['00000000', '22222222', '11111111']);
   assert.deepEqual(list(bugs).match(/^one place:.*/gm), [
-    'one place:  00000000, 22222222 crash in parse (app.c:12), and may be one fault',
+    'one place:  00000000, 22222222 crash in parse (app.c:12), and may be one bug',
   ]);
 });
 

@@ -54,7 +54,7 @@ const bugNamed = (typed: string, bugs: readonly Bug[], { output }: ResultsDirs):
   const found = bugs.filter(({ id }) => typed !== '' && id.startsWith(typed.toLowerCase()));
   const ids = found.slice(0, IDS_NAMED).map(({ id }) => id);
   if (found.length > 1)
-    refuseUsage(`${typed} begins ${found.length} ids, such as ${ids.join(', ')}`);
+    refuseUsage(`${typed} matches ${found.length} ids, such as ${ids.join(', ')}`);
   return found[0] ?? refuseUsage(`the job in ${output} has no bug ${JSON.stringify(typed)}`);
 };
 

@@ -223,7 +223,7 @@ export const top = async (parsed: Parsed): Promise<number> => {
   if (isTerminal) return live(dirs, parsed.values['cluster-key']);
   const exitCode = await printStatus(dirs, false);
   await printMessage(
-    'flockstep: top needs a terminal that can move its cursor: this is the state once\n',
+    'flockstep: top needs a terminal that can move its cursor: printing the status once\n',
   );
   return exitCode;
 };

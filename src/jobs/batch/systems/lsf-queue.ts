@@ -53,7 +53,7 @@ const reasonsOf = async (filter: readonly string[]): Promise<Map<string, string>
 const waitOf = (reasons: string): Pick<BatchJob, 'reason' | 'isStuck' | 'remedy'> => {
   const reason = printable(reasons).slice(0, REASON_CHARACTERS_MAX);
   return /invalid or never satisfied/.test(reasons)
-    ? { reason, isStuck: true, remedy: 'Submit the line again, without that dependency.' }
+    ? { reason, isStuck: true, remedy: 'Submit again without that dependency.' }
     : { reason, isStuck: false };
 };
 

@@ -88,7 +88,7 @@ export const plan = async (request: AllocationRequest): Promise<AllocationPlan> 
   const more = request.more.flatMap(optionsIn);
   for (const option of more.filter((each) => REFUSED.test(each)))
     refuseOption(
-      `${option} does not fit: submit makes one batch job of yours for each of --nodes, and returns`,
+      `${option} is not supported: submit creates one batch job of yours for each of --nodes, and returns`,
     );
   await refuseTorque();
   const [queue = '', named] = (valueOf(more, '-q') ?? partition).split('@');

@@ -54,7 +54,7 @@ const waitOf = (job: Attributes, isLive: (id: string) => boolean): Wait => {
     return {
       reason: `held for ${awaited.join(', ')}, which has left the queue`,
       isStuck: true,
-      remedy: 'Submit the line again, without that dependency.',
+      remedy: 'Submit again without that dependency.',
     };
   if (awaited.length > 0) return { reason: 'held until another batch job ends', isStuck: false };
   // The server gives its reason when it holds a job that cannot be started (req_runjob.c).
@@ -62,7 +62,7 @@ const waitOf = (job: Attributes, isLive: (id: string) => boolean): Wait => {
     return {
       reason: comment,
       isStuck: true,
-      remedy: 'Ask an operator why the nodes cannot start them, and submit the line again.',
+      remedy: 'Ask an operator why the nodes cannot start them, and submit again.',
     };
   return { reason: holds === 'u' ? 'held by the user' : 'held by the site', isStuck: false };
 };
