@@ -184,6 +184,20 @@ export const MUTANTS: readonly Mutant[] = [
     tests: ['unit/runner/kept-items'],
   },
   {
+    name: 'unchanged-list-compares-only-counts',
+    file: 'runner/ledger/selection/whole-list.ts',
+    text: '.text === list.checksum',
+    replacement: '.count >= list.count',
+    tests: ['model/unchanged-lists'],
+  },
+  {
+    name: 'unchanged-list-is-checked-before-the-fence',
+    file: 'runner/ledger/selection/whole-list.ts',
+    text: "submit(state.shard, { kind: 'fence' })",
+    replacement: 'state',
+    tests: ['model/unchanged-lists'],
+  },
+  {
     name: 'keep-lacks-its-capability-mark',
     file: 'runner/ledger/shard/shard.ts',
     text: 'for (const name of requires)',
