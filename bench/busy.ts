@@ -108,7 +108,7 @@ const measure = async (
         `a master failed: ${readFileSync(join(root, 'errors'), 'utf8').slice(-1000)}`,
       );
     return {
-      name: `${items} items${silentAfterMs === null ? '' : ', one host falls silent'}`,
+      name: `${items} items${silentAfterMs === null ? '' : ', one host stops responding'}`,
       busyPercent: 100 * busyShare(starts(), 1000 * ITEM_SECONDS, living.length * WORKERS),
       pauseSeconds: longestPauseMs(starts()) / 1000,
     };

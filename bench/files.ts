@@ -89,7 +89,7 @@ const timeRows = (root: string, { rounds, smallItems, megabytes }: typeof FULL):
   ].map(({ what, script, count }) => {
     const ratios = numbers(rounds).map(() => inScratch(root, (it) => timeRatio(it, script, count)));
     const median = ratios.toSorted((a, b) => a - b)[Math.floor(rounds / 2)] ?? Number.NaN;
-    return { name: `time of ${count} items with ${what}`, value: median, unit: '× the loop' };
+    return { name: `time for ${count} items with ${what}`, value: median, unit: '× the loop' };
   });
 
 const countRows = (mount: CountingMount, items: number): Row[] => {

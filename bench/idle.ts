@@ -95,12 +95,16 @@ const measure = async (
     const asked = requests() - before.requests;
     const proof = proofMs(join(root, 'files/out'));
     return [
-      { name: 'proof of the lock at the start, two clients', value: proof, unit: 'ms' },
-      { name: 'requests of an idle master', value: (asked / elapsedMs) * 1000, unit: 'a second' },
+      { name: 'initial lock proof, two clients', value: proof, unit: 'ms' },
       {
-        name: 'processor time of an idle master',
+        name: 'file system requests while idle',
+        value: (asked / elapsedMs) * 1000,
+        unit: 'per second',
+      },
+      {
+        name: 'CPU usage while idle',
         value: (used / elapsedMs) * 100,
-        unit: '% of one',
+        unit: '% of a core',
       },
     ];
   } finally {

@@ -109,7 +109,7 @@ const measureOpen = async (cwd: string, items: number): Promise<Cost[]> => {
   return [
     ...(await withMaster(cwd, first, () => measureCommands(cwd, 'running', items))),
     ...(await measureCommands(cwd, 'killed', items - 1)),
-    ...(await withMaster(cwd, { name: 'the same `run` line again', items, isKilled: false })),
+    ...(await withMaster(cwd, { name: 'repeated `run`', items, isKilled: false })),
     ...(await measureCommands(cwd, 'stopped', items - 2)),
   ];
 };
@@ -144,7 +144,7 @@ const measureDone = async (cwd: string, items: number, options: Options): Promis
   return [
     await measure(cwd, '`status`', ['status', 'out']),
     ...(await measureListings(cwd, THIS_BUILD)),
-    await measure(cwd, 'the same `run` line again', LARGE_JOB_LINE),
+    await measure(cwd, 'repeated `run`', LARGE_JOB_LINE),
     await measure(cwd, '`results --csv` after that run', RESULTS),
     await measure(cwd, '`report`', ['report', 'out', '-o', 'report.html']),
   ];

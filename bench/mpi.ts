@@ -13,7 +13,7 @@ const STEPS = fileURLToPath(new URL('../../bench/mpi_steps.py', import.meta.url)
 const MEMORY = fileURLToPath(new URL('../../bench/mpi_memory.py', import.meta.url));
 const RANKS = '4';
 const NAMES = {
-  start: 'start and end',
+  start: 'startup and shutdown',
   round_trip: 'round trip',
   allreduce: '`allreduce` of a number',
   broadcast: '`Bcast` of 8 MB',
@@ -77,8 +77,8 @@ const measureMemory = async (
 ): Promise<NonNullable<MpiPart['memory']>> => {
   const rows = [];
   for (const [name, ...words] of [
-    [`${megabytes} MB wait, in messages of 10 MB`, 'flood', `${megabytes}`, '10000000'],
-    [`${megabytes} MB wait, in messages of 4 kB`, 'flood', `${megabytes}`, '4000'],
+    [`${megabytes} MB queued in messages of 10 MB`, 'flood', `${megabytes}`, '10000000'],
+    [`${megabytes} MB queued in messages of 4 kB`, 'flood', `${megabytes}`, '4000'],
     [`\`Bcast\` of ${megabytes / 2} MB`, 'broadcast', `${megabytes / 2}`],
   ] as const) {
     const peaks = async (launch: Launch): Promise<Peaks> =>

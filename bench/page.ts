@@ -57,8 +57,8 @@ export const table = (headings: readonly string[], rows: readonly (readonly stri
     .join('\n');
 
 const whereText = (where: Where): string =>
-  `Measured ${where.measuredOn} on ${where.processors} processors with ${where.memoryGb} GB of memory, ` +
-  `with Node ${where.node} and files on ${where.fileSystem}.`;
+  `Measured ${where.measuredOn} on ${where.processors} CPUs with ${where.memoryGb} GB of memory, ` +
+  `using Node ${where.node} and files on ${where.fileSystem}.`;
 
 const skippedText = ({ skipped }: { readonly skipped: readonly string[] }): string[] =>
   skipped.map((text) => `Skipped: ${text}.`);
@@ -68,12 +68,12 @@ export const itemsText = (part: ItemsPart & Where): string =>
     `${whereText(part)} Each time is ${part.rounds === 1 ? 'from one run' : `the median of ${part.rounds} runs`}.`,
     table(
       [
-        'run by',
+        'tool',
         ...COMMANDS.flatMap(({ name }) => [`${name}: items/s`, 'CPU ms']),
         'syncs',
         'files',
         'requests',
-        `a whole run of ${FEW} items: s`,
+        `${FEW}-item run: s`,
       ],
       part.rows.map((row) => [
         row.runBy,
@@ -85,7 +85,7 @@ export const itemsText = (part: ItemsPart & Where): string =>
   ].join('\n\n');
 
 const serverSetting = ({ delayMs, workers, commandSeconds }: ServerPart): string =>
-  `server ${delayMs} ms away, ${workers} commands of ${commandSeconds} s at once`;
+  `${delayMs} ms latency, ${workers} concurrent ${commandSeconds} s commands`;
 
 export const serverText = (part: ServerPart & Where): string => {
   const xargs = part.rows.find(({ runBy }) => runBy === '`xargs`');
@@ -104,16 +104,16 @@ export const serverText = (part: ServerPart & Where): string => {
     ]),
   );
   const headings = [
-    'a command',
-    'run by',
+    'command',
+    'tool',
     'items/s',
     '× `xargs`',
-    'whole run: s',
+    'total time: s',
     'waits',
-    'of the main thread',
+    'main-thread waits',
   ];
   return [
-    `${whereText(part)} Each row is one run of ${part.items} items, with the ${serverSetting(part)}.`,
+    `${whereText(part)} Each row is one run of ${part.items} items (${serverSetting(part)}).`,
     ...(rows.length === 0 ? [] : [table(headings, rows)]),
     ...skippedText(part),
   ].join('\n\n');
@@ -126,7 +126,7 @@ export const unchangedText = (part: UnchangedPart & Where): string => {
     name,
     ...[processorSeconds, megabytes, writtenKilobytes].map(figure),
   ]);
-  const headings = [`${sizeOf(part.items)} done items`, 'CPU s', 'MB', 'kB written'];
+  const headings = [`${sizeOf(part.items)} completed items`, 'CPU s', 'MB', 'kB written'];
   const tables = rows.length === 0 ? [] : [table(headings, rows)];
   return [whereText(part), ...tables, ...skippedText(part)].join('\n\n');
 };
@@ -138,7 +138,7 @@ export const idleText = (part: IdlePart & Where): string =>
       ? []
       : [
           table(
-            ['what', 'cost'],
+            ['measurement', 'cost'],
             part.rows.map((row) => [row.name, `${figure(row.value)} ${row.unit}`]),
           ),
         ]),
@@ -151,7 +151,7 @@ export const busyText = (part: BusyPart & Where): string => {
     `${figure(busyPercent)} %`,
     `${figure(pauseSeconds)} s`,
   ]);
-  const headings = ['job', 'living workers busy', 'longest pause in starts'];
+  const headings = ['job', 'utilization of live workers', 'longest gap between starts'];
   const tables = rows.length === 0 ? [] : [table(headings, rows)];
   return [whereText(part), ...tables, ...skippedText(part)].join('\n\n');
 };
@@ -204,7 +204,7 @@ export const pythonText = (part: PythonPart & Where): string => {
   ]);
   const rates = [`${part.emptyCalls} empty calls`, `${part.slowCalls} calls of 100 ms`];
   const headings = rates.flatMap((name) => [`${name}: calls/s`, '× Dask']);
-  const figures = table(['run by', ...headings, 'first result'], rows);
+  const figures = table(['tool', ...headings, 'first result'], rows);
   return [whereText(part), figures, ...skippedText(part)].join('\n\n');
 };
 
@@ -225,7 +225,7 @@ export const largeText = (part: LargePart & Where): string => {
     ...(rows.length === 0 ? [] : [table(['command', ...headings], rows)]),
     ...(firstRows.length === 0
       ? []
-      : [`Time to the first row of the largest job. ${firstRows.join('; ')}.`]),
+      : [`Time to first row for the largest job. ${firstRows.join('; ')}.`]),
     ...skippedText(part),
   ].join('\n\n');
 };
@@ -234,7 +234,7 @@ export const pipelineText = (part: PipelinePart & Where): string =>
   [
     whereText(part),
     table(
-      ['run by', 'samples', 'first run: s', 'CPU s', 'unchanged run: s', 'CPU s'],
+      ['tool', 'samples', 'first run: s', 'CPU s', 'unchanged run: s', 'CPU s'],
       part.rows.map(({ runBy, samples, first, unchanged }) => [
         runBy,
         `${samples}`,
@@ -246,7 +246,7 @@ export const pipelineText = (part: PipelinePart & Where): string =>
 
 const memberCostTable = ({ rows }: GroupPart): string =>
   table(
-    ['members', ...['a barrier: CPU ms', 'threads', 'MB'].flatMap((name) => [name, 'of root'])],
+    ['members', ...['CPU ms per barrier', 'threads', 'MB'].flatMap((name) => [name, 'on root'])],
     rows.map(({ members, costs }) => [
       `${members}`,
       ...(['barrierProcessorMs', 'threads', 'megabytes'] as const).flatMap((key) =>
@@ -260,7 +260,7 @@ export const groupText = (part: GroupPart & Where): string => {
     ['barrierMs', 'barrier'],
     ['allreduceMs', 'allreduce'],
     ['callMs', 'call'],
-    ['messageMs', `message, of ${part.messages} at once`],
+    ['messageMs', `message (burst of ${part.messages})`],
     ['arrayMs', `allreduce of ${part.arrayBytes / 1e6} MB`],
     ['broadcastMs', `broadcast of ${part.bytes / 1e6} MB`],
   ] as const;
@@ -284,19 +284,19 @@ export const groupText = (part: GroupPart & Where): string => {
     `${whereText(part)} Each time is the mean of ${part.rounds} operations (broadcasts: ${part.broadcasts}), ` +
       `${part.runs === 1 ? 'from one run' : `and the median of ${part.runs} runs`}.`,
     table(['operation', 'members', 'flockstep: ms', ...others], rows),
-    `A broadcast raises the peak memory of its sender by ${memory('sender')} × its size, ` +
-      `and that of a receiver by ${memory('receiver')} ×.`,
-    'The cost of a member other than root, and of root:',
+    `A broadcast raises peak memory by ${memory('sender')} × the payload size on the sender ` +
+      `and ${memory('receiver')} × on each receiver.`,
+    'Resource usage per member, with root shown separately:',
     memberCostTable(part),
     ...skippedText(part),
   ].join('\n\n');
 };
 
 const PHASES = [
-  ['allreduce', 'one `allreduce` of two'],
+  ['allreduce', 'one two-member `allreduce`'],
   ['call', 'one call from rank 1 to rank 0'],
-  ['waiting', 'a second while rank 1 waits in a barrier'],
-  ['idle', 'a second without any operation'],
+  ['waiting', 'one second with rank 1 waiting at a barrier'],
+  ['idle', 'one idle second'],
 ] as const;
 
 export const operationsText = (part: OperationsPart & Where): string => {
@@ -313,14 +313,14 @@ export const operationsText = (part: OperationsPart & Where): string => {
 
 export const renewalText = (part: RenewalPart & Where): string =>
   [
-    `${whereText(part)} Renewals in each job: ${part.renewals}, with an interval of ${part.intervalMs} ms.`,
+    `${whereText(part)} Renewals per job: ${part.renewals}, at ${part.intervalMs} ms intervals.`,
     table(
       [
         'masters',
         'renewal: ms',
         'lock attempts',
-        'CPU ms of root',
-        'of another master',
+        'root: CPU ms',
+        'other master: CPU ms',
         'broken lock to last exit: ms',
       ],
       part.rows.map((row) =>
@@ -401,10 +401,10 @@ const localTable = (items: ItemsPart | undefined): string[] => {
     `${figure(fewSeconds)} s`,
   ]);
   const headings = [
-    'two commands at once, run by',
-    `processor time for one ${COMMANDS[0].name}`,
-    `commands of ${COMMANDS[1].name} per second`,
-    `a whole run of ${FEW} items`,
+    '2 concurrent commands',
+    `CPU time per ${COMMANDS[0].name}`,
+    `${COMMANDS[1].name} commands per second`,
+    `total time for ${FEW} items`,
   ];
   return rows.length === 0 ? [] : [table(headings, rows)];
 };
@@ -412,9 +412,9 @@ const localTable = (items: ItemsPart | undefined): string[] => {
 const serverTable = (server: ServerPart | undefined): string[] => {
   if (server === undefined || server.rows.length === 0) return [];
   const headings = [
-    `simulated file ${serverSetting(server)}, run by`,
-    'commands that write a file, per second',
-    'commands of a second step, per second',
+    `simulated file server (${serverSetting(server)})`,
+    'step 1 (write a file): items/s',
+    'step 2 (copy it): items/s',
   ];
   const rows = server.rows.map(({ runBy, file, from }) => [
     runBy,

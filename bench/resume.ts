@@ -32,11 +32,11 @@ export const benchResume = async (
     writeFileSync(join(cwd, 'sweep.py'), scriptOf(calls));
     const variables = Object.entries(packageVariables(cwd, build)).map((pair) => pair.join('='));
     const rows: IdlePart['rows'][number][] = [];
-    for (const name of [`first run of ${calls} calls`, 'the same script again']) {
+    for (const name of [`first run of ${calls} calls`, 'second run']) {
       const cost = await measureProgram(cwd, name, ['env', ...variables, 'python3', 'sweep.py']);
       rows.push(
         { name, value: cost.processorSeconds, unit: 'CPU s' },
-        { name: 'its peak memory', value: cost.megabytes, unit: 'MB' },
+        { name: 'peak memory', value: cost.megabytes, unit: 'MB' },
       );
     }
     assert.equal(readFileSync(join(cwd, 'totals'), 'utf8'), `${calls * (calls - 1)}\n`.repeat(2));

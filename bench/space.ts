@@ -36,19 +36,19 @@ const inodeRows = (cwd: string, samples: number): Rows => {
     after(STEPS, `three steps with ${2 * samples + 1} items, each with one file`),
     after(
       `${shellWords(FLOCKSTEP)} gc aligned --files --yes`,
-      'the same after `gc --files` of the first step',
+      'after `gc --files` on the first step',
     ),
   ];
 };
 
 const collectionRows = async (cwd: string, items: number): Promise<Rows> => {
   const output = await makeLargeJob(cwd, { items, hasFiles: true });
-  const name = `\`gc --replaced --files --yes\` of ${items} results and as many replaced ones`;
+  const name = `\`gc --replaced --files --yes\` on ${items} results, each replaced once`;
   const cost = await measure(cwd, name, ['gc', output, '--replaced', '--files', '--yes']);
   assert.equal(shell(output, 'find files history -type f | head -1'), '');
   return [
     { name, value: cost.processorSeconds, unit: 'CPU s' },
-    { name: 'its peak memory', value: cost.megabytes, unit: 'MB' },
+    { name: 'peak memory', value: cost.megabytes, unit: 'MB' },
   ];
 };
 

@@ -21,10 +21,10 @@ export interface UnchangedPart {
 }
 
 const RUNS = [
-  { name: 'the first unchanged run', adds: '' },
-  { name: 'a further unchanged run', adds: '' },
-  { name: 'a run with one new item', adds: 'a\n' },
-  { name: 'at once another with one new item', adds: 'b\n' },
+  { name: 'first unchanged run', adds: '' },
+  { name: 'second unchanged run', adds: '' },
+  { name: 'run with one new item', adds: 'a\n' },
+  { name: 'immediate rerun with another new item', adds: 'b\n' },
 ];
 
 const bytesSince = (directory: string, sinceMs: number): number =>

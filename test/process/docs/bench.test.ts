@@ -92,7 +92,7 @@ test(
     const { rows = [], skipped = [] } = unchanged ?? {};
     if (skipped.length > 0) return t.skip(skipped.join());
     assert.equal(rows.filter((row) => row.processorSeconds * row.writtenKilobytes > 0).length, 4);
-    assert.equal(stdout.match(/a further unchanged run/g)?.length, 2);
+    assert.equal(stdout.match(/second unchanged run/g)?.length, 2);
   },
 );
 
