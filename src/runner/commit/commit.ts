@@ -15,7 +15,7 @@
  *   7 discard the stage
  *
  * So no step after the first needs the stage, and its names are never synced. The exception is a record
- * that is too large for the ledger, which step 1 stages durably. Releases up to eefef21 stored the contents
+ * that is too large for the ledger, which step 1 stages durably. Early builds of 0.1.0 stored the contents
  * in step 3, so a master that repeats this step takes a missing content from the stage.
  *
  * A failure, or a success that left nothing, is one transaction that no master repeats. Therefore the
