@@ -222,7 +222,9 @@ test('each build that is replaced is one warning, once the new file is there', (
   for (const path of [app, asan]) fs.writeFileSync(path, 'old');
   const warned: string[] = [];
   const build = { argv: [app], sanitizerArgv: [asan], digest: '', hangMs: 1 };
-  const watch = new BuildWatch(build, (text) => warned.push(text.split(' changed during')[0] ?? ''));
+  const watch = new BuildWatch(build, (text) =>
+    warned.push(text.split(' changed during')[0] ?? ''),
+  );
   const after = (change: () => void): string[] => {
     change();
     watch.check();

@@ -154,7 +154,7 @@ export const whyWithRanks = (why: Why, records: readonly MpiRanks[]): Why => {
   );
   const common = { remedy: '', master: null, item: null };
   if (failure !== undefined) {
-    const text = `The run has failed: ${shownLine(failure)}. Shortly before, this was so:${ranks}`;
+    const text = `The run failed: ${shownLine(failure)}. The state shortly before:${ranks}`;
     return { ...why, exitCode: 1, causes: [{ ...common, cause: 'interrupted-group', text }] };
   }
   // Masters of protocol 1 look idle while their ranks compute. All masters end a real deadlock themselves.

@@ -29,7 +29,7 @@ const noticeOf = (kind: Notice['kind'], text: string, remedy: string): Notice =>
 const UNREAD_INPUTS = noticeOf(
   'not compared',
   'Large input files were touched',
-  '`flockstep why` says whether results are outdated.',
+  '`flockstep why` shows whether results are outdated.',
 );
 
 /** One notice for each kind of loss, and one for each kind of change. */
@@ -45,7 +45,7 @@ const readNotices = async (
   );
   const isOfCommands = output === null || !hasCalls(output);
   const remedyOf = (mayTouch: boolean): string => `${changeRemedy(mayTouch && isOfCommands)}.`;
-  const inOrder = 'Run the steps again in their order, with --rerun changed.';
+  const inOrder = 'Run the steps again in order, with --rerun changed.';
   return [
     ...states
       .lossNotices()
