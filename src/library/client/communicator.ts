@@ -107,7 +107,7 @@ export class Communicator {
 
   /**
    * Takes the first matching message, and waits if there is none. Without `from`, it takes a message
-   * from any member (docs/reference/groups.md#receiving-from-anybody).
+   * from any member (docs/reference/groups.md#receiving-from-any-sender).
    *
    * @throws `E_EXCHANGE` with the reason `view` instead of waiting for a member that is gone, with
    * `broken` for one that is recovering, and with `deadline` when `deadlineMs` has passed.

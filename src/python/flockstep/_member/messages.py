@@ -80,7 +80,7 @@ class Messages:
         Raises:
             FlockstepError: `E_EXCHANGE` if the sender is gone or is recovering, or the deadline
                 passes, and `E_USAGE` for an invalid rank or tag. Without `source`, see
-                docs/reference/groups.md#receiving-from-anybody.
+                docs/reference/groups.md#receiving-from-any-sender.
         """
         wanted = self._address("from", source, tag)
         answer = self._transfer.ask(deadline, type="receive", recovery=self._recovery, **wanted)
