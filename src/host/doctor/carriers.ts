@@ -7,12 +7,10 @@
  * They have the caches of two clients if they use two mounts, and of one client otherwise.
  */
 import { closeSync, openSync, readdirSync, readFileSync, unlinkSync, writeFileSync } from 'node:fs';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { createRegisterFile } from '../fs/registers/register.ts';
 import type { RegisterWriter } from '../../base/ports/directory.ts';
 import { isAbsent } from '../fs/read.ts';
-import { medianOf, milliseconds } from './examination.ts';
-import { baseName } from '../../base/strings/paths.ts';
+import { medianOf, milliseconds, until } from './examination.ts';
 
 const CAPACITY = 4096;
 const ROUNDS = 15;
@@ -29,11 +27,6 @@ interface Direction {
   readonly write: (sequence: number) => void;
   readonly sees: (sequence: number) => boolean;
   readonly close: () => void;
-}
-
-export interface Carrier {
-  readonly there: Direction;
-  readonly back: Direction;
 }
 
 export interface RoundTrips {
@@ -88,38 +81,19 @@ const freshDirection = (name: string, writer: string, reader: string): Direction
   close: () => undefined,
 });
 
-/** `path` supplies the file name. `here` and `there` are two paths of the same directory. */
-export const inPlace = (path: string, here: string, there: string): Carrier => ({
-  there: inPlaceDirection(`${baseName(path)}-there`, here, there),
-  back: inPlaceDirection(`${baseName(path)}-back`, there, here),
-});
-
-export const freshName = (path: string, here: string, there: string): Carrier => ({
-  there: freshDirection(`${baseName(path)}-there`, here, there),
-  back: freshDirection(`${baseName(path)}-back`, there, here),
-});
-
-const seen = async (direction: Direction, sequence: number): Promise<boolean> => {
-  const deadlineMs = performance.now() + ROUND_DEADLINE_MS;
-  while (!direction.sees(sequence)) {
-    if (performance.now() > deadlineMs) return false;
-    await sleep(POLL_MS);
-  }
-  return true;
+const arrives = async (direction: Direction, sequence: number): Promise<boolean> => {
+  direction.write(sequence);
+  return (await until(() => direction.sees(sequence), ROUND_DEADLINE_MS, POLL_MS)) !== null;
 };
 
-export const roundTrip = async ({ there, back }: Carrier): Promise<RoundTrips> => {
+const roundTrip = async (there: Direction, back: Direction): Promise<RoundTrips> => {
   const samples: number[] = [];
   const untilMs = performance.now() + CARRIER_BUDGET_MS;
   let isBlind = false;
   try {
     for (let round = 1; round <= ROUNDS && performance.now() < untilMs; round++) {
       const startedMs = performance.now();
-      there.write(round);
-      isBlind = !(await seen(there, round));
-      if (isBlind) break;
-      back.write(round);
-      isBlind = !(await seen(back, round));
+      isBlind = !(await arrives(there, round)) || !(await arrives(back, round));
       if (isBlind) break;
       samples.push(performance.now() - startedMs);
     }
@@ -133,6 +107,14 @@ export const roundTrip = async ({ there, back }: Carrier): Promise<RoundTrips> =
     maxMs: Math.max(0, ...samples),
     isBlind,
   };
+};
+
+/** `here` and `there` are two paths of the same directory. */
+export const measureCarriers = async (here: string, there: string) => {
+  const measure = (name: string, open: typeof freshDirection): Promise<RoundTrips> =>
+    roundTrip(open(`${name}-there`, here, there), open(`${name}-back`, there, here));
+  const kept = await measure('register', inPlaceDirection);
+  return { kept, fresh: await measure('fresh', freshDirection) };
 };
 
 export const toText = ({ rounds, medianMs, maxMs, isBlind }: RoundTrips): string =>

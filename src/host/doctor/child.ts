@@ -39,7 +39,7 @@ import {
   type Probe,
 } from './local.ts';
 import { lockProbes, lockProcessIn } from './locks.ts';
-import { PEER_PROBES, type PeerContext } from './peer.ts';
+import { PEER_PROBES } from './peer.ts';
 import { fcntlLock } from './other-kinds.ts';
 import { mapUncaughtErrors } from '../process/stack-traces.ts';
 import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
@@ -93,6 +93,10 @@ class Examiner {
       this.#report(name, 'failed', figure, startedMs, diagnoses);
       return false;
     }
+  }
+
+  async probeAll<Context>(probes: readonly Probe<Context>[], context: Context): Promise<void> {
+    for (const { name, run, needs } of probes) await this.probe(name, () => run(context), needs);
   }
 
   #report(
@@ -154,21 +158,6 @@ const makeProbeDirectories = (own: string, mount: MountFacts): Measured => {
   return { figure: 'made' };
 };
 
-const runProbes = async (
-  examiner: Examiner,
-  context: LocalContext,
-  mount: MountFacts,
-): Promise<void> => {
-  const fcntl: Probe = { name: 'fcntl_lock', run: fcntlLock(isFuse(mount.type)) };
-  const all = [...FILE_PROBES, ...lockProbes(isFuse(mount.type)), ...AFTER_LOCK_PROBES, fcntl];
-  for (const { name, run, needs } of all) await examiner.probe(name, () => run(context), needs);
-};
-
-const runPeer = async (examiner: Examiner, context: PeerContext): Promise<void> => {
-  for (const { name, run, needs } of PEER_PROBES)
-    await examiner.probe(name, () => run(context), needs);
-};
-
 /** Removes the probes' directory, even after a stop. A failure to do so becomes a diagnosis. */
 const cleanUp = async (examiner: Examiner, own: string): Promise<void> => {
   examiner.isStopped = false;
@@ -223,14 +212,17 @@ const examine = async (task: DoctorTask, examiner: Examiner): Promise<void> => {
   try {
     await examiner.probe('space', () => spaceReading(spaceOf(directory)));
     if (!(await examiner.probe('making', () => makeProbeDirectories(own, mount)))) return;
-    await runProbes(examiner, context, mount);
+    const fcntl: Probe = { name: 'fcntl_lock', run: fcntlLock(isFuse(mount.type)) };
+    const all = [...FILE_PROBES, ...lockProbes(isFuse(mount.type)), ...AFTER_LOCK_PROBES, fcntl];
+    await examiner.probeAll(all, context);
     if (task.peer === null) return;
     const peer = resolve(task.peer);
     const isThere = await examiner.probe('peer_path', () => {
       if (existsSync(peer)) reportMount('peer', peer);
       return checkDirectory(peer);
     });
-    if (isThere) await runPeer(examiner, { ...context, peer: `${realpathSync(peer)}/${name}` });
+    if (isThere)
+      await examiner.probeAll(PEER_PROBES, { ...context, peer: `${realpathSync(peer)}/${name}` });
   } finally {
     locks.close();
     await cleanUp(examiner, own);

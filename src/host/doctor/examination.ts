@@ -50,13 +50,14 @@ const POLL_MS = 1;
 export const until = async (
   condition: () => boolean,
   deadlineMs: number,
+  pollMs = POLL_MS,
 ): Promise<number | null> => {
   const startedMs = performance.now();
   for (;;) {
     const atMs = performance.now() - startedMs;
     if (condition()) return atMs;
     if (atMs > deadlineMs) return null;
-    await sleep(POLL_MS);
+    await sleep(pollMs);
   }
 };
 

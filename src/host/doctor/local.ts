@@ -33,7 +33,7 @@ import {
   ProbeFailure,
   type Measured,
 } from './examination.ts';
-import { inPlace, freshName, roundTrip, ROUND_DEADLINE_MS, toText } from './carriers.ts';
+import { ROUND_DEADLINE_MS, toText, measureCarriers } from './carriers.ts';
 import type { LocalOperation } from '../../base/ports/identity.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { sizeText } from '../../base/strings/words.ts';
@@ -46,9 +46,9 @@ export interface LocalContext extends ProbeContext {
   readonly own: string;
 }
 
-export interface Probe {
+export interface Probe<Context = LocalContext> {
   readonly name: string;
-  readonly run: (context: LocalContext) => Measured | Promise<Measured>;
+  readonly run: (context: Context) => Measured | Promise<Measured>;
   /** This probe is skipped unless these have passed. */
   readonly needs?: readonly string[];
 }
@@ -120,18 +120,11 @@ const KIBIBYTES_64 = Buffer.alloc(64 * 1024, 0x2e);
 /** Writes, syncs and closes a mebibyte, to provoke the errors that a file system reports late. */
 const writeBack = ({ left }: LocalContext): Measured => {
   const startedMs = performance.now();
-  const descriptor = openSync(`${left}/bulk`, 'wx');
-  let isOpen = true;
-  try {
+  withFileSync(`${left}/bulk`, 'wx', (descriptor) => {
     for (let written = 0; written < BYTES_PER_MEBIBYTE; written += KIBIBYTES_64.length)
       writeSync(descriptor, KIBIBYTES_64);
     fsyncSync(descriptor);
-    isOpen = false;
-    closeSync(descriptor);
-  } catch (error) {
-    if (isOpen) closeSync(descriptor);
-    throw error;
-  }
+  });
   return { figure: `1 MiB written and synced in ${milliseconds(performance.now() - startedMs)}` };
 };
 
@@ -148,10 +141,7 @@ const refusalOf = (act: () => void): string => {
 
 /** Checks that link and O_EXCL refuse an existing name. Exclusive creation relies on both. */
 const createOnce = ({ left }: LocalContext): Measured => {
-  const [first, second] = ['first', 'second'].map((name) => `${left}/once-${name}`) as [
-    string,
-    string,
-  ];
+  const [first, second] = [`${left}/once-first`, `${left}/once-second`];
   writeFileSync(first, 'first', { flag: 'wx' });
   writeFileSync(second, 'second', { flag: 'wx' });
   const linked = refusalOf(() => linkSync(second, first));
@@ -256,8 +246,7 @@ const listing = async ({ right }: LocalContext): Promise<Measured> => {
 };
 
 const registers = async ({ left }: LocalContext): Promise<Measured> => {
-  const kept = await roundTrip(inPlace(`${left}/register`, left, left));
-  const fresh = await roundTrip(freshName(`${left}/fresh`, left, left));
+  const { kept, fresh } = await measureCarriers(left, left);
   const figure = `rewritten in place ${toText(kept)}, fresh name ${toText(fresh)}`;
   if (kept.isBlind)
     throw new ProbeFailure(figure, [

@@ -22,12 +22,7 @@ import type { Diagnosis, DiagnosisCode } from '../../base/mounts/diagnoses.ts';
 import { lockHangs } from '../../base/records/lock-texts.ts';
 import { releaseFlock, tryFlock } from '../fs/locks/flock.ts';
 import { LockProcess } from '../fs/locks/lock-process.ts';
-import {
-  answerText,
-  askUntilFree,
-  type LockWitness,
-  type WitnessAnswer,
-} from '../fs/locks/lock-witness.ts';
+import { answerText, askUntilFree, type WitnessAnswer } from '../fs/locks/lock-witness.ts';
 import { closeQuietly } from '../fs/read.ts';
 import { found, ProbeFailure, milliseconds, type Measured } from './examination.ts';
 import type { LocalContext, Probe } from './local.ts';
@@ -48,32 +43,32 @@ export const lockDiagnosis = (text: string): Diagnosis => {
 export const lockProcessIn = (root: string, timeoutMs: number): LockProcess =>
   new LockProcess({ root, callTimeoutMs: 2 * timeoutMs });
 
-/**
- * Runs `act` under the lock, and always releases it. Throws a ProbeFailure if the lock cannot be
- * taken.
- */
-export const whileHeld = async <T>(path: string, act: () => Promise<T>): Promise<T> => {
-  const descriptor = openSync(path, constants.O_RDWR | constants.O_NOFOLLOW);
+const withLockFile = async <T>(
+  path: string,
+  flags: number,
+  use: (descriptor: number) => T | Promise<T>,
+): Promise<T> => {
+  const descriptor = openSync(path, flags | constants.O_NOFOLLOW);
   try {
-    const own = tryFlock(descriptor);
-    if (own.kind === 'contended')
-      throw new ProbeFailure('a free lock was refused', [found('lock-refused-free', path)]);
-    if (own.kind === 'failed') throw new ProbeFailure(own.errno, [lockDiagnosis(own.text)]);
-    return await act();
+    return await use(descriptor);
   } finally {
     releaseFlock(descriptor);
     closeQuietly(descriptor);
   }
 };
 
-const ask = async (
-  witness: LockWitness,
-  timeoutMs: number,
-  wanted: 'acquired' | 'contended',
-  otherwise: DiagnosisCode,
-): Promise<void> => {
-  expectAnswer(await witness.ask(timeoutMs), wanted, otherwise);
-};
+/**
+ * Runs `act` under the lock, and always releases it. Throws a ProbeFailure if the lock cannot be
+ * taken.
+ */
+export const whileHeld = <T>(path: string, act: () => Promise<T>): Promise<T> =>
+  withLockFile(path, constants.O_RDWR, (descriptor) => {
+    const own = tryFlock(descriptor);
+    if (own.kind === 'contended')
+      throw new ProbeFailure('a free lock was refused', [found('lock-refused-free', path)]);
+    if (own.kind === 'failed') throw new ProbeFailure(own.errno, [lockDiagnosis(own.text)]);
+    return act();
+  });
 
 const expectAnswer = (
   answer: WitnessAnswer,
@@ -91,9 +86,10 @@ const expectAnswer = (
 const exclusion = async (context: LocalContext): Promise<Measured> => {
   const { lockFile, witness, timeoutMs } = context;
   writeFileSync(lockFile, '', { flag: 'wx' });
-  await ask(witness, timeoutMs, 'acquired', 'lock-refused-free');
+  expectAnswer(await witness.ask(timeoutMs), 'acquired', 'lock-refused-free');
   const startedMs = performance.now();
-  await whileHeld(lockFile, () => ask(witness, timeoutMs, 'contended', 'lock-granted-twice'));
+  const answer = await whileHeld(lockFile, () => witness.ask(timeoutMs));
+  expectAnswer(answer, 'contended', 'lock-granted-twice');
   return { figure: `kept out another process, ${milliseconds(performance.now() - startedMs)}` };
 };
 
@@ -123,13 +119,12 @@ const lockOutcomeText = (descriptor: number): string => {
  * Locks a read-write descriptor twice. Returns both outcomes, and whether the lock is still held
  * afterwards.
  */
-const holderAnswers = async ({
+const holderAnswers = ({
   lockFile,
   witness,
   timeoutMs,
-}: LocalContext): Promise<{ first: string; again: string; isKept: boolean }> => {
-  const descriptor = openSync(lockFile, constants.O_RDWR | constants.O_NOFOLLOW);
-  try {
+}: LocalContext): Promise<{ first: string; again: string; isKept: boolean }> =>
+  withLockFile(lockFile, constants.O_RDWR, async (descriptor) => {
     const [first, again] = [lockOutcomeText(descriptor), lockOutcomeText(descriptor)];
     // If the lock is refused to both processes, this one holds it only if its writes succeed.
     const isKept =
@@ -138,25 +133,11 @@ const holderAnswers = async ({
         mayWrite(descriptor) &&
         (await witness.ask(timeoutMs)) === 'contended');
     return { first, again, isKept };
-  } finally {
-    releaseFlock(descriptor);
-    closeQuietly(descriptor);
-  }
-};
-
-const readOnlyAnswer = (path: string): string => {
-  const descriptor = openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW);
-  try {
-    return lockOutcomeText(descriptor);
-  } finally {
-    releaseFlock(descriptor);
-    closeQuietly(descriptor);
-  }
-};
+  });
 
 const descriptors = async (context: LocalContext): Promise<Measured> => {
   const write = await holderAnswers(context);
-  const read = readOnlyAnswer(context.lockFile);
+  const read = await withLockFile(context.lockFile, constants.O_RDONLY, lockOutcomeText);
   const figure = `read-write: ${write.first}, again: ${write.again}, read-only: ${read}`;
   if (write.first !== 'acquired')
     throw new ProbeFailure(figure, [

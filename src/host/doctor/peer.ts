@@ -16,9 +16,9 @@ import {
 import { deviceText } from '../fs/mount/identity.ts';
 import type { LockProcess } from '../fs/locks/lock-process.ts';
 import { askUntilFree, witnessBy, type LockWitness } from '../fs/locks/lock-witness.ts';
-import { freshName, inPlace, ROUND_DEADLINE_MS, roundTrip, toText, touch } from './carriers.ts';
+import { ROUND_DEADLINE_MS, toText, touch, measureCarriers } from './carriers.ts';
 import { found, until, milliseconds, ProbeFailure, type Measured } from './examination.ts';
-import type { LocalContext } from './local.ts';
+import type { LocalContext, Probe } from './local.ts';
 import { lockDiagnosis, lockProcessIn, whileHeld } from './locks.ts';
 import { peerCreateOnce, peerFcntl } from './other-kinds.ts';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
@@ -27,12 +27,6 @@ import { baseName, parentOf } from '../../base/strings/paths.ts';
 export interface PeerContext extends LocalContext {
   /** The path of `own` through the other mount. */
   readonly peer: string;
-}
-
-export interface PeerProbe {
-  readonly name: string;
-  readonly run: (context: PeerContext) => Promise<Measured> | Measured;
-  readonly needs?: readonly string[];
 }
 
 const SAME_DEADLINE_MS = 5_000;
@@ -126,8 +120,7 @@ const dataUnderLock = async ({ own, peer }: PeerContext): Promise<Measured> => {
 const LATE_MS = 250;
 
 const carriers = async ({ own, peer }: PeerContext): Promise<Measured> => {
-  const kept = await roundTrip(inPlace(`${own}/carried`, own, peer));
-  const fresh = await roundTrip(freshName(`${own}/named`, own, peer));
+  const { kept, fresh } = await measureCarriers(own, peer);
   const figure = `rewritten in place ${toText(kept)}; fresh name ${toText(fresh)}`;
   if (kept.isBlind && fresh.isBlind) throw new ProbeFailure(figure, [found('peer-blind', figure)]);
   const isLate = (carrier: typeof kept): boolean => carrier.isBlind || carrier.medianMs > LATE_MS;
@@ -169,7 +162,7 @@ const names = async ({ own, peer }: PeerContext): Promise<Measured> => {
   };
 };
 
-export const PEER_PROBES: readonly PeerProbe[] = [
+export const PEER_PROBES: readonly Probe<PeerContext>[] = [
   { name: 'peer_directory', run: sameDirectory },
   { name: 'peer_clients', run: clients, needs: ['peer_directory'] },
   { name: 'peer_lock', run: locking, needs: ['peer_directory', 'lock_exclusion'] },

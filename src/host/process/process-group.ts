@@ -12,6 +12,7 @@ import { errnoOf } from '../../base/errors/errors.ts';
 import { textOfBytes } from '../../base/strings/bytes.ts';
 import { listPids, processState, readProcessTable } from './process-table.ts';
 import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
+import { signalEach } from './process-tree.ts';
 
 /** The environment variable that marks every process started by a worker host. */
 const MARK_VARIABLE = 'FLOCKSTEP_HOST';
@@ -80,23 +81,10 @@ export const groupsCatching = (signal: NodeJS.Signals): Set<number> => {
   return new Set(states.flatMap((state) => (state.caughtSignals & bit ? [state.group] : [])));
 };
 
-/**
- * Kills every process whose environment has the mark and all variables of `more`. Returns their
- * number.
- */
-export const killMarked = (mark: string, more: Readonly<Record<string, string>> = {}): number => {
-  let found = 0;
-  for (const pid of listPids()) {
-    if (pid === process.pid || !hasMark(pid, mark, more)) continue;
-    try {
-      process.kill(pid, 'SIGKILL');
-      found++;
-    } catch (error) {
-      // The process has ended in the meantime.
-      ignoreFailure(error);
-    }
-  }
-  return found;
+/** Kills every process whose environment has the mark and all variables of `more`. */
+export const killMarked = (mark: string, more: Readonly<Record<string, string>> = {}): void => {
+  for (const pid of listPids())
+    if (pid !== process.pid && hasMark(pid, mark, more)) signalEach([pid], 'SIGKILL');
 };
 
 export const variablesOf = (pid: number): string[] =>

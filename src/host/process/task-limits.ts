@@ -1,8 +1,8 @@
 /** The limits on processes and threads. Node aborts or hangs, without naming them, if it cannot start a thread. */
-import { readdirSync } from 'node:fs';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
 import { groupTaskLimits, type TaskLimit } from './control-group.ts';
 import { textOrEmpty } from './small-file.ts';
+import { listPids } from './process-table.ts';
 
 /** With a limit this high, counting the user's threads is not worth the time. */
 const TASKS_PLENTY = 16_384;
@@ -26,14 +26,12 @@ const isExempt = (status: string): boolean => {
 
 const threadsOfUser = (): number => {
   const user = String(process.getuid?.());
-  return (unlessFailing(() => readdirSync('/proc')) ?? [])
-    .filter((name) => /^[1-9][0-9]*$/.test(name))
-    .reduce((sum, name) => {
-      // The status is empty if the process has ended since the listing.
-      const status = textOrEmpty(`/proc/${name}/status`);
-      const isOurs = /^Uid:\s*([0-9]+)/m.exec(status)?.[1] === user;
-      return sum + (isOurs ? Number(/^Threads:\s*([0-9]+)/m.exec(status)?.[1] ?? 1) : 0);
-    }, 0);
+  return (unlessFailing(listPids) ?? []).reduce((sum, pid) => {
+    // The status is empty if the process has ended since the listing.
+    const status = textOrEmpty(`/proc/${pid}/status`);
+    const isOurs = /^Uid:\s*([0-9]+)/m.exec(status)?.[1] === user;
+    return sum + (isOurs ? Number(/^Threads:\s*([0-9]+)/m.exec(status)?.[1] ?? 1) : 0);
+  }, 0);
 };
 
 /** Null if the limit is ample or does not apply. */

@@ -4,7 +4,7 @@
  *
  * The variables are named one by one, because the user's settings have the same prefixes.
  */
-import type { Environment } from '../../base/records/environment.ts';
+import { type Environment, withoutVariables } from '../../base/records/environment.ts';
 import { outsideRank } from '../process/rank-variables.ts';
 
 const anyOf = (...patterns: readonly string[]): RegExp => new RegExp(`^(${patterns.join('|')})$`);
@@ -46,14 +46,11 @@ const OF_STEP = anyOf(
   'SLURM_PMI2_(SRUN_PORT|STEP_NODES|PROC_MAPPING)|SLURM_PMIXP?_(MAPPING_SERV|ABORT_AGENT_PORT)',
 );
 
-const without = (environment: Environment, names: RegExp): Environment =>
-  Object.fromEntries(Object.entries(environment).filter(([name]) => !names.test(name)));
-
 /** The variables of the allocation stay, so that a command can start a step of its own. */
 const outsideStep = (environment: Environment): Environment => {
   // srun reads SLURM_CPU_BIND as its option, and the processors of this step are not those of the next.
   const hasMask = /mask_|map_/.test(environment['SLURM_CPU_BIND'] ?? '');
-  const kept = without(hasMask ? without(environment, /^SLURM_CPU_BIND/) : environment, OF_STEP);
+  const kept = withoutVariables(environment, OF_STEP, ...(hasMask ? [/^SLURM_CPU_BIND/] : []));
   // In a shell of `srun --pty`, SLURM_NTASKS is the user's request and not a count of masters.
   const isShell = environment['SLURM_PTY_PORT'] !== undefined;
   return {
@@ -70,7 +67,7 @@ export const withoutLauncher = (inherited: Environment): Environment => {
   const given = outsideRank(inherited);
   const environment = given['SLURM_STEP_ID'] === undefined ? given : outsideStep(given);
   const isTask = Object.keys(environment).some((name) => RANKS.test(name));
-  return isTask ? without(environment, OF_MPI) : environment;
+  return isTask ? withoutVariables(environment, OF_MPI) : environment;
 };
 
 /** No MPI library joins a job by one of these alone. */

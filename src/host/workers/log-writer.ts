@@ -9,12 +9,11 @@
  * The file is closed after each batch. Until then, an NFS client keeps the bytes to itself, and a
  * MooseFS client holds a lock for which readers on other hosts wait.
  */
-import { constants, write } from 'node:fs';
+import { constants } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { promisify } from 'node:util';
-import { closeAfter, fstatAsync, openAsync } from '../fs/descriptors.ts';
+import { closeAfter, fstatAsync, openAsync, writeAsync } from '../fs/descriptors.ts';
 import { errnoOf, messageOf } from '../../base/errors/errors.ts';
 import { retryBriefly } from '../../base/async/retry-policy.ts';
 import { isMomentary } from '../../base/errors/file-failure.ts';
@@ -23,8 +22,6 @@ import type { LogRecord } from '../../base/records/generated/log-record.ts';
 import type { Note } from '../../base/records/generated/note.ts';
 import { indexOf, indexPathOf, type IndexedLine } from '../../base/records/log-index.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
-
-const writeFile = promisify(write);
 
 /** Above this backlog, no output is read and no command starts until the log has caught up. */
 export const LOG_BACKLOG_BYTES_MAX = 16 * 1024 * 1024;
@@ -153,7 +150,7 @@ export class LogWriter {
       // A worker host that replaces another continues its log.
       this.fileBytes = (await fstatAsync(descriptor)).size;
       for (let offset = 0; offset < bytes.length;) {
-        const { bytesWritten } = await writeFile(descriptor, bytes, offset);
+        const { bytesWritten } = await writeAsync(descriptor, bytes, offset);
         offset += bytesWritten;
         this.fileBytes += bytesWritten;
         this.torn = offset < bytes.length;

@@ -54,6 +54,7 @@ import { LineSplitter } from '../../base/strings/lines.ts';
 import { isProgrammingError } from '../../base/errors/expected-failures.ts';
 import { deferred, type Deferred } from '../../base/async/queues.ts';
 import { COMMAND_DEFAULTS, type CommandOptions } from './command/options.ts';
+import { TIMER_MS_MAX } from '../process/clock.ts';
 
 const START_MS_MAX = 30_000;
 /** How long the host may take to exit after a shutdown, in addition to the kill grace. */
@@ -66,7 +67,6 @@ const KILL_ANSWER_MS_MAX = 10_000;
 const POLL_MS_MAX = 50;
 /** The host returns an assignment that arrives later than this. A busy turn of the master is shorter. */
 const ASSIGNMENT_LIFE_MS = 250;
-const TIMEOUT_MS_MAX = 2_147_483_647;
 
 export interface PoolOptions {
   readonly size: number;
@@ -107,7 +107,7 @@ const assignMessage = (worker: number, assignment: Assignment): WorkerAssign =>
     argv: [...assignment.argv],
     directory: assignment.directory,
     environment: assignment.environment,
-    timeoutMs: Math.min(Math.ceil(assignment.timeoutMs), TIMEOUT_MS_MAX),
+    timeoutMs: Math.min(Math.ceil(assignment.timeoutMs), TIMER_MS_MAX),
     memoryBytes: assignment.memoryBytes,
     reservedBytes: assignment.reservedBytes || undefined,
     spool: assignment.spool,

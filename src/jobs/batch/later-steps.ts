@@ -15,6 +15,7 @@ import { forgetQueue } from './queue.ts';
 import { reconcile, type ReconcileOptions } from './reconcile.ts';
 import { validOf } from './rules/queue-plan.ts';
 import { StoredSubmission } from './submission.ts';
+import { stoppedEnd } from './stop.ts';
 
 export const announceStep = async (earlier: RealDirectory, later: RealDirectory): Promise<void> => {
   const { path, relative } = linkBetween(earlier.root, later.root);
@@ -93,9 +94,7 @@ export const startLaterSteps = async (directory: RealDirectory): Promise<string[
     if ((await submission.tickets.read()).last > 0) return {};
     if (!(await submission.isOvertaken())) return { atLeast: Infinity };
     // Its command may be outdated. Left open, it would hold back the steps after it.
-    const code = 'E_INTERRUPTED';
-    const text = 'a later run replaced the submitted step';
-    await submission.end({ batchJob: '', exitCode: ERRORS[code].exitCode, code, text });
+    await submission.end(stoppedEnd('a later run replaced the submitted step'));
     return null;
   });
 

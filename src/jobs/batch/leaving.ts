@@ -40,7 +40,7 @@ const latestOf = async ({ tickets }: Reconcilable, ticket: number): Promise<numb
 const isKnownClosed = (submission: Reconcilable): boolean =>
   unlessFailing(() => submission.isClosed) === true;
 
-class Replacement {
+export class Replacement {
   private readonly submission: Reconcilable;
   private readonly leaving: Leaving;
   /** The attempts that were refused, or that have submitted something. */
@@ -52,6 +52,7 @@ class Replacement {
     this.leaving = leaving;
   }
 
+  /** Resolves to the exit status that requeues the batch job, or to null. Throws E_BATCH if it gives up. */
   async run(): Promise<number | null> {
     const { submission } = this;
     const { clock, tickets } = submission;
@@ -135,9 +136,3 @@ class Replacement {
     return null;
   }
 }
-
-/** Resolves to the exit status that requeues the batch job, or to null. Throws E_BATCH if it gives up. */
-export const arrangeReplacement = (
-  submission: Reconcilable,
-  leaving: Leaving,
-): Promise<number | null> => new Replacement(submission, leaving).run();

@@ -41,6 +41,14 @@ export const grouped = (words: readonly string[]): Option[] => {
   return options;
 };
 
+/** `grouped`, for what the user typed for `program`, which has no long options. Throws E_USAGE. */
+export const groupedFor = (program: string, texts: readonly string[]): Option[] => {
+  const words = texts.flatMap(wordsIn);
+  const foreign = words.find((word) => word.startsWith('--'));
+  if (foreign !== undefined) refuseOption(`${foreign} is not an option of ${program}`);
+  return grouped(words);
+};
+
 /** The values of the last option of this name. */
 export const valuesOf = (options: readonly Option[], name: string): string[] | undefined =>
   options.findLast(([each]) => each === name)?.slice(1);

@@ -1,5 +1,5 @@
 /** What a running batch job does with its ticket, from its start to its end. */
-import { arrangeReplacement, type Leaving } from './leaving.ts';
+import { type Leaving, Replacement } from './leaving.ts';
 import { reconcile, type Reconcilable } from './reconcile.ts';
 import type { Return } from './rules/queue-plan.ts';
 import { ignoreFailure, onFailure } from '../../base/errors/expected-failures.ts';
@@ -62,6 +62,6 @@ export class OwnTicket {
   }
 
   arrangeReplacement(): Promise<number | null> {
-    return arrangeReplacement(this.submission, this.leaving);
+    return new Replacement(this.submission, this.leaving).run();
   }
 }

@@ -369,8 +369,7 @@ export class StoredSubmission implements Reconcilable {
   private async writeEnd(path: string, { batchJob, exitCode, code, text }: End): Promise<boolean> {
     const { directory } = this;
     if (this.isGone) return false;
-    const { epoch = '', view = 0 } =
-      (await latestView({ directory, clock: new RealClock() })) ?? {};
+    const { epoch = '', view = 0 } = (await latestView(this)) ?? {};
     const fields = {
       at: Date.now(),
       batchJob,

@@ -1,20 +1,17 @@
 /** Reads and exports the standard errors that only the logs of the job hold. */
 import { digestOf, type ExportGuard } from './guard.ts';
 import { findJob, type JobReader } from '../reader/open.ts';
-import { extractLog, type LogEntry } from '../reader/logs/log-reader.ts';
+import { extractLog } from '../reader/logs/log-reader.ts';
 import { forEachConcurrently } from '../../base/async/queues.ts';
 import { WRITES_AT_ONCE } from './tree.ts';
 
-const logEntriesOf = async (
-  dir: string,
-  items: ReadonlyMap<string, unknown>,
-): Promise<Iterable<LogEntry>> => {
-  const job = await findJob(dir);
-  return job === null ? [] : extractLog(dir, job.view.epoch, ({ item }) => items.has(item));
-};
-
-/** Standard error of the last execution of each item; `entries` are sorted by item. */
-function* lastErrors(entries: Iterable<LogEntry>): Generator<readonly [string, Buffer]> {
+/** Standard error of the last execution of each item. */
+function* lastErrors(
+  job: JobReader | null,
+  items: Pick<ReadonlySet<string>, 'has' | 'size'>,
+): Generator<readonly [string, Buffer]> {
+  if (job === null || items.size === 0) return;
+  const entries = extractLog(job.directory.root, job.view.epoch, ({ item }) => items.has(item));
   let item: string | null = null;
   let chunks: Buffer[] = [];
   for (const entry of entries)
@@ -30,11 +27,7 @@ function* lastErrors(entries: Iterable<LogEntry>): Generator<readonly [string, B
 export const readLoggedErrors = (
   job: JobReader | null,
   items: ReadonlySet<string>,
-): ReadonlyMap<string, Buffer> => {
-  if (job === null || items.size === 0) return new Map();
-  const entries = extractLog(job.directory.root, job.view.epoch, ({ item }) => items.has(item));
-  return new Map(lastErrors(entries));
-};
+): ReadonlyMap<string, Buffer> => new Map(lastErrors(job, items));
 
 /**
  * A command that succeeded without output has no record, so its standard error is only in the logs.
@@ -52,11 +45,8 @@ export const writeErrorsFromLogs = async (
     written.set(item, { size: bytes.length, digest: digestOf({ bytes }) });
     if (place !== undefined) await guard.put(place.path, { bytes }, place.isRepair);
   };
-  await forEachConcurrently(
-    lastErrors(dir === null ? [] : await logEntriesOf(dir, places)),
-    WRITES_AT_ONCE,
-    write,
-  );
+  const job = dir === null ? null : await findJob(dir);
+  await forEachConcurrently(lastErrors(job, places), WRITES_AT_ONCE, write);
   await forEachConcurrently(places.keys(), WRITES_AT_ONCE, async (item) => {
     if (!written.has(item)) await write([item, Buffer.alloc(0)]);
   });

@@ -38,19 +38,17 @@ import {
   type LogEnd,
 } from '../../runner/steering/log.ts';
 import type { RequestState } from '../../runner/steering/rules/state.ts';
-import { plural } from '../../base/strings/words.ts';
 import type { CollectionPorts } from './plan.ts';
 import type { Removable } from './store-survey.ts';
 import type { Survey } from './survey.ts';
 import { addUsage, noUsage, usageOfTree } from './usage.ts';
+import { checkNoneLive, inUse } from './retirement.ts';
 
 export interface StorePorts extends JobPorts, Pick<CollectionPorts, 'removeTree'> {
   readonly output: RealDirectory;
 }
 
 const FILES_PER_LOOK = 256;
-
-const inUse = (text: string): FlockstepError => new FlockstepError('E_IN_USE', text);
 
 const overtaken = (): FlockstepError =>
   inUse(
@@ -60,10 +58,7 @@ const overtaken = (): FlockstepError =>
 /** Step 1. Resolves to the end of the log, as of which the survey holds. */
 export const checkIdle = async (ports: StorePorts, found: Survey): Promise<LogEnd> => {
   const { directory } = ports;
-  if (found.live.length > 0)
-    throw inUse(
-      `${directory.root} is in use by ${plural(found.live.length, 'live master')}: stop the run first`,
-    );
+  checkNoneLive(directory.root, found);
   if ((await StoredSubmission.open(directory))?.isClosed === false)
     throw inUse(
       'the job is submitted and has not finished: wait for it, or stop it with `flockstep stop`',

@@ -45,7 +45,12 @@ export const openItems = (states: readonly ShardState[]): number => {
 const rootOf = (directory: SharedDirectory): string =>
   directory.hostPath(layout.marker).slice(0, -layout.marker.length - 1);
 
-const inUse = (text: string): FlockstepError => new FlockstepError('E_IN_USE', text);
+export const inUse = (text: string): FlockstepError => new FlockstepError('E_IN_USE', text);
+
+export const checkNoneLive = (root: string, { live }: Survey): void => {
+  if (live.length > 0)
+    throw inUse(`${root} is in use by ${plural(live.length, 'live master')}: stop the run first`);
+};
 
 const noClobber = (directory: SharedDirectory, path: string): FlockstepError =>
   new FlockstepError(
@@ -61,10 +66,7 @@ export const noJobToRetire = (directory: SharedDirectory): FlockstepError =>
 const checkRetirable = (directory: SharedDirectory, found: Survey, isForced: boolean): void => {
   const root = rootOf(directory);
   const states = found.ledger?.states ?? [];
-  if (found.live.length > 0)
-    throw inUse(
-      `${root} is in use by ${plural(found.live.length, 'live master')}: stop the run first`,
-    );
+  checkNoneLive(root, found);
   const open = openItems(states);
   const { pending, leased, committing } = countsOf(states);
   const aside = open - pending - leased - committing;

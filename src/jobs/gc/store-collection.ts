@@ -30,6 +30,7 @@ import { linkedFrom } from '../../host/fs/job-links.ts';
 import { checkUnread } from './readers.ts';
 import { writeNewFile } from '../../host/fs/durable.ts';
 import { FOR_PEOPLE } from '../../base/ports/log.ts';
+import { inUse } from './retirement.ts';
 
 interface StoreOptions {
   readonly isDry: boolean;
@@ -158,16 +159,14 @@ export class StoreCollection {
       return owner !== undefined && owner !== '' && !own.has(owner);
     });
     if (stage !== undefined)
-      throw new FlockstepError(
-        'E_IN_USE',
+      throw inUse(
         `another job may be running in ${output.root}: if it is over, remove ${output.hostPath(STAGE_DIRECTORY)}`,
       );
     // The link file is absent if the last run had its records inside the output directory.
     const isLinked =
       dirname(directory.root) !== output.root || linkedFrom(output.root, 'output') !== null;
     if (isLinked && [...store.epochs].some((epoch) => !own.has(stageOwnerOf(epoch))))
-      throw new FlockstepError(
-        'E_IN_USE',
+      throw inUse(
         `${output.root} also holds results of a job with another --dir, so gc removes none`,
       );
   }

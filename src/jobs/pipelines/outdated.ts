@@ -68,7 +68,7 @@ const outdatedIn = async (earlier: NamedJob, limit: InputLimit): Promise<Notice[
 };
 
 /** The results of a step can be read whatever has become of the jobs before it. */
-const orUnreadable = (notices: Promise<Notice[]>): Promise<Notice[]> =>
+const orUnreadable = (notices: Promise<readonly Notice[]>): Promise<readonly Notice[]> =>
   notices.catch((error: unknown) => {
     if (!isExpectedFailure(error)) throw error;
     return [{ text: `an earlier step may be outdated, but cannot be read: ${error.message}` }];
@@ -111,7 +111,7 @@ export const outdatedBefore = async (
 };
 
 const textsOf = async (problems: Promise<readonly Problem[]>): Promise<string[]> => [
-  ...new Set((await orUnreadable(problems.then((all) => [...all]))).map(({ text }) => text)),
+  ...new Set((await orUnreadable(problems)).map(({ text }) => text)),
 ];
 
 /** If the earlier steps cannot be read, `reason` applies to every result. */

@@ -168,30 +168,17 @@ class StepInJob implements EnteredStep {
     results: ResultsToLayOut | undefined,
     isOver: () => boolean,
   ): Promise<LaidOut> {
-    const laidOut = await this.layOutBoth(item, results, isOver);
-    if ('refusal' in laidOut) return laidOut;
+    const shared = this.shares ? await this.prepared().layOut(item) : NOTHING_SHARED;
+    if ('refusal' in shared) return shared;
+    if (results !== undefined)
+      this.directories ??= new InputDirectories(this.host.step, this.storage, this.host.warn);
+    const own = results && (await this.directories?.make(results.path, results.from, isOver));
+    if (own !== undefined && 'refusal' in own) return own;
     const findDamage = async (): Promise<string | null> => {
-      const damage = await laidOut.findDamage();
+      const damage = (await own?.findDamage()) ?? (await shared.findDamage());
       return damage === null ? null : NOT_COUNTED + damage;
     };
-    return { ...laidOut, findDamage };
-  }
-
-  private async layOutBoth(
-    item: string,
-    results: ResultsToLayOut | undefined,
-    isOver: () => boolean,
-  ): Promise<LaidOut> {
-    const shared = this.shares ? await this.prepared().layOut(item) : NOTHING_SHARED;
-    if (results === undefined || 'refusal' in shared) return shared;
-    this.directories ??= new InputDirectories(this.host.step, this.storage, this.host.warn);
-    const own = await this.directories.make(results.path, results.from, isOver);
-    if ('refusal' in own) return own;
-    return {
-      ...shared,
-      ...own,
-      findDamage: async () => (await own.findDamage()) ?? shared.findDamage(),
-    };
+    return { ...shared, ...own, findDamage };
   }
 
   private prepared(): PreparedShared {

@@ -1,6 +1,6 @@
 /** Reads a job's past views, proofs, aborts and commands for the HTML report. */
 import { statSync } from 'node:fs';
-import { isExpectedFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
+import { unlessFailing, unlessExpectedFailure } from '../../base/errors/expected-failures.ts';
 import type { RealDirectory } from '../../host/fs/directory.ts';
 import { evidenceName } from '../../coordinator/proof/rules/evidence.ts';
 import { layout } from '../../base/records/layout.ts';
@@ -37,19 +37,13 @@ const numbered = <T extends { digest: string; epoch: string }>(
       return [{ record: opened.value, at: writtenAt(directory, path) }];
     });
 
-const evidenceOf = (directory: RealDirectory, epoch: string): Dated<Evidence>[] => {
-  try {
-    return auditEvidence(directory, epoch).records.map((record) => {
-      const key = { view: record.view, generation: BigInt(record.generation) };
-      const path = layout.evidence(epoch, evidenceName(key));
-      return { record, at: writtenAt(directory, path) };
-    });
-  } catch (error) {
-    // The evidence is missing or unreadable. Reporting that is the job of `verify`.
-    if (isExpectedFailure(error)) return [];
-    throw error;
-  }
-};
+/** Empty if the evidence is missing or unreadable. Reporting that is the job of `verify`. */
+const evidenceOf = (directory: RealDirectory, epoch: string): Dated<Evidence>[] =>
+  (unlessExpectedFailure(() => auditEvidence(directory, epoch))?.records ?? []).map((record) => {
+    const key = { view: record.view, generation: BigInt(record.generation) };
+    const path = layout.evidence(epoch, evidenceName(key));
+    return { record, at: writtenAt(directory, path) };
+  });
 
 /** True also for a job that was retired, because its views stay. */
 export const hasViewsOf = (directory: RealDirectory, epoch: string): boolean =>

@@ -105,7 +105,7 @@ export class SimulatedCorpus extends ResultStore implements CorpusPort {
       return;
     }
     const { persist = <T>(step: () => Promise<T>): Promise<T> => step() } = share;
-    // Imitates host/inputs/files/outages.ts.
+    // Imitates `outlastOutage` in host/inputs/files/reader.ts.
     const outlast = (read: () => Promise<ScanEntry | null>): Promise<ScanEntry | null> =>
       retryOutcome(persist, read, (found) =>
         found?.kind === 'refused' ? momentaryErrnoIn(found.text) : '',

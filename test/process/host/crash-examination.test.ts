@@ -22,7 +22,7 @@ import { titleOf, type Diagnosis } from '../../../src/base/records/exploration/b
 import type { CoverageBuild } from '../../../src/base/records/exploration/options.ts';
 import { BatchExaminer } from '../../../src/host/fuzzing/crashes/batch.ts';
 import { causeOf } from '../../../src/host/fuzzing/crashes/cause.ts';
-import { examine, Examiner } from '../../../src/host/fuzzing/crashes/examine.ts';
+import { Examiner } from '../../../src/host/fuzzing/crashes/examine.ts';
 import { shellWord, reproducingCommand } from '../../../src/host/fuzzing/crashes/invocation.ts';
 import { minimize } from '../../../src/host/fuzzing/crashes/minimize.ts';
 import { Processes } from '../../../src/host/fuzzing/crashes/processes.ts';
@@ -33,6 +33,7 @@ import { processesWith, signalEach } from '../../support/processes.ts';
 import { waitUntil } from '../../support/wait.ts';
 import { flockstep, makeFixture } from '../cli-helpers.ts';
 import { missingPrograms, programPath, repository } from '../targets/support.ts';
+import { examine } from '../../support/crash-examination.ts';
 
 const skip = missingPrograms({
   'afl-clang-fast': 'afl++',

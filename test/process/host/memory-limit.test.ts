@@ -17,11 +17,11 @@ import { placementOf } from '../../../src/jobs/site/launcher.ts';
 import { Workspace } from '../../../src/host/fuzzing/coverage/workspace.ts';
 import { killMarked } from '../../../src/host/process/process-group.ts';
 import { processState } from '../../../src/host/process/process-table.ts';
-import { examine } from '../../../src/host/fuzzing/crashes/examine.ts';
 import { reproducingCommand } from '../../../src/host/fuzzing/crashes/invocation.ts';
 import { command } from '../../support/command.ts';
 import { makeFixture } from '../cli-helpers.ts';
 import { missingPrograms, repository, scratchDirectory } from '../targets/support.ts';
+import { examine } from '../../support/crash-examination.ts';
 
 const skip = missingPrograms({ 'afl-clang-fast': 'afl++', 'afl-showmap': 'afl++', clang: 'clang' });
 const LIMIT_BYTES = 100 * 2 ** 20;

@@ -24,12 +24,12 @@ import { createCapturePipes, type CapturePipe } from '../../workers/command/capt
 import { markedEnvironment } from '../../process/process-group.ts';
 import { signalName } from '../../workers/command/starter.ts';
 import { sanitizerVariables } from '../crashes/sanitizer-options.ts';
-import { runForStatuses } from './exit-statuses.ts';
-import { bareDriverArgv, harnessOf, withExtension } from './harness.ts';
+import { bareDriverArgv, harnessOf, withExtension, AFL_INPUT } from './harness.ts';
 import { returnMovedFiles, targetDirectory } from '../../workers/target-directory.ts';
 import { GROWTH_MS_MAX, TargetMemory } from './target-memory.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import { TIMER_MS_MAX } from '../../process/clock.ts';
+import { withoutVariables } from '../../../base/records/environment.ts';
 
 export const SHOWMAP = 'afl-showmap';
 
@@ -52,6 +52,9 @@ const REDIRECTED = ['/bin/sh', '-c', `${EXEC} <"$0" >/dev/null`];
 const FORKED = ['/bin/sh', '-c', EXEC, 'sh'];
 /** Set by the shell, because `afl-showmap` pauses for 2 s if it gets this or AFL_DEFER_FORKSRV. */
 const FORKED_LATE = ['/bin/sh', '-c', `export __AFL_DEFER_FORKSRV=1; ${EXEC}`, 'sh'];
+/** Reads one path a line, and prints one status a line. The program may change its copy. */
+const PRINT_STATUSES = `ulimit -c 0; while IFS= read -r file; do
+rm -f "$0"; cat "$file" >"$0" || exit; "$@" </dev/null >/dev/null 2>&1; echo $?; done`;
 
 export const fitsBatch = (bytes: number): boolean => bytes > 0 && bytes <= BATCH_BYTES_MAX;
 
@@ -101,16 +104,14 @@ const failure = (error: unknown): Unmeasured => {
 export const causeOfFailure = ({ failed }: Unmeasured): string => failed.slice(NOT_MEASURED.length);
 
 const environmentWith = (mark: string): NodeJS.ProcessEnv => {
-  const inherited = Object.entries(withoutLauncher(exactEnvironment())).filter(
-    ([name]) => !WITHHELD.test(name),
-  );
+  const inherited = withoutVariables(withoutLauncher(exactEnvironment()), WITHHELD);
   const added = {
     ...sanitizerVariables(process.env, 'measure'),
     AFL_PRINT_FILENAMES: '1',
     // Otherwise each call pauses for 2 s if the user has a variable of another version.
     AFL_IGNORE_UNKNOWN_ENVS: '1',
   };
-  return markedEnvironment({ ...Object.fromEntries(inherited), ...added }, mark);
+  return markedEnvironment({ ...inherited, ...added }, mark);
 };
 
 const behindShell = ({ AFL_PRELOAD = '', ...others }: NodeJS.ProcessEnv): NodeJS.ProcessEnv => ({
@@ -248,25 +249,36 @@ export class Showmap {
     }
   }
 
-  /** Adds a finding to each of these files on which the program exits with the status of a crash. */
+  /**
+   * Adds a finding to each of these files on which the program exits with the status of a crash. They run
+   * without `afl-showmap`, which never shows a status, although it reads AFL_CRASH_EXITCODE.
+   */
   async checkStatuses(files: readonly MeasuredFile[]): Promise<Unmeasured | null> {
     const { crashStatuses } = await harnessOf(this.#build);
     const sound = files.filter(({ finding }) => finding === undefined);
     if (crashStatuses.length === 0 || sound.length === 0) return null;
     if (this.#isClosed) return failure('it was stopped');
     const current = this.#current(this.#build.extension);
-    const { child, statuses } = runForStatuses(
-      this.#build,
-      sound.map(({ path }) => path),
-      {
-        current,
-        starter: [...REDIRECTED, current],
-        cwd: targetDirectory(this.#directory),
-        env: behindShell(this.#environment),
-      },
-    );
+    const { argv, hangMs } = this.#build;
+    const words = [
+      ...REDIRECTED,
+      current,
+      ...argv.map((word) => word.replace(AFL_INPUT, () => current)),
+    ];
+    // Without a fork server, the program needs time to start.
+    const limit = ['timeout', '-s', 'KILL', `${Math.ceil(hangMs / 1000) + 1}`];
+    const child = new Child('/bin/sh', ['-c', PRINT_STATUSES, current, ...limit, ...words], {
+      detached: true,
+      signalsGroup: true,
+      stdio: ['pipe', 'pipe', 'ignore'],
+      cwd: targetDirectory(this.#directory),
+      env: behindShell(this.#environment),
+    });
     this.#child = child;
-    const found = await statuses;
+    const found: number[] = [];
+    child.readLines((line) => found.push(Number(line)));
+    child.process.stdin?.end(sound.map(({ path }) => `${path}\n`).join(''));
+    await child.ended;
     this.#child = null;
     for (const [at, status] of found.entries())
       if (crashStatuses.includes(status))

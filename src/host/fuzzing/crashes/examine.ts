@@ -12,7 +12,7 @@ import { locateHere } from '../../process/locate-program.ts';
 import { causeOf, isRethrown, LEAK, THROWN, type Evidence } from './cause.ts';
 import { withFormerVariables } from './former-variables.ts';
 import { memoryReport } from './out-of-memory.ts';
-import { Processes } from './processes.ts';
+import type { Processes } from './processes.ts';
 import { Symbolizer } from './symbolizer.ts';
 import { Target, type Run } from './target.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
@@ -246,17 +246,3 @@ export class Examiner {
     this.#processes.killAll();
   }
 }
-
-/** For one input. `directory` is an empty local directory, in which the report stays. */
-export const examine = async (
-  build: CoverageBuild,
-  inputPath: string,
-  directory: string,
-): Promise<Diagnosis | 'unreproduced'> => {
-  const examiner = new Examiner(build, directory, new Processes());
-  try {
-    return (await examiner.examine(inputPath)).examined?.diagnosis ?? 'unreproduced';
-  } finally {
-    await examiner.close();
-  }
-};

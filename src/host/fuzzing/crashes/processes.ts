@@ -5,6 +5,7 @@ import { exactEnvironment } from '../../process/raw-bytes.ts';
 import { withoutLauncher } from '../../workers/launcher-variables.ts';
 import { killMarked, markedEnvironment } from '../../process/process-group.ts';
 import { Watchdog } from '../watchdog.ts';
+import { withoutVariables } from '../../../base/records/environment.ts';
 
 /** The time for a killed process to go away. */
 export const KILL_WAIT_MS = 2_000;
@@ -20,10 +21,8 @@ export class Processes {
 
   /** `outerMark` lets the caller find the processes too. */
   constructor(outerMark?: string) {
-    const kept = Object.entries(withoutLauncher(exactEnvironment())).filter(
-      ([name]) => !WITHHELD.test(name),
-    );
-    const own = markedEnvironment(Object.fromEntries(kept), this.#mark);
+    const kept = withoutVariables(withoutLauncher(exactEnvironment()), WITHHELD);
+    const own = markedEnvironment(kept, this.#mark);
     this.#environment = outerMark === undefined ? own : markedEnvironment(own, outerMark);
   }
 

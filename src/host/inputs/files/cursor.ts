@@ -231,13 +231,12 @@ export class InputCursor {
       // Hints bring polls forward, so the number of polls alone may cover too little time.
       nowMs - known.changedAtMs < LISTINGS_AFTER_CHANGE * this.settleMs ||
       known.polls % LISTING_EVERY === 0;
-    if (isDue) await this.list(at, { known, share });
+    if (isDue) await this.list(at, known, share);
     await this.settle(at.path, known, found);
     return known;
   }
 
-  private async list(at: Folder, into: { known: DirectoryState; share: Share }): Promise<void> {
-    const { known, share } = into;
+  private async list(at: Folder, known: DirectoryState, share: Share): Promise<void> {
     this.listings += 1;
     const entries = await entriesOf(at.path);
     known.names = entries.length;

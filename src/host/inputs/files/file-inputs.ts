@@ -36,7 +36,7 @@ import {
 } from './directories.ts';
 import { foundInput, refusedInput, shortened, whyNotName } from './entry.ts';
 import type { ListSource } from '../lists/list.ts';
-import { ListedInputs } from '../lists/list-inputs.ts';
+import { ListedInputs, type ListScan } from '../lists/list-inputs.ts';
 import { overlapping } from './overlapping-reads.ts';
 import { withFlushes } from './pacing.ts';
 import { OpenedFiles } from './opened-files.ts';
@@ -213,7 +213,7 @@ export class Inputs {
     ...elsewhere: readonly string[]
   ): Promise<OpenedContent> {
     const { id, origin } = item;
-    const { identifier, outages } = this.reader;
+    const { identifier } = this.reader;
     // A directory has no size, and comparing that first saves two digests for each file.
     const isDirectory = (item.bytes ?? 0) === 0 && isDirectoryItem(item);
     let changed: FoundInput | null = null;
@@ -223,7 +223,7 @@ export class Inputs {
       if (isDirectory) continue;
       let status: BigIntStats | undefined;
       const onStatus = (seen: BigIntStats): void => void (status = seen);
-      const found = await outages.outlast(
+      const found = await this.reader.outlastOutage(
         () => identifier.verify({ name, origin, path, onStatus }, item, !this.isEmpty),
         (one) => [one],
       );
@@ -258,12 +258,11 @@ export class Inputs {
       yield* this.watch(share);
       return;
     }
-    const seen = new Set<string>();
-    const order = new InputOrder(share);
-    if (this.directories.length > 0) yield* this.scanDirectories(share, { seen, order });
+    const scan = { share, seen: new Set<string>(), order: new InputOrder(share) };
+    if (this.directories.length > 0) yield* this.scanDirectories(scan);
     const isDivided = share.size > 1 && share.only === undefined;
     if ((share.rank === 0 && this.share.rank === 0) || (isDivided && share.rank < share.size))
-      yield* this.lists.scan({ share, seen, order, isDivided });
+      yield* this.lists.scan({ ...scan, isDivided });
   }
 
   async findAppeared(): Promise<AppearedFiles | null> {
@@ -277,7 +276,7 @@ export class Inputs {
     const listings: DirectoryListing[] = [];
     for (const source of this.directories)
       listings.push(
-        await this.reader.outages.outlast(
+        await this.reader.outlastOutage(
           () =>
             this.reader.persist(() =>
               listInputs(source, { mayEnter, selection, roots: this.roots }),
@@ -290,10 +289,8 @@ export class Inputs {
     return { inputs, made: listed.length - inputs.length, listings, selection };
   }
 
-  private async *scanDirectories(
-    share: ScanShare,
-    { seen, order }: { readonly seen: Set<string>; readonly order: InputOrder },
-  ): AsyncIterable<ScanEntry> {
+  private async *scanDirectories(scan: ListScan): AsyncIterable<ScanEntry> {
+    const { share } = scan;
     const { sources } = this.options;
     const { inputs, made, listings, selection } = await this.listDirectories();
     this.firstListing ??= new FirstListing(inputs);
@@ -316,7 +313,7 @@ export class Inputs {
         yours: isNewJob ? selection.firstYours : undefined,
       });
     }
-    yield* this.readFiles(inputs, share, { seen, order });
+    yield* this.readFiles(inputs, scan);
   }
 
   private madeFiles(): MadeFiles | null {
@@ -327,9 +324,9 @@ export class Inputs {
 
   private async *readFiles(
     inputs: readonly ListedInput[],
-    share: ScanShare,
-    { seen, order }: { readonly seen: Set<string>; readonly order: InputOrder },
+    scan: ListScan,
   ): AsyncIterable<ScanEntry> {
+    const { share } = scan;
     const absent: PlacedInput[] = [];
     const withOrigin = (entry: ScanEntry, { origin }: ListedInput): ScanEntry =>
       entry.kind === 'refused' && share.only !== undefined ? { ...entry, origin } : entry;
@@ -341,7 +338,7 @@ export class Inputs {
     const isLong = async ({ input }: PlacedInput): Promise<boolean> =>
       share.overlaps === true && this.reader.isLongRead(input.path);
     const { bytesRead } = this.reader.identifier;
-    yield* overlapping(this.ownAmong(inputs, share, { seen, order }), { read, isLong, bytesRead });
+    yield* overlapping(this.ownAmong(inputs, scan), { read, isLong, bytesRead });
     if (share.signal?.aborted === true) return;
     for (const { input } of absent) share.listed?.(listedAs(input));
     const still = new Set(await stillListed(absent.map(({ input }) => input)));
@@ -356,8 +353,7 @@ export class Inputs {
 
   private async *ownAmong(
     inputs: readonly ListedInput[],
-    share: ScanShare,
-    { seen, order }: { readonly seen: Set<string>; readonly order: InputOrder },
+    { share, seen, order }: ListScan,
   ): AsyncIterable<PlacedInput> {
     const { sources } = this.options;
     let effort = 0;

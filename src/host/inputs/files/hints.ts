@@ -9,6 +9,8 @@
 import { lstatSync } from 'node:fs';
 import type { FSWatcher } from 'chokidar';
 import { ignoreFailure, unlessFailing } from '../../../base/errors/expected-failures.ts';
+import { Condition } from '../../../base/async/waiting.ts';
+import { RealClock, withinRealTime } from '../../process/clock.ts';
 
 const NAMES_MAX = 4_096;
 const DEPTH_MAX = 16;
@@ -25,7 +27,7 @@ export class InputHints {
   #watcher: FSWatcher | null = null;
   #isClosed = false;
   #isPending = false;
-  #wake: (() => void) | null = null;
+  readonly #hinted = new Condition();
 
   /** `admit` decides by its path whether a directory below the roots is watched. */
   constructor(roots: string | readonly string[], admit: (path: string) => boolean) {
@@ -73,29 +75,16 @@ export class InputHints {
   /** Waits for `ms`, for an abort, or for a hint and the debounce time after it. */
   async wait(ms: number, signal?: AbortSignal): Promise<void> {
     const endsAt = performance.now() + ms;
-    await this.#pause(ms, signal, true);
+    if (!this.#isPending) await withinRealTime(ms, this.#hinted.wait(signal));
+    // Removes the waiter after a timeout.
+    this.#hinted.notifyAll();
     if (!this.#isPending || signal?.aborted === true) return;
-    await this.#pause(Math.min(DEBOUNCE_MS, endsAt - performance.now()), signal, false);
+    await new RealClock().sleep(Math.min(DEBOUNCE_MS, endsAt - performance.now()), signal);
     this.#isPending = false;
   }
 
   #hint(): void {
     this.#isPending = true;
-    this.#wake?.();
-  }
-
-  async #pause(ms: number, signal: AbortSignal | undefined, isHinted: boolean): Promise<void> {
-    if (signal?.aborted === true || ms <= 0 || (isHinted && this.#isPending)) return;
-    await new Promise<void>((resolve) => {
-      const end = (): void => {
-        clearTimeout(timer);
-        signal?.removeEventListener('abort', end);
-        this.#wake = null;
-        resolve();
-      };
-      const timer = setTimeout(end, ms);
-      signal?.addEventListener('abort', end, { once: true });
-      if (isHinted) this.#wake = end;
-    });
+    this.#hinted.notifyAll();
   }
 }

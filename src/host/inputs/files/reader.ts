@@ -21,13 +21,14 @@ import {
   type Copying,
   type IdentifierOptions,
 } from './identifier.ts';
-import { Outages } from './outages.ts';
 import type { Numbering } from './order.ts';
 import type { InputRoots } from './roots.ts';
 import type { InputStore } from './store.ts';
 import { isJobDirectory } from './job-directories.ts';
 import { listEntries } from '../../fs/listing.ts';
 import { ignoreFailure, onFailure } from '../../../base/errors/expected-failures.ts';
+import { isMomentary } from '../../../base/errors/file-failure.ts';
+import { retryOutcome } from '../../../base/async/retry-policy.ts';
 
 export interface ReaderOptions extends IdentifierOptions {
   /** The coordination directory. */
@@ -72,7 +73,7 @@ export const isDirectoryItem = (
 
 export class InputReader {
   persist: NonNullable<ScanShare['persist']> = (step) => step();
-  readonly outages = new Outages(this);
+  private hasWaitedInVain = false;
   private readonly options: ReaderOptions;
   private readonly store: InputStore;
   readonly roots: InputRoots;
@@ -108,7 +109,7 @@ export class InputReader {
       typeof path !== 'string' ||
       (mayBeUnshared && !(await this.isSeenByOthers(path)));
     const copying = isStored ? this.copying(path, isWatched ? null : name) : undefined;
-    const found = await this.outages.outlast(
+    const found = await this.outlastOutage(
       () => this.identifier.identify({ name, origin, path }, copying),
       (one) => [one],
     );
@@ -122,6 +123,26 @@ export class InputReader {
       return refusedInput(name, unreadable('is a directory whose name is not UTF-8: rename it'));
     const facts = { sha256: directoryContent(this.roots.job.byName ? name : origin), bytes: 0 };
     return { kind: 'input', input: foundInput(name, facts, { ...about, stored: false }) };
+  }
+
+  /**
+   * Waits for the end of a server's outage before an input is refused as unreadable. The wait is made
+   * in vain only once, because a damaged disk may give the same error for thousands of inputs.
+   * `read` returns the outcomes for one or more inputs.
+   */
+  async outlastOutage<T>(
+    read: () => Promise<T>,
+    partsOf: (outcome: T) => readonly object[],
+  ): Promise<T> {
+    const errnoIn = (outcome: T): string =>
+      partsOf(outcome)
+        .map((part) => ('errno' in part ? String(part.errno) : ''))
+        .find(isMomentary) ?? '';
+    const first = await read();
+    if (this.hasWaitedInVain || errnoIn(first) === '') return first;
+    const last = await retryOutcome((step) => this.persist(step), read, errnoIn);
+    if (errnoIn(last) !== '') this.hasWaitedInVain = true;
+    return last;
   }
 
   private copying(path: string | Buffer, name: string | null): Copying {

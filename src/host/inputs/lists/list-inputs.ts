@@ -35,7 +35,7 @@ const LINES_PER_TURN = 512;
 const LINES_PER_READ = 16;
 const [LEAF_BYTES_MAX, PATH_BYTES_MAX] = [255, 4095];
 
-interface ListScan {
+export interface ListScan {
   readonly share: ScanShare;
   /** The origins of the files found so far. */
   readonly seen: Set<string>;

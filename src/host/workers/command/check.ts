@@ -25,6 +25,7 @@ import { bytesOfText, escapeRawBytes } from '../../../base/strings/bytes.ts';
 import { locateProgram, PATH_DEFAULT } from '../../process/locate-program.ts';
 import { renewName } from '../../fs/name-cache.ts';
 import { unlessFailing } from '../../../base/errors/expected-failures.ts';
+import { ownLimit } from '../../process/task-limits.ts';
 
 const PAGE_SIZE_KEY = 6n;
 const PAGE_BYTES_USUAL = 4096;
@@ -43,8 +44,7 @@ const pageBytes = (): number => {
  * to 6 MiB.
  */
 export const startLimits = (): StartLimits => {
-  const stack = /^Max stack size +(\d+)/m.exec(readFileSync('/proc/self/limits', 'latin1'))?.[1];
-  const quarter = stack === undefined ? Infinity : Math.floor(Number(stack) / 4);
+  const quarter = Math.floor(ownLimit('Max stack size') / 4);
   return {
     textBytesMax: 32 * pageBytes(),
     totalBytesMax: Math.max(128 * 1024, Math.min(6 * 1024 * 1024, quarter)),

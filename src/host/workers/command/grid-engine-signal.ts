@@ -1,7 +1,6 @@
 /** Finds out why Grid Engine has sent USR1 to the processes of a job. */
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { unlessFailing } from '../../../base/errors/expected-failures.ts';
+import { textOrEmpty } from '../../process/small-file.ts';
 
 const TRACED = /kill\(-\d+, USR1\)(?: -> notification for delayed \((\d+) s\))?/g;
 
@@ -11,7 +10,7 @@ const TRACED = /kill\(-\d+, USR1\)(?: -> notification for delayed \((\d+) s\))?/
  */
 export const usr1LastsMs = (spool = process.env['SGE_JOB_SPOOL_DIR']): number | null => {
   if (spool === undefined) return null;
-  const trace = unlessFailing(() => readFileSync(join(spool, 'trace'), 'latin1')) ?? '';
+  const trace = textOrEmpty(join(spool, 'trace'));
   const latest = [...trace.matchAll(TRACED)].at(-1);
   return latest === undefined ? null : 1000 * Number(latest[1] ?? Infinity);
 };

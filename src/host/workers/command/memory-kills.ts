@@ -6,7 +6,7 @@
  * it.
  */
 import { readFileSync } from 'node:fs';
-import { unlessFailing } from '../../../base/errors/expected-failures.ts';
+import { textOrEmpty } from '../../process/small-file.ts';
 
 /**
  * A kill counts for this long, because commands that are killed together are reported one by one.
@@ -47,8 +47,7 @@ export class MemoryKills {
   private read(): number {
     for (const file of this.files) {
       // The file may belong to another cgroup version or namespace.
-      const text = unlessFailing(() => readFileSync(file, 'utf8')) ?? '';
-      const found = /^oom_kill ([0-9]+)$/m.exec(text)?.[1];
+      const found = /^oom_kill ([0-9]+)$/m.exec(textOrEmpty(file))?.[1];
       if (found !== undefined) return Number(found);
     }
     return 0;

@@ -7,11 +7,10 @@
  * start themselves.
  */
 import { hash } from 'node:crypto';
-import { statSync } from 'node:fs';
 import { basename } from 'node:path';
 import type { Environment } from '../../../base/records/environment.ts';
 import { ABSENT_PROGRAM, FROM_SETUP, SETUP_PROGRAM } from '../../../base/records/items/item.ts';
-import { hashFile } from '../../fs/content.ts';
+import { sha256OfFile } from '../../fs/content.ts';
 import { pooledInputCalls } from '../../fs/input-calls.ts';
 import type { Program } from '../../../base/records/record-kinds.ts';
 import { locateProgram, ELF_MAGIC } from '../../process/locate-program.ts';
@@ -22,10 +21,10 @@ import {
   INTERPRETER,
   scriptCommands,
 } from '../../../base/template/shell/script-commands.ts';
-import { freshStatusAsync } from '../../fs/file-stamp.ts';
+import { freshStatusAsync, cachedStatus } from '../../fs/file-stamp.ts';
 import { renewName } from '../../fs/name-cache.ts';
 import { functionsOf } from './shell-functions.ts';
-import { ignoreFailure, unlessFailing } from '../../../base/errors/expected-failures.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
 const PROGRAMS_MAX = 64;
 const WORDS_MAX = 1024;
@@ -33,9 +32,6 @@ const WORD_BYTES_MAX = 4095;
 const SEPARATORS = /[\s;&|()<>'"`=]+/;
 export const SCRIPT_EXTENSION =
   /\.(?:sh|bash|zsh|py|r|pl|rb|[cm]?[jt]s|jl|lua|awk|tcl|php|jar|m)$/i;
-
-const isRegularFile = (path: string): boolean =>
-  unlessFailing(() => statSync(bytesOfText(path)).isFile()) ?? false;
 
 /** Reads in the thread pool, because the word may name a data file that must be recalled from tape. */
 const beginsAsProgram = async (path: string): Promise<boolean> => {
@@ -65,7 +61,7 @@ const programAt = async (
   if (isElsewhere && word.includes('/')) return null;
   const { file } = locateProgram(word, path);
   if (file !== null && (isRun || !word.includes('/'))) return file;
-  if (isElsewhere || !isRegularFile(word)) return null;
+  if (isElsewhere || cachedStatus(bytesOfText(word))?.isFile() !== true) return null;
   return isScript || SCRIPT_EXTENSION.test(word) || (await beginsAsProgram(word)) ? word : null;
 };
 
@@ -142,12 +138,8 @@ export const programsOf = async (
   const programs: Program[] = [];
   for (const [name, file] of await programFiles(command, undefined, workdir)) {
     if (file === '') programs.push({ name, sha256: ABSENT_PROGRAM });
-    const found = await hashFile(bytesOfText(file), {
-      maxBytes: Number.MAX_SAFE_INTEGER,
-      follow: true,
-    });
-    if (found.kind === 'content')
-      programs.push({ name: escapeRawBytes(name), sha256: found.sha256 });
+    const sha256 = await sha256OfFile(bytesOfText(file));
+    if (sha256 !== null) programs.push({ name: escapeRawBytes(name), sha256 });
   }
   return programs;
 };

@@ -22,7 +22,7 @@ export const shutdownToken = (seed: Token, worker: number): Token => {
   return hash('sha256', `symcc-shutdown-v1\0${seed}\0${worker}`, 'hex');
 };
 
-export type WorkerPhase = 'busy' | 'ready' | 'stopping' | 'stopped';
+export type WorkerPhase = 'busy' | 'stopping' | 'stopped';
 
 /** Only a `current` ACK counts. All others are quarantined. */
 export type AckClass =

@@ -1,7 +1,7 @@
 /** Runs the commands of Grid Engine, and reads their answers and their files of default options. */
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
-import type { Environment } from '../../../base/records/environment.ts';
+import { type Environment, withoutVariables } from '../../../base/records/environment.ts';
 import { exactEnvironment } from '../../../host/process/raw-bytes.ts';
 import { isFlockstepError } from '../../../base/errors/errors.ts';
 import { ignoreFailure, unlessFailing } from '../../../base/errors/expected-failures.ts';
@@ -30,9 +30,7 @@ export const jobIdIn = (environment: Environment): string | undefined =>
 
 export const cleaned = (environment: Environment): NodeJS.ProcessEnv => {
   const isInJob = jobIdIn(environment) !== undefined;
-  const isKept = (name: string): boolean =>
-    !DISTURBING.test(name) && !(isInJob && OF_JOB.test(name));
-  return Object.fromEntries(Object.entries(environment).filter(([name]) => isKept(name)));
+  return withoutVariables(environment, DISTURBING, ...(isInJob ? [OF_JOB] : []));
 };
 
 /** With the `stored` variables of `submit`, the command also runs in the directory of `submit`. */

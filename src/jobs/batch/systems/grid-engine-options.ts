@@ -1,5 +1,5 @@
 /** The options of qsub(1), as the user has typed them and as a submission stores them. */
-import { grouped, refuseOption, valuesOf, wordsIn, type Option } from '../native-options.ts';
+import { grouped, refuseOption, valuesOf, type Option, groupedFor } from '../native-options.ts';
 import { defaultFiles, defaultOption } from './grid-engine-commands.ts';
 
 const WITHOUT_VALUE = /^-(clear|cwd|h|hard|help|notify|soft|terse|V|verify)$/;
@@ -23,10 +23,7 @@ const checkValues = ([name, ...values]: Option): void => {
 
 /** Throws E_USAGE. */
 export const typedOptions = (texts: readonly string[]): Option[] => {
-  const words = texts.flatMap(wordsIn);
-  const foreign = words.find((word) => word.startsWith('--'));
-  if (foreign !== undefined) refuseOption(`${foreign} is not an option of Grid Engine's qsub`);
-  const options = grouped(words);
+  const options = groupedFor("Grid Engine's qsub", texts);
   for (const option of options) {
     checkValues(option);
     if (new RegExp(`^${UNFIT.source}( |$)`).test(option.join(' ')))

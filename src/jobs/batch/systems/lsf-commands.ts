@@ -1,5 +1,5 @@
 /** Runs the commands of LSF, and reads their answers. */
-import type { Environment } from '../../../base/records/environment.ts';
+import { type Environment, withoutVariables } from '../../../base/records/environment.ts';
 import { exactEnvironment } from '../../../host/process/raw-bytes.ts';
 import { runProgram } from '../program.ts';
 
@@ -12,9 +12,7 @@ const CHANGES_ANSWERS = /^(BSUB_(QUIET2?|STDERR|BLOCK|CHK_RESREQ)|LSB_B[A-Z]+_FO
 
 /** Without LSB_NTRIES, a command waits for a server that is down, and bsub for a limit on jobs. */
 export const environmentFor = (environment: Environment): NodeJS.ProcessEnv => ({
-  ...Object.fromEntries(
-    Object.entries(environment).filter(([name]) => !CHANGES_ANSWERS.test(name)),
-  ),
+  ...withoutVariables(environment, CHANGES_ANSWERS),
   LSB_NTRIES: '1',
 });
 

@@ -12,8 +12,8 @@ import {
   refuseOption,
   shortageIn,
   valuesOf,
-  wordsIn,
   type Option,
+  groupedFor,
 } from '../native-options.ts';
 import { wholeNode, type NodeRequest } from './lsf-node.ts';
 
@@ -42,16 +42,6 @@ const checkOption = ([name, ...values]: Option): void => {
   if (values.length < wanted) refuseOption(`${name} needs a value, as a separate argument`);
   if (values.length > wanted)
     refuseOption(`${JSON.stringify(values[wanted])} is neither an option nor its value`);
-};
-
-/** Throws E_USAGE. */
-const typedOptions = (texts: readonly string[]): Option[] => {
-  const words = texts.flatMap(wordsIn);
-  const foreign = words.find((word) => word.startsWith('--'));
-  if (foreign !== undefined) refuseOption(`${foreign} is not an option of bsub`);
-  const options = grouped(words);
-  for (const option of options) checkOption(option);
-  return options;
 };
 
 /** Some versions of bsub take only one -R, so the span joins that of the user. */
@@ -84,7 +74,8 @@ const optional = (name: string, value: string | number | undefined): Option[] =>
 export const plan = async (request: AllocationRequest): Promise<AllocationPlan> => {
   const { timeMs, partition, account, least, cpus = request.gpus } = request;
   const { gpus = least.gpus } = request;
-  const typed = typedOptions(request.more);
+  const typed = groupedFor('bsub', request.more);
+  for (const option of typed) checkOption(option);
   const shortage = shortageIn(roomOf(typed.flat()), least);
   if (shortage !== null) refuseOption(shortage);
   const has = (...names: string[]): boolean => typed.some(([name]) => names.includes(name));

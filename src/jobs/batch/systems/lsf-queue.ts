@@ -1,5 +1,5 @@
 /** The queue of LSF. */
-import { FlockstepError } from '../../../base/errors/errors.ts';
+import type { FlockstepError } from '../../../base/errors/errors.ts';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
 import { printable } from '../../../base/strings/words.ts';
 import { SUSPENDED, type BatchJob, type BatchJobs, type BatchSystem } from '../batch-system.ts';

@@ -5,7 +5,7 @@
  * With `-r`, LSF itself restarts a batch job whose host fails. In all other cases a master submits its
  * successor, because volclava cannot requeue a job by its exit status, and brequeue kills its caller.
  */
-import type { Environment } from '../../../base/records/environment.ts';
+import { withoutVariables } from '../../../base/records/environment.ts';
 import { FlockstepError } from '../../../base/errors/errors.ts';
 import { locateHere } from '../../../host/process/locate-program.ts';
 import { exactEnvironment } from '../../../host/process/raw-bytes.ts';
@@ -18,12 +18,7 @@ import { isCancelled, lsfJob, ownId } from './lsf-own-job.ts';
 import { cancel, queue, queueOfUser } from './lsf-queue.ts';
 
 /** bsub exports its environment. These describe a running job, and LSF does not set them anew. */
-const NOT_EXPORTED: ReadonlySet<string> = new Set([RESTARTS_VARIABLE, 'LSF_PM_TASKID']);
-
-const exportedOf = (environment: Environment): NodeJS.ProcessEnv =>
-  Object.fromEntries(
-    Object.entries(environmentFor(environment)).filter(([name]) => !NOT_EXPORTED.has(name)),
-  );
+const NOT_EXPORTED = new RegExp(`^(${RESTARTS_VARIABLE}|LSF_PM_TASKID)$`);
 
 /** bsub says "Job not submitted" also after these errors, when the server may have queued the job. */
 const UNANSWERED =
@@ -42,8 +37,9 @@ const withoutUsage = (error: FlockstepError): FlockstepError => {
 };
 
 const submit: BatchSystem['submit'] = async (jobs, script, options) => {
+  const environment = environmentFor(options.environment ?? exactEnvironment());
   const lines = await runProgram(submitCommand(jobs, script, options), {
-    environment: exportedOf(options.environment ?? exactEnvironment()),
+    environment: withoutVariables(environment, NOT_EXPORTED),
     directory: options.environment?.['PWD'],
     timeoutMs: REQUEST_TIMEOUT_MS,
   }).catch((error: FlockstepError) => {

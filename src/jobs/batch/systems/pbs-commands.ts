@@ -1,5 +1,5 @@
 /** Runs the commands of PBS, and reads their answers. */
-import type { Environment } from '../../../base/records/environment.ts';
+import { type Environment, withoutVariables } from '../../../base/records/environment.ts';
 import { exactEnvironment } from '../../../host/process/raw-bytes.ts';
 import type { FlockstepError } from '../../../base/errors/errors.ts';
 import { runProgram } from '../program.ts';
@@ -18,11 +18,8 @@ export const serverIn = (environment: Environment): string | undefined =>
 export const environmentFor = (
   server: string | undefined,
   environment: Environment = exactEnvironment(),
-): NodeJS.ProcessEnv => {
-  const isKept = (name: string): boolean =>
-    server !== undefined || !/^PBS_(DEFAULT|SERVER)$/.test(name);
-  return Object.fromEntries(Object.entries(environment).filter(([name]) => isKept(name)));
-};
+): NodeJS.ProcessEnv =>
+  server === undefined ? withoutVariables(environment, /^PBS_(DEFAULT|SERVER)$/) : environment;
 
 export const ask = (
   command: readonly string[],

@@ -1,10 +1,10 @@
 /** The chunk of a PBS job: the resources that it gets on its one host. See pbs_resources(7B). */
-import { FlockstepError } from '../../../base/errors/errors.ts';
 import { RESOURCES, type Resources } from '../../../base/records/items/needs.ts';
 import type { AllocationRequest } from '../batch-system.ts';
 import { refuseOption, shortageIn } from '../native-options.ts';
 import type { Attributes } from './pbs-commands.ts';
 import { destinationOf } from './pbs-destination.ts';
+import { batchError } from '../program.ts';
 
 export type Chunk = ReadonlyMap<string, string>;
 
@@ -68,7 +68,7 @@ const refuseUnfitting = (hosts: readonly Resources[], needs: Resources): never =
     lacking.length > 0 ? lacking : RESOURCES.filter((each) => needs[each]),
   );
   const most = lacking.length > 0 ? ` (the largest has ${text(largest, lacking)})` : '';
-  throw new FlockstepError('E_BATCH', `no node of PBS has ${wanted}${most}`);
+  throw batchError(`no node of PBS has ${wanted}${most}`);
 };
 
 /** Kilobytes are exact for the memory of a host, which must not be rounded up. */

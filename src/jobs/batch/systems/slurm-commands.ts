@@ -1,5 +1,5 @@
 /** Runs Slurm's commands so that no variable of the user changes their cluster or their answer. */
-import type { Environment } from '../../../base/records/environment.ts';
+import { type Environment, withoutVariables } from '../../../base/records/environment.ts';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
 import { exactEnvironment } from '../../../host/process/raw-bytes.ts';
 import { runProgram } from '../program.ts';
@@ -22,9 +22,7 @@ const OF_JOB = /^SLURMD?_(?!CONF|JWT$)/;
 
 export const cleaned = (environment: Environment): NodeJS.ProcessEnv => {
   const isInJob = environment['SLURM_JOB_ID'] !== undefined;
-  const isKept = (name: string): boolean =>
-    !DISTURBING.some((pattern) => pattern.test(name)) && !(isInJob && OF_JOB.test(name));
-  return Object.fromEntries(Object.entries(environment).filter(([name]) => isKept(name)));
+  return withoutVariables(environment, ...DISTURBING, ...(isInJob ? [OF_JOB] : []));
 };
 
 /** Without a cluster, the command goes to that of this host. */

@@ -87,13 +87,14 @@ type Parts = ReadonlyMap<string, readonly ByteRange[]>;
 
 const WHOLE: readonly ByteRange[] = [{ from: 0, to: Infinity }];
 
-/** Yields the damaged lines of all logs, and appends the matching executions to `found`. */
-function* findExecutions(
+/** Yields the damaged lines of all logs, then the matching executions that `arrange` returns. */
+function* extractFrom(
   logs: string,
   matches: (start: StartRecord) => boolean,
-  found: Execution[],
+  arrange: (found: Execution[]) => Execution[],
   parts: Parts = new Map(listLogs(logs).map((file) => [file, WHOLE])),
 ): Iterable<LogEntry> {
+  const found: Execution[] = [];
   for (const [file, ranges] of parts) {
     for (const { number, offset, text } of readLines(`${logs}/${file}`, ranges)) {
       const record = parseRecord(text);
@@ -102,6 +103,7 @@ function* findExecutions(
         found.push({ file, offset, start: record, ranges });
     }
   }
+  for (const execution of arrange(found)) yield* readExecution(logs, execution);
 }
 
 /**
@@ -116,14 +118,11 @@ export function* extractLog(
 ): Iterable<LogEntry> {
   const logs = `${directory}/${layout.logs(epoch)}`;
   const isPrefix = typeof query === 'string' && /^[0-9a-f]{1,64}$/.test(query);
-  const executions: Execution[] = [];
   const matches = (start: StartRecord): boolean =>
     typeof query === 'string'
       ? (isPrefix && start.item.startsWith(query)) || start.name === query
       : query(start);
-  yield* findExecutions(logs, matches, executions);
-  executions.sort(byItemAndToken);
-  for (const execution of executions) yield* readExecution(logs, execution);
+  yield* extractFrom(logs, matches, byItemAndToken);
 }
 
 /**
@@ -136,11 +135,10 @@ export function* extractLatest(
   most: number,
 ): Iterable<LogEntry> {
   const logs = `${directory}/${layout.logs(epoch)}`;
-  const executions: Execution[] = [];
   const matches = ({ item, token }: StartRecord): boolean => tokens.get(item) === token;
-  yield* findExecutions(logs, matches, executions);
-  executions.sort((a, b) => a.start.startedAt - b.start.startedAt);
-  for (const execution of executions.slice(-most)) yield* readExecution(logs, execution);
+  yield* extractFrom(logs, matches, (found) =>
+    found.sort((a, b) => a.start.startedAt - b.start.startedAt).slice(-most),
+  );
 }
 
 /** A log without a readable index is one gap. */
@@ -233,10 +231,7 @@ export class IndexedLogs {
       const ranges = [...own, ...gaps].toSorted((a, b) => a.from - b.from);
       parts.set(file, this.holds(file, own, item) ? ranges : WHOLE);
     }
-    const executions: Execution[] = [];
-    yield* findExecutions(this.logs, (start) => start.item === item, executions, parts);
-    executions.sort(byItemAndToken);
-    for (const execution of executions) yield* readExecution(this.logs, execution);
+    yield* extractFrom(this.logs, (start) => start.item === item, byItemAndToken, parts);
   }
 
   /** False if the log was changed, so that the ranges are not exactly lines of the item. */
@@ -254,12 +249,10 @@ export class IndexedLogs {
 
 export const incarnationOf = (file: string): string => file.slice(0, -'.ndjson'.length);
 
-const byItemAndToken = (a: Execution, b: Execution): number =>
-  a.start.item < b.start.item
-    ? -1
-    : a.start.item > b.start.item
-      ? 1
-      : a.start.token - b.start.token;
+const byItemAndToken = (found: Execution[]): Execution[] =>
+  found.sort(({ start: a }, { start: b }) =>
+    a.item < b.item ? -1 : a.item > b.item ? 1 : a.token - b.token,
+  );
 
 export const headOf = (file: string, start: StartRecord): LogEntry => {
   const { schema: _schema, kind: _kind, ...execution } = start;
@@ -330,11 +323,9 @@ function* splitLines(descriptor: number, path: string, { from, to }: ByteRange):
     lineOffset += bytes + 1;
   }, LINE_BYTES_MAX);
   for (let position = from; position < to;) {
-    const count = readChunk(
-      descriptor,
-      chunk.subarray(0, Math.min(READ_BYTES, to - position)),
-      position,
-      path,
+    const length = Math.min(READ_BYTES, to - position);
+    const count = withStoreError('read', path, () =>
+      readSync(descriptor, chunk, 0, length, position),
     );
     if (count === 0) return;
     readingProgress.listener?.onRead(path, count);
@@ -343,6 +334,3 @@ function* splitLines(descriptor: number, path: string, { from, to }: ByteRange):
     yield* lines.splice(0);
   }
 }
-
-const readChunk = (descriptor: number, chunk: Buffer, position: number, path: string): number =>
-  withStoreError('read', path, () => readSync(descriptor, chunk, 0, chunk.length, position));

@@ -1,0 +1,18 @@
+/** Examines a single crash. */
+import { Examiner, type Examined } from '../../src/host/fuzzing/crashes/examine.ts';
+import { Processes } from '../../src/host/fuzzing/crashes/processes.ts';
+import type { CoverageBuild } from '../../src/base/records/exploration/options.ts';
+
+/** `directory` is an empty local directory, in which the report stays. */
+export const examine = async (
+  build: CoverageBuild,
+  inputPath: string,
+  directory: string,
+): Promise<Examined['diagnosis'] | 'unreproduced'> => {
+  const examiner = new Examiner(build, directory, new Processes());
+  try {
+    return (await examiner.examine(inputPath)).examined?.diagnosis ?? 'unreproduced';
+  } finally {
+    await examiner.close();
+  }
+};
