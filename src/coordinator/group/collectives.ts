@@ -193,8 +193,7 @@ export class Collectives {
       answer.reject(error);
       return this.refuseRound(kind, expected, error);
     }
-    const reply =
-      (await this.give(part, expected, wait.signal)) ?? (await this.withdraw({ fault: null }));
+    const reply = (await this.give(part, expected, wait.signal)) ?? (await this.withdraw());
     if (reply.state === 'done')
       return this.deliver(request.id, reply.outcome, expected, wait, answer);
     for (const value of part.values) void store.release(value);
@@ -318,8 +317,7 @@ export class Collectives {
       hasMissed: this.progress.hasMissed,
     });
     for (;;) {
-      const reply =
-        (await this.root.ask(request, signal)) ?? (await this.withdraw({ fault: null }));
+      const reply = (await this.root.ask(request, signal)) ?? (await this.withdraw());
       if (reply.state === 'withdrawn') throw signal.reason as Error;
       if (reply.state === 'view') await rosters.reach(reply.view, signal);
       if (reply.state !== 'done') continue;
@@ -372,7 +370,7 @@ export class Collectives {
     this.apply({ type: 'failed', fault });
     if (!(await this.lingers())) return;
     this.apply({ type: 'reported', fault });
-    await this.withdraw({ fault });
+    await this.withdraw(fault);
   }
 
   /** Resolves to false if this member is leaving, so that the others need not learn of its failure. */
@@ -403,7 +401,7 @@ export class Collectives {
     };
   }
 
-  private async withdraw({ fault }: { readonly fault: Fault | null }): Promise<GroupReply> {
+  private async withdraw(fault: Fault | null = null): Promise<GroupReply> {
     const reply = await this.root.ask(() => ({
       type: 'withdraw',
       position: this.position(),

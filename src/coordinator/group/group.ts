@@ -57,7 +57,7 @@ export class Group implements GroupContext {
   private readonly collectives: Collectives;
   private readonly keeper: RoundKeeper;
   private readonly answers: RootAnswers;
-  private readonly inbox: Inbox;
+  readonly inbox: Inbox;
   private readonly outbox: Outbox;
   private readonly caller: Caller;
   private readonly callee: Callee;
@@ -100,10 +100,10 @@ export class Group implements GroupContext {
       this.callee.procedure,
       this.idle.procedure,
     ];
-    const { rosters, recoveries, store, collectives, activity, inbox } = this;
+    const { rosters, recoveries, store, collectives } = this;
     const context = { link, clock, rosters, recoveries, store, collectives, notify, leave };
     this.iterations = new Iterations({ ...context, isFounder: view.cause.kind === 'founded' });
-    this.stateFile = new StateFile(this, view, { activity, inbox, iterations: this.iterations });
+    this.stateFile = new StateFile(this, view);
   }
 
   enter(view: View): void {

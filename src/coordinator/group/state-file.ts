@@ -70,27 +70,19 @@ const summaryOf = (waits: readonly OpenWait[]): OpenWait[] => {
   return Array.from(alike.values(), ({ first, others }) => merged(first, others));
 };
 
+type Context = GroupContext & { activity: Activity; inbox: Inbox; iterations: Iterations };
+
 export class StateFile {
-  private readonly context: GroupContext;
-  private readonly activity: Activity;
-  private readonly inbox: Inbox;
-  private readonly iterations: Iterations;
+  private readonly context: Context;
   private readonly own: Pick<MemberState, 'host' | 'pid'>;
   private readonly closed = new AbortController();
   private readonly running: Promise<void>;
   private number = 0;
   private written: { readonly path: string; readonly content: string } | null = null;
 
-  constructor(
-    context: GroupContext,
-    view: View,
-    sources: { activity: Activity; inbox: Inbox; iterations: Iterations },
-  ) {
+  constructor(context: Context, view: View) {
     const { host = '', pid = 0 } = view.members[context.rosters.rank] ?? {};
     this.context = context;
-    this.activity = sources.activity;
-    this.inbox = sources.inbox;
-    this.iterations = sources.iterations;
     this.own = { host, pid };
     this.running = this.run(view);
   }
@@ -136,7 +128,7 @@ export class StateFile {
 
   /** The next update tries again after a file error, and no operation depends on this file. */
   private update(): Promise<void> {
-    this.activity.sample();
+    this.context.activity.sample();
     return this.publish().catch(ignoreFailure);
   }
 
@@ -174,8 +166,8 @@ export class StateFile {
   }
 
   private state(): State {
-    const { rosters } = this.context;
-    const { lasting, claimSinceMs, idleMs, isStopped } = this.activity;
+    const { rosters, activity, inbox, iterations } = this.context;
+    const { lasting, claimSinceMs, idleMs, isStopped } = activity;
     const waits = lasting.map((each) => waitOf(rosters, each));
     if (claimSinceMs !== null)
       waits.push({ type: 'claim', members: [], count: 1, sinceMs: claimSinceMs });
@@ -185,13 +177,13 @@ export class StateFile {
         ? rosters.meant(request.view)
         : [],
     );
-    const iteration = this.iterations.progress;
+    const iteration = iterations.progress;
     return {
       ...this.own,
       rank: roster.ids.indexOf(rosters.ownId),
       program: isStopped ? 'stopped' : isWaiting ? 'waits' : 'computes',
       waits: summaryOf(waits),
-      unreceived: isWaiting ? this.inbox.unreceived : [],
+      unreceived: isWaiting ? inbox.unreceived : [],
       ...(iteration && { iteration }),
       ...(waits.length > 0 && { ranks: [...roster.ids] }),
     };

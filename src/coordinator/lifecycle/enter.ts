@@ -96,7 +96,10 @@ export const enterView = async <O extends MembershipOptions, P extends ControlPo
     ...retryingPorts(given.ports, retryPolicy),
     clock,
     wakeup: lifetime.wakeup(given.ports.wakeup),
-    reach: reachBoth(given.ports.reach, carrier),
+    reach: (reach: Reach): void => {
+      given.ports.reach?.(reach);
+      carrier.setReach(reach);
+    },
   };
   const entry = { ...given, ports };
   try {
@@ -178,13 +181,6 @@ const carrierOf = (
       ports.directory.keepsOwnTime?.() !== false && (ports.readsQuickly?.() ?? true),
     isCompared: (options.rank ?? 0) <= MASTERS_INLINE_MAX,
   });
-
-const reachBoth =
-  (onReach: ControlPorts['reach'], carrier: CarrierControl) =>
-  (reach: Reach): void => {
-    onReach?.(reach);
-    carrier.setReach(reach);
-  };
 
 /** Adds a hint to a rendezvous timeout if this mount may not show the other masters' files. */
 const withMountHint = (

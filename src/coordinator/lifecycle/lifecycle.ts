@@ -27,6 +27,7 @@ import { linkMember } from '../group/member-link.ts';
 import { PastMembers } from '../members/candidates.ts';
 import type { MemberContext } from './context.ts';
 import type { MemberWork } from './work.ts';
+import { Condition } from '../../base/async/waiting.ts';
 
 export type WorkFactory = (lifecycle: MasterLifecycle) => MemberWork;
 
@@ -55,7 +56,7 @@ export class MasterLifecycle {
   private current: MasterState;
   /** That of the view under whose proof the master currently works. */
   private prover: Prover | null = null;
-  private readonly waiting = new Set<() => void>();
+  private readonly changed = new Condition();
 
   constructor(firstMembership: MemberContext, failure: FirstError, workOf: WorkFactory) {
     this.firstMembership = firstMembership;
@@ -104,8 +105,7 @@ export class MasterLifecycle {
       this.work.apply(effect);
     }
     this.publishState();
-    for (const wake of this.waiting) wake();
-    this.waiting.clear();
+    this.changed.notifyAll();
     this.firstMembership.ports.wakeup.nudge();
   }
 
@@ -192,7 +192,7 @@ export class MasterLifecycle {
       const isOver = isAllowed();
       if (this.failure.error !== null) throw this.failure.error;
       if (isOver) return;
-      await new Promise<void>((resolve) => this.waiting.add(resolve));
+      await this.changed.wait();
     }
   }
 

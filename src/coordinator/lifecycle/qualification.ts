@@ -233,19 +233,16 @@ class QualificationRun {
       exitCode: error === null ? unverified : error.exitCode,
       error: error === null ? null : { code: error.code, message: error.message },
       rank,
-      summary:
-        result === null
-          ? null
-          : {
-              epoch: view.epoch,
-              view: view.view,
-              resumed,
-              result,
-              generations,
-              facts: prover.facts,
-              visibility: prover.visibility,
-              elapsedMs: elapsedMs(membership),
-            },
+      summary: result && {
+        epoch: view.epoch,
+        view: view.view,
+        resumed,
+        result,
+        generations,
+        facts: prover.facts,
+        visibility: prover.visibility,
+        elapsedMs: elapsedMs(membership),
+      },
     };
   }
 }

@@ -19,7 +19,6 @@ import type { Exchange, ExchangeResult } from '../../base/ports/exchange.ts';
 import { layout } from '../../base/records/layout.ts';
 import { HEARTBEAT_MS, RECORD_BYTES_MAX } from '../../base/records/limits.ts';
 import { nextPollMs } from './rules/pace.ts';
-import type { Frame } from '../../base/records/record-kinds.ts';
 import { isTransientStoreError } from '../../base/async/retry-policy.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import type { Peers } from './peers.ts';
@@ -114,16 +113,6 @@ const failedDecision = (context: ExchangeContext, error: string): Failed => {
   return isTimeoutText(error) ? { ok: false, error, silent: true } : { ok: false, error };
 };
 
-const decidedIn = ({
-  phase,
-  records,
-  recordsDigest,
-}: NonNullable<Frame['decision']>): NonNullable<Frame['decision']>['earlier'][number] => ({
-  phase,
-  records,
-  recordsDigest,
-});
-
 /**
  * Writes root's decision to its register. Records that do not fit go to a file named by their
  * digest. A failure keeps the previous decision beside it, because a late peer may not have read
@@ -142,7 +131,9 @@ const publishDecision = async (
     phase,
     ok: !isFailed,
     recordsDigest: '',
-    earlier: isLate ? [decidedIn(before)] : [],
+    earlier: isLate
+      ? [{ phase: before.phase, records: before.records, recordsDigest: before.recordsDigest }]
+      : [],
     error: isFailed ? boundedText(verdict.error) : '',
     records: isFailed ? [] : [...verdict.records],
   };

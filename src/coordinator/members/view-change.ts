@@ -286,9 +286,7 @@ export class ViewChange {
    */
   private needsProof(now: number, members: readonly MemberStatus[]): boolean {
     const { own, peers, view, incarnation } = this.context.membership;
-    const registers = view.members
-      .map((member) => peers.of(member.incarnation))
-      .filter((register): register is PeerRegister => register !== null);
+    const registers = view.members.flatMap((member) => peers.of(member.incarnation) ?? []);
     const isSuspended =
       own.current.lifecycle === 'suspended' ||
       registers.some(({ frame }) => frame?.lifecycle === 'suspended' && frame.view === view.view);

@@ -95,7 +95,6 @@ const examine = async (side: ProbationSide): Promise<ProbationVerdict> => {
   const hosts = await exchangeFacts(exchange, {
     rank,
     identity: observation.identity,
-    roundTripMs: 0,
     lock: side.lock.wish,
   });
   const nonceFiles = new NonceFiles(ports, view.epoch, { sweeps: false });

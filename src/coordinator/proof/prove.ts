@@ -68,7 +68,7 @@ export const prove = (input: ProofInput): Promise<ProofResult> =>
       isClean = result.clean;
       return result;
     } finally {
-      await proof.cleanUp(isClean);
+      await proof.steps.cleanUp(isClean);
     }
   });
 
@@ -90,7 +90,7 @@ const delaysIn = (
   }));
 
 class ProofRun {
-  readonly #steps: ProofSteps;
+  readonly steps: ProofSteps;
   readonly #input: ProofInput;
   readonly #startMs: number;
   readonly #phases: PhaseTime[] = [];
@@ -99,18 +99,14 @@ class ProofRun {
   constructor(input: ProofInput) {
     this.#input = input;
     this.#startMs = input.clock.now();
-    this.#steps = new ProofSteps(input);
-  }
-
-  cleanUp(isClean: boolean): Promise<void> {
-    return this.#steps.cleanUp(isClean);
+    this.steps = new ProofSteps(input);
   }
 
   async run(): Promise<ProofResult> {
     const { rank, members, observation, generation, isWhole = false } = this.#input;
     if (!isExpectedTopology(members, rank)) return this.#failed('invalid expected master topology');
     const localStartMs = this.#input.clock.now();
-    const localError = await localErrorOf(this.#input, this.#steps.bounded);
+    const localError = await localErrorOf(this.#input, this.steps.bounded);
     const message = membershipMessage(memberOf(rank, observation), localError);
     const joined = await this.#exchange(MEMBERSHIP, message, localStartMs);
     if (!joined.ok) return this.#failed(joined.error);
@@ -128,7 +124,7 @@ class ProofRun {
     let progress = start;
     for (const phase of lockPhasesOf(this.#input.lock)) {
       const localStartMs = this.#input.clock.now();
-      const message = await this.#steps.run(phase, progress);
+      const message = await this.steps.run(phase, progress);
       const exchanged = await this.#exchange(phase, message, localStartMs);
       if (!exchanged.ok) return this.#failedAt(progress, exchanged.error);
       const admitted = admitPhase(progress, phase, exchanged.payloads);
@@ -150,7 +146,7 @@ class ProofRun {
     if (phase !== 'excluded') return this.#failedAt(progress, error);
     const exchanged = await this.#input.exchange(
       ATTESTATION,
-      await this.#steps.run(ATTESTATION, progress),
+      await this.steps.run(ATTESTATION, progress),
     );
     if (!exchanged.ok)
       return this.#failedAt(progress, exchanged.silent === true ? exchanged.error : error);
@@ -171,24 +167,18 @@ class ProofRun {
     const { capability } = observation;
     const evidence = { ...topology, ...counts, generation, holders, ways, capability, lock };
     const refusal = verificationRefusal(evidence);
-    if (refusal !== '') {
-      const message = transcriptMessage(rank, generation, { error: refusal });
-      const exchanged = await this.#exchange(TRANSCRIPT_COMMIT, message, localStartMs);
-      if (!exchanged.ok) return failed(exchanged.error);
-      // The proof fails whatever the others sent. The error names the lowest rank that refused.
-      const admitted = admitTranscripts(
-        topology,
-        { generation, transcript: '' },
-        exchanged.payloads,
-      );
-      return failed(admitted.ok ? refusal : admitted.error);
-    }
-    const transcript = proofTranscript({ epoch, generation, ...topology, ...counts, lock });
-    const message = transcriptMessage(rank, generation, { transcript });
+    const isRefused = refusal !== '';
+    const transcript = isRefused
+      ? ''
+      : proofTranscript({ epoch, generation, ...topology, ...counts, lock });
+    const verdict = isRefused ? { error: refusal } : { transcript };
+    const message = transcriptMessage(rank, generation, verdict);
     const exchanged = await this.#exchange(TRANSCRIPT_COMMIT, message, localStartMs);
     if (!exchanged.ok) return failed(exchanged.error);
     const admitted = admitTranscripts(topology, { generation, transcript }, exchanged.payloads);
+    // A refusal fails the proof whatever the others sent. The error names the lowest rank that refused.
     if (!admitted.ok) return failed(admitted.error);
+    if (isRefused) return failed(refusal);
     this.#logPassed(TRANSCRIPT_COMMIT, progress);
     return verifiedResult(this.#facts(), { topology, holders, counts, ways, transcript });
   }

@@ -49,23 +49,13 @@ export const checker =
 
 const nothing = checker(CONTROL_NOTHING);
 
-const statistics = (hooks: ControlHooks): ReadingProcedure => ({
-  name: 'flockstep.statistics',
+/** A procedure without arguments or effect. */
+const query = (name: string, kind: RecordKind<unknown>, read: () => object): ReadingProcedure => ({
+  name,
   effect: 'none',
   checkArguments: nothing,
-  checkResult: checker(PAYLOAD_STATISTICS),
-  run: async () => ({ ok: true, result: hooks.statistics() }),
-});
-
-const vote = (hooks: ControlHooks): ReadingProcedure => ({
-  name: 'flockstep.vote',
-  effect: 'none',
-  checkArguments: nothing,
-  checkResult: checker(CONTROL_VOTE),
-  run: async () => ({
-    ok: true,
-    result: { rank: hooks.rank, view: hooks.view, ...hooks.vote() },
-  }),
+  checkResult: checker(kind),
+  run: async () => ({ ok: true, result: read() }),
 });
 
 interface Stop {
@@ -152,8 +142,12 @@ const steal = (hooks: ControlHooks): MarkedProcedure => ({
 });
 
 export const controlProcedures = (hooks: ControlHooks): readonly Procedure[] => [
-  statistics(hooks),
-  vote(hooks),
+  query('flockstep.statistics', PAYLOAD_STATISTICS, () => hooks.statistics()),
+  query('flockstep.vote', CONTROL_VOTE, () => ({
+    rank: hooks.rank,
+    view: hooks.view,
+    ...hooks.vote(),
+  })),
   stop(hooks),
   renew(hooks),
   steal(hooks),

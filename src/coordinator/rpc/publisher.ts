@@ -85,10 +85,7 @@ export class Publisher {
   }
 
   count(kind: AnswerKind): number {
-    let count = 0;
-    for (const items of this.byKey.values())
-      for (const item of items) if (item.kind === kind) count += 1;
-    return count;
+    return [...this.byKey.values()].flat().filter((item) => item.kind === kind).length;
   }
 
   has(to: string, kind: AnswerKind, name: string): boolean {
@@ -103,10 +100,9 @@ export class Publisher {
     // old text.
     const isSame = before !== undefined && before.text === text;
     if (before !== undefined && !isSame) replaced.push(before);
-    const item: Item =
-      before !== undefined && isSame
-        ? before
-        : { kind, to, name, text, isPosted: false, retryAtMs: 0, retryMs: RETRY_MS_MIN };
+    const item: Item = isSame
+      ? before
+      : { kind, to, name, text, isPosted: false, retryAtMs: 0, retryMs: RETRY_MS_MIN };
     for (const old of replaced) this.forget(old);
     this.remember(item);
     void this.run(item, async () => {
@@ -135,10 +131,8 @@ export class Publisher {
 
   /** Withdraws all answers of a session that has ended. */
   withdrawSession(to: string, session: string): void {
-    const names = [...this.byKey.values()].flatMap((items) =>
-      items.filter((item) => item.to === to).map(({ name }) => name),
-    );
-    for (const name of names) if (name.startsWith(`${session}.`)) this.withdraw(to, name);
+    for (const item of [...this.byKey.values()].flat())
+      if (item.to === to && item.name.startsWith(`${session}.`)) this.withdraw(to, item.name);
   }
 
   /** Retries the failed posts that are due. Returns the time of the next retry. */

@@ -49,6 +49,9 @@ export type RunEnd =
   /** The session or the life ended while the request ran. */
   | { readonly kind: 'gone' };
 
+const endWith = (answer: Answer | null): RunEnd =>
+  answer === null ? { kind: 'gone' } : { kind: 'answer', answer };
+
 /** Validates a procedure's outcome. A result that violates its schema is a fault. */
 const outcomeOf = (
   procedure: Procedure,
@@ -119,10 +122,7 @@ const afterThrow = (
   const { state } = life;
   const { from, name } = run;
   log.warn({ from, name, procedure: step.procedure, error: messageOf(error) }, 'a procedure threw');
-  if (run.isOutside) {
-    const answer = doubt(state, run);
-    return answer === null ? { kind: 'gone' } : { kind: 'answer', answer };
-  }
+  if (run.isOutside) return endWith(doubt(state, run));
   // `decide` is pure, so it would throw again, and its request must finish in this turn.
   if (!run.isDeciding && work.threw(run) < attemptsMax)
     return { kind: 'again', changes: abandon(state, run) };
@@ -155,10 +155,7 @@ export const runSteps = (work: StepContext, run: Run): RunEnd | Promise<RunEnd> 
   const { state } = life;
   for (;;) {
     const step = nextStep(state, run, clock.now());
-    if (step === null) {
-      const answer = finish(state, run, clock.now());
-      return answer === null ? { kind: 'gone' } : { kind: 'answer', answer };
-    }
+    if (step === null) return endWith(finish(state, run, clock.now()));
     try {
       const outcome = begin(work, run, step);
       if (outcome instanceof Promise) return continueAfter(work, run, step, outcome);

@@ -1,4 +1,5 @@
 /** Counts the retries of all calls of one master, across its views, requesters and repliers. */
+import type { Replier } from './replier.ts';
 import { REPLIER_SETTINGS } from './replier-options.ts';
 
 /** What a master's calls have cost so far. */
@@ -13,21 +14,16 @@ export interface CallCounters {
   readonly cachedBytesMax: number;
 }
 
-interface CachingReplier {
-  statistics(): { readonly cachedBytes: number };
-  run(signal: AbortSignal): Promise<void>;
-}
-
 export class CallTally {
   private resent = 0;
   private replayed = 0;
-  private readonly repliers = new Set<CachingReplier>();
+  private readonly repliers = new Set<Replier>();
 
   readonly onResent = (count: number): void => void (this.resent += count);
   readonly onReplayed = (): void => void (this.replayed += 1);
 
   /** Runs a replier, whose cache counts until it ends. */
-  async run(replier: CachingReplier, signal: AbortSignal): Promise<void> {
+  async run(replier: Replier, signal: AbortSignal): Promise<void> {
     this.repliers.add(replier);
     try {
       await replier.run(signal);

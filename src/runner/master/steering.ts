@@ -8,7 +8,6 @@
 import { FlockstepError } from '../../base/errors/errors.ts';
 import { inputOf } from '../../base/records/items/item-input.ts';
 import type { Frame } from '../../base/records/record-kinds.ts';
-import { deferred } from '../../base/async/queues.ts';
 import { paceOf } from '../../coordinator/members/pace.ts';
 import { EVICTED_TEXT } from '../../coordinator/members/rules/view-change.ts';
 import { leasesOf } from '../ledger/rules/lease.ts';
@@ -25,6 +24,7 @@ import type { Membership } from './membership.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
 import { FOR_PEOPLE } from '../../base/ports/log.ts';
 import type { MasterLifecycle } from '../../coordinator/lifecycle/lifecycle.ts';
+import { Condition } from '../../base/async/waiting.ts';
 
 /** The least interval between listings of the log: usually, and while a command waits for an answer. */
 const LISTING_MS = { usual: 1_000, called: 200 };
@@ -65,7 +65,7 @@ export class Steering {
   private stalls = 0;
   /** This master takes no work until it has followed the requests on items up to here. */
   private required = 0;
-  private change = deferred();
+  private readonly change = new Condition();
   private isPauseLogged = false;
 
   constructor(membership: Membership, master: MasterLifecycle, job: JobWork) {
@@ -140,7 +140,7 @@ export class Steering {
 
   /** Resolves once the requests that were stored before this view opened are in the ledger. */
   async awaitFollowed(): Promise<void> {
-    while (this.followed.applied < this.required) await this.change.promise;
+    while (this.followed.applied < this.required) await this.change.wait();
   }
 
   /** Holds the work back until the log is read again, if this master has just been stalled. */
@@ -238,8 +238,7 @@ export class Steering {
     const steering = { ...before, ...patch };
     if (FOLLOWED_KEYS.every((key) => steering[key] === before[key])) return;
     this.membership.own.update({ steering });
-    this.change.resolve();
-    this.change = deferred();
+    this.change.notifyAll();
   }
 
   /**

@@ -67,20 +67,16 @@ class Remote {
   readonly identity: FileIdentity;
   protected readonly name: string;
   protected readonly kind: LockKind;
-  readonly #helper: LockHelper;
+  protected readonly helper: LockHelper;
   readonly #handle: number;
   #isOpen = true;
 
   constructor(helper: LockHelper, opened: Opened, name: string, kind: LockKind) {
     this.kind = kind;
-    this.#helper = helper;
+    this.helper = helper;
     this.#handle = opened.handle;
     this.identity = { device: opened.device, inode: opened.inode };
     this.name = name;
-  }
-
-  protected get helper(): LockHelper {
-    return this.#helper;
   }
 
   protected get handle(): number {
@@ -92,7 +88,7 @@ class Remote {
     request: R,
     what: string,
   ): Promise<LockValues[R['call']]> {
-    const answered = await ask((call) => this.#helper.submit(call), request, what);
+    const answered = await ask((call) => this.helper.submit(call), request, what);
     return answered.value;
   }
 
@@ -207,8 +203,11 @@ export class LockProcess implements LockPort {
     const free = this.#serving.filter((each) => !each.isStalled);
     // Prefer a process that is ready, because a busy host may take seconds to start one.
     const helper =
-      free.find((each) => each.isServing) ?? free[0] ?? this.#start() ?? this.#leastLoaded();
-    if (helper === null)
+      free.find((each) => each.isServing) ??
+      free[0] ??
+      this.#start() ??
+      this.#serving.toSorted((a, b) => a.load - b.load)[0];
+    if (helper === undefined)
       call.reject(
         goneFailure(`${call.what}: ${this.#processes} lock processes hang in the kernel`),
       );
@@ -237,11 +236,5 @@ export class LockProcess implements LockPort {
     });
     this.#serving.push(helper);
     return helper;
-  }
-
-  #leastLoaded(): LockHelper | null {
-    const [first, ...rest] = this.#serving;
-    if (first === undefined) return null;
-    return rest.reduce((least, each) => (each.load < least.load ? each : least), first);
   }
 }

@@ -101,32 +101,15 @@ class LockFile {
   }
 }
 
-class OpenLock implements LockDescriptor {
-  readonly #file: LockFile;
-
-  constructor(file: LockFile) {
-    this.#file = file;
-  }
-
-  get identity(): FileIdentity {
-    return this.#file.identity;
-  }
-
-  async tryExclusive(): Promise<LockOutcome> {
-    return this.#file.take();
-  }
-
-  async read(): Promise<Uint8Array> {
-    return this.#file.read();
-  }
-
-  async close(): Promise<void> {
-    this.#file.close();
-  }
-}
+const flockOf = (file: LockFile): LockDescriptor => ({
+  identity: file.identity,
+  tryExclusive: async () => file.take(),
+  read: async () => file.read(),
+  close: async () => file.close(),
+});
 
 const lockOf = (file: LockFile, kind: LockKind): LockDescriptor => {
-  if (kind === 'flock') return new OpenLock(file);
+  if (kind === 'flock') return flockOf(file);
   return kind === 'fcntl' ? new FcntlLock(file) : new NameLock(file, file.name);
 };
 

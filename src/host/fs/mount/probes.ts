@@ -208,16 +208,6 @@ export const STEPS: Readonly<Record<LocalOperation, (context: ProbeContext) => P
   advisory_lock_release: checkRelease,
 };
 
-const runSteps = async (context: ProbeContext): Promise<void> => {
-  for (const name of operationsFor(context.kind)) {
-    try {
-      await STEPS[name](context);
-    } catch (error) {
-      throw failure(name, error);
-    }
-  }
-};
-
 /** A failed removal does not fail the probes: it leaves only a small hidden directory. */
 const cleanUp = async (paths: readonly string[]): Promise<void> => {
   for (const path of paths) await removeGradually(path).catch(ignoreFailure);
@@ -240,32 +230,32 @@ const probeIn = async (
   } catch (error) {
     throw failure('setup', error);
   }
-  await runSteps({
-    left,
-    right,
-    publication: directories.publication,
-    lockFile,
-    ...locking,
-  });
+  const context = { left, right, publication: directories.publication, lockFile, ...locking };
+  for (const name of operationsFor(context.kind)) {
+    try {
+      await STEPS[name](context);
+    } catch (error) {
+      throw failure(name, error);
+    }
+  }
 };
 
 /** Runs all nine probes. Throws E_NOT_QUALIFIED, E_NO_SPACE, E_LIMIT or E_NATIVE. */
 export const probeCapabilities = async (options: ProbeOptions): Promise<void> => {
-  const roots = { state: options.stateRoot, publication: options.publicationRoot };
+  const { stateRoot, publicationRoot, locks, kind = 'flock' } = options;
   try {
     // Also for a root that exists: whoever created it may not have synced its name.
-    for (const path of [roots.state, roots.publication]) await makeDirectoriesDurable(path);
+    for (const path of [stateRoot, publicationRoot]) await makeDirectoriesDurable(path);
   } catch (error) {
     throw failure('setup', error);
   }
   const name = `${PROBE_DIRECTORY}${randomBytes(8).toString('hex')}`;
   const directories = {
-    state: `${roots.state}/${name}`,
-    publication: `${roots.publication}/${name}-p`,
+    state: `${stateRoot}/${name}`,
+    publication: `${publicationRoot}/${name}-p`,
   };
   try {
-    const { kind = 'flock' } = options;
-    const witness = witnessBy(options.locks, `${name}/${LOCK_FILE}`, kind);
+    const witness = witnessBy(locks, `${name}/${LOCK_FILE}`, kind);
     const timeoutMs = clamp(options.timeoutMs ?? PROBE_TIMEOUT_MS_DEFAULT);
     await probeIn(directories, { witness, timeoutMs, kind });
   } finally {
