@@ -65,7 +65,7 @@ test('an export keeps times, modes, empty directories and links within {out}', a
   fs.rmdirSync(at('bare/empty/inner'));
   assert.match(
     await call('results', '--export', 'ex'),
-    /2 results written.*1 there.*1 file .* cut short/,
+    /2 results written.*1 already there.*1 file .* cut short/,
   );
   assert.equal(fs.readFileSync(at('1000/sub/run'), 'utf8'), 'x\n');
   assert.equal(fs.readFileSync(at('1000/stdout~'), 'utf8'), 'own\nedited');
