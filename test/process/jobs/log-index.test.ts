@@ -45,7 +45,8 @@ const measured = (...words: readonly string[]): { stdout: string; bytes: number 
   const { stdout, stderr } = spawnSync(
     'sh',
     ['-c', script, 'sh', process.execPath, CLI, ...words],
-    { encoding: 'utf8' },
+    // Some runs read the code cache twice and others not at all, which would hide the reads of the log.
+    { encoding: 'utf8', env: { ...process.env, FLOCKSTEP_CODE_CACHE: 'off' } },
   );
   return { stdout, bytes: Number(/^rchar: (\d+)$/m.exec(stderr)?.[1]) };
 };
