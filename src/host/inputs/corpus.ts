@@ -203,6 +203,7 @@ export class RealCorpus extends ResultStore implements CorpusPort {
     if (directory === undefined || share.only !== undefined) return scan(share);
     const job = { directory, epoch, selection };
     // Files and the results of other jobs can change while the list stays the same.
+    // A job with `--name` has a step too, and needs the full listing for its corrected values.
     const isOnlyValues = values !== null && this.product === null && this.step === undefined;
     if (!isOnlyValues || share.rank !== 0 || this.hasSpentPipe)
       return storingOrder(scan(share), share, job);

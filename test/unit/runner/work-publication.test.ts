@@ -18,7 +18,7 @@ const ITEM = 'a'.repeat(64);
 const lease: Lease = { item: ITEM, token: 1, name: 'x', bytes: 1, adopted: false, attempts: 1 };
 const counts = { items: 1, pending: 1, leased: 0, committing: 0, done: 0, failed: 0 };
 const result: CommandResult = {
-  worker: 0,
+  worker: 1,
   item: ITEM,
   token: 1,
   exitStatus: 0,
@@ -109,7 +109,7 @@ const scene = () => {
 for (const breaks of [false, true])
   test(`P-83: a committed result is ${breaks ? 'not published after the proof was lost' : 'published'}`, async () => {
     const { work, calls, errors, breakLock, decide } = scene();
-    work.workerReady(0);
+    work.workerReady(1);
     await turns();
     work.workerResult(result);
     await turns();

@@ -115,7 +115,7 @@ class Functions:
         return self.store.share(pickle.dumps(record, 4))
 
     def _changes_between(self, earlier: str | None, present: str) -> list[str]:
-        """Names the differences of two records. That of release f8b0a56 has no ingredients."""
+        """Names the differences of two records. An early one of 0.1.0 has no ingredients."""
         changes = []
         if earlier is not None and os.path.exists(os.path.join(self.store.folder, earlier)):
             with contextlib.suppress(FlockstepError, OSError, KeyError):
