@@ -175,6 +175,7 @@ const REGRESSIONS: readonly Entry[] = [
   ['process/jobs/export', /setgid/],
   ['process/jobs/loss-search', /deleted record/, /cut table/, /without an index/],
   ['process/jobs/pipeline', /cut standard output/, /refused input counts/],
+  ['process/runner/unchanged-list'],
   ['process/jobs/pipeline-sources', /unchanged input files/, /prepared once/],
   ['process/jobs/slurm-warning', /preemption/],
   ['process/jobs/start-marks'],

@@ -161,7 +161,11 @@ const MUTANTS: readonly { bug: string; wrapped: Wrapped; fails: readonly string[
       const { owner, verifier } = call.steps[0]!.arguments as Partial<ClientRecord>;
       for (const client of state.table.clients.values())
         if (client.owner === owner && client.verifier !== verifier)
-          replier.applyChanges(state.table, endClients(state, [client]).changes, state.rules.reduce);
+          replier.applyChanges(
+            state.table,
+            endClients(state, [client]).changes,
+            state.rules.reduce,
+          );
     }),
     fails: ['EID-RESTART'],
   },

@@ -1,6 +1,7 @@
 /** What `iterate` keeps, and what it says, when a program changes between two runs. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { GroupClient } from '../../src/library/client/group-client.ts';
 import { UsedValueCheck } from '../../src/coordinator/group/iterate/used-values.ts';
 import type { Cluster, Step } from '../../src/group.ts';
 import { withTrial, type Trial } from './iterate/program.ts';
@@ -108,7 +109,7 @@ test('a member that joins clients of 0.2.0 is refused, and they go on', () =>
   withTrial({ masters: 1 }, async ({ cluster }) => {
     const older = cluster.members[0] ?? assert.fail();
     const send = older['group'].iterate.bind(older['group']);
-    older['group'].iterate = (report: { readonly program?: unknown }) =>
+    older['group'].iterate = (report: Parameters<GroupClient['iterate']>[0]) =>
       send(report.program ? { program: report.program } : report);
     let isOver = false;
     const options = { until: () => isOver };
