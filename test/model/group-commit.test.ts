@@ -19,7 +19,7 @@ interface Counted {
 const count = (
   masters: number,
   options: Partial<MasterOptions>,
-  command: SimulatedCommand,
+  newCommand: () => SimulatedCommand,
 ): Promise<Counted> =>
   simulate({ seed: 'group commit', clients: masters }, async (world) => {
     for (let item = 0; item < ITEMS; item += 1)
@@ -38,7 +38,7 @@ const count = (
     const started = Array.from({ length: masters }, (_, rank) =>
       startMaster(world, {
         client: rank,
-        command,
+        command: newCommand(),
         around,
         options: { ...common, rank, ...options },
       }),
@@ -55,17 +55,17 @@ const everyOther = (): SimulatedCommand => {
 };
 
 test('items of 15 ms of which half fail need a transaction for ten of them', async () => {
-  const { transactions, failed } = await count(1, {}, everyOther());
+  const { transactions, failed } = await count(1, {}, everyOther);
   assert.equal(failed, ITEMS / 2);
   assert.ok(transactions > 0 && transactions <= ITEMS / 10, `${transactions} transactions`);
 });
 
 test('failures that wait with successes between them let no master rest', async () => {
-  const { resting } = await count(2, {}, everyOther());
+  const { resting } = await count(2, {}, everyOther);
   assert.equal(resting, 0);
 });
 
 test('--max-failures is not passed while failures wait for others', async () => {
-  const { failed } = await count(1, { maxFailures: { count: 20 } }, everyOther());
+  const { failed } = await count(1, { maxFailures: { count: 20 } }, everyOther);
   assert.ok(failed >= 20 && failed <= 22, `${failed} failed`);
 });

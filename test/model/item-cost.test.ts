@@ -31,8 +31,9 @@ const costOf = async (size: number, feedback: boolean): Promise<Cost> =>
     putInputs(world, first);
     const kinds: Kinds = new Map();
     let ended = 0;
-    // The middle of the job: the start and the end are not what an item costs.
-    const isOn = (): boolean => ended >= items / 4 && ended < (3 * items) / 4;
+    // The start and the end are not what an item costs. Masters claim seconds ahead, so in the third
+    // quarter of this short job some have emptied their shards, and read those of the others.
+    const isOn = (): boolean => ended >= items / 4 && ended < items / 2;
     await Promise.all(
       Array.from({ length: size }, async (_, rank) => {
         const { exit } = startMaster(world, {
@@ -63,7 +64,7 @@ const costOf = async (size: number, feedback: boolean): Promise<Cost> =>
         assert.deepEqual([exitCode, summary?.done], [0, items]);
       }),
     );
-    const perItem = [...kinds].map(([kind, count]) => [kind, count / (items / 2)] as const);
+    const perItem = [...kinds].map(([kind, count]) => [kind, count / (items / 4)] as const);
     return {
       kinds: Object.fromEntries(perItem.toSorted(([a], [b]) => (a < b ? -1 : 1))),
       total: perItem.reduce((sum, [, count]) => sum + count, 0),
