@@ -222,8 +222,6 @@ export const top = async (parsed: Parsed): Promise<number> => {
   const isTerminal = process.stdin.isTTY && process.stdout.isTTY && process.env['TERM'] !== 'dumb';
   if (isTerminal) return live(dirs, parsed.values['cluster-key']);
   const exitCode = await printStatus(dirs, false);
-  await printMessage(
-    'flockstep: top needs a terminal that can move its cursor: printing the status once\n',
-  );
+  await printMessage('flockstep: top needs an interactive terminal: printing the status once\n');
   return exitCode;
 };
