@@ -138,7 +138,7 @@ describe('a mount that stops answering', { skip: lyingMissing, concurrency: 3 },
     cut();
     const { signal, stderr } = await far.ended;
     assert.equal(signal, 'SIGKILL', stderr);
-    assert.match(stderr, /stuck/);
+    assert.match(stderr, /the file call \w+ on .* has not returned/);
     heal();
     await complete(parted);
   });

@@ -7,7 +7,7 @@
  * they are retried as a whole.
  */
 import fs from 'node:fs';
-import { syncBuiltinESMExports } from 'node:module';
+import { SourceMap, syncBuiltinESMExports } from 'node:module';
 
 type Call = (...words: unknown[]) => unknown;
 
@@ -16,7 +16,7 @@ const CALLERS = 3;
 const OUTAGE_MS = 15;
 const directory = decodeURIComponent(new URL(import.meta.url).search.slice(1));
 const notes = fs.openSync(`${directory}.outages`, 'a');
-const { writeSync } = fs;
+const { readFileSync, writeSync } = fs;
 const descriptors = new Set<unknown>();
 const seen = new Set<string>();
 let isArmed = process.argv[1]?.endsWith('main.js') !== true;
@@ -27,12 +27,28 @@ const isBelow = (word: unknown): boolean =>
     ? String(word).startsWith(`${directory}/`) && !String(word).includes('.flockstep-probe')
     : descriptors.has(word);
 
+/** Every call passes through these files, so their frames would hide its site. */
+const WRAPPERS = /\/(watched-calls|file-calls)\.ts$/;
+const sourceMaps = new Map<string, SourceMap>();
+Error.stackTraceLimit = 20;
+
+const isOfWrapper = (frame: string): boolean => {
+  const [, bundle, line, column] = /(file:\S+):(\d+):(\d+)/.exec(frame) ?? [];
+  if (bundle === undefined) return false;
+  const map =
+    sourceMaps.get(bundle) ??
+    new SourceMap(JSON.parse(readFileSync(new URL(`${bundle}.map`), 'utf8')));
+  sourceMaps.set(bundle, map);
+  const entry = map.findEntry(Number(line) - 1, Number(column) - 1);
+  return 'originalSource' in entry && WRAPPERS.test(entry.originalSource);
+};
+
 const callers = (): string =>
   (new Error().stack ?? '')
     // This wrapper adds two frames that say nothing more about the site.
     .replaceAll(/.*at withStoreError .*\n.*\n/g, '')
     .split('\n')
-    .filter((line) => line.includes('/src/'))
+    .filter((line) => line.includes('/src/') && !isOfWrapper(line))
     .slice(0, CALLERS)
     .map((line) => line.replace(/^\s*at |file:\S*\//g, ''))
     .join(' < ');

@@ -172,7 +172,9 @@ test('a command starts with no signal blocked or ignored', { skip }, async (cont
 
 test('only the supervisor starts Node, so that each process gets the option against the debugger', () => {
   const starters = projectFiles()
-    .filter((path) => /^src\/(?!testing\/|pack\/).*\.ts$/.test(path))
+    .filter((path) => /^src\/(?!testing\/).*\.ts$/.test(path))
+    // This file only prints the path in a message.
+    .filter((path) => path !== 'src/frontends/cli/require-node.ts')
     .filter((path) => readFileSync(join(projectRoot, path), 'utf8').includes('process.execPath'));
   // A batch script starts main.js, which protects itself as it does for a user.
   assert.deepEqual(starters, ['src/host/process/child.ts', 'src/host/process/spawn-self.ts']);
