@@ -111,7 +111,7 @@ class Scientific(unittest.TestCase):
                 pool.submit(shell_in, "case", "echo more >>in''put").result()
         self.assertRegex(
             said.getvalue(),
-            r"^.* h5py, .*flockstep\.reads.*\n.* large has more .*\n.* case have changed .*\n$",
+            r"^.* h5py, .*flockstep\.reads.*\n.* large has more .*\n.* case changed .*\n$",
         )
 
     def test_a_directory_is_unchanged_in_an_archive_and_by_what_others_add_to_output(self) -> None:
