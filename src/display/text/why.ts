@@ -241,7 +241,9 @@ const SENTENCES: {
               `Its computation has not finished, and resumes at round ${storedRound + 1}, ` +
                 `from the state of round ${storedRound}.`,
             ]),
-        ...(isCutShort ? ['It stopped while looking for inputs; the next run picks up any new ones.'] : []),
+        ...(isCutShort
+          ? ['It stopped while looking for inputs; the next run picks up any new ones.']
+          : []),
         ...(gone.length === 0 ? [] : [goneText(gone)]),
         ...(isSaidMoot || failure !== null ? [] : [lastMessage(said, code)]),
       ].join(' '),
