@@ -170,20 +170,22 @@ export class Stage {
   /** Durably moves the stage of an attempt from where an earlier release has put it. */
   async upgrade(item: string, token: number): Promise<void> {
     const attempt = this.#layout.attempt(item, token);
-    for (const layout of earlierStageLayouts(this.#layout.owner)) {
-      const old = layout.attempt(item, token);
-      if (!(await this.#isListed(old)) || (await this.#isListed(attempt))) continue;
-      // The stage may hold the only copy of a result, so its new parent must be durable first.
-      this.#directories.forget();
-      await this.#directories.make(parentOf(attempt));
-      await this.#directories.sync();
-      await this.#files.move(old, attempt);
-      await this.#files.syncDirectory(parentOf(attempt));
-    }
-  }
-
-  async #isListed(path: string): Promise<boolean> {
-    return (await this.#listings.add(parentOf(path))).includes(baseName(path));
+    const earlier = earlierStageLayouts(this.#layout.owner).map((each) =>
+      each.attempt(item, token),
+    );
+    // These layouts have the same directory, so the concurrent calls share one listing.
+    const listings = await Promise.all(earlier.map((path) => this.#listings.add(parentOf(path))));
+    const old = earlier.find((path, index) => listings[index]?.includes(baseName(path)));
+    if (old === undefined) return;
+    const siblings = await this.#listings.add(parentOf(attempt));
+    if (siblings.includes(baseName(attempt))) return;
+    // An empty listing may mean that the directory was removed after this master created it.
+    if (siblings.length === 0) this.#directories.forget();
+    // The stage may hold the only copy of a result, so its new parent must be durable first.
+    await this.#directories.make(parentOf(attempt));
+    await this.#directories.sync();
+    await this.#files.move(old, attempt);
+    await this.#files.syncDirectory(parentOf(attempt));
   }
 
   async spooled(item: string, token: number): Promise<SpooledStreams> {

@@ -139,6 +139,27 @@ test('a stage of version 0.3.0 moves into a durable directory, and gets a durabl
   assert.deepEqual(calls.slice(2), ['sync .flockstep-stage/a']);
 });
 
+test('upgrading another stage lists each directory once, and syncs only its new name', async (t) => {
+  const { store, calls, write } = scene(t);
+  for (const token of [1, 2]) write(new StageLayout(EPOCH, 2).sealed(ITEM, token), recordOf(token));
+  await store.upgradeStage(ITEM, 1);
+  calls.length = 0;
+  const { mock } = t.mock.method(RealOutputFiles.prototype, 'list');
+  await store.upgradeStage(ITEM, 2);
+  const listed = mock.calls.map((call) => call.arguments[0]);
+  assert.deepEqual(listed, ['.flockstep-stage/ab', '.flockstep-stage/a']);
+  assert.deepEqual(calls, ['sync .flockstep-stage/a']);
+});
+
+test('upgrading a stage recreates a directory that was removed', async (t) => {
+  const { store, at, write } = scene(t);
+  await store.stage(ITEM, 1);
+  fs.rmSync(at('.flockstep-stage'), { recursive: true });
+  write(new StageLayout(EPOCH, 2).sealed(ITEM, 2), recordOf(2));
+  await store.upgradeStage(ITEM, 2);
+  assert.ok(fs.existsSync(at(STAGES.sealed(ITEM, 2))));
+});
+
 test('stages that are discarded together share the search for earlier ones', async (t) => {
   const { store } = scene(t);
   const items = ['ab', 'ac', 'ad'].map((digits) => digits.repeat(32));
