@@ -360,7 +360,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'existing-content-is-trusted-without-a-sync',
     file: 'runner/commit/content-store.ts',
-    text: 'await this.#files.syncFile(target);',
+    text: 'await this.#files.syncFile(target, { hashes: false });',
     replacement: ';',
     tests: ['fault/losses'],
     pattern: /job upgraded loses/,

@@ -147,9 +147,9 @@ export interface OutputFiles {
   /**
    * Resolves to null if the file is absent. If the fsync itself fails, the error's `operation` is
    * 'sync', and the data must count as lost: a second fsync may report success without writing
-   * anything.
+   * anything. A caller that has hashed the file already passes `hashes: false`.
    */
-  syncFile(path: FilePath): Promise<SyncedFile | null>;
+  syncFile(path: FilePath, options?: { readonly hashes: boolean }): Promise<SyncedFile | null>;
   /** Does nothing if the directory is absent. May be called again after a failure. */
   syncDirectory(path: FilePath): Promise<void>;
 }

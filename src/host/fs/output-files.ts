@@ -116,15 +116,19 @@ const kindOf = (status: BigIntStats | null): TreeEntry['kind'] => {
   return status.isSymbolicLink() ? 'link' : 'other';
 };
 
-/** Syncs a file that another process wrote, and hashes it if one read returns all of it. */
-const syncAndRead = async (calls: FileCalls, path: FilePath): Promise<SyncedFile> => {
+/** Syncs a file that another process wrote. With `hashes`, also hashes it if one read returns all of it. */
+const syncAndRead = async (
+  calls: FileCalls,
+  path: FilePath,
+  hashes: boolean,
+): Promise<SyncedFile> => {
   let descriptor: number | null = null;
   try {
     descriptor = await openWith(calls, path, READ_FLAGS);
     const status = await calls.fstat(descriptor);
     const version = versionKey(status);
     await fsyncDescriptor(descriptor, String(path));
-    if (!status.isFile() || status.size > READ_AT_SYNC_BYTES_MAX) return { version };
+    if (!hashes || !status.isFile() || status.size > READ_AT_SYNC_BYTES_MAX) return { version };
     const buffer = Buffer.allocUnsafe(Number(status.size) + 1);
     const bytes = await calls.read(descriptor, buffer, 0).catch(onFailure(-1));
     if (bytes !== Number(status.size)) return { version };
@@ -423,8 +427,9 @@ export class RealOutputFiles implements OutputFiles {
     );
   }
 
-  syncFile(path: FilePath): Promise<SyncedFile | null> {
-    return withSyncSlot(() => syncAndRead(this.#calls, this.#exactPath(path))).catch(ignoreGone);
+  syncFile(path: FilePath, { hashes = true } = {}): Promise<SyncedFile | null> {
+    const exactPath = this.#exactPath(path);
+    return withSyncSlot(() => syncAndRead(this.#calls, exactPath, hashes)).catch(ignoreGone);
   }
 
   async syncDirectory(path: FilePath): Promise<void> {

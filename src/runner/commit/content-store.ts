@@ -83,7 +83,7 @@ export class ContentStore {
     if (found !== 'durable') return found;
     if (stored !== undefined) await this.#files.renewTime?.(target, stored, source);
     try {
-      if (!this.#syncFailed.has(target)) await this.#files.syncFile(target);
+      if (!this.#syncFailed.has(target)) await this.#files.syncFile(target, { hashes: false });
     } catch (error) {
       if (!isFailedSync(error)) throw error;
       this.#syncFailed.add(target);

@@ -58,8 +58,8 @@ const scene = (context: TestContext, results: 'files' | 'table' = 'files') => {
     return outcome;
   };
   class Files extends RealOutputFiles {
-    override syncFile(path: string) {
-      return sync(path, () => super.syncFile(path));
+    override syncFile(path: string, options?: { hashes: boolean }) {
+      return sync(path, () => super.syncFile(path, options));
     }
     override syncDirectory(path: string) {
       return sync(path, () => super.syncDirectory(path));
@@ -120,6 +120,18 @@ test('the seal syncs a content, links it and syncs its names, and no name in the
   await store.seal(ITEM, 1, [], recordOf(1, { isLong: true }), true);
   assert.deepEqual(calls.slice(0, 2), [`sync ${staged}`, `link ${STORED}`]);
   assert.deepEqual(calls.slice(2).sort(), ['sync ', 'sync files', `sync ${dirname(STORED)}`]);
+});
+
+test('a content that is stored already is synced, and hashed once', async (t) => {
+  const { store, spool, write } = scene(t);
+  spool(1);
+  write(STORED, OUTPUT);
+  const hashes = t.mock.method(RealOutputFiles.prototype, 'hash').mock;
+  const syncs = t.mock.method(RealOutputFiles.prototype, 'syncFile').mock;
+  await store.seal(ITEM, 1, [], recordOf(1, { isLong: true }), true);
+  const synced = await syncs.calls.find((call) => call.arguments[0] === STORED)?.result;
+  assert.ok(synced);
+  assert.deepEqual([hashes.callCount(), synced.content], [1, undefined]);
 });
 
 test('every directory above a record that the ledger does not hold is synced', async (t) => {
