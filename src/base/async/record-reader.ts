@@ -136,12 +136,17 @@ const pollRecord = async <T extends { digest: string }>(
     meanwhile?.();
     await clock.sleep(RETRY_MS);
     // A fresh listing makes a client that has cached the name as absent ask the server again.
-    const names =
-      (await withRetry(directory, () => directory.listFresh(path.slice(0, slash)))) ?? [];
+    const names = await listNames(directory, path.slice(0, slash));
     const isListed = names.includes(path.slice(slash + 1));
     if (isRemovable && opened.reason === ABSENT && !isListed) return null;
   }
 };
+
+/** Like `listFresh`, with retries. An absent directory has no names. */
+export const listNames = async (
+  directory: Pick<SharedDirectory, 'listFresh'>,
+  path: string,
+): Promise<string[]> => (await withRetry(directory, () => directory.listFresh(path))) ?? [];
 
 /** Like `listFresh`, for a directory that this host may have looked for before it was made. */
 export const listEvenIfNew = (

@@ -4,12 +4,10 @@
  * A reader takes today's limits from the latest. And while a job has had only one set of limits, no run
  * needs to read its endings to judge them.
  */
-import type { SharedDirectory } from '../../base/ports/directory.ts';
-import { withRetry } from '../../base/async/retry-policy.ts';
 import { ACCEPTED_WORDS, type AcceptedEnds } from '../../base/records/items/accepted-ends.ts';
 import { layout } from '../../base/records/layout.ts';
 import type { LineLimits } from './rules/line-limits.ts';
-import type { ReadPorts } from '../../base/async/record-reader.ts';
+import { listNames, type ReadPorts } from '../../base/async/record-reader.ts';
 
 const NAME = /^limits\.(\d+)\.([0-9a-f]+\.(?:\d+|column)\.(?:\d+|column))$/;
 const OF_NO_LIMITS = '0.0.0';
@@ -40,16 +38,13 @@ const latestOf = (names: readonly string[]): { ms: number; text: string } =>
     .map(([, ms, text = '']) => ({ ms: Number(ms), text }))
     .toSorted((a, b) => b.ms - a.ms)[0] ?? { ms: 0, text: OF_NO_LIMITS };
 
-const namesIn = async (directory: SharedDirectory, epoch: string): Promise<readonly string[]> =>
-  (await withRetry(directory, () => directory.listFresh(layout.revisions(epoch)))) ?? [];
-
 /** Root calls this before it opens the revision of a run. */
 export const markLimits = async (
   { directory, clock }: ReadPorts,
   epoch: string,
   limits: LineLimits,
 ): Promise<void> => {
-  const names = await namesIn(directory, epoch);
+  const names = await listNames(directory, layout.revisions(epoch));
   const [latest, text] = [latestOf(names), textOf(limits)];
   if (latest.text === text) return;
   const ms = names.length === 0 ? 0 : Math.max(latest.ms + 1, Math.round(clock.wall()));
@@ -62,7 +57,7 @@ export const changedLimits = async (
   epoch: string,
   today?: LineLimits,
 ): Promise<{ today: LineLimits; sinceMs: number } | null> => {
-  const { ms, text } = latestOf(await namesIn(directory, epoch));
+  const { ms, text } = latestOf(await listNames(directory, layout.revisions(epoch)));
   if (today !== undefined && textOf(today) !== text) return { today, sinceMs: Infinity };
   return ms === 0 ? null : { today: limitsIn(text), sinceMs: ms };
 };

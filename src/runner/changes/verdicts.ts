@@ -28,6 +28,7 @@ import { editedPrograms, hasSetup, isFromSetup } from '../ledger/rules/programs.
 import { JobPaths, type ComparedAttempt } from './rules/job-paths.ts';
 import { isSelected } from '../ledger/rules/selection.ts';
 import type { LedgerPorts } from '../ledger/types.ts';
+import { listNames } from '../../base/async/record-reader.ts';
 
 type Ports = Pick<LedgerPorts, 'directory' | 'clock' | 'log'>;
 
@@ -74,7 +75,7 @@ export const isMarked = async (
   kind: Mark = 'dependencies',
 ): Promise<boolean> => {
   const folder = layout.revisions(epoch);
-  const names = (await withRetry(directory, () => directory.listFresh(folder))) ?? [];
+  const names = await listNames(directory, folder);
   return names.some((name) => `${folder}/${name}` === layout[`${kind}Mark`](epoch));
 };
 

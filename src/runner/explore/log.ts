@@ -8,8 +8,12 @@
  * that precedes it, so no reader looks up an absent name [P-2].
  */
 import { pacer } from '../../base/async/pacer.ts';
-import { readRecord, withRemedy, type ReadPorts } from '../../base/async/record-reader.ts';
-import { withRetry } from '../../base/async/retry-policy.ts';
+import {
+  readRecord,
+  withRemedy,
+  listNames,
+  type ReadPorts,
+} from '../../base/async/record-reader.ts';
 import { COVERAGE_BYTES_MAX, type CoverageEntry } from '../../base/records/exploration/entry.ts';
 import { sealedDigest, sealRecord } from '../../base/records/envelope.ts';
 import { FlockstepError, isFlockstepError } from '../../base/errors/errors.ts';
@@ -31,15 +35,15 @@ export const startsSegment = (number: number): boolean =>
 export const entryPath = (epoch: string, number: number): string =>
   `${layout.coverageSegment(epoch, segmentOf(number))}/${number}.json`;
 
-const list = async ({ directory }: ReadPorts, path: string): Promise<string[]> =>
-  (await withRetry(directory, () => directory.listFresh(path))) ?? [];
-
 const highestIn = async (ports: ReadPorts, epoch: string, segment: number): Promise<number> =>
-  highestNumber(await list(ports, layout.coverageSegment(epoch, segment)), TRANSACTION_NAME);
+  highestNumber(
+    await listNames(ports.directory, layout.coverageSegment(epoch, segment)),
+    TRANSACTION_NAME,
+  );
 
 /** The highest number that listings show, or 0. */
 const lastNumber = async (ports: ReadPorts, epoch: string): Promise<number> => {
-  const names = await list(ports, layout.coverage(epoch));
+  const names = await listNames(ports.directory, layout.coverage(epoch));
   const segments = names.filter((name) => /^\d+$/.test(name)).map(Number);
   for (const segment of segments.toSorted((a, b) => b - a)) {
     const number = await highestIn(ports, epoch, segment);

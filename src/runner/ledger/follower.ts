@@ -11,7 +11,7 @@
  */
 import { latestView } from '../../coordinator/members/stored-view.ts';
 import { pacer } from '../../base/async/pacer.ts';
-import { readUnlessRemoved } from '../../base/async/record-reader.ts';
+import { readUnlessRemoved, listNames } from '../../base/async/record-reader.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
 import { FlockstepError } from '../../base/errors/errors.ts';
 import { layout } from '../../base/records/layout.ts';
@@ -48,11 +48,10 @@ const LOOK_PAUSE_MS = 100;
 const CHANGES_PER_PAUSE = 32;
 
 const findJobRecord = async (ports: LedgerPorts): Promise<Job | null> => {
-  const { directory } = ports;
   const view = await latestView(ports);
   if (view === null) return null;
-  const names = await withRetry(directory, () => directory.listFresh(layout.state(view.epoch)));
-  if (names?.includes('job.json') !== true) return null;
+  const names = await listNames(ports.directory, layout.state(view.epoch));
+  if (!names.includes('job.json')) return null;
   return readUnlessRemoved(ports, layout.job(view.epoch), JOB);
 };
 

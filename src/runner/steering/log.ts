@@ -20,8 +20,7 @@ import { STORED_REQUEST, type StoredRequest } from '../../base/records/record-ki
 import { highestNumber } from '../../base/records/segment.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import type { Random } from '../../base/ports/random.ts';
-import { damagedRecord, readRecord } from '../../base/async/record-reader.ts';
-import { withRetry } from '../../base/async/retry-policy.ts';
+import { damagedRecord, readRecord, listNames } from '../../base/async/record-reader.ts';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
 import { latestView } from '../../coordinator/members/stored-view.ts';
 import {
@@ -68,7 +67,8 @@ const readUnlessMoved = async (
     return await readRequest(ports, position);
   } catch (error) {
     if (!isFlockstepError(error) || error.code !== 'E_RECORD') throw error;
-    if ((await listNames(ports.directory)).includes(`${position}.json`)) throw error;
+    if ((await listNames(ports.directory, layout.requests)).includes(`${position}.json`))
+      throw error;
     return null;
   }
 };
@@ -77,23 +77,19 @@ export const readAt = async (ports: LogPorts, position: number): Promise<LogEnd>
   if (position === 0) return EMPTY_LOG;
   const record = await readUnlessMoved(ports, position);
   if (record !== null) return record;
-  const earlier = (await listNames(ports.directory)).filter(
+  const earlier = (await listNames(ports.directory, layout.requests)).filter(
     (name) => Number.parseInt(name, 10) < position,
   );
   return { position, state: (await readAt(ports, highestNumber(earlier, REQUEST_NAME))).state };
 };
 
-const listNames = async (directory: SharedDirectory): Promise<string[]> =>
-  (await withRetry(directory, () => directory.listFresh(layout.requests))) ?? [];
-
 /** The last position that a fresh listing shows, which may be stale. */
 export const listedPosition = async (directory: SharedDirectory): Promise<number> =>
-  highestNumber(await listNames(directory), REQUEST_NAME);
+  highestNumber(await listNames(directory, layout.requests), REQUEST_NAME);
 
 const inJob = async ({ directory }: LogPorts, end: LogEnd, epoch: string): Promise<LogEnd> => {
   if (end.state.epoch === epoch) return end;
-  const names = await withRetry(directory, () => directory.listFresh(layout.state(epoch)));
-  const paused = hasPauseMark(names ?? []);
+  const paused = hasPauseMark(await listNames(directory, layout.state(epoch)));
   return { position: end.position, state: stateOfNewJob(end.state, { epoch, paused }) };
 };
 

@@ -3,7 +3,6 @@
  * change need show them as outdated, so that run says how many there are. A later run says it again
  * only if it keeps more of them, as does the whole line after a trial on a few inputs.
  */
-import { withRetry } from '../../../base/async/retry-policy.ts';
 import { layout } from '../../../base/records/layout.ts';
 import type { Revision } from '../../../base/records/record-kinds.ts';
 import { plural } from '../../../base/strings/words.ts';
@@ -13,7 +12,7 @@ import { hasRetained } from '../rules/retained.ts';
 import type { JobRevision, RevisionRequest } from '../rules/revisions.ts';
 import { isSelected } from '../rules/selection.ts';
 import { endRevision, openRevision } from './revisions.ts';
-import type { ReadPorts } from '../../../base/async/record-reader.ts';
+import { listNames, type ReadPorts } from '../../../base/async/record-reader.ts';
 
 interface AbandonedRevision {
   readonly revision: number;
@@ -29,8 +28,7 @@ export const abandonedRevision = async (
 ): Promise<AbandonedRevision | null> => {
   const revision = revisions.findLastIndex(({ rerun }) => rerun === 'all') + 1;
   if (revision === 0 || revision === revisions.length) return null;
-  const names =
-    (await withRetry(directory, () => directory.listFresh(layout.revisions(epoch)))) ?? [];
+  const names = await listNames(directory, layout.revisions(epoch));
   if (names.includes(`${revision}.ended`)) return null;
   const mark = new RegExp(`^${revision}\\.kept\\.([0-9]+)$`);
   return {

@@ -10,8 +10,12 @@ import { layout } from '../../../base/records/layout.ts';
 import { segmentName } from '../../../base/records/segment.ts';
 import { RECORD_BYTES_MAX } from '../../../base/records/limits.ts';
 import { JOB, type Job } from '../../../base/records/record-kinds.ts';
-import { withRetry } from '../../../base/async/retry-policy.ts';
-import { damagedRecord, readRecord, type ReadPorts } from '../../../base/async/record-reader.ts';
+import {
+  damagedRecord,
+  readRecord,
+  listNames,
+  type ReadPorts,
+} from '../../../base/async/record-reader.ts';
 import { capabilityMark } from '../../../base/records/capabilities.ts';
 
 export interface JobOptions {
@@ -76,8 +80,7 @@ export const ensureJobRecord = async (
   const { epoch, shards, shardsOfNew, configuration, incarnation, items = 'named' } = options;
   const path = layout.job(epoch);
   await directory.makeDirectory(layout.state(epoch));
-  const names = await withRetry(directory, () => directory.listFresh(layout.state(epoch)));
-  const isThere = names?.includes('job.json') === true;
+  const isThere = (await listNames(directory, layout.state(epoch))).includes('job.json');
   const isDeferred = options.defersLedger === true;
   if (!isThere && isDeferred) await directory.makeDirectory(capabilityMark('deferred-ledger'));
   else if (!isThere)

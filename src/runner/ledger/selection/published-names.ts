@@ -11,6 +11,7 @@ import { nameDigest } from '../../../base/records/items/item-key.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { searchEnded } from '../ended-items.ts';
 import type { ShardState } from '../rules/ledger.ts';
+import { listNames } from '../../../base/async/record-reader.ts';
 
 interface Publication {
   /** '' if the name has several contents whose order is unknown. */
@@ -37,8 +38,7 @@ export const readRepublished = async (
   epoch: string,
 ): Promise<Publications> => {
   const latest: Publications = new Map();
-  const marks = await withRetry(directory, () => directory.listFresh(layout.republished(epoch)));
-  for (const mark of marks ?? []) {
+  for (const mark of await listNames(directory, layout.republished(epoch))) {
     const [, key, time = '', item = ''] = MARK.exec(mark) ?? [];
     if (key !== undefined) note(latest, key, { item, atNs: BigInt(time) });
   }

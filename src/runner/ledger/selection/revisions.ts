@@ -11,8 +11,7 @@ import {
   type JobRevision,
   type RevisionRequest,
 } from '../rules/revisions.ts';
-import { withRetry } from '../../../base/async/retry-policy.ts';
-import { readRecord, type ReadPorts } from '../../../base/async/record-reader.ts';
+import { readRecord, listNames, type ReadPorts } from '../../../base/async/record-reader.ts';
 import { highestNumber } from '../../../base/records/segment.ts';
 import { capabilityMark } from '../../../base/records/capabilities.ts';
 
@@ -22,9 +21,7 @@ const lastRevision = async (
   epoch: string,
   request: RevisionRequest,
 ): Promise<{ last: number; isContinued: boolean }> => {
-  const { directory } = ports;
-  const names =
-    (await withRetry(directory, () => directory.listFresh(layout.revisions(epoch)))) ?? [];
+  const names = await listNames(ports.directory, layout.revisions(epoch));
   const last = highestNumber(names, /^[1-9][0-9]{0,9}\.json$/);
   if (last === 0) return { last, isContinued: false };
   const record = await readRecord(ports, layout.revision(epoch, last), REVISION);

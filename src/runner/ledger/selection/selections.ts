@@ -9,6 +9,7 @@ import { layout } from '../../../base/records/layout.ts';
 import { RECORD_BYTES_MAX } from '../../../base/records/limits.ts';
 import { withRetry } from '../../../base/async/retry-policy.ts';
 import { highestNumber } from '../../../base/records/segment.ts';
+import { listNames } from '../../../base/async/record-reader.ts';
 
 export interface JobSelection {
   /** 0 until a run has recorded a selection. */
@@ -24,8 +25,7 @@ export const lastSelection = async (
   directory: Pick<SharedDirectory, 'listFresh'>,
   epoch: string,
 ): Promise<JobSelection> => {
-  const path = layout.selections(epoch);
-  const names = (await withRetry(directory, () => directory.listFresh(path))) ?? [];
+  const names = await listNames(directory, layout.selections(epoch));
   const selection = highestNumber(names, /^[1-9][0-9]{0,9}$/);
   return { selection, isIncomplete: selection > 0 && !names.includes(`${selection}.listed`) };
 };
@@ -72,7 +72,7 @@ export const listInJob = async (
   path: string,
 ): Promise<string[] | null> => {
   const state = layout.state(epoch);
-  const names = (await withRetry(directory, () => directory.listFresh(state))) ?? [];
+  const names = await listNames(directory, state);
   const isThere = names.some((name) => path === `${state}/${name}`);
   return isThere ? withRetry(directory, () => directory.listFresh(path)) : null;
 };
@@ -89,8 +89,7 @@ export const inputOptionsOf = async (
   const numbers = names.map(Number).filter(Number.isInteger);
   const known: { readonly number: number; readonly digest: string }[] = [];
   for (const number of numbers.toSorted((a, b) => a - b)) {
-    const path = layout.selection(epoch, number);
-    const [digest] = (await withRetry(directory, () => directory.listFresh(path))) ?? [];
+    const [digest] = await listNames(directory, layout.selection(epoch, number));
     if (digest !== undefined) known.push({ number, digest });
   }
   return (selection) => known.find(({ number }) => number >= selection)?.digest;

@@ -23,6 +23,7 @@ import { Snapshots } from './snapshots.ts';
 import { applyDelta, listDeltas } from './deltas.ts';
 import { highestNumber, TRANSACTION_NAME } from '../../../base/records/segment.ts';
 import { doublingPauses } from '../../../base/async/waiting.ts';
+import { listNames } from '../../../base/async/record-reader.ts';
 
 const READ_PAUSE_MS_MAX = 100;
 /** The most transactions that are read in parallel. */
@@ -222,8 +223,7 @@ export class ShardReader {
       if (ended !== null) throw ended;
       // On some clients only a fresh listing clears the cached absence of a name.
       const folders = [layout.shard(epoch, shard), this.segmentPath];
-      for (const folder of folders)
-        await withRetry(ports.directory, () => ports.directory.listFresh(folder));
+      for (const folder of folders) await listNames(ports.directory, folder);
     }
   }
 
