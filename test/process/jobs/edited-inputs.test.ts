@@ -60,6 +60,21 @@ test('an edited table outdates the results of the rows that it no longer has', a
   assert.doesNotMatch((await shell.expect(0, ...line)).stderr, /kept|this time/);
 });
 
+test('a deleted line outdates no result, but an edited one does', async (context) => {
+  const shell = new Shell(context);
+  shell.write('list', 'ann\nbob\ncy\n');
+  await shell.expect(1, 'run --each-line list --output a', 'test {} != cy');
+  shell.write('list', 'ann\ncy\n');
+  assert.deepEqual(await outdatedIn(shell, 'a'), []);
+  for (const reader of ['status a', 'why a', 'results a']) {
+    const { stdout, stderr } = await shell.expect(0, reader);
+    assert.match(stdout + stderr, /list has changed since the last run/, reader);
+    assert.doesNotMatch(stdout + stderr, /--rerun/, reader);
+  }
+  shell.write('list', 'ann\nbobby\ncy\n');
+  assert.deepEqual(await outdatedIn(shell, 'a'), ['bob']);
+});
+
 test('an exported function is compared like a script', async (context) => {
   const shell = new Shell(context);
   const withHelper = async (text: string, line: string): Promise<string> => {

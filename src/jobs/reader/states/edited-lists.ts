@@ -13,6 +13,7 @@ import type { JobReader } from '../open.ts';
 import { readStep } from '../step-record.ts';
 import { readHint } from '../stored-line.ts';
 import { visitCurrent, type Edit } from './current-items.ts';
+import { isSelected } from '../../../runner/ledger/rules/selection.ts';
 
 export interface EditedLists extends Lists {
   /** The edited files, as the user named them. A file that is gone does not count. */
@@ -51,11 +52,14 @@ export const editedLists = (job: JobReader): Promise<EditedLists> => {
 const keyOf = (cells: Parameters): string =>
   JSON.stringify(cells.map(({ name, value }) => JSON.stringify([name, value])).toSorted());
 
-/** Whether the files still have the values of an item. Null if they cannot be read as before. */
-const rowTest = async (
-  job: JobReader,
-  { files, values }: Lists,
-): Promise<((cells: Parameters) => boolean) | null> => {
+interface Rows {
+  readonly keys: ReadonlySet<string>;
+  /** The key of the row from which an item with these values was made. */
+  readonly keyOfItem: (cells: Parameters) => string;
+}
+
+/** The rows that the files have now. Null if they cannot be read as before. */
+const readRows = async (job: JobReader, { files, values }: Lists): Promise<Rows | null> => {
   if (values === undefined) return null;
   const { filesOf, load, withFiles } = await import('../../../host/inputs/values/load.ts');
   const { spec, placeholders } = JSON.parse(values) as ValuesReading;
@@ -66,30 +70,41 @@ const rowTest = async (
   const loaded = await load(moved, placeholders, {}).catch(onFailure(null));
   if (loaded === null) return null;
   const { columns, entries } = loaded;
-  const rows = new Set<string>();
+  const keys = new Set<string>();
   for (const entry of entries()) {
     if ('why' in entry) continue;
     const cells = entry.values.map((value, at) => ({ name: columns[at] as string, value }));
-    rows.add(keyOf([...cells, ...(entry.beside ?? [])]));
+    keys.add(keyOf([...cells, ...(entry.beside ?? [])]));
   }
   // An input file or an earlier step contributes the first values of such an item.
   const isCombined =
     placeholders.hasOtherColumns === true ||
     (spec.kind === 'combinations' && spec.multiplies === 'files');
-  return (cells) =>
-    rows.has(keyOf(isCombined ? cells.filter(({ name }) => columns.includes(name)) : cells));
+  const keyOfItem = (cells: Parameters): string =>
+    keyOf(isCombined ? cells.filter(({ name }) => columns.includes(name)) : cells);
+  return { keys, keyOfItem };
 };
 
-/** The finished items whose values were edited or removed. */
+/**
+ * The finished items whose rows may have been edited. An edit replaces a row with a new one, so if no
+ * row is new, the missing ones were deleted, and no run would redo their items.
+ */
 export const editedRows = async (job: JobReader, lists: EditedLists): Promise<Edit[]> => {
   const { names } = lists;
   if (names.length === 0) return [];
-  const hasRow = await rowTest(job, lists);
+  const rows = await readRows(job, lists);
+  const newRows = new Set(rows?.keys);
   const edits: Edit[] = [];
   await visitCurrent(job, ({ ending: { item, token, result } }) => {
     const cells = valuesOf(result.parameters);
-    if (cells.length > 0 && hasRow?.(cells) !== true)
-      edits.push(...names.map((name) => ({ item, token, name })));
+    const key = rows?.keyOfItem(cells) ?? '';
+    if (rows?.keys.has(key) === true) newRows.delete(key);
+    else if (cells.length > 0) edits.push(...names.map((name) => ({ item, token, name })));
   });
-  return edits;
+  if (rows === null || edits.length === 0) return edits;
+  // The values of an unfinished item are in its state.
+  for (const { items, selection } of (await job.ledger()).states)
+    for (const [, state] of items.notDone === 0 ? [] : items)
+      if (isSelected(state, selection)) newRows.delete(rows.keyOfItem(valuesOf(state.parameters)));
+  return newRows.size === 0 ? [] : edits;
 };

@@ -42,7 +42,7 @@ export interface ItemStates {
   readonly doubts: () => Doubts;
   /** The lists and tables that were edited since the last run. */
   readonly lists: readonly string[];
-  /** Those of `lists` that make no finished item outdated, as after a new line. */
+  /** Those of `lists` that make no finished item outdated, as after adding or deleting a line. */
   readonly otherLists: readonly string[];
   /** False if `inputBytesMax` has kept an input file from being compared. */
   readonly isComplete: boolean;
