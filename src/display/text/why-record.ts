@@ -63,7 +63,7 @@ const OF_GROUPS = new Set(['deadlock', 'held-up-group', 'working-group', 'interr
 const figuresOf = ({ items: counts, readMs, causes }: Why): string[] => {
   const figures: string[] = [];
   if (counts?.items === 0 && OF_GROUPS.has(causes[0]?.cause ?? '')) return figures;
-  if (counts !== null) {
+  if (counts !== null && counts.items > 0) {
     const { done, committing, failed, pending, leased, items } = withinSelection(counts);
     figures.push(
       `${done + committing} done, ${failed} failed, ${pending + leased} left of ${items}`,

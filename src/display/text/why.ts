@@ -206,8 +206,10 @@ const SENTENCES: {
     text: `${interruptionText(group)} ${goneText(gone)}`.trimEnd(),
     remedy: 'See the output of the programs or of their batch job, and start them again.',
   }),
-  finished: ({ done, failed, lacksLogs }, { typed }) => ({
-    text: `The job is finished: ${done} done, ${failed} failed.`,
+  finished: ({ done, failed, rounds, lacksLogs }, { typed }) => ({
+    text:
+      `The job is finished${done + failed === 0 ? '' : `: ${done} done, ${failed} failed`}.` +
+      (rounds === undefined ? '' : ` Its last computation ran for ${plural(rounds, 'round')}.`),
     remedy:
       failed === 0
         ? ''

@@ -147,6 +147,9 @@ describe('members in Python', SUITE, () => {
     await said('gc', '--yes', '--replaced');
     assert.equal(programs(), 1);
     assert.match(await said('status'), /the last state, of round 1,/);
+    const why = await said('why');
+    assert.match(why, /^The job is finished\. Its last computation ran for 1 round\./);
+    assert.doesNotMatch(why, /0 done/);
   });
 
   test('a step is known by its code and its default values', async (context) => {

@@ -112,6 +112,8 @@ export interface JobDiagnosis {
   readonly lacksLogs?: true;
   /** The last stored round of a computation that has not finished. */
   readonly storedRound?: number;
+  /** The number of rounds of the last computation, if it finished. */
+  readonly rounds?: number;
   /** Says which member has ended that computation, and with which exception. */
   readonly exception?: string;
   /** Newest first. */
@@ -179,6 +181,7 @@ export type Cause =
       readonly kind: 'finished';
       readonly done: number;
       readonly failed: number;
+      readonly rounds: number | undefined;
       readonly lacksLogs?: true;
     }
   | { readonly kind: 'disk-full'; readonly path: string; readonly said: string }
@@ -518,6 +521,7 @@ export const causesOf = (facts: WhyFacts): readonly Cause[] => {
         kind: 'finished',
         done: items.done - (items.earlier ?? 0),
         failed: items.failed,
+        rounds: job.rounds,
         ...(job.lacksLogs && { lacksLogs: true }),
       },
     ];

@@ -176,6 +176,7 @@ const jobFacts = async (job: JobReader, onStep: OnStep): Promise<JobDiagnosis> =
     masters,
     ...(group && { group }),
     ...(state.iteration?.isLast === false && { storedRound: state.iteration.state.round }),
+    ...(state.iteration?.isLast === true && { rounds: state.iteration.state.round }),
     ...(state.iteration?.failure !== undefined && {
       exception: printable(state.iteration.failure),
     }),
