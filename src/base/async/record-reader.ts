@@ -3,7 +3,7 @@
  * readers wait for a bounded time. A record that stays unreadable throws E_RECORD and is never
  * skipped.
  */
-import { FlockstepError, isFlockstepError } from '../errors/errors.ts';
+import { FlockstepError, hasCode } from '../errors/errors.ts';
 import {
   EMPTY,
   UNKNOWN_VERSION,
@@ -75,7 +75,7 @@ export const openAt = <T extends { digest: string }>(
     const opened = openRecord(bytes, kind);
     return opened.ok ? opened.value : opened.reason;
   } catch (error) {
-    if (isFlockstepError(error) && error.code === 'E_RECORD') return error.message;
+    if (hasCode(error, 'E_RECORD')) return error.message;
     throw error;
   }
 };

@@ -19,6 +19,7 @@ import {
   storeErrnoOf,
   wrapFileError,
   isProgrammingError,
+  hasCode,
 } from '../errors/errors.ts';
 import { isMomentary, mayBeTransient, verdictOn } from '../errors/file-failure.ts';
 import type { Clock } from '../ports/clock.ts';
@@ -44,7 +45,7 @@ const UNBOUNDED_METHODS: ReadonlySet<string> = new Set<keyof CorpusPort>([
 
 /** '' unless the error is a failed file operation. */
 const storeErrno = (error: unknown): string =>
-  isFlockstepError(error) && error.code === 'E_STORE' ? storeErrnoOf(error) : '';
+  hasCode(error, 'E_STORE') ? storeErrnoOf(error) : '';
 
 /** Whether the error is a failed file operation that a retry may cure. */
 export const isTransientStoreError = (error: unknown): boolean => mayBeTransient(storeErrno(error));

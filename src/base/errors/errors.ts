@@ -367,6 +367,9 @@ export function refuseUsage(message: string): never {
 export const isFlockstepError = (value: unknown): value is FlockstepError =>
   typeof value === 'object' && value !== null && BRAND in value;
 
+export const hasCode = (error: unknown, ...codes: ErrorCode[]): error is FlockstepError =>
+  isFlockstepError(error) && codes.includes(error.code);
+
 /**
  * Names an errno by its number. Node has no name for some errnos of shared file systems (EDQUOT,
  * ESTALE), and reports them as "UNKNOWN" or "Unknown system error -122".

@@ -270,19 +270,6 @@ const concernsLocks = (text: string): boolean => {
   );
 };
 
-/** Diagnoses that follow from a file system's type, not from a mount option. */
-const OF_KIND: ReadonlySet<DiagnosisCode> = new Set<DiagnosisCode>([
-  'local-file-system',
-  'memory-file-system',
-  'overlay',
-  'wsl-drive',
-  'vm-shared-folder',
-  'fuse-locks',
-  'gpfs-locks',
-  'beegfs-locks',
-  'plan9-locks',
-  'afs-locks',
-]);
 /**
  * File systems of a single host. They explain a failure only if the masters run on several hosts.
  */
@@ -290,6 +277,17 @@ const OF_ONE_HOST: ReadonlySet<DiagnosisCode> = new Set<DiagnosisCode>([
   'local-file-system',
   'memory-file-system',
   'overlay',
+]);
+/** Diagnoses that follow from a file system's type, not from a mount option. */
+const OF_KIND: ReadonlySet<DiagnosisCode> = new Set<DiagnosisCode>([
+  ...OF_ONE_HOST,
+  'wsl-drive',
+  'vm-shared-folder',
+  'fuse-locks',
+  'gpfs-locks',
+  'beegfs-locks',
+  'plan9-locks',
+  'afs-locks',
 ]);
 
 /**
