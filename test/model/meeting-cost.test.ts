@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { HEARTBEAT_MS } from '../../src/base/records/limits.ts';
-import { enterView } from '../../src/coordinator/lifecycle/enter.ts';
+import { enterView, closePorts } from '../../src/coordinator/lifecycle/enter.ts';
 import { simulate, type SimulatedWorld } from '../../src/testing/sim/index.ts';
 import { overriding } from '../support/overriding.ts';
 import { defaults } from './cluster.ts';
@@ -35,7 +35,7 @@ const meetingOf = (world: SimulatedWorld, size: number, hasRanks: boolean) => {
         configuration: 'c'.repeat(64),
         clusterKey: '',
       };
-      return enterView(entry, async () => ({ error: null }));
+      return enterView(entry, async () => ({ error: null })).finally(() => closePorts(ports));
     });
     const ending = exit.then((ended) =>
       ended.kind === 'returned' ? (ended.value.error?.message ?? 'met') : ended.kind,

@@ -120,7 +120,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'failed-member-keeps-its-work',
     file: 'coordinator/lifecycle/session.ts',
-    text: 'lifecycle.work.abandon?.(error);',
+    text: 'lifecycle.work.abandon(error);',
     replacement: '',
     tests: ['model/coordinator-alone'],
     pattern: /fail closed/,

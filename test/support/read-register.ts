@@ -1,12 +1,8 @@
 /** A register as whoever reads it once sees it. */
-import {
-  capacityOf,
-  choose,
-  decodeLine,
-  type RegisterReading,
-} from '../../src/coordinator/members/rules/register.ts';
+import { capacityOf, choose, decodeLine } from '../../src/coordinator/members/rules/register.ts';
+import type { LineReading } from '../../src/base/ports/directory.ts';
 
-export const readRegister = (bytes: Uint8Array): RegisterReading => {
+export const readRegister = (bytes: Uint8Array): LineReading => {
   const capacity = capacityOf(bytes.length);
   if (capacity === 0)
     return bytes.length === 0

@@ -5,12 +5,7 @@
  * Guarantee: `enterView` never rejects, and leaves no descriptor open and no timer pending. A
  * master killed by SIGKILL has no outcome; its peers see its register stop advancing [P-84].
  */
-import {
-  FlockstepError,
-  boundedText,
-  isFlockstepError,
-  type ErrorCode,
-} from '../../base/errors/errors.ts';
+import { FlockstepError, boundedText, hasCode, type ErrorCode } from '../../base/errors/errors.ts';
 import type { ClientIdentity, LocalObservation } from '../../base/ports/identity.ts';
 import type { Reach } from '../../base/ports/reach.ts';
 import { layout } from '../../base/records/layout.ts';
@@ -27,7 +22,7 @@ import { CarrierControl } from '../members/carrier.ts';
 import { Lifetime } from '../../base/async/lifetime.ts';
 import { lockOfView, probeAtStart, type LocalLock } from '../proof/lock-kind.ts';
 import { Probationer } from '../proof/probationer.ts';
-import { VIEW, type View } from '../../base/records/record-kinds.ts';
+import type { View } from '../../base/records/record-kinds.ts';
 import { FirstError, type ViewMembership, publishFailure } from '../members/membership.ts';
 import type { LifecycleControl } from './context.ts';
 import type { MembershipOptions } from '../members/options.ts';
@@ -37,13 +32,12 @@ import { RetryPolicy, retryingPorts, withRetry } from '../../base/async/retry-po
 import { PeerRegister, peersOf, type Peers } from '../members/peers.ts';
 import { OwnRegister } from '../members/register.ts';
 import { rendezvous, type Joined } from '../members/rendezvous.ts';
-import { readRecord } from '../../base/async/record-reader.ts';
 import { LOCK_TEXTS } from '../../base/records/lock-texts.ts';
-import { latestViewNumber } from '../members/rules/view.ts';
 import { runHeartbeat } from './heartbeat.ts';
 import { failedOutcome } from './outcome.ts';
+import { latestView } from '../members/stored-view.ts';
 
-export interface Entry<O extends MembershipOptions, P extends ControlPorts> {
+export interface Entry<O = MembershipOptions, P = ControlPorts> {
   readonly options: O;
   readonly ports: P;
   readonly control: LifecycleControl;
@@ -53,8 +47,6 @@ export interface Entry<O extends MembershipOptions, P extends ControlPorts> {
   readonly clusterKey: string;
   /** Error code for a rendezvous timeout that the mount explains. Default: E_RENDEZVOUS. */
   readonly isolatedCode?: ErrorCode;
-  /** The ports may serve another incarnation, so the caller closes them (`closePorts`). */
-  readonly keepsPorts?: boolean;
   /** See `MemberContext`. */
   readonly isReturning?: boolean;
   /** Reads the requests of users while the master waits for a view. */
@@ -67,20 +59,15 @@ export interface Entry<O extends MembershipOptions, P extends ControlPorts> {
   readonly beforeFounding?: (latest: View | null) => Promise<void>;
 }
 
-export type MembershipOf<O extends MembershipOptions, P extends ControlPorts> = ViewMembership & {
-  readonly options: O;
-  readonly ports: P;
-};
-
 /** The outcome of a master that ended before it joined a view. */
 interface NoViewOutcome extends MasterOutcome {
   readonly summary: null;
 }
 
-/** Enters a view and calls `run` as its member. */
+/** Enters a view and calls `run` as its member. The caller closes the ports (`closePorts`). */
 export const enterView = async <O extends MembershipOptions, P extends ControlPorts, T>(
   given: Entry<O, P>,
-  run: (membership: MembershipOf<O, P>, failure: FirstError) => Promise<T>,
+  run: (membership: ViewMembership & { options: O; ports: P }, failure: FirstError) => Promise<T>,
 ): Promise<T | NoViewOutcome> => {
   const { options, control, clusterKey } = given;
   const lifetime = new Lifetime();
@@ -145,7 +132,6 @@ export const enterView = async <O extends MembershipOptions, P extends ControlPo
     heartbeatStop.abort();
     lifetime.end();
     own?.close();
-    if (given.keepsPorts !== true) await closePorts(ports);
   }
 };
 
@@ -169,10 +155,7 @@ export const closePorts = async (ports: ControlPorts): Promise<void> => {
   await ports.close?.();
 };
 
-const carrierOf = (
-  { options, ports }: Entry<MembershipOptions, ControlPorts>,
-  clock: ControlPorts['clock'],
-): CarrierControl =>
+const carrierOf = ({ options, ports }: Entry, clock: ControlPorts['clock']): CarrierControl =>
   new CarrierControl({
     clock,
     option: options.carrier ?? 'auto',
@@ -188,7 +171,7 @@ const withMountHint = (
   identity: ClientIdentity | null,
   code: ErrorCode = 'E_RENDEZVOUS',
 ): unknown => {
-  if (!isFlockstepError(error) || error.code !== 'E_RENDEZVOUS' || identity === null) return error;
+  if (!hasCode(error, 'E_RENDEZVOUS') || identity === null) return error;
   const why = whyAlone(identity.mount);
   if (why === '') return error;
   return new FlockstepError(code, boundedWith(error.message, `; ${why}`), { cause: error });
@@ -198,7 +181,7 @@ export const isAskedToStop = ({ drain, now, leave }: LifecycleControl): boolean 
   drain.aborted || now.aborted || leave?.aborted === true;
 
 /** A failed probe does not end a founding master yet, so that its peers learn the cause in the proof. */
-const probeLocally = async (entry: Entry<MembershipOptions, ControlPorts>): Promise<LocalLock> => {
+const probeLocally = async (entry: Entry): Promise<LocalLock> => {
   const { options, ports, control } = entry;
   const local = await probeAtStart(ports, options.lock ?? 'auto', () => joinsByNames(entry));
   // A signal to the process group may have killed the probe processes, which says nothing about
@@ -211,16 +194,10 @@ const probeLocally = async (entry: Entry<MembershipOptions, ControlPorts>): Prom
 };
 
 /** Whether this master wants to join, and the latest view locks by names. */
-const joinsByNames = async ({
-  options,
-  ports,
-}: Entry<MembershipOptions, ControlPorts>): Promise<boolean> => {
+const joinsByNames = async ({ options, ports }: Entry): Promise<boolean> => {
   if (options.join === undefined) return false;
-  const names = await withRetry(ports.directory, () => ports.directory.listFresh(layout.views));
-  const latest = latestViewNumber(names ?? []);
-  if (latest === 0) return false;
-  const view = await readRecord(ports, layout.view(latest), VIEW);
-  return lockOfView(ports.directory, view) === 'names';
+  const view = await latestView(ports);
+  return view !== null && lockOfView(ports.directory, view) === 'names';
 };
 
 /**
@@ -242,17 +219,16 @@ const FIXED_DIRECTORIES = [
 ];
 
 const openRegister = async (
-  { options, ports, control }: Entry<MembershipOptions, ControlPorts>,
+  { options, ports, control }: Entry,
   carrier: CarrierControl,
   failure: FirstError,
 ): Promise<OwnRegister> => {
-  const { incarnation } = ports;
-  await ports.directory.makeContainers(FIXED_DIRECTORIES);
+  const { incarnation, directory } = ports;
+  await directory.makeContainers(FIXED_DIRECTORIES);
   const callRoomBytes = control.calls === undefined ? 0 : CALL_ROOM_BYTES;
   const joins = options.join !== undefined;
   const masters = joins ? MASTERS_INLINE_MAX : options.size;
   const capacity = registerCapacityBytes(masters, callRoomBytes);
-  const { directory } = ports;
   const path = layout.register(incarnation);
   const writer = await withRetry(directory, () => directory.createRegister(path, capacity));
   return new OwnRegister({
@@ -274,7 +250,7 @@ const openRegister = async (
 };
 
 const join = async (
-  entry: Entry<MembershipOptions, ControlPorts>,
+  entry: Entry,
   own: OwnRegister,
   { lock, observation }: LocalLock,
 ): Promise<Joined> => {
@@ -283,6 +259,7 @@ const join = async (
   const probation = new Probationer({ options, ports, observation, lock, own });
   const joining = rendezvous({
     ...ports,
+    options,
     own,
     probation,
     beforeFounding: async (latest) => {
@@ -308,11 +285,6 @@ const join = async (
       lock: options.lock ?? 'auto',
     },
     lockOf: (view) => lockOfView(ports.directory, view),
-    anyRun: options.join?.anyRun === true,
-    mayJoin: options.failFast !== true,
-    joinTimeoutMs: options.joinTimeoutMs,
-    memberTtlMs: options.memberTtlMs,
-    clusterTimeoutMs: options.clusterTimeoutMs,
     stopped: () => isAskedToStop(control),
     onTurn: async () => entry.requests?.refreshIfDue(ports),
     mayFound: control.mayFound,

@@ -74,10 +74,10 @@ export class MasterLifecycle {
       partners: this.partners,
     });
     failure.listen((cause) => this.dispatch({ kind: 'failed', cause }));
-    firstMembership.own.setSilenceListener({
+    firstMembership.own.silenceListener = {
       holdsWork: () => holdsWork(this.current),
       onSilence: (cause) => this.suspend(cause),
-    });
+    };
   }
 
   get state(): MasterState {
@@ -116,8 +116,7 @@ export class MasterLifecycle {
     const kind = stopOf(this.current);
     const stop = kind === null ? null : { kind };
     if (own.current.lifecycle === lifecycle && own.current.stop?.kind === stop?.kind) return;
-    own.update({ lifecycle, stop });
-    own.flush();
+    own.publish({ lifecycle, stop });
   }
 
   fatal(error: unknown): void {

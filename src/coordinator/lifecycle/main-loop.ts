@@ -10,7 +10,7 @@ import type { View } from '../../base/records/record-kinds.ts';
 import { isLeaving, stopOf, type StopRequest } from './rules/lifecycle.ts';
 import { allLeave } from '../members/rules/view-change.ts';
 import { PollBackoff, largeViewPollMsOf, paceOf } from '../members/pace.ts';
-import type { RootWakeup } from '../members/wakeup-file.ts';
+import { wakeRoot, wakeupPath } from '../members/wakeup-file.ts';
 import { ROOT_SILENT_MS } from '../rpc/index.ts';
 import { NewsCheck } from './news-check.ts';
 import { Quiescence } from './quiescence.ts';
@@ -19,6 +19,7 @@ import type { ViewMonitor } from '../members/view-monitor.ts';
 import type { MemberContext } from './context.ts';
 import type { ViewWork, ViewParts } from './work.ts';
 import { pollIntervalFor } from './rules/polling.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
 /** Tolerance for a timer that fires early. */
 const EARLY_MS = 10;
@@ -42,7 +43,6 @@ interface LoopContext extends ViewParts {
   /** True while calls are being exchanged. */
   readonly hasCalls: () => boolean;
   readonly monitor: ViewMonitor;
-  readonly wakeupFile: RootWakeup;
 }
 
 export type LoopEnd =
@@ -65,6 +65,8 @@ export class MainLoop {
   private isWoken = true;
   /** What this iteration has seen. Null for a master without calls. */
   private news: NewsCheck | null = null;
+  /** The creation of this member's latest wake-up file. */
+  private waking: Promise<void> | null = null;
 
   constructor(context: LoopContext) {
     const { membership, work } = context;
@@ -235,8 +237,17 @@ export class MainLoop {
       this.isWaitingForPeers,
     ]);
     const isAfterSilence = this.backoff.note(now, news, change?.expectsNews === true);
-    if (isAfterSilence && (this.isWaitingForPeers || this.hasIdleWorkers))
-      this.context.wakeupFile.wakeRoot();
+    const { rank, ports, view, incarnation } = membership;
+    if (rank !== 0 && isAfterSilence && (this.isWaitingForPeers || this.hasIdleWorkers))
+      this.waking = wakeRoot(ports.directory, view.run, incarnation).catch(ignoreFailure);
+  }
+
+  /** Root may no longer be there to remove it. */
+  async removeWakeupFile(): Promise<void> {
+    if (this.waking === null) return;
+    await this.waking;
+    const { ports, view, incarnation } = this.context.membership;
+    await ports.directory.remove(wakeupPath(view.run, incarnation));
   }
 
   /** This master's current quiescence state, as reported to callers. */

@@ -7,13 +7,13 @@
  * time with no failure of the lock. Not guaranteed: that a master which loses contact in the final
  * exchange learns that the others completed it.
  */
-import { FlockstepError, isFlockstepError, messageOf } from '../../base/errors/errors.ts';
+import { FlockstepError, isFlockstepError, messageOf, hasCode } from '../../base/errors/errors.ts';
 import { qualificationDigest } from '../members/rules/configuration.ts';
 import type { HostFacts } from '../../base/mounts/mount-diagnoses.ts';
 import type { ProofResult } from '../proof/rules/result.ts';
 import type { Visibility } from '../proof/rules/visibility.ts';
 import { agree } from '../members/agreement.ts';
-import { enterView } from './enter.ts';
+import { enterView, closePorts } from './enter.ts';
 import { failedProof } from '../proof/failed-proof.ts';
 import {
   shutdownStep,
@@ -106,7 +106,7 @@ export const runQualification = (
       isolatedCode: 'E_NOT_QUALIFIED',
     },
     (membership, failure) => new QualificationRun(membership, failure, options.renewals).run(),
-  );
+  ).finally(() => closePorts(ports));
 
 class QualificationRun {
   private readonly membership: ViewMembership;
@@ -128,7 +128,10 @@ class QualificationRun {
         failure.set(error);
         membership.ports.wakeup.nudge();
       },
-      onResult: (result) => this.note(result),
+      onResult: ({ generation, verified, transcript, elapsedMs, error }) => {
+        const summary = { generation: String(generation), verified, transcript, elapsedMs, error };
+        this.generations.push(summary);
+      },
     });
   }
 
@@ -142,8 +145,7 @@ class QualificationRun {
       if (!result.clean) throw await failedProof(this.membership, result);
       if (this.renewals > 0) await this.renew();
       await this.leave();
-      own.update({ lifecycle: 'left' });
-      own.flush();
+      own.publish({ lifecycle: 'left' });
       return this.outcome(null);
     } catch (error) {
       this.failure.set(error);
@@ -200,8 +202,7 @@ class QualificationRun {
     await shutdownStep(ports, 'removing the nonce files', () => prover.close());
     await prover.storeConceded(error);
     await recordAbort(membership, error, failedGeneration);
-    own.update({ lifecycle: 'failed' });
-    own.flush();
+    own.publish({ lifecycle: 'failed' });
     return this.outcome(error);
   }
 
@@ -209,19 +210,8 @@ class QualificationRun {
     const peerFailure = this.membership.peers.failure();
     if (peerFailure?.code === 'E_INTERRUPTED')
       return new FlockstepError('E_INTERRUPTED', peerFailure.text);
-    const own: readonly string[] = ['E_INTERRUPTED', 'E_INVARIANT', 'E_SLOW'];
-    if (isFlockstepError(error) && own.includes(error.code)) return error;
+    if (hasCode(error, 'E_INTERRUPTED', 'E_INVARIANT', 'E_SLOW')) return error;
     return new FlockstepError('E_NOT_QUALIFIED', messageOf(error), { cause: error });
-  }
-
-  private note(result: ProofResult): void {
-    this.generations.push({
-      generation: String(result.generation),
-      verified: result.verified,
-      transcript: result.transcript,
-      elapsedMs: result.elapsedMs,
-      error: result.error,
-    });
   }
 
   private outcome(error: FlockstepError | null): QualificationOutcome {

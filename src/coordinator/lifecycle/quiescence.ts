@@ -8,11 +8,9 @@ import {
   stepPeer,
   stepRoot,
   type PeerGate,
-  type PeerState,
   type RootGate,
   type OwnState,
 } from './rules/quiescence.ts';
-import type { Frame } from '../../base/records/record-kinds.ts';
 import type { QuiescenceProof } from '../members/events.ts';
 import type { ViewMembership } from '../members/membership.ts';
 
@@ -46,8 +44,7 @@ export class Quiescence {
   /** Root only: aborts an uncommitted ballot because the job is stopping. */
   cancel(): void {
     if (this.root.state !== 'preparing') return;
-    this.context.own.update({ probe: { token: this.root.token, verdict: 'abort' } });
-    this.context.own.flush();
+    this.context.own.publish({ probe: { token: this.root.token, verdict: 'abort' } });
     this.root = { state: 'open' };
     this.context.setFrozen(false);
   }
@@ -73,19 +70,20 @@ export class Quiescence {
   /** Steps until the state stops changing, so that a root without peers finishes in one call. */
   private stepAsRoot(self: OwnState): QuiescenceProof | null {
     const { own, peers, ports } = this.context;
-    const views = peers.ranks.map((rank) =>
-      peerStateOf(rank, peers.frame(rank), this.context.hasRead(rank) ? self.ledger : ''),
-    );
+    // A peer's reported state is only a hint that a ballot may succeed; its vote decides.
+    const views = peers.ranks.map((rank) => ({
+      rank,
+      idle: peers.frame(rank)?.work?.idle ?? false,
+      ledger: this.context.hasRead(rank) ? self.ledger : '',
+      vote: peers.frame(rank)?.vote ?? null,
+    }));
     let before: RootGate['state'];
     do {
       before = this.root.state;
       const step = stepRoot(this.root, self, views, ports.random.hex(32));
       this.root = step.gate;
       if (step.freeze !== undefined) this.context.setFrozen(step.freeze);
-      if (step.ballot !== undefined) {
-        own.update({ probe: step.ballot });
-        own.flush();
-      }
+      if (step.ballot !== undefined) own.publish({ probe: step.ballot });
       if (step.gate.state === 'conflict') throw new FlockstepError('E_CONTROL', step.gate.text);
       if (step.gate.state === 'done') return this.proof(step.gate);
     } while (this.root.state !== before && this.root.state !== 'open');
@@ -97,10 +95,7 @@ export class Quiescence {
     const step = stepPeer(this.peer, peers.frame(0)?.probe ?? null, self);
     this.peer = step.gate;
     if (step.freeze !== undefined) this.context.setFrozen(step.freeze);
-    if (step.vote !== undefined) {
-      own.update({ vote: step.vote });
-      own.flush();
-    }
+    if (step.vote !== undefined) own.publish({ vote: step.vote });
     return step.gate.state === 'committed' ? this.proof(step.gate) : null;
   }
 
@@ -113,11 +108,3 @@ export class Quiescence {
     };
   }
 }
-
-/** A peer's reported state is only a hint that a ballot may succeed; its vote decides. */
-const peerStateOf = (rank: number, frame: Frame | null, ledger: string): PeerState => ({
-  rank,
-  idle: frame?.work?.idle ?? false,
-  ledger,
-  vote: frame?.vote ?? null,
-});

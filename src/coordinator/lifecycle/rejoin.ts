@@ -34,7 +34,7 @@ const FUTILE_INCARNATIONS_MAX = 4;
 const OWN_CAUSES: ReadonlySet<string> = new Set(['E_NOT_QUALIFIED', 'E_INVARIANT', 'E_RECORD']);
 
 const runIncarnation = (entry: MemberEntry): Promise<MasterOutcome> =>
-  enterView({ ...entry, keepsPorts: true }, (membership, failure) =>
+  enterView(entry, (membership, failure) =>
     new Session(membership, failure, (lifecycle) => entry.workOf(membership, lifecycle)).run(),
   );
 
@@ -70,48 +70,16 @@ const endOfView = (ports: MemberPorts, view: View): LedgerCounts | string | null
   return frames.some((frame) => frame?.stop) ? 'the job was stopped in the meantime' : null;
 };
 
-/** One further incarnation of a master whose last one ended with `dropped`. */
-class Return {
-  /** True if the master could not join, and must not try again. */
-  hasGivenUp = false;
-  private readonly entry: MemberEntry;
-  private readonly dropped: MasterOutcome;
-  private finished: MasterOutcome | null = null;
-
-  constructor(entry: MemberEntry, dropped: MasterOutcome) {
-    this.entry = entry;
-    this.dropped = dropped;
-  }
-
-  async run(incarnation: string): Promise<MasterOutcome> {
-    const { entry, dropped } = this;
-    const { options, ports } = entry;
-    const outcome = await runIncarnation({
-      ...entry,
-      ports: { ...ports, incarnation },
-      options: {
-        ...options,
-        join: options.join ?? { anyRun: false },
-        size: 1,
-        rank: null,
-        epoch: dropped.summary?.epoch ?? options.epoch,
-      },
-      isReturning: (dropped.summary?.items ?? 0) > 0,
-      beforeFounding: (latest) => this.checkFounding(latest),
-    });
-    const { error, rank } = outcome;
-    if (rank !== null || error === null) return outcome;
-    if (this.finished !== null) return this.finished;
-    if (error.code === 'E_EVICTED') return { ...dropped, summary: withoutStatistics(dropped) };
-    if (OWN_CAUSES.has(error.code) || error.code === 'E_INTERRUPTED')
-      return { ...dropped, exitCode: outcome.exitCode, error, othersGoOn: true };
-    this.hasGivenUp = true;
-    return stillDropped(dropped, error.message);
-  }
-
+/** Runs one further incarnation after `dropped`. Resolves to the reason if it must not try again. */
+const rejoin = async (
+  entry: MemberEntry,
+  dropped: MasterOutcome,
+  incarnation: string,
+): Promise<MasterOutcome | string> => {
+  const { options, ports, configuration } = entry;
+  let finished: MasterOutcome | null = null;
   /** Throws unless the job is this master's, and only lacks masters. */
-  private async checkFounding(latest: View | null): Promise<void> {
-    const { options, ports, configuration } = this.entry;
+  const beforeFounding = async (latest: View | null): Promise<void> => {
     const refusal = (why: string): FlockstepError => new FlockstepError('E_RENDEZVOUS', why);
     if (latest === null) throw refusal('the job was removed in the meantime');
     const isOwnRun = options.join?.anyRun === true || latest.run === options.run;
@@ -120,15 +88,35 @@ class Return {
     const end = endOfView(ports, latest);
     if (typeof end === 'string') throw refusal(end);
     if (end !== null) {
-      const summary = finalReportOfOthers(latest, end, this.dropped.summary);
+      const summary = finalReportOfOthers(latest, end, dropped.summary);
       const exitCode = summary.failed > 0 ? 1 : 0;
-      this.finished = { ...this.dropped, exitCode, error: null, summary, othersGoOn: true };
+      finished = { ...dropped, exitCode, error: null, summary, othersGoOn: true };
       throw refusal('the job is finished');
     }
-    if ((await this.entry.lacksInputs?.(latest.epoch)) === true)
+    if ((await entry.lacksInputs?.(latest.epoch)) === true)
       throw refusal('the others exited before all inputs were listed');
-  }
-}
+  };
+  const outcome = await runIncarnation({
+    ...entry,
+    ports: { ...ports, incarnation },
+    options: {
+      ...options,
+      join: options.join ?? { anyRun: false },
+      size: 1,
+      rank: null,
+      epoch: dropped.summary?.epoch ?? options.epoch,
+    },
+    isReturning: (dropped.summary?.items ?? 0) > 0,
+    beforeFounding,
+  });
+  const { error, rank } = outcome;
+  if (rank !== null || error === null) return outcome;
+  if (finished !== null) return finished;
+  if (error.code === 'E_EVICTED') return { ...dropped, summary: withoutStatistics(dropped) };
+  if (OWN_CAUSES.has(error.code) || error.code === 'E_INTERRUPTED')
+    return { ...dropped, exitCode: outcome.exitCode, error, othersGoOn: true };
+  return error.message;
+};
 
 /** An incarnation that never worked must not count its predecessor's items as its own. */
 const withoutStatistics = ({ summary }: MasterOutcome): MasterOutcome['summary'] =>
@@ -147,9 +135,9 @@ export const runIncarnations = async (entry: MemberEntry): Promise<MasterOutcome
       if (futile === FUTILE_INCARNATIONS_MAX)
         return stillDropped(outcome, `it was dropped ${futile} times without finishing an item`);
       ports.log.warn({}, `${EVICTED_TEXT}; it joins again`);
-      const attempt = new Return(entry, outcome);
-      outcome = await attempt.run(ports.nextIncarnation());
-      if (attempt.hasGivenUp) break;
+      const next = await rejoin(entry, outcome, ports.nextIncarnation());
+      if (typeof next === 'string') return stillDropped(outcome, next);
+      outcome = next;
     }
     return outcome;
   } finally {

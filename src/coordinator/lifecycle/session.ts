@@ -135,8 +135,7 @@ export class Session {
     const exchange: Ending['exchange'] = (statistics) => viewRun.exchangeStatistics(statistics);
     const status = await lifecycle.work.finish({ kind, exchange });
     await viewRun.prover.close();
-    own.update({ lifecycle: 'left' });
-    own.flush();
+    own.publish({ lifecycle: 'left' });
     const othersGoOn = alone && status.error !== null;
     return { ...status, rank, summary: this.finalReport(), ...(othersGoOn && { othersGoOn }) };
   }
@@ -168,7 +167,7 @@ export class Session {
         : ((await this.viewRun.eviction(first)) ?? (await prover.explain(first)));
     const { own, options, ports, control, rank } = this.membership;
     publishFailure(own, error, prover.failedGeneration, 'stopping');
-    lifecycle.work.abandon?.(error);
+    lifecycle.work.abandon(error);
     const calls = Promise.all([this.viewRun.endCalls(), this.endMemberCalls({ isOrderly: false })]);
     // A generation in flight ends by its deadline, or as soon as a peer reports a failure, so all
     // masters count the same generations. A result that is being published completes now or never.
@@ -181,8 +180,7 @@ export class Session {
     // An abort record ends all masters, so a failure of this master alone writes none [P-182].
     if (options.failFast === true || endsJob(error.code))
       await recordAbort(this.membership, error, prover.failedGeneration);
-    own.update({ lifecycle: 'failed' });
-    own.flush();
+    own.publish({ lifecycle: 'failed' });
     return { ...failedOutcome(error, control), rank, summary: this.finalReport() };
   }
 
@@ -202,7 +200,7 @@ const nextMembership = async (
   invariant(rank !== null, 'a master enters only a view that names it');
   invariant(view.view > before.view.view, 'view numbers increase');
   const next = followPeers(ports, own, view, peers);
-  own.update({
+  own.publish({
     view: view.view,
     rank,
     lifecycle: 'qualifying',
@@ -213,7 +211,6 @@ const nextMembership = async (
     renewal: null,
     work: own.current.work && workForNextView(own.current.work, imported),
   });
-  own.flush();
   return {
     ...before,
     view,

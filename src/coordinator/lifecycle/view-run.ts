@@ -12,6 +12,7 @@ import {
   FlockstepError,
   isFlockstepError,
   messageOf,
+  hasCode,
 } from '../../base/errors/errors.ts';
 import { largeViewBeatMs } from '../members/rules/pace.ts';
 import { HEARTBEAT_MS } from '../../base/records/limits.ts';
@@ -26,7 +27,6 @@ import { deferred } from '../../base/async/queues.ts';
 import { handledElsewhere } from '../../base/errors/expected-failures.ts';
 import { agree, exchangeError } from '../members/agreement.ts';
 import { controlProcedures, type MailPace, CallService } from '../rpc/index.ts';
-import { RootWakeup } from '../members/wakeup-file.ts';
 import { Examiner } from '../proof/examiner.ts';
 import { failedProof } from '../proof/failed-proof.ts';
 import type { MasterLifecycle } from './lifecycle.ts';
@@ -57,7 +57,6 @@ export class ViewRun {
   readonly membership: MemberContext;
   readonly prover: Prover;
   readonly monitor: ViewMonitor;
-  private readonly wakeupFile: RootWakeup;
   private readonly lifecycle: MasterLifecycle;
   private readonly change: ViewChange | null;
   private loop: MainLoop | null = null;
@@ -89,13 +88,7 @@ export class ViewRun {
             past: lifecycle.past,
             checkRoots: () => this.checkRoots(),
           });
-    this.wakeupFile = new RootWakeup(
-      membership.ports.directory,
-      membership.view,
-      membership.incarnation,
-    );
-    this.monitor = new ViewMonitor(membership, this.change, before?.monitor.lastCheckMs);
-    const changes = this.change !== null;
+    this.monitor = new ViewMonitor(membership, this.change, before?.monitor.checkedAtMs);
     this.prover = new Prover({
       membership,
       proved: lifecycle.proved,
@@ -109,12 +102,10 @@ export class ViewRun {
         if (this.isCurrent) lifecycle.fatal(error);
       },
       interrupted: () => this.interruptReason(),
-      ...(changes
-        ? {
-            onTimeout: (error) => this.isCurrent && lifecycle.suspend(error),
-            countsFailure: endsJob,
-          }
-        : {}),
+      ...(this.change && {
+        onTimeout: (error) => this.isCurrent && lifecycle.suspend(error),
+        countsFailure: endsJob,
+      }),
     });
   }
 
@@ -132,11 +123,12 @@ export class ViewRun {
 
   /** Discards this view's ballot, waits for its work and renewal, and removes its nonce files. */
   async end(): Promise<void> {
-    const { membership } = this;
     this.loop?.release();
     await this.viewWork?.settled();
     await this.prover.settled();
-    await shutdownStep(membership.ports, 'removing the nonce files', () => this.prover.close());
+    await shutdownStep(this.membership.ports, 'removing the nonce files', () =>
+      this.prover.close(),
+    );
   }
 
   /** A changed root counts as the failure of the next generation [P-99]. */
@@ -168,8 +160,7 @@ export class ViewRun {
   private hasLeft(error: unknown): boolean {
     const { lifecycle } = this;
     return (
-      isFlockstepError(error) &&
-      error.code === 'E_EVICTED' &&
+      hasCode(error, 'E_EVICTED') &&
       (isLeaving(lifecycle.state) || this.membership.control.leave?.aborted === true) &&
       lifecycle.work.isSettled
     );
@@ -319,7 +310,6 @@ export class ViewRun {
       ...parts,
       work,
       monitor,
-      wakeupFile: this.wakeupFile,
       hasCalls: () => this.calls?.isActive === true || lifecycle.memberCalls?.isActive === true,
       pollCalls: () => {
         this.calls?.poll();
@@ -328,7 +318,7 @@ export class ViewRun {
     });
     this.calls = this.openCalls(this.loop, work);
     const close = (): Promise<unknown> =>
-      Promise.all([work.close(), this.wakeupFile.close(), this.examiner?.close()]);
+      Promise.all([work.close(), this.loop?.removeWakeupFile(), this.examiner?.close()]);
     let end: LoopEnd;
     try {
       end = await this.loop.run();

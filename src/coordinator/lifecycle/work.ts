@@ -43,7 +43,7 @@ export interface MemberWork {
   /** Ends the work without a failure, and decides the exit status. */
   finish(ending: Ending): Promise<Pick<MasterOutcome, 'exitCode' | 'error'>>;
   /** After a failure: refuses all further writes and kills what runs. */
-  abandon?(error: FlockstepError): void;
+  abandon(error: FlockstepError): void;
   /** Resolves when each result in progress is visible or never will be. */
   stopped(): Promise<void>;
   /** After a failure: resolves when the worker processes have ended. */

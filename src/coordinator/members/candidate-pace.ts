@@ -51,11 +51,11 @@ export class CandidatePace {
   }
 
   private get pace(): Pace {
-    return paceOf({ options: this.context, ports: this.context });
+    return paceOf({ options: this.context.options, ports: this.context });
   }
 
   private longestPollMs({ masters }: RosterReader): number {
-    const { memberTtlMs, clusterTimeoutMs } = this.context;
+    const { memberTtlMs, clusterTimeoutMs } = this.context.options;
     return Math.min(
       Math.max(HEARTBEAT_MS, largeViewBeatMs(masters, this.pace)),
       Math.min(memberTtlMs, clusterTimeoutMs) / POLLS_PER_TIMEOUT,

@@ -9,7 +9,6 @@
 import { messageOf } from '../../base/errors/errors.ts';
 import { takeWakeupFiles } from './wakeup-file.ts';
 import { invitationPath, invitationsIn } from './invitation.ts';
-import { isIncarnation } from '../../base/records/ids.ts';
 import { layout } from '../../base/records/layout.ts';
 import { ROSTER, type Roster, type View, VIEW } from '../../base/records/record-kinds.ts';
 import type { JoinerStatus } from './rules/rendezvous.ts';
@@ -18,7 +17,7 @@ import { PeerRegister } from './peers.ts';
 import { readRecordOnce } from '../../base/async/record-reader.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import type { OwnRegister } from './register.ts';
-import { rendezvousMessageOf } from './roster-reader.ts';
+import { rendezvousMessageOf, incarnationsIn } from './roster-reader.ts';
 import { hasEnded } from './rules/register.ts';
 
 /**
@@ -136,13 +135,8 @@ export class Candidates {
       this.listedAtMs = now;
       this.list(now);
     }
-    const seen: JoinerStatus[] = [];
-    for (const candidate of this.known.values()) {
-      if (candidate === null) continue;
-      const status = this.pollCandidate(candidate, ttlMs);
-      if (status !== null) seen.push(status);
-    }
-    return seen;
+    const candidates = [...this.known.values()].filter((candidate) => candidate !== null);
+    return candidates.flatMap((candidate) => this.pollCandidate(candidate, ttlMs) ?? []);
   }
 
   private pollCandidate(candidate: Candidate, ttlMs: number): JoinerStatus | null {
@@ -162,29 +156,23 @@ export class Candidates {
       return null;
     }
     const { heard, client }: Record<string, unknown> = rendezvousMessageOf(frame) ?? {};
-    const answers = Array.isArray(heard) ? (heard as unknown[]) : [];
-    const { incarnation } = this.own.current;
-    const isAnswer = (answer: unknown): boolean =>
-      typeof answer === 'object' &&
-      answer !== null &&
-      'incarnation' in answer &&
-      answer.incarnation === incarnation &&
-      'sequence' in answer &&
-      typeof answer.sequence === 'number' &&
-      answer.sequence >= challenge;
+    const isAnswer = (answer: Record<string, unknown> | null): boolean =>
+      answer?.['incarnation'] === this.own.current.incarnation &&
+      typeof answer['sequence'] === 'number' &&
+      answer['sequence'] >= challenge;
     const moves = register.silentForMs(this.ports.clock.now()) < ttlMs / 4;
     return {
       roster,
-      live: frame?.lifecycle === 'joining' && moves && answers.some(isAnswer),
+      live: frame?.lifecycle === 'joining' && moves && Array.isArray(heard) && heard.some(isAnswer),
       failed: frame?.failure !== null,
       client: typeof client === 'string' ? client : '',
     };
   }
 
   private list(now: number): void {
-    let names: string[] | null;
+    let names: string[];
     try {
-      names = this.ports.directory.listFresh(layout.roster(this.view.run));
+      names = this.ports.directory.listFresh(layout.roster(this.view.run)) ?? [];
     } catch (error) {
       ignoreFailure(error);
       // If the directory is really failing, the next heartbeat reports it.
@@ -193,19 +181,13 @@ export class Candidates {
         'masters that want to join cannot be listed yet',
       );
     }
-    if (takeWakeupFiles(this.ports.directory, this.view.run, names ?? [])) this.newsAtMs = now;
-    this.removeOldInvitations(names ?? []);
-    const unknown = (names ?? [])
-      .map((name) => (name.endsWith('.json') ? name.slice(0, -5) : ''))
-      .filter((incarnation) => isIncarnation(incarnation) && !this.known.has(incarnation));
+    if (takeWakeupFiles(this.ports.directory, this.view.run, names)) this.newsAtMs = now;
+    this.removeOldInvitations(names);
+    const unknown = incarnationsIn(names).filter((incarnation) => !this.known.has(incarnation));
     if (unknown.length === 0 || !this.past.load(this.ports, this.view)) return;
     for (const incarnation of unknown) {
-      if (this.past.has(incarnation)) {
-        this.known.set(incarnation, null);
-        continue;
-      }
-      const scheduleRetry = this.retries.get(incarnation);
-      if (scheduleRetry === undefined || now >= scheduleRetry.untilMs) this.read(incarnation);
+      if (this.past.has(incarnation)) this.known.set(incarnation, null);
+      else if (now >= (this.retries.get(incarnation)?.untilMs ?? now)) this.read(incarnation);
     }
   }
 

@@ -68,13 +68,10 @@ export class CarrierControl implements CarrierMonitor {
   next(): Frame['carrier'] {
     const { peers, elsewhere, option } = this;
     const readers = (peers?.followed ?? []).slice(0, MASTERS_INLINE_MAX);
-    const incarnations =
+    const measurements =
       peers === null
-        ? [...this.measurements.keys()]
-        : readers.map(({ incarnation }) => incarnation);
-    const measurements = incarnations.map(
-      (incarnation) => this.measurements.get(incarnation) ?? NO_MEASUREMENT,
-    );
+        ? [...this.measurements.values()]
+        : readers.map(({ incarnation }) => this.measurements.get(incarnation) ?? NO_MEASUREMENT);
     const sees = carrierReport(measurements, this.clock.now());
     if (option !== 'auto') return { uses: option, sees };
     const reports = readers.map(({ frame }) => frame?.carrier.sees ?? 'unknown');

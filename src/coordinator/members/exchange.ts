@@ -6,7 +6,6 @@
  * deadline [P-32]. The last decision stays in root's register for late readers [P-34].
  */
 import { boundedText } from '../../base/errors/errors.ts';
-import type { SharedDirectory } from '../../base/ports/directory.ts';
 import type { Log } from '../../base/ports/log.ts';
 import { contentDigest } from '../../base/records/content.ts';
 import { contributionOf, decisionOf, type PhaseKey } from './rules/exchange.ts';
@@ -119,12 +118,12 @@ const failedDecision = (context: ExchangeContext, error: string): Failed => {
  * that yet.
  */
 const publishDecision = async (
-  context: ExchangeContext,
+  { own, directory }: ExchangeContext,
   { token, phase }: PhaseKey,
   verdict: { readonly records: readonly object[] } | { readonly error: string },
 ): Promise<void> => {
   const isFailed = 'error' in verdict;
-  const before = context.own.current.decision;
+  const before = own.current.decision;
   const isLate = isFailed && before?.token === token && before.ok;
   const decision = {
     token,
@@ -137,26 +136,23 @@ const publishDecision = async (
     error: isFailed ? boundedText(verdict.error) : '',
     records: isFailed ? [] : [...verdict.records],
   };
-  if (context.own.fits({ decision })) context.own.update({ decision });
-  else if (isFailed) context.own.update({ decision: { ...decision, earlier: [] } });
+  if (own.fits({ decision })) own.update({ decision });
+  else if (isFailed) own.update({ decision: { ...decision, earlier: [] } });
   else {
     const bytes = Buffer.from(`${JSON.stringify(decision.records)}\n`, 'utf8');
     const recordsDigest = contentDigest(bytes);
-    const path = layout.payload(context.own.current.incarnation, recordsDigest);
-    await context.directory.createOnce(path, bytes, { durable: false });
-    context.own.update({ decision: { ...decision, records: [], recordsDigest } });
+    const path = layout.payload(own.current.incarnation, recordsDigest);
+    await directory.createOnce(path, bytes, { durable: false });
+    own.update({ decision: { ...decision, records: [], recordsDigest } });
   }
-  context.own.flush();
+  own.flush();
   // Every peer has contributed to this phase, and so has read the previous payload file.
   const { recordsDigest: last = '' } = before ?? {};
-  const now = context.own.current.decision?.recordsDigest;
+  const now = own.current.decision?.recordsDigest;
+  // A failure is harmless, because `gc` removes leftover payload files with their writer's register.
   if (!isFailed && last !== '' && last !== now)
-    void removeQuietly(context.directory, layout.payload(context.own.current.incarnation, last));
+    directory.remove(layout.payload(own.current.incarnation, last)).catch(ignoreFailure);
 };
-
-/** A failure is harmless, because `gc` removes leftover payload files with their writer's register. */
-const removeQuietly = (directory: SharedDirectory, path: string): Promise<unknown> =>
-  directory.remove(path).catch(ignoreFailure);
 
 const readPayloadFile = (context: ExchangeContext, digest: string): readonly object[] | null => {
   const { directory } = context;

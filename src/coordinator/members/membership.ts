@@ -8,6 +8,7 @@ import {
   messageOf,
   wrapFileError,
   isProgrammingError,
+  hasCode,
 } from '../../base/errors/errors.ts';
 import { boundedBy } from '../../base/async/containment.ts';
 import { sealRecord } from '../../base/records/envelope.ts';
@@ -135,8 +136,7 @@ export const publishFailure = (
   failedGeneration: string,
   lifecycle: 'stopping' | 'failed',
 ): void => {
-  own.update({ failure: { failedGeneration, code, text: boundedText(message) }, lifecycle });
-  own.flush();
+  own.publish({ failure: { failedGeneration, code, text: boundedText(message) }, lifecycle });
 };
 
 /**
@@ -165,7 +165,7 @@ export const recordAbort = (
     } catch (error) {
       // An error with the same code as the cause needs no log line: the register already reports
       // it.
-      if (!isFlockstepError(error) || error.code !== cause.code) throw error;
+      if (!hasCode(error, cause.code)) throw error;
     }
   });
 };

@@ -7,7 +7,7 @@
  * while its sequence advances, timed on this master's monotonic clock [P-14].
  */
 import type { Frame, View } from '../../base/records/record-kinds.ts';
-import { FlockstepError } from '../../base/errors/errors.ts';
+import { FlockstepError, hasCode } from '../../base/errors/errors.ts';
 import { hasEnded, capacityOf, choose, decodeLine } from './rules/register.ts';
 import type { LineReading, SharedDirectory, SharedPath } from '../../base/ports/directory.ts';
 import type { Clock } from '../../base/ports/clock.ts';
@@ -35,26 +35,30 @@ export const pollQuietly = (register: PeerRegister): void => {
   try {
     register.poll();
   } catch (error) {
-    if (!(error instanceof FlockstepError) || error.code !== 'E_RECORD') throw error;
+    if (!hasCode(error, 'E_RECORD')) throw error;
   }
 };
 
 export class PeerRegister {
   readonly incarnation: string;
+  /** Newest frame seen so far, or null. */
+  frame: Frame | null = null;
+  /** Duration of the last read of the file. */
+  readMs = 0;
+  /** When the last successful poll ended, whoever made it. */
+  polledAt = Number.NEGATIVE_INFINITY;
+  /** When the register was last seen to change (or watching began), on this master's clock. */
+  movedAt: number;
   private readonly path: SharedPath;
   private readonly directory: SharedDirectory;
   private readonly clock: Clock;
   private bytes: Uint8Array | null = null;
   private readonly lines: [LineReading, LineReading] = [BLANK, BLANK];
-  private latest: Frame | null = null;
   private moves = 0;
-  private movedAtMs: number;
   private readonly watchedFromMs: number;
   private damagedSinceMs: number | null = null;
   private damage = '';
   private readInPlaceAtMs = Number.NEGATIVE_INFINITY;
-  private lastReadMs = 0;
-  private polledAtMs = Number.NEGATIVE_INFINITY;
   /** Bytes prefetched for the next poll (parallel-reads.ts). */
   private prefetched: { readonly bytes: Uint8Array; readonly beganMs: number } | null = null;
   private readonly sight: PolledRead;
@@ -80,23 +84,8 @@ export class PeerRegister {
     this.clock = clock;
     this.incarnation = incarnation;
     this.path = layout.register(incarnation);
-    this.movedAtMs = clock.now();
-    this.watchedFromMs = this.movedAtMs;
-  }
-
-  /** Newest frame seen so far, or null. */
-  get frame(): Frame | null {
-    return this.latest;
-  }
-
-  /** Duration of the last read of the file. */
-  get readMs(): number {
-    return this.lastReadMs;
-  }
-
-  /** When the last successful poll ended, whoever made it. */
-  get polledAt(): number {
-    return this.polledAtMs;
+    this.movedAt = clock.now();
+    this.watchedFromMs = this.movedAt;
   }
 
   /** Supplies prefetched bytes, which the next poll uses instead of reading the file. */
@@ -114,14 +103,9 @@ export class PeerRegister {
     return this.moves >= 2;
   }
 
-  /** When the register was last seen to change (or watching began), on this master's clock. */
-  get movedAt(): number {
-    return this.movedAtMs;
-  }
-
   /** Time from the start of watching to the last change seen. */
   get movedAfterMs(): number {
-    return this.movedAtMs - this.watchedFromMs;
+    return this.movedAt - this.watchedFromMs;
   }
 
   /**
@@ -129,12 +113,12 @@ export class PeerRegister {
    * could not be read does not count against its writer.
    */
   silentForMs(now: number): number {
-    return now - Math.max(this.movedAtMs, this.readFailedAtMs);
+    return now - Math.max(this.movedAt, this.readFailedAtMs);
   }
 
   /** Restarts the silence timer, for an observer that was itself stalled [P-172]. */
   restartClock(): void {
-    this.movedAtMs = this.clock.now();
+    this.movedAt = this.clock.now();
   }
 
   /**
@@ -149,8 +133,8 @@ export class PeerRegister {
       this.prefetched = null;
     }
     if (this.sight.isFailing) this.readFailedAtMs = this.clock.now();
-    else this.polledAtMs = this.clock.now();
-    return this.latest;
+    else this.polledAt = this.clock.now();
+    return this.frame;
   }
 
   private read(): void {
@@ -170,7 +154,7 @@ export class PeerRegister {
   }
 
   private get uses(): Frame['carrier']['uses'] {
-    return this.latest?.carrier.uses ?? 'in-place';
+    return this.frame?.carrier.uses ?? 'in-place';
   }
 
   private reportRead(way: CarrierWay, beganMs: number): void {
@@ -193,7 +177,7 @@ export class PeerRegister {
       const bytes = this.directory.readFresh(path, FRAME_BYTES_MAX);
       // The file was removed or is half written. The next poll finds it whole, or a newer one.
       if (bytes === null) continue;
-      const line = decodeLine(bytes, this.latest);
+      const line = decodeLine(bytes, this.frame);
       if (line.kind !== 'frame' || line.frame.sequence !== sequence) continue;
       if (this.accept('fresh-name', line.frame)) return;
     }
@@ -213,10 +197,10 @@ export class PeerRegister {
     if (frame.incarnation !== this.incarnation) return false;
     if (frame.sequence > (this.newestByCarrier[way]?.sequence ?? 0))
       this.newestByCarrier[way] = frame;
-    if (frame.sequence > (this.latest?.sequence ?? 0)) {
-      this.latest = frame;
+    if (frame.sequence > (this.frame?.sequence ?? 0)) {
+      this.frame = frame;
       this.moves += 1;
-      this.movedAtMs = this.clock.now();
+      this.movedAt = this.clock.now();
       // A valid new frame from either carrier makes damage on the other one harmless for now.
       this.damagedSinceMs = null;
     }
@@ -236,7 +220,7 @@ export class PeerRegister {
   private readFile(): Uint8Array | null {
     const beganMs = this.clock.now();
     const bytes = this.directory.readFresh(this.path, REGISTER_BYTES_MAX, this.bytes);
-    this.lastReadMs = this.clock.now() - beganMs;
+    this.readMs = this.clock.now() - beganMs;
     return bytes;
   }
 
@@ -247,7 +231,7 @@ export class PeerRegister {
       const line = bytes.subarray(slot * capacity, (slot + 1) * capacity);
       const before = this.bytes?.subarray(slot * capacity, (slot + 1) * capacity);
       if (sameShape && before !== undefined && Buffer.compare(line, before) === 0) continue;
-      this.lines[slot] = this.directory.decodeLine?.(line) ?? decodeLine(line, this.latest);
+      this.lines[slot] = this.directory.decodeLine?.(line) ?? decodeLine(line, this.frame);
     }
     const reading =
       capacity === 0 && bytes.length > 0
@@ -278,6 +262,8 @@ export class PeerRegister {
     );
   }
 }
+
+export type PeerFailure = NonNullable<Frame['failure']> & { readonly rank: number };
 
 interface PollOptions {
   readonly silentMs: number;
@@ -373,9 +359,7 @@ export class Peers {
    * quadratic.
    */
   poll(now: number, { silentMs, all }: PollOptions): void {
-    const { root } = this;
-    if (root === null) return this.pollAll();
-    root.poll();
+    for (const register of this.followed) register.poll();
     this.pollWithoutRoot(now, { silentMs, all });
   }
 
@@ -427,9 +411,7 @@ export class Peers {
   }
 
   /** The lowest-ranked peer that reports a failure accepted by `counts`, or null. */
-  failure(
-    counts: (code: string) => boolean = () => true,
-  ): ({ rank: number } & NonNullable<Frame['failure']>) | null {
+  failure(counts: (code: string) => boolean = () => true): PeerFailure | null {
     for (const rank of this.ranks) {
       const failure = this.get(rank).frame?.failure;
       if (failure && counts(failure.code)) return { rank, ...failure };
@@ -447,12 +429,9 @@ export class Peers {
 
   /** The lowest watched rank that has been silent for `ttlMs` and has not left, or null. */
   lost(now: number, ttlMs: number): number | null {
-    for (const rank of this.watched) {
-      const register = this.get(rank);
-      if (register.frame?.lifecycle === 'left') continue;
-      if (register.silentForMs(now) > ttlMs) return rank;
-    }
-    return null;
+    const isLost = (register: PeerRegister): boolean =>
+      register.frame?.lifecycle !== 'left' && register.silentForMs(now) > ttlMs;
+    return this.watched.find((rank) => isLost(this.get(rank))) ?? null;
   }
 }
 

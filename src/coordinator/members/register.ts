@@ -15,7 +15,7 @@
  * the register is written only in place for a while [P-18].
  */
 import { invariant } from '../../base/errors/assert.ts';
-import { FlockstepError, isFlockstepError, isProgrammingError } from '../../base/errors/errors.ts';
+import { FlockstepError, hasCode } from '../../base/errors/errors.ts';
 import { FRAME, type Frame } from '../../base/records/record-kinds.ts';
 import type { Clock } from '../../base/ports/clock.ts';
 import {
@@ -30,6 +30,7 @@ import { HEARTBEAT_MS } from '../../base/records/limits.ts';
 import type { RegisterWriter, TrailWriter } from '../../base/ports/directory.ts';
 import type { CarrierControl } from './carrier.ts';
 import { withRetryTime } from '../../base/async/retry-policy.ts';
+import { isExpectedFailure } from '../../base/errors/expected-failures.ts';
 
 /** Upper bound of the bytes that schema, sequence and digest add to a frame's state. */
 const SEAL_BYTES_MAX = 256;
@@ -56,11 +57,21 @@ const IN_PLACE_MS = 0.8 * HEARTBEAT_MS;
 /** Delay before frame files are tried again after a failure. */
 const FRAME_FILES_RETRY_MS = 5_000;
 
-/** Support for frame files. Without it, the register is written only in place. */
-export interface OwnCarrier {
-  readonly control: CarrierControl;
-  /** Creates the directory of frame files. Called when the first one is written. */
-  readonly openFrameFiles: () => TrailWriter;
+interface RegisterOptions {
+  readonly clock: Pick<Clock, 'now'>;
+  readonly memberTtlMs: number;
+  readonly writer: RegisterWriter;
+  readonly capacity: number;
+  /** The part of the capacity that is kept for calls. */
+  readonly callRoomBytes?: number;
+  /** Support for frame files. Without it, the register is written only in place. */
+  readonly carrier?: {
+    readonly control: CarrierControl;
+    /** Creates the directory of frame files. Called when the first one is written. */
+    readonly openFrameFiles: () => TrailWriter;
+  };
+  readonly initial: FrameState;
+  readonly onError: (error: unknown) => void;
 }
 
 /** Notified when this master holds work and was silent for long enough to be evicted. */
@@ -71,26 +82,21 @@ export interface SilenceListener {
 
 export class OwnRegister {
   readonly capacity: number;
-  private readonly callRoomBytes: number;
-  private readonly writer: RegisterWriter;
-  private readonly carrier: OwnCarrier | null;
+  silenceListener: SilenceListener | null = null;
+  private readonly options: RegisterOptions;
   private frameFiles: TrailWriter | null = null;
   private frameFilesFailedAtMs = Number.NEGATIVE_INFINITY;
   /** Describes the last frame written in place. */
   private inPlace = { sequence: 0, atMs: Number.NEGATIVE_INFINITY, lifecycle: '' };
   /** The carrier that the last frame announced for its successors. */
   private announced: Frame['carrier']['uses'] = 'in-place';
-  private readonly onError: (error: unknown) => void;
   private state: FrameState;
   private sequence = 0;
   private flushScheduled = false;
   private closed = false;
   /** The key is the endpoint whose mail the announcer lists. */
   private readonly announcers = new Map<string, CallAnnouncer>();
-  private silenceListener: SilenceListener | null = null;
   private readonly line: Buffer;
-  private readonly clock: Pick<Clock, 'now'>;
-  private readonly memberTtlMs: number;
   /** When the last successful write began, on this master's clock. */
   private writtenAtMs: number;
   /** The error of the last write, if it failed. */
@@ -98,31 +104,12 @@ export class OwnRegister {
   /** Number of consecutive failed writes. */
   private failures = 0;
 
-  constructor(options: {
-    clock: Pick<Clock, 'now'>;
-    memberTtlMs: number;
-    writer: RegisterWriter;
-    capacity: number;
-    /** The part of the capacity that is kept for calls. */
-    callRoomBytes?: number;
-    carrier?: OwnCarrier;
-    initial: FrameState;
-    onError: (error: unknown) => void;
-  }) {
-    this.writer = options.writer;
-    this.carrier = options.carrier ?? null;
+  constructor(options: RegisterOptions) {
+    this.options = options;
     this.capacity = options.capacity;
-    this.callRoomBytes = options.callRoomBytes ?? 0;
     this.line = Buffer.alloc(options.capacity);
     this.state = options.initial;
-    this.onError = options.onError;
-    this.clock = options.clock;
-    this.memberTtlMs = options.memberTtlMs;
     this.writtenAtMs = options.clock.now();
-  }
-
-  setSilenceListener(silenceListener: SilenceListener): void {
-    this.silenceListener = silenceListener;
   }
 
   /**
@@ -138,11 +125,12 @@ export class OwnRegister {
    */
   checkSilence(): void {
     if (!this.isSilent) return;
-    const silentMs = this.clock.now() - this.writtenAtMs;
-    if (this.isFailing(silentMs)) return this.onError(withRetryTime(this.failure, silentMs));
+    const silentMs = this.options.clock.now() - this.writtenAtMs;
+    if (this.isFailing(silentMs))
+      return this.options.onError(withRetryTime(this.failure, silentMs));
     const text = `this master sent no heartbeat for ${(silentMs / 1000).toFixed(1)} s`;
     // Report each silence once; the listener keeps the master suspended.
-    this.writtenAtMs = this.clock.now();
+    this.writtenAtMs = this.options.clock.now();
     this.silenceListener?.onSilence(
       new FlockstepError('E_EVICTED', `${text}: the others may continue without it`),
     );
@@ -150,8 +138,11 @@ export class OwnRegister {
 
   /** True if this master holds work and may have been evicted for its silence. */
   get isSilent(): boolean {
-    const silentMs = this.clock.now() - this.writtenAtMs;
-    return this.silenceListener?.holdsWork() === true && silentMs > this.memberTtlMs * FENCE_SHARE;
+    const silentMs = this.options.clock.now() - this.writtenAtMs;
+    return (
+      this.silenceListener?.holdsWork() === true &&
+      silentMs > this.options.memberTtlMs * FENCE_SHARE
+    );
   }
 
   get current(): Readonly<FrameState> {
@@ -181,6 +172,12 @@ export class OwnRegister {
     this.state = { ...this.state, ...patch };
   }
 
+  /** Changes the state and writes it now. */
+  publish(patch: Partial<FrameState>): void {
+    this.update(patch);
+    this.flush();
+  }
+
   beat(): void {
     this.update({ heartbeat: this.state.heartbeat + 1, carrier: this.nextCarrier() });
   }
@@ -190,13 +187,13 @@ export class OwnRegister {
    * place.
    */
   get carrierControl(): CarrierControl | null {
-    return this.carrier?.control ?? null;
+    return this.options.carrier?.control ?? null;
   }
 
   private nextCarrier(): Frame['carrier'] {
-    if (this.carrier === null) return this.state.carrier;
-    const next = this.carrier.control.next();
-    const hasFailed = this.clock.now() - this.frameFilesFailedAtMs < FRAME_FILES_RETRY_MS;
+    if (this.options.carrier === undefined) return this.state.carrier;
+    const next = this.options.carrier.control.next();
+    const hasFailed = this.options.clock.now() - this.frameFilesFailedAtMs < FRAME_FILES_RETRY_MS;
     return hasFailed ? { ...next, uses: 'in-place' } : next;
   }
 
@@ -231,11 +228,12 @@ export class OwnRegister {
    * optional work status.
    */
   fits(patch: Partial<FrameState>): boolean {
+    const { callRoomBytes = 0 } = this.options;
     const state = withoutWorkStatus({ ...this.state, ...patch });
     const bytes = Buffer.byteLength(JSON.stringify(state));
     // Skip the exact size, which costs a digest, when far from the limit.
-    if (bytes + SEAL_BYTES_MAX <= this.capacity - this.callRoomBytes) return true;
-    return this.callRoomBytes === 0 && this.encode(state, Number.MAX_SAFE_INTEGER) !== null;
+    if (bytes + SEAL_BYTES_MAX <= this.capacity - callRoomBytes) return true;
+    return callRoomBytes === 0 && this.encode(state, Number.MAX_SAFE_INTEGER) !== null;
   }
 
   /** Writes the current state now. */
@@ -243,7 +241,7 @@ export class OwnRegister {
     this.flushScheduled = false;
     if (this.closed) return;
     this.checkSilence();
-    const beganAtMs = this.clock.now();
+    const beganAtMs = this.options.clock.now();
     const goesInPlace = this.goesInPlace(beganAtMs);
     // In-place writes must alternate lines [P-10], even if frames in between went only to frame
     // files.
@@ -275,18 +273,16 @@ export class OwnRegister {
    * torn.
    */
   private onWriteError(error: unknown): void {
-    const isStore =
-      isFlockstepError(error) && (error.code === 'E_STORE' || error.code === 'E_NO_SPACE');
-    if (!isStore) return this.onError(error);
+    if (!hasCode(error, 'E_STORE', 'E_NO_SPACE')) return this.options.onError(error);
     this.failure = error;
     this.failures += 1;
-    const silentMs = this.clock.now() - this.writtenAtMs;
-    if (this.isFailing(silentMs)) this.onError(withRetryTime(error, silentMs));
+    const silentMs = this.options.clock.now() - this.writtenAtMs;
+    if (this.isFailing(silentMs)) this.options.onError(withRetryTime(error, silentMs));
   }
 
   private isFailing(lastedMs: number): boolean {
-    const { failures, memberTtlMs } = this;
-    return lastsTooLong({ failures, lastedMs, memberTtlMs });
+    const { memberTtlMs } = this.options;
+    return lastsTooLong({ failures: this.failures, lastedMs, memberTtlMs });
   }
 
   private goesInPlace(now: number): boolean {
@@ -310,21 +306,21 @@ export class OwnRegister {
   }
 
   private writeInPlace(line: Uint8Array, sequence: number): void {
-    const atMs = this.clock.now();
-    this.writer.write(line, sequence);
+    const atMs = this.options.clock.now();
+    this.options.writer.write(line, sequence);
     this.inPlace = { sequence, atMs, lifecycle: this.state.lifecycle };
   }
 
   /** Returns false on failure. The frame is then written in place, where readers see it later. */
   private writeFrameFile(line: Uint8Array, sequence: number): boolean {
-    if (this.carrier === null) return false;
+    if (this.options.carrier === undefined) return false;
     try {
-      this.frameFiles ??= this.carrier.openFrameFiles();
+      this.frameFiles ??= this.options.carrier.openFrameFiles();
       this.frameFiles.write(frameBytesOf(line), sequence);
       return true;
     } catch (error) {
-      if (!isFlockstepError(error) || isProgrammingError(error)) throw error;
-      this.frameFilesFailedAtMs = this.clock.now();
+      if (!isExpectedFailure(error)) throw error;
+      this.frameFilesFailedAtMs = this.options.clock.now();
       this.state = { ...this.state, carrier: { ...this.state.carrier, uses: 'in-place' } };
       return false;
     }
@@ -349,11 +345,11 @@ export class OwnRegister {
     if (this.flushScheduled) this.flush();
     this.closed = true;
     try {
-      this.writer.close();
+      this.options.writer.close();
     } catch (error) {
       // A late write-back error must not be thrown during shutdown, where it would hide the first
       // cause.
-      this.onError(error);
+      this.options.onError(error);
     }
   }
 

@@ -8,8 +8,8 @@
 import { FlockstepError, knownCode } from '../../base/errors/errors.ts';
 import { sealRecord } from '../../base/records/envelope.ts';
 import { MASTERS_INLINE_MAX } from '../../base/records/limits.ts';
-import { VIEW, type Roster, type View } from '../../base/records/record-kinds.ts';
-import { foundedBy, isRetirement, latestViewNumber, rankIn, type Member } from './rules/view.ts';
+import type { Roster, View } from '../../base/records/record-kinds.ts';
+import { foundedBy, rankIn, type Member } from './rules/view.ts';
 import { layout } from '../../base/records/layout.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { CandidatePace } from './candidate-pace.ts';
@@ -24,8 +24,8 @@ import {
 import { withRetry } from '../../base/async/retry-policy.ts';
 import { isStopAnnounced } from './rules/register.ts';
 import { removeFrameFiles } from './frame-files.ts';
-import { readRecord } from '../../base/async/record-reader.ts';
 import { parentOf } from '../../base/strings/paths.ts';
+import { latestView } from './stored-view.ts';
 
 export interface Joined {
   readonly view: View;
@@ -56,7 +56,7 @@ const announce = async (context: RendezvousContext): Promise<Roster> => {
  */
 const propose = async (
   context: RendezvousContext,
-  { latestView: previous, retirement }: RosterReader,
+  { previous, retirement }: RosterReader,
   members: readonly Member[],
 ): Promise<void> => {
   const { directory, roster, random } = context;
@@ -94,22 +94,16 @@ const propose = async (
  */
 const sweepPrevious = async (
   directory: SharedDirectory,
-  previous: View | null,
+  previous: View,
   reader: RosterReader,
 ): Promise<void> => {
-  for (const { incarnation } of previous?.members ?? []) {
+  for (const { incarnation } of previous.members) {
     if (!isStopAnnounced(reader.frameOf(incarnation))) {
       await directory.remove(layout.register(incarnation));
       await removeFrameFiles(directory, incarnation);
     }
-    await directory.remove(layout.rosterRecord(previous?.run ?? '', incarnation));
+    await directory.remove(layout.rosterRecord(previous.run, incarnation));
   }
-};
-
-const joinedIn = (view: View | null, incarnation: string): Joined | null => {
-  const rank = view === null ? null : rankIn(view, incarnation);
-  if (view === null || rank === null) return null;
-  return { view, rank, resumed: view.previous !== '' };
 };
 
 /**
@@ -117,9 +111,11 @@ const joinedIn = (view: View | null, incarnation: string): Joined | null => {
  * and others.
  */
 export const rendezvous = async (given: RendezvousContext): Promise<Joined> => {
-  const { clock, own, directory, probation } = given;
-  let deadline = clock.now() + given.joinTimeoutMs;
-  let context = given.anyRun ? ofRun(given, await runOfDirectory(given)) : given;
+  const { clock, own, directory, probation, options } = given;
+  const anyRun = options.join?.anyRun === true;
+  let deadline = clock.now() + options.joinTimeoutMs;
+  let context = given;
+  if (anyRun) context = ofRun(given, (await latestView(given, withHeartbeat(given)))?.run);
   let reader = new RosterReader(context, await announce(context));
   // Each write on this host would otherwise wake every candidate.
   given.wakeup.follow?.([], { othersToo: false });
@@ -129,17 +125,17 @@ export const rendezvous = async (given: RendezvousContext): Promise<Joined> => {
   for (;;) {
     const turnAtMs = clock.now();
     await withRetry(directory, () => reader.poll());
-    const latest = reader.latestView;
-    if (given.anyRun && latest !== null && latest.run !== context.roster.run) {
+    const latest = reader.previous;
+    if (anyRun && latest !== null && latest.run !== context.roster.run) {
       context = ofRun(given, latest.run);
       reader = new RosterReader(context, await announce(context), latest.view);
       continue;
     }
-    const joined = joinedIn(latest, own.current.incarnation);
-    if (joined !== null) {
-      const isFounder = joined.rank === 0 && joined.view.cause.kind === 'founded';
-      if (isFounder) await sweepPrevious(directory, previous, reader);
-      return joined;
+    const rank = latest && rankIn(latest, own.current.incarnation);
+    if (latest !== null && rank !== null) {
+      const isFounder = rank === 0 && latest.cause.kind === 'founded';
+      if (isFounder && previous !== null) await sweepPrevious(directory, previous, reader);
+      return { view: latest, rank, resumed: latest.previous !== '' };
     }
     pace.answer(reader);
     previous = latest;
@@ -156,7 +152,7 @@ export const rendezvous = async (given: RendezvousContext): Promise<Joined> => {
       continue;
     }
     if (judgement.why !== why) context.onWait((why = judgement.why));
-    await context.onTurn?.();
+    await context.onTurn();
     checkStopped(context);
     if (clock.now() >= deadline) throw timeoutError(context, why + reader.startedText);
     await pace.sleep(reader);
@@ -166,17 +162,7 @@ export const rendezvous = async (given: RendezvousContext): Promise<Joined> => {
   }
 };
 
-/** The run of the latest view, or this master's own run if there is no job. */
-const runOfDirectory = async (context: RendezvousContext): Promise<string> => {
-  const { directory, roster } = context;
-  const names = await withRetry(directory, () => directory.listFresh(layout.views));
-  const latest = latestViewNumber(names ?? []);
-  if (latest === 0) return roster.run;
-  const view = await readRecord(context, layout.view(latest), VIEW, withHeartbeat(context));
-  return isRetirement(view) ? roster.run : view.run;
-};
-
-const ofRun = (context: RendezvousContext, run: string): RendezvousContext => {
+const ofRun = (context: RendezvousContext, run = context.roster.run): RendezvousContext => {
   context.own.update({ run });
   return { ...context, roster: { ...context.roster, run } };
 };
@@ -196,7 +182,7 @@ const otherRelease = ({ directory }: RendezvousContext, other: string): Flockste
 const timeoutError = (context: RendezvousContext, why: string): FlockstepError => {
   const { trouble } = context.probation;
   const cause = trouble === '' ? '' : ` (its lock could not be proved with them: ${trouble})`;
-  const late = `${why} after ${Math.round(context.joinTimeoutMs / 1000)} s${cause}`;
+  const late = `${why} after ${Math.round(context.options.joinTimeoutMs / 1000)} s${cause}`;
   const full = context.lacksRoom?.() ?? '';
   if (full !== '') return new FlockstepError('E_NO_SPACE', `${late}, and ${full}`);
   const roster = context.directory.hostPath(layout.roster(context.roster.run));

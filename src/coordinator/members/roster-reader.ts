@@ -52,6 +52,7 @@ import {
 import type { OwnRegister } from './register.ts';
 import type { LockKind } from '../../base/records/lock-kinds.ts';
 import { stoppedEarly } from './events.ts';
+import type { MembershipOptions } from './options.ts';
 
 /** The candidate's side of its probations [P-196]. */
 export interface CandidateProbation {
@@ -65,29 +66,19 @@ export interface CandidateProbation {
   follow(view: View | null, invitations: readonly Invitation[]): void;
 }
 
-export interface RendezvousContext extends Pick<
-  ControlPorts,
-  'directory' | 'clock' | 'random' | 'isMissing' | 'readsQuickly' | 'wakeup'
-> {
+export interface RendezvousContext extends ControlPorts {
+  readonly options: MembershipOptions;
   readonly own: OwnRegister;
   /** This master's roster record, without its digest. */
   readonly roster: Omit<Roster, 'digest'>;
-  /** True to join whichever run is live in the directory, false to join only `roster.run`. */
-  readonly anyRun: boolean;
-  /** True if this master may join live masters of its own run [P-23]. */
-  readonly mayJoin: boolean;
   readonly probation: CandidateProbation;
   /** Called with the latest view before this master proposes the next one. Throws to prevent that. */
   readonly beforeFounding: (latest: View | null) => Promise<void>;
-  readonly joinTimeoutMs: number;
   /** The kind of lock that a view uses, or null while that is unknown. */
-  readonly lockOf?: (view: View) => LockKind | null;
-  readonly lacksRoom?: () => string;
-  readonly memberTtlMs: number;
-  readonly clusterTimeoutMs: number;
+  readonly lockOf: (view: View) => LockKind | null;
   readonly stopped: () => boolean;
   /** Called while the master waits, before `stopped` is asked. */
-  readonly onTurn?: () => Promise<void>;
+  readonly onTurn: () => Promise<void>;
   readonly mayFound?: (() => boolean) | undefined;
   /** Called when the reason for waiting changes. */
   readonly onWait: (why: string) => void;
@@ -124,8 +115,12 @@ export const rendezvousMessageOf = (frame: Frame | null): Partial<RendezvousMess
 const aliveAfterMs = (memberTtlMs: number): number => Math.min(memberTtlMs / 2, 2_000);
 
 /** The next candidate takes the place of a gatherer that has missed several heartbeats. */
-const gathererSilentMs = ({ roster, memberTtlMs }: RendezvousContext): number =>
-  Math.max(2_000, 4 * largeViewBeatMs(roster.size, paceFor(memberTtlMs, false)));
+const gathererSilentMs = ({ size, memberTtlMs }: MembershipOptions): number =>
+  Math.max(2_000, 4 * largeViewBeatMs(size, paceFor(memberTtlMs, false)));
+
+/** The masters that have a record in this listing of the roster. */
+export const incarnationsIn = (names: readonly string[]): string[] =>
+  names.map((name) => (name.endsWith('.json') ? name.slice(0, -5) : '')).filter(isIncarnation);
 
 export const checkStopped = ({ stopped }: RendezvousContext): void => {
   if (stopped()) throw stoppedEarly('the masters had met');
@@ -146,12 +141,15 @@ export const withHeartbeat = (context: RendezvousContext): WaitOptions => ({
 export class RosterReader {
   /** As of the last poll. */
   invitations: readonly Invitation[] = [];
+  /** The latest view. Null if there is none, or if it has retired its job. */
+  previous: View | null = null;
+  /** The latest view, if it has retired its job. */
+  retirement: View | null = null;
   private readonly context: RendezvousContext;
+  private readonly waiting: WaitOptions;
   private readonly self: Roster;
   private readonly rosters = new Map<string, Roster>();
   private readonly registers = new Map<string, PeerRegister>();
-  private previous: View | null = null;
-  private retired: View | null = null;
   private knownLock: { readonly view: View; readonly kind: LockKind } | null = null;
   /** Number of names in this run's roster, including members. */
   private announced = 0;
@@ -164,6 +162,7 @@ export class RosterReader {
 
   constructor(context: RendezvousContext, self: Roster, unnamedUpTo: number | null = null) {
     this.context = context;
+    this.waiting = withHeartbeat(context);
     this.self = self;
     this.unnamedUpTo = unnamedUpTo;
   }
@@ -208,13 +207,14 @@ export class RosterReader {
 
   /** The time until a member of the latest view may next count as lost. */
   get untilLossMs(): number {
-    const { clock, memberTtlMs } = this.context;
-    const silences = this.memberRegisters.map((register) => register.silentForMs(clock.now()));
-    return Math.min(...silences.map((silentMs) => untilLostMs(silentMs, memberTtlMs)));
+    const { clock, options } = this.context;
+    const silences = this.registersOf(this.members).map((each) => each.silentForMs(clock.now()));
+    return Math.min(...silences.map((silentMs) => untilLostMs(silentMs, options.memberTtlMs)));
   }
 
-  private get memberRegisters(): PeerRegister[] {
-    return this.registersOf((this.previous?.members ?? []).map(({ incarnation }) => incarnation));
+  /** The incarnations of the latest view. */
+  private get members(): string[] {
+    return (this.previous?.members ?? []).map(({ incarnation }) => incarnation);
   }
 
   private registersOf(incarnations: readonly string[]): PeerRegister[] {
@@ -260,44 +260,36 @@ export class RosterReader {
         ? []
         : this.candidates.filter((each) => !this.hasAnswered(each));
       const candidates = new Set([...this.gatherers, ...awaited]);
-      return [...this.memberRegisters, ...this.registersOf([...candidates])];
+      return this.registersOf([...this.members, ...candidates]);
     }
-    const { clock, memberTtlMs } = this.context;
+    const { clock, options } = this.context;
     const { root } = this;
     const all = [...this.registers.values()];
     if (!this.joinsLargeView || root === undefined) return all;
     const isAlive = (register: PeerRegister): boolean =>
-      !hasEnded(register.frame) && register.silentForMs(clock.now()) < memberTtlMs / 4;
+      !hasEnded(register.frame) && register.silentForMs(clock.now()) < options.memberTtlMs / 4;
     if (isAlive(root)) return [root];
-    const other = this.memberRegisters.find((register) => register.hasMoved && isAlive(register));
+    const other = this.registersOf(this.members).find((each) => each.hasMoved && isAlive(each));
     return other === undefined ? all : [root, other];
   }
 
   /** The first members of the latest view, each with the last sequence number read. */
   get heard(): RendezvousMessage['heard'] {
-    return (this.previous?.members ?? []).slice(0, ANSWERED_MAX).flatMap(({ incarnation }) => {
+    return this.members.slice(0, ANSWERED_MAX).flatMap((incarnation) => {
       const sequence = this.registers.get(incarnation)?.frame?.sequence;
       return sequence === undefined ? [] : [{ incarnation, sequence }];
     });
   }
 
   judge(): Judgement {
-    const { context, self } = this;
+    const { self } = this;
+    const { failFast, join } = this.context.options;
     const snapshot = this.snapshot();
-    const isJoining = self.wants === 'join' || (context.mayJoin && hasLiveOwnRun(snapshot));
+    const isJoining = self.wants === 'join' || (failFast !== true && hasLiveOwnRun(snapshot));
     if (!isJoining) return judgeRendezvous(snapshot);
-    const rosters = (this.previous?.members ?? []).map(({ incarnation }) =>
-      this.rosters.get(incarnation),
-    );
-    const member = rosters.find((each) => each !== undefined) ?? null;
+    const [member = null] = this.members.flatMap((each) => this.rosters.get(each) ?? []);
     const lock = self.lock === 'auto' ? null : this.lockInUse();
-    return judgeJoin({
-      self,
-      previous: snapshot.previous,
-      member,
-      lock,
-      requiresRun: !context.anyRun,
-    });
+    return judgeJoin({ ...snapshot, member, lock, requiresRun: join?.anyRun !== true });
   }
 
   private lockInUse(): LockKind | null {
@@ -305,19 +297,9 @@ export class RosterReader {
     if (view === null) return null;
     // Reading the evidence of a large view costs too much for every poll.
     if (this.knownLock?.view === view) return this.knownLock.kind;
-    const kind = this.context.lockOf?.(view) ?? null;
+    const kind = this.context.lockOf(view);
     if (kind !== null) this.knownLock = { view, kind };
     return kind;
-  }
-
-  /** Null if there is none, or if it has retired its job. */
-  get latestView(): View | null {
-    return this.previous;
-  }
-
-  /** The latest view, if it has retired its job. */
-  get retirement(): View | null {
-    return this.retired;
   }
 
   /**
@@ -363,13 +345,13 @@ export class RosterReader {
     const { directory } = this.context;
     const latest = latestViewNumber(directory.listFresh(layout.views) ?? []);
     this.unnamedUpTo ??= latest;
-    if (latest === ((this.previous ?? this.retired)?.view ?? 0)) return;
+    if (latest === ((this.previous ?? this.retirement)?.view ?? 0)) return;
     const path = layout.view(latest);
-    const view = await readRecord(this.context, path, VIEW, withHeartbeat(this.context));
+    const view = await readRecord(this.context, path, VIEW, this.waiting);
     const fault = viewFault(view, latest);
     if (fault !== '') throw damagedRecord(directory, path, fault);
     if (rankIn(view, this.self.incarnation) === null) await this.checkUnnamed(latest);
-    [this.previous, this.retired] = isRetirement(view) ? [null, view] : [view, null];
+    [this.previous, this.retirement] = isRetirement(view) ? [null, view] : [view, null];
   }
 
   private watchedOf({ members }: View): readonly Member[] {
@@ -382,12 +364,7 @@ export class RosterReader {
    */
   private async checkUnnamed(latest: number): Promise<void> {
     for (let number = (this.unnamedUpTo ?? latest) + 1; number < latest; number++) {
-      const view = await readRecord(
-        this.context,
-        layout.view(number),
-        VIEW,
-        withHeartbeat(this.context),
-      );
+      const view = await readRecord(this.context, layout.view(number), VIEW, this.waiting);
       if (rankIn(view, this.self.incarnation) === null) continue;
       throw new FlockstepError('E_EVICTED', EVICTED_TEXT, { details: { view: latest } });
     }
@@ -400,10 +377,8 @@ export class RosterReader {
     const waking = new Set(names.filter(isWakeupFile).map(incarnationOfWakeup));
     this.invitations = invitationsIn(names);
     this.announced = names.length - this.invitations.length;
-    const listed = names
-      .map((name) => (name.endsWith('.json') ? name.slice(0, -5) : ''))
-      .filter((incarnation) => isIncarnation(incarnation));
-    const members = (this.previous?.members ?? []).map(({ incarnation }) => incarnation);
+    const listed = incarnationsIn(names);
+    const { members } = this;
     const earlier = new Set(members);
     this.candidates = listed.filter((incarnation) => !earlier.has(incarnation));
     this.gatherers = followsFirst(this.self)
@@ -425,12 +400,12 @@ export class RosterReader {
   }
 
   private presenceOf(incarnation: string): Presence {
-    const { context } = this;
+    const { options } = this.context;
     const register = this.registers.get(incarnation);
     if (register === undefined) return 'unknown';
     if (hasEnded(register.frame)) return 'ended';
     // Only a poll shows silence. The time since then may be a stall of this master.
-    if (register.silentForMs(register.polledAt) > gathererSilentMs(context)) return 'silent';
+    if (register.silentForMs(register.polledAt) > gathererSilentMs(options)) return 'silent';
     return register.hasMoved ? 'advancing' : 'unknown';
   }
 
@@ -439,12 +414,7 @@ export class RosterReader {
     for (const incarnation of incarnations) {
       if (this.rosters.has(incarnation)) continue;
       const path = layout.rosterRecord(roster.run, incarnation);
-      const record = await readUnlessRemoved(
-        this.context,
-        path,
-        ROSTER,
-        withHeartbeat(this.context),
-      );
+      const record = await readUnlessRemoved(this.context, path, ROSTER, this.waiting);
       // The record of a master that has ended may have been removed since the listing.
       if (record === null) continue;
       if (record.incarnation !== incarnation || record.run !== roster.run)
@@ -484,7 +454,7 @@ export class RosterReader {
   snapshot(): RendezvousSnapshot {
     const candidates: Candidate[] = [{ roster: this.self, live: true, failure: null }];
     // Members of the previous view are judged as members, not as candidates.
-    const earlier = new Set(this.previous?.members.map((member) => member.incarnation));
+    const earlier = new Set(this.members);
     for (const [incarnation, roster] of this.rosters) {
       const register = this.registers.get(incarnation);
       if (register === undefined || earlier.has(incarnation)) continue;
@@ -526,9 +496,9 @@ export class RosterReader {
     const frame = register?.frame ?? null;
     if (hasEnded(frame)) return { member, state: 'gone' };
     if (register === undefined) return { member, state: 'unknown' };
-    const { memberTtlMs, clock } = this.context;
+    const { memberTtlMs } = this.context.options;
     const isMissing = (): boolean => this.context.isMissing?.(member) === true;
-    const isSilent = isLost(register.silentForMs(clock.now()), memberTtlMs, isMissing);
+    const isSilent = isLost(register.silentForMs(this.context.clock.now()), memberTtlMs, isMissing);
     if (!isSilent && register.hasMoved && register.movedAfterMs >= aliveAfterMs(memberTtlMs))
       return { member, state: 'alive' };
     if (!isSilent) return { member, state: 'unknown' };

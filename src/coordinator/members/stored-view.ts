@@ -3,7 +3,12 @@ import { layout } from '../../base/records/layout.ts';
 import { MEMBERSHIP_DEFAULTS } from './options.ts';
 import { ROSTER, VIEW, type Roster, type View } from '../../base/records/record-kinds.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
-import { readRecord, readRecordOnce, type ReadPorts } from '../../base/async/record-reader.ts';
+import {
+  readRecord,
+  readRecordOnce,
+  type ReadPorts,
+  type WaitOptions,
+} from '../../base/async/record-reader.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
 import { isRetirement, latestViewNumber } from './rules/view.ts';
 
@@ -29,10 +34,10 @@ export const memberTtlOf = (directory: SharedDirectory, { run, members }: Member
   );
 
 /** Null if there is no view, or the latest one has retired its job. */
-export const latestView = async (ports: ReadPorts): Promise<View | null> => {
+export const latestView = async (ports: ReadPorts, waiting?: WaitOptions): Promise<View | null> => {
   const { directory } = ports;
   const names = await withRetry(directory, () => directory.listFresh(layout.views));
   const latest = latestViewNumber(names ?? []);
-  const view = latest === 0 ? null : await readRecord(ports, layout.view(latest), VIEW);
+  const view = latest === 0 ? null : await readRecord(ports, layout.view(latest), VIEW, waiting);
   return view === null || isRetirement(view) ? null : view;
 };

@@ -6,7 +6,7 @@
  * Guarantee: silence is timed on this master's monotonic clock, and its own stalls restart the
  * timers [P-172].
  */
-import { FlockstepError, isFlockstepError, knownCode } from '../../base/errors/errors.ts';
+import { FlockstepError, knownCode, hasCode } from '../../base/errors/errors.ts';
 import { layout } from '../../base/records/layout.ts';
 import { OWN_NAME_TIMEOUT_MS } from '../../base/records/limits.ts';
 import { ABORT, VIEW, type View } from '../../base/records/record-kinds.ts';
@@ -17,6 +17,7 @@ import { paceOf } from './pace.ts';
 import { PolledRead } from '../../base/async/retry-policy.ts';
 import { damagedRecord, readRecord } from '../../base/async/record-reader.ts';
 import type { ViewChange } from './view-change.ts';
+import type { PeerFailure } from './peers.ts';
 
 /** If two checks are this much further apart than expected, this master itself was stalled. */
 const SELF_STOPPED_MS = 2_000;
@@ -24,11 +25,17 @@ const LISTING_MS = 1_000;
 /** Read options for a name that was just listed. */
 const LISTED = { absentMs: OWN_NAME_TIMEOUT_MS };
 
+const peerFailure = (view: View, { code, rank, text, failedGeneration }: PeerFailure): Error =>
+  new FlockstepError(knownCode(code), `${nameOfRank(view, rank)} failed: ${text}`, {
+    details: { failedGeneration },
+  });
+
 export class ViewMonitor {
+  /** The time of the last check, on this master's clock. */
+  checkedAtMs: number;
   private readonly membership: ViewMembership;
   private readonly change: ViewChange | null;
   private listedAtMs = Number.NEGATIVE_INFINITY;
-  private checkedAtMs: number;
   private readonly views: PolledRead;
   private readonly aborts: PolledRead;
 
@@ -45,11 +52,6 @@ export class ViewMonitor {
     const { directory } = membership.ports;
     this.views = new PolledRead(directory);
     this.aborts = new PolledRead(directory);
-  }
-
-  /** The time of the last check, on this master's clock. */
-  get lastCheckMs(): number {
-    return this.checkedAtMs;
   }
 
   /**
@@ -100,7 +102,7 @@ export class ViewMonitor {
       await this.newerView();
       return null;
     } catch (error) {
-      if (isFlockstepError(error) && error.code === 'E_EVICTED') return error;
+      if (hasCode(error, 'E_EVICTED')) return error;
       throw error;
     }
   }
@@ -108,12 +110,7 @@ export class ViewMonitor {
   private checkFailures(): void {
     const { peers, view } = this.membership;
     const failure = peers.failure(this.change === null ? undefined : endsJob);
-    if (failure === null) return;
-    throw new FlockstepError(
-      knownCode(failure.code),
-      `${nameOfRank(view, failure.rank)} failed: ${failure.text}`,
-      { details: { failedGeneration: failure.failedGeneration } },
-    );
+    if (failure !== null) throw peerFailure(view, failure);
   }
 
   private checkLost(now: number): void {
@@ -133,12 +130,7 @@ export class ViewMonitor {
     const { directory } = ports;
     const names = this.aborts.poll(() => directory.listFresh(layout.aborts));
     if (names?.includes(`${view.view}.json`) !== true) return;
-    const record = await readRecord(ports, layout.abort(view.view), ABORT, LISTED);
-    throw new FlockstepError(
-      knownCode(record.code),
-      `${nameOfRank(view, record.rank)} failed: ${record.text}`,
-      { details: { failedGeneration: record.failedGeneration } },
-    );
+    throw peerFailure(view, await readRecord(ports, layout.abort(view.view), ABORT, LISTED));
   }
 
   /**

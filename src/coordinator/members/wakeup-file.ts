@@ -7,7 +7,6 @@
  */
 import type { SharedDirectory, SharedPath } from '../../base/ports/directory.ts';
 import { layout } from '../../base/records/layout.ts';
-import type { View } from '../../base/records/record-kinds.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
 const ENDING = '.bell';
@@ -15,48 +14,20 @@ const ENDING = '.bell';
 export const wakeupPath = (run: string, incarnation: string): SharedPath =>
   `${layout.roster(run)}/${incarnation}${ENDING}`;
 
-/** An existing wake-up file is not an error: it has the same effect. */
-const createAt = (directory: SharedDirectory, path: SharedPath): Promise<unknown> =>
-  directory.createOnce(path, Buffer.from('\n'), { durable: false, alone: true });
-
 /**
  * Rank 0 of a large run creates one to identify itself to the other candidates [P-190], and a caller from
- * outside the view to make root list its mail [P-244].
+ * outside the view to make root list its mail [P-244]. An existing file has the same effect.
  */
 export const wakeRoot = async (
   directory: SharedDirectory,
   run: string,
   incarnation: string,
 ): Promise<void> => {
-  await createAt(directory, wakeupPath(run, incarnation));
+  const options = { durable: false, alone: true };
+  await directory.createOnce(wakeupPath(run, incarnation), Buffer.from('\n'), options);
 };
 
 export const incarnationOfWakeup = (name: string): string => name.slice(0, -ENDING.length);
-
-export class RootWakeup {
-  private readonly directory: SharedDirectory;
-  /** Null if this master is root. */
-  private readonly path: SharedPath | null;
-  private waking: Promise<unknown> | null = null;
-
-  constructor(directory: SharedDirectory, view: View, incarnation: string) {
-    const isRoot = view.members[0]?.incarnation === incarnation;
-    this.directory = directory;
-    this.path = isRoot ? null : wakeupPath(view.run, incarnation);
-  }
-
-  wakeRoot(): void {
-    if (this.path === null) return;
-    this.waking = createAt(this.directory, this.path).catch(ignoreFailure);
-  }
-
-  /** Removes the wake-up file, because root may no longer be there to do so. */
-  async close(): Promise<void> {
-    if (this.path === null || this.waking === null) return;
-    await this.waking;
-    await this.directory.remove(this.path);
-  }
-}
 
 export const isWakeupFile = (name: string): boolean => name.endsWith(ENDING);
 

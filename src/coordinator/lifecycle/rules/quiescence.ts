@@ -26,10 +26,8 @@ export interface OwnState {
   readonly ledger: string;
 }
 
-export interface PeerState {
+export interface PeerState extends OwnState {
   readonly rank: number;
-  readonly idle: boolean;
-  readonly ledger: string;
   readonly vote: Vote | null;
 }
 
@@ -99,7 +97,7 @@ const countVotes = (
     };
   if (votes.includes(null)) return { gate };
   return {
-    gate: { state: 'committing', token: gate.token, ledger: gate.ledger },
+    gate: { ...gate, state: 'committing' },
     ballot: { token: gate.token, verdict: 'commit' },
   };
 };
@@ -108,17 +106,13 @@ const countCommits = (
   gate: Extract<RootGate, { state: 'committing' }>,
   peers: readonly PeerState[],
 ): RootStep => {
-  for (const peer of peers) {
-    if (peer.vote?.token !== gate.token || !peer.vote.idle)
-      return {
-        gate: {
-          state: 'conflict',
-          text: `master ${peer.rank} found work after all masters had agreed that none is left`,
-        },
-      };
+  const retracted = peers.find(({ vote }) => vote?.token !== gate.token || !vote.idle);
+  if (retracted !== undefined) {
+    const text = `master ${retracted.rank} found work after all masters had agreed that none is left`;
+    return { gate: { state: 'conflict', text } };
   }
   if (!peers.every((peer) => peer.vote?.committed === true)) return { gate };
-  return { gate: { state: 'done', token: gate.token, ledger: gate.ledger } };
+  return { gate: { ...gate, state: 'done' } };
 };
 
 export type PeerGate =
@@ -164,7 +158,7 @@ const stepPrepared = (
   if (ballot.verdict === 'prepare') return { gate };
   check(self.ledger === gate.ledger, 'a prepared master has written no transaction');
   return {
-    gate: { state: 'committed', token: gate.token, ledger: gate.ledger },
+    gate: { ...gate, state: 'committed' },
     vote: { token: gate.token, idle: true, ledger: gate.ledger, committed: true },
   };
 };

@@ -150,12 +150,10 @@ const compared = (measurement: CarrierMeasurement, now: number): CarrierMeasurem
 const isSettled = (measurement: CarrierMeasurement, now: number): boolean =>
   measurement.compared >= CARRIER_FRAMES && now - measurement.comparedFromMs >= CARRIER_WINDOW_MS;
 
-const sum = (values: readonly number[]): number =>
-  values.reduce((total, value) => total + value, 0);
 const isLate = (measurements: readonly WayDelay[]): boolean =>
   measurements.some(({ longestMs }) => longestMs >= CARRIER_LATE_MS);
 const lateness = (measurements: readonly WayDelay[]): number =>
-  sum(measurements.map(({ totalMs, delayMs }) => totalMs + delayMs));
+  measurements.reduce((sum, { totalMs, delayMs }) => sum + (totalMs + delayMs), 0);
 
 /** A reader's report, from its measurements of all writers that it reads. */
 export const carrierReport = (

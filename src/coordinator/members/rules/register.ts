@@ -186,13 +186,8 @@ export const decodeLine = (line: Uint8Array, previous: Frame | null = null): Lin
     : { kind: 'damaged', reason: opened.reason };
 };
 
-export type RegisterReading =
-  | { readonly kind: 'frame'; readonly frame: Frame }
-  | { readonly kind: 'blank' }
-  | { readonly kind: 'damaged'; readonly reason: string };
-
 /** The valid line with the higher sequence. A damaged line beside a whole one is normal. */
-export const choose = (a: LineReading, b: LineReading): RegisterReading => {
+export const choose = (a: LineReading, b: LineReading): LineReading => {
   if (a.kind === 'frame' && b.kind === 'frame') return a.frame.sequence >= b.frame.sequence ? a : b;
   if (a.kind === 'frame') return a;
   if (b.kind === 'frame') return b;

@@ -40,10 +40,7 @@ export interface RendezvousSnapshot {
 }
 
 /** True if masters of this run are still alive, so that a restarted master joins them [P-23]. */
-export const hasLiveOwnRun = ({
-  self,
-  previous,
-}: Pick<RendezvousSnapshot, 'self' | 'previous'>): boolean =>
+export const hasLiveOwnRun = ({ self, previous }: RendezvousSnapshot): boolean =>
   previous?.view.run === self.run && previous.members.some(({ state }) => state === 'alive');
 
 export type Judgement =
@@ -65,11 +62,7 @@ export type Judgement =
  * In a large ranked run only rank 0 reads all candidates, which avoids a quadratic number of reads
  * [P-190].
  */
-export const followsFirst = ({
-  rank,
-  size,
-  wants,
-}: Pick<Roster, 'rank' | 'size' | 'wants'>): boolean =>
+export const followsFirst = ({ rank, size, wants }: Roster): boolean =>
   wants === 'found' && rank !== null && rank !== 0 && size > MASTERS_INLINE_MAX;
 
 const refuse = (code: string, text: string): Judgement => ({
@@ -82,27 +75,27 @@ const who = (roster: Roster): string =>
   `${roster.rank === null ? 'a master' : `rank ${roster.rank}`} (host ${roster.host}, pid ${roster.pid})`;
 
 /** A killed master cannot report its end, so only the TTL reveals it. */
-const awaitsEnd = (member: Member, { run }: View): string =>
-  `waiting up to --member-ttl to see whether ${describeMember(member)} of run ${run} is alive`;
+const awaitEnd = ({ member }: PreviousMember, { run }: View): Judgement => ({
+  kind: 'wait',
+  why: `waiting up to --member-ttl to see whether ${describeMember(member)} of run ${run} is alive`,
+  untilGone: true,
+});
 
 const otherEpoch = (held: string, wanted: string): string =>
   `--epoch ${wanted} is not the job of this directory, which is ${held}`;
 
-const judgePrevious = (snapshot: RendezvousSnapshot): Judgement | null => {
-  const { previous, self } = snapshot;
+const judgePrevious = ({ previous, self }: RendezvousSnapshot): Judgement | null => {
   if (previous === null) return null;
   if (self.epoch !== '' && self.epoch !== previous.view.epoch)
     return refuse('E_EPOCH', otherEpoch(previous.view.epoch, self.epoch));
   const alive = previous.members.find((entry) => entry.state === 'alive');
-  if (alive !== undefined) {
-    const isAlive = `${describeMember(alive.member)} is alive`;
-    const text =
-      previous.view.run === self.run
-        ? `run ${self.run} already has its ${previous.view.members.length} masters; ${isAlive}`
-        : `the directory is in use by run ${previous.view.run}; ${isAlive} (\`flockstep master --join\` works with it)`;
-    return refuse('E_IN_USE', text);
-  }
-  return null;
+  if (alive === undefined) return null;
+  const isAlive = `${describeMember(alive.member)} is alive`;
+  const text =
+    previous.view.run === self.run
+      ? `run ${self.run} already has its ${previous.view.members.length} masters; ${isAlive}`
+      : `the directory is in use by run ${previous.view.run}; ${isAlive} (\`flockstep master --join\` works with it)`;
+  return refuse('E_IN_USE', text);
 };
 
 type Key = Pick<Roster, 'clusterKey'>;
@@ -140,10 +133,7 @@ const judgeAgreement = (self: Roster, others: readonly Candidate[]): Judgement |
   return null;
 };
 
-export interface JoinSnapshot {
-  readonly self: Roster;
-  /** The latest view, which does not name the observer; null if there is none. */
-  readonly previous: RendezvousSnapshot['previous'];
+export interface JoinSnapshot extends Pick<RendezvousSnapshot, 'self' | 'previous'> {
   /** The roster record of one of its members, or null if none was read. */
   readonly member: Pick<Roster, 'timing' | 'clusterKey'> | null;
   /** True if a run id was given, so that only that run may be joined. */
@@ -168,12 +158,7 @@ export const judgeJoin = ({
   const alive = members.find(({ state }) => state === 'alive');
   if (alive === undefined) {
     const unknown = members.find(({ state }) => state === 'unknown');
-    if (unknown === undefined) return alone;
-    return {
-      kind: 'wait',
-      why: awaitsEnd(unknown.member, view),
-      untilGone: true,
-    };
+    return unknown === undefined ? alone : awaitEnd(unknown, view);
   }
   const they = `${describeMember(alive.member)} of run ${view.run}`;
   if (requiresRun && view.run !== self.run)
@@ -251,12 +236,7 @@ export const judgeRendezvous = (snapshot: RendezvousSnapshot): Judgement => {
       why: `${live.length} of ${self.size} masters of run ${self.run} are here`,
     };
   const unknown = previous?.members.find((entry) => entry.state === 'unknown');
-  if (unknown !== undefined && previous !== null)
-    return {
-      kind: 'wait',
-      why: awaitsEnd(unknown.member, previous.view),
-      untilGone: true,
-    };
+  if (unknown !== undefined && previous !== null) return awaitEnd(unknown, previous.view);
   if (isFollowing) {
     const gatherer = self.rank === null ? 'another master' : 'rank 0';
     const why = `waiting for ${gatherer} to gather the ${self.size} masters of run ${self.run}`;
@@ -264,14 +244,12 @@ export const judgeRendezvous = (snapshot: RendezvousSnapshot): Judgement => {
   }
   if (self.rank !== null && self.rank !== 0)
     return { kind: 'wait', why: 'waiting for rank 0 to start' };
+  const rosters = live.map(({ roster }) => roster);
+  // Without ranks, any master may propose, and incarnations give the order [P-25].
   const ordered =
     self.rank === null
-      ? // Without ranks, any master may propose, and incarnations give the order [P-25].
-        live
-          .map((candidate) => candidate.roster)
-          .toSorted((a, b) => (a.incarnation < b.incarnation ? -1 : 1))
-          .slice(0, self.size)
-      : live.map((candidate) => candidate.roster).toSorted((a, b) => (a.rank ?? 0) - (b.rank ?? 0));
+      ? rosters.toSorted((a, b) => (a.incarnation < b.incarnation ? -1 : 1)).slice(0, self.size)
+      : rosters.toSorted((a, b) => (a.rank ?? 0) - (b.rank ?? 0));
   if (!ordered.some((roster) => roster.incarnation === self.incarnation))
     return { kind: 'wait', why: 'more masters were started than --size allows' };
   return { kind: 'propose', members: ordered.map((roster, rank) => memberOf(roster, rank)) };

@@ -9,7 +9,6 @@ import {
   choose,
   decodeLine,
   latestIn,
-  type RegisterReading,
 } from '../../../coordinator/members/rules/register.ts';
 import type { LineReading } from '../../../base/ports/directory.ts';
 import {
@@ -400,7 +399,7 @@ export const describeRegister = (
   const lines = [0, 1].map((index) =>
     decodeLine(bytes.subarray(index * capacity, (index + 1) * capacity)),
   ) as [LineReading, LineReading];
-  const current: RegisterReading = choose(...lines);
+  const current = choose(...lines);
   if (current.kind === 'damaged') return `neither line is whole: ${current.reason}`;
   const lineFacts = lines.map((line, index) =>
     fact(
