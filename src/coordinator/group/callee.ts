@@ -10,14 +10,11 @@ import { MEMBER_CALL, type MemberCall } from '../../base/records/generated/membe
 import type { MemberReply } from '../../base/records/generated/member-reply.ts';
 import { procedureOf, type GroupContext } from './context.ts';
 import { KeptProcedures } from './stateful-procedures.ts';
-import type { Declared, Question, Response, Served } from './served.ts';
+import type { Declared, Question, Response } from './served.ts';
 
 export const CALL = 'flockstep.call';
 /** Equals the number of times that a replier tries a procedure which misses its deadline. */
 const ATTEMPTS_MAX = 3;
-
-/** Calls one of the procedures that every master serves, on this master. */
-export type CallBuiltIn = (procedure: string, args: object) => Promise<CallResult>;
 
 const failure = (outcome: MemberReply['outcome'], status: string, text: string): MemberReply => ({
   outcome,
@@ -29,15 +26,11 @@ const failure = (outcome: MemberReply['outcome'], status: string, text: string):
 export class Callee {
   readonly procedure: Procedure;
   private readonly context: GroupContext;
-  private readonly served: Served;
   private readonly kept: KeptProcedures;
-  private readonly callBuiltIn: CallBuiltIn;
 
-  constructor(context: GroupContext, served: Served, callBuiltIn: CallBuiltIn) {
+  constructor(context: GroupContext) {
     this.context = context;
-    this.served = served;
-    this.kept = new KeptProcedures(context, served);
-    this.callBuiltIn = callBuiltIn;
+    this.kept = new KeptProcedures(context);
     // A throw would make the replier run the call again.
     this.procedure = procedureOf(CALL, MEMBER_CALL, (call, callContext) =>
       this.answer(call, callContext).catch((error: unknown) =>
@@ -51,13 +44,13 @@ export class Callee {
   }
 
   private async answer({ procedure, value }: MemberCall, call: CallContext): Promise<MemberReply> {
-    const { rosters, store } = this.context;
+    const { agent, rosters, store } = this.context;
     setMaxListeners(0, call.signal);
     if (procedure.startsWith(OWN_PREFIX))
       return this.replyOfResult(
-        await this.callBuiltIn(procedure, (await store.readJson(value)) as object),
+        await agent.callBuiltIn(procedure, (await store.readJson(value)) as object),
       );
-    const declared = this.served.procedures.get(procedure);
+    const declared = agent.served.procedures.get(procedure);
     if (declared === undefined)
       return failure('replied', 'OP_ILLEGAL', `no such procedure: ${procedure}`);
     const from = `rank-${rosters.current.ids.indexOf(call.from)}`;
@@ -92,13 +85,13 @@ export class Callee {
     question: Question,
     leaving: AbortSignal,
   ): Promise<Response | null> {
-    if (deadlineMs === undefined) return this.served.ask(question, leaving);
+    if (deadlineMs === undefined) return this.context.agent.served.ask(question, leaving);
     for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt += 1) {
       const over = new AbortController();
       const stop = (): void => over.abort('ended');
       leaving.addEventListener('abort', stop);
       void this.context.clock.sleep(deadlineMs, over.signal).then(stop);
-      const response = await this.served.ask(question, over.signal);
+      const response = await this.context.agent.served.ask(question, over.signal);
       leaving.removeEventListener('abort', stop);
       stop();
       if (response !== null || leaving.aborted || effect === 'outside') return response;

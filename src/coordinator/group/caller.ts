@@ -1,10 +1,9 @@
 /** Makes the client's calls of other members' procedures. */
 import { PROGRAM_CALLS_MAX, type CallResult } from '../rpc/index.ts';
 import { deferred, limitTo, type Limit } from '../../base/async/queues.ts';
-import { isFlockstepError, messageOf } from '../../base/errors/errors.ts';
+import { messageOf, boundedText, hasCode } from '../../base/errors/errors.ts';
 import { isMemberReply } from '../../base/records/generated/member-reply.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
-import { answerOf } from './answer.ts';
 import { VIEW_STATUS, type AgentMessageOf, type AgentRequestOf } from '../wire/messages.ts';
 import { CALL } from './callee.ts';
 import type { GroupContext } from './context.ts';
@@ -13,6 +12,13 @@ type Answer = AgentMessageOf<'answer'>;
 type Call = AgentRequestOf<'call'>;
 
 const FIXED_IDS = 'the id of a member never changes';
+
+const failedAnswer = (id: number, call: Exclude<CallResult, { ok: true }>): Answer => {
+  const status = call.kind === 'unknown' ? '' : call.status;
+  const text = boundedText(call.text);
+  const result = (call.kind === 'replied' ? call.result : null) as Answer['result'];
+  return { type: 'answer', id, outcome: call.kind, ok: false, status, text, result };
+};
 
 export class Caller {
   private readonly context: GroupContext;
@@ -37,16 +43,16 @@ export class Caller {
       member = rosters.recipient(procedure, peer, { notifiedView }, FIXED_IDS);
     } catch (error) {
       store.discard([given]);
-      if (!isFlockstepError(error) || error.code !== 'E_EXCHANGE') throw error;
-      return answerOf(id, { kind: 'refused', status: VIEW_STATUS, text: error.message });
+      if (!hasCode(error, 'E_EXCHANGE')) throw error;
+      return failedAnswer(id, { kind: 'refused', status: VIEW_STATUS, text: error.message });
     }
     const args = { procedure, value: await store.carry(given) };
     const result = await this.sendInTurn(member, args, request, signal);
     // After `unknown`, the procedure may yet read its arguments.
     if (result.kind !== 'unknown' || !rosters.has(member)) void store.release(args.value);
-    if (result.kind !== 'replied' || !result.ok) return answerOf(id, result);
+    if (result.kind !== 'replied' || !result.ok) return failedAnswer(id, result);
     if (!isMemberReply(result.result))
-      return answerOf(id, { kind: 'unknown', text: 'the reply is invalid', known: null });
+      return failedAnswer(id, { kind: 'unknown', text: 'the reply is invalid', known: null });
     const { outcome, status, text, value } = result.result;
     const answer = { type: 'answer', id, outcome, ok: status === 'OK', status, text } as const;
     if (value === null) return { ...answer, result: null };
@@ -56,7 +62,7 @@ export class Caller {
     } catch (error) {
       ignoreFailure(error);
       const text = `the procedure has run, but its result is lost: ${messageOf(error)}`;
-      return answerOf(id, { kind: 'unknown', text, known: null });
+      return failedAnswer(id, { kind: 'unknown', text, known: null });
     }
   }
 

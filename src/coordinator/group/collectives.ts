@@ -78,7 +78,6 @@ export class Collectives {
   private readonly context: GroupContext;
   private readonly root: RootRequests;
   private readonly delivery: Delivery;
-  private readonly isLeaving: () => boolean;
   private readonly queue = new SerialQueue();
   private readonly asked = new Condition();
   private readonly progress: Progress = { last: null, attempt: null, hasMissed: null };
@@ -96,16 +95,10 @@ export class Collectives {
    */
   private undeliveredRecovery: Meeting | null = null;
 
-  constructor(
-    context: GroupContext,
-    root: RootRequests,
-    delivery: Delivery,
-    isLeaving: () => boolean,
-  ) {
+  constructor(context: GroupContext, root: RootRequests, delivery: Delivery) {
     this.context = context;
     this.root = root;
     this.delivery = delivery;
-    this.isLeaving = isLeaving;
   }
 
   /** The last outcome and the reported fault, for which a new root asks every member. */
@@ -376,7 +369,7 @@ export class Collectives {
   /** Resolves to false if this member is leaving, so that the others need not learn of its failure. */
   private async lingers(): Promise<boolean> {
     if (this.queued === 0) await this.asked.waitUpTo(this.context.clock, LINGER_MS);
-    return this.queued > 0 || !this.isLeaving();
+    return this.queued > 0 || !this.context.agent.isLeaving();
   }
 
   // --- Requests to root ---

@@ -1,19 +1,37 @@
 /** What the collectives, messages and calls of one agent share. */
 import type { RecordKind } from '../../base/records/envelope.ts';
-import type { CallContext, ReadingProcedure } from '../rpc/index.ts';
+import type { CallContext, ReadingProcedure, CallResult } from '../rpc/index.ts';
 import type { MemberLink } from './member-link.ts';
 import type { Clock } from '../../base/ports/clock.ts';
 import { groupFailure } from '../wire/wait.ts';
 import type { Recoveries } from './recoveries.ts';
 import type { Rosters } from './rosters.ts';
-import type { ValueStore } from './value-store.ts';
+import type { ValueStore, ClientTraits } from './value-store.ts';
+import type { Served } from './served.ts';
+import type { Activity, ProgramWatch } from './activity.ts';
+
+/** What a group needs of its agent. */
+export interface AgentHooks {
+  readonly clock: Clock;
+  readonly served: Served;
+  readonly client: ClientTraits;
+  readonly isLeaving: () => boolean;
+  /** Calls one of the procedures that every master serves, on this master. */
+  readonly callBuiltIn: (procedure: string, args: object) => Promise<CallResult>;
+  readonly program: ProgramWatch;
+  /** Tells the user from which state a computation goes on. */
+  readonly notify: (text: string) => void;
+  readonly leave: () => void;
+}
 
 export interface GroupContext {
+  readonly agent: AgentHooks;
   readonly link: MemberLink;
   readonly clock: Clock;
   readonly rosters: Rosters;
   readonly recoveries: Recoveries;
   readonly store: ValueStore;
+  readonly activity: Activity;
 }
 
 /** Defines a procedure that may run more than once for one call, so its callers must tolerate repeats. */
@@ -37,9 +55,10 @@ export const procedureOf = <Arguments>(
 export const callMember = async (
   { link, rosters }: GroupContext,
   id: string,
-  call: { readonly procedure: string; readonly args: object; readonly signal?: AbortSignal },
+  procedure: string,
+  args: object,
+  signal?: AbortSignal,
 ): Promise<object | null> => {
-  const { procedure, args, signal } = call;
   const result = await link.calls.call(id, procedure, args, { guarded: true, signal });
   if (result.kind === 'replied' && result.ok) return result.result;
   if (!rosters.has(id) || signal?.aborted === true) return null;

@@ -8,11 +8,11 @@ import type { View } from '../../base/records/record-kinds.ts';
 import { Iterations } from './iterate/iterations.ts';
 import type { AgentMessage } from '../wire/messages.ts';
 import type { Wait } from '../wire/wait.ts';
-import { Activity, type GroupOperation, type ProgramWatch } from './activity.ts';
-import { Callee, type CallBuiltIn } from './callee.ts';
+import { Activity, type GroupOperation } from './activity.ts';
+import { Callee } from './callee.ts';
 import { Caller } from './caller.ts';
 import { Collectives } from './collectives.ts';
-import { procedureOf, type GroupContext } from './context.ts';
+import { procedureOf, type GroupContext, type AgentHooks } from './context.ts';
 import { Delivery } from './delivery.ts';
 import { Crc32Support } from './crc32-support.ts';
 import { Departures } from './departures.ts';
@@ -26,35 +26,22 @@ import { RootRequests } from './root-requests.ts';
 import { Rosters } from './rosters.ts';
 import { GROUP, RoundKeeper } from './round-keeper.ts';
 import { Senders } from './senders.ts';
-import type { Served } from './served.ts';
 import { StateFile } from './state-file.ts';
-import { ValueStore, type ClientTraits } from './value-store.ts';
-
-export interface GroupOptions {
-  readonly clock: Clock;
-  readonly served: Served;
-  readonly client: ClientTraits;
-  readonly isLeaving: () => boolean;
-  readonly callBuiltIn: CallBuiltIn;
-  readonly program: ProgramWatch;
-  /** Tells the user from which state a computation goes on. */
-  readonly notify: (text: string) => void;
-  readonly leave: () => void;
-}
+import { ValueStore } from './value-store.ts';
 
 export class Group implements GroupContext {
+  readonly agent: AgentHooks;
   readonly link: MemberLink;
   readonly clock: Clock;
   readonly rosters: Rosters;
   readonly recoveries = new Recoveries();
   readonly store: ValueStore;
-  readonly departures: Departures;
   readonly idle: IdleMembers;
   readonly activity: Activity;
   readonly iterations: Iterations;
   /** What this agent serves to the others. */
   readonly procedures: readonly Procedure[];
-  private readonly collectives: Collectives;
+  readonly collectives: Collectives;
   private readonly keeper: RoundKeeper;
   private readonly answers: RootAnswers;
   readonly inbox: Inbox;
@@ -63,20 +50,20 @@ export class Group implements GroupContext {
   private readonly callee: Callee;
   readonly stateFile: StateFile;
 
-  constructor(link: MemberLink, view: View, options: GroupOptions) {
-    const { clock, served, client, isLeaving, callBuiltIn, program, notify, leave } = options;
+  constructor(link: MemberLink, view: View, agent: AgentHooks) {
+    const { clock } = agent;
     const { id, directory } = link;
+    this.agent = agent;
     this.link = link;
     this.clock = clock;
-    this.departures = new Departures(directory, clock);
-    this.rosters = new Rosters(id, view, this.departures);
+    this.rosters = new Rosters(id, view, new Departures(directory, clock));
     const crc32Support = new Crc32Support(directory, this.rosters);
     crc32Support.announce();
-    this.store = new ValueStore({ directory, clock, id, client, crc32Support });
-    this.activity = new Activity(clock, program);
+    this.store = new ValueStore(link, agent, crc32Support);
+    this.activity = new Activity(clock, agent.program);
     const reductions = new Reductions(this);
     const requests = new RootRequests(this, (request) => this.answers.answerOwn(request));
-    this.collectives = new Collectives(this, requests, new Delivery(this, reductions), isLeaving);
+    this.collectives = new Collectives(this, requests, new Delivery(this, reductions));
     this.keeper = new RoundKeeper(this, this.collectives);
     this.answers = new RootAnswers(this, this.keeper);
     link.calls.setBulletinReader({
@@ -85,12 +72,12 @@ export class Group implements GroupContext {
       isServing: () => this.answers.isServing,
       hasUnreadAnswers: () => this.answers.hasUnreadAnswers,
     });
-    const senders = new Senders(this, this.departures);
-    this.idle = new IdleMembers(this, this.activity);
+    const senders = new Senders(this);
+    this.idle = new IdleMembers(this);
     this.inbox = new Inbox(this, senders, this.idle);
     this.outbox = new Outbox(this, senders);
     this.caller = new Caller(this);
-    this.callee = new Callee(this, served, callBuiltIn);
+    this.callee = new Callee(this);
     this.procedures = [
       procedureOf(GROUP, GROUP_REQUEST, (request, { from, signal }) =>
         this.keeper.answer(request, from, signal),
@@ -100,9 +87,7 @@ export class Group implements GroupContext {
       this.callee.procedure,
       this.idle.procedure,
     ];
-    const { rosters, recoveries, store, collectives } = this;
-    const context = { link, clock, rosters, recoveries, store, collectives, notify, leave };
-    this.iterations = new Iterations({ ...context, isFounder: view.cause.kind === 'founded' });
+    this.iterations = new Iterations(this);
     this.stateFile = new StateFile(this, view);
   }
 

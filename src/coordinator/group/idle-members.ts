@@ -4,7 +4,6 @@
  */
 import type { Procedure } from '../rpc/index.ts';
 import { ignoreRefusal } from '../wire/wait.ts';
-import type { Activity } from './activity.ts';
 import { callMember, procedureOf, type GroupContext } from './context.ts';
 
 const IDLE = 'flockstep.idle';
@@ -20,16 +19,14 @@ const NO_ARGUMENTS = { is: isEmpty, why: () => 'it has no arguments' };
 export class IdleMembers {
   readonly procedure: Procedure;
   private readonly context: GroupContext;
-  private readonly activity: Activity;
   /** The member that was busy the last time. While it still is, no other one need be asked. */
   private busy: string | undefined;
 
-  constructor(context: GroupContext, activity: Activity) {
+  constructor(context: GroupContext) {
     this.context = context;
-    this.activity = activity;
     this.procedure = procedureOf(IDLE, NO_ARGUMENTS, async () => ({
-      idleMs: Math.floor(activity.idleMs),
-      pollingMs: Math.floor(activity.pollingMs),
+      idleMs: Math.floor(context.activity.idleMs),
+      pollingMs: Math.floor(context.activity.pollingMs),
     }));
   }
 
@@ -41,9 +38,9 @@ export class IdleMembers {
 
   /** `isPollIdle` says whether a member counts as idle while it does nothing but poll. */
   async includeAll(isPollIdle: (id: string) => boolean): Promise<boolean> {
-    const { rosters, clock } = this.context;
+    const { rosters, clock, activity } = this.context;
     const { current, ownId } = rosters;
-    if (this.activity.idleMs < ALL_IDLE_MS) return false;
+    if (activity.idleMs < ALL_IDLE_MS) return false;
     if (this.busy !== undefined && rosters.has(this.busy))
       if ((await this.ask(this.busy, isPollIdle(this.busy))) < ALL_IDLE_MS) return false;
     const others = current.ids.filter((id) => id !== ownId);
@@ -52,15 +49,13 @@ export class IdleMembers {
     // The answers date from different moments. Adding the time spent asking ensures that the idle periods overlap.
     const leastMs = ALL_IDLE_MS + clock.now() - sinceMs;
     this.busy = others.find((_, index) => (answers[index] ?? 0) < leastMs);
-    return (
-      this.busy === undefined && this.activity.idleMs >= leastMs && current === rosters.current
-    );
+    return this.busy === undefined && activity.idleMs >= leastMs && current === rosters.current;
   }
 
   /** An agent before 0.2.0 cannot answer. It counts as idle, so that no receive waits for ever. */
   private async ask(id: string, isPollIdle: boolean): Promise<number> {
     try {
-      const result = await callMember(this.context, id, { procedure: IDLE, args: {} });
+      const result = await callMember(this.context, id, IDLE, {});
       const { idleMs = 0, pollingMs = 0 }: { idleMs?: number; pollingMs?: number } = result ?? {};
       return Math.max(idleMs, isPollIdle ? pollingMs : 0);
     } catch (error) {

@@ -43,11 +43,7 @@ export class RootRequests {
       const root = context.rosters.rootId;
       let result = await this.askWithoutCall(root, request(), signal);
       if (result === null && !isAborted())
-        result = await callMember(context, root, {
-          procedure: GROUP,
-          args: request(),
-          ...(signal && { signal }),
-        });
+        result = await callMember(context, root, GROUP, request(), signal);
       const reply = result === null ? null : replyOf(result);
       if (reply !== null && reply.state !== 'again') return reply;
     }
@@ -74,11 +70,8 @@ export class RootRequests {
     request: ToRoot,
     signal?: AbortSignal,
   ): Promise<object | null> {
-    const {
-      link: { calls },
-      clock,
-      rosters,
-    } = this.context;
+    const { link, clock, rosters } = this.context;
+    const { calls } = link;
     const answer = deferred<object | null>();
     if (root === rosters.ownId) this.answerOwn(request).then(answer.resolve, answer.reject);
     else if (!this.post(root, request)) return null;

@@ -42,16 +42,19 @@ const rankOf = (peer: number | string): number | string => {
 export class Rosters {
   readonly ownId: string;
   readonly first: Roster;
+  /** Whether this member is one of those that began the run. */
+  readonly isFounder: boolean;
+  readonly departures: Departures;
   readonly changed = new Condition();
   current: Roster;
   view: number;
-  private readonly departures: Departures;
   private readonly history: Roster[];
   private notifiedView: number;
 
   constructor(ownId: string, view: View, departures: Departures) {
     this.ownId = ownId;
     this.departures = departures;
+    this.isFounder = view.cause.kind === 'founded';
     this.first = rosterOf(view);
     this.current = this.first;
     this.history = [this.first];

@@ -293,7 +293,7 @@ export class RoundKeeper {
   private async ask(id: string): Promise<Known | null> {
     const args = { type: 'ask', view: this.context.rosters.view };
     for (;;) {
-      const result = await callMember(this.context, id, { procedure: GROUP, args });
+      const result = await callMember(this.context, id, GROUP, args);
       if (result === null) return null;
       const reply = replyOf(result);
       if (reply.state === 'known') return reply;

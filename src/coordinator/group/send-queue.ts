@@ -107,7 +107,7 @@ export class SendQueue {
   private async sendBatch(batch: readonly Numbered[]): Promise<boolean> {
     const args = { messages: batch.map(({ message }) => message) };
     try {
-      const result = await callMember(this.context, this.id, { procedure: MESSAGES, args });
+      const result = await callMember(this.context, this.id, MESSAGES, args);
       const { accepted = 0 }: { accepted?: number } = result ?? {};
       this.settle(batch.slice(0, accepted), 'accepted');
       return accepted === batch.length;
@@ -125,9 +125,8 @@ export class SendQueue {
     this.dropHopeless();
     const [first] = this.numbered;
     if (first === undefined) return;
-    const call = { procedure: MESSAGE, args: first.message, signal: first.signal };
     try {
-      const result = await callMember(this.context, this.id, call);
+      const result = await callMember(this.context, this.id, MESSAGE, first.message, first.signal);
       if (result === null) first.mayHaveArrived = true;
       else if ('isAccepted' in result && result.isAccepted === true)
         this.settle([first], 'accepted');

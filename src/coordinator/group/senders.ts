@@ -8,7 +8,7 @@
 import { FlockstepError } from '../../base/errors/errors.ts';
 import { groupFailure, noSuchRank } from '../wire/wait.ts';
 import type { GroupContext } from './context.ts';
-import type { Departure, Departures } from './departures.ts';
+import type { Departure } from './departures.ts';
 import { ALL_IDLE_MS } from './idle-members.ts';
 import { nameIn, type Roster } from './rosters.ts';
 
@@ -32,27 +32,13 @@ export const recoveringFailure = (what: string, roster: Roster, id: string): Err
 
 export class Senders {
   private readonly context: GroupContext;
-  private readonly departures: Departures;
   /** The members to which this member has sent a message, and from which it has received none since. */
-  private readonly owing = new Set<string>();
+  readonly owing = new Set<string>();
   /** The probes for members that have left, since the program last looked for a message that can come. */
   private readonly probesForDeparted = new Set<string>();
 
-  constructor(context: GroupContext, departures: Departures) {
+  constructor(context: GroupContext) {
     this.context = context;
-    this.departures = departures;
-  }
-
-  owes(id: string): boolean {
-    return this.owing.has(id);
-  }
-
-  noteSent(id: string): void {
-    this.owing.add(id);
-  }
-
-  noteArrived(id: string): void {
-    this.owing.delete(id);
   }
 
   /** Call this when the program has got a message, or has probed for one that may yet come. */
@@ -85,7 +71,7 @@ export class Senders {
     const { rosters } = this.context;
     const { roster, from, tag, isFixed } = wanted;
     const id = from === undefined ? undefined : rosters.idOf(from, roster);
-    if (id !== undefined && !rosters.has(id) && (await this.departures.of(id)) !== 'lost') {
+    if (id !== undefined && !rosters.has(id) && (await rosters.departures.of(id)) !== 'lost') {
       const key = `${id} ${tag}`;
       if (this.probesForDeparted.has(key)) return this.failureOfOne('probe', wanted, id);
       this.probesForDeparted.add(key);
@@ -136,7 +122,7 @@ export class Senders {
     losses: readonly Departure[],
   ): Promise<Failure | null> {
     const gone = this.goneFrom(wanted.roster);
-    const departures = await Promise.all(gone.map((id) => this.departures.of(id)));
+    const departures = await Promise.all(gone.map((id) => this.context.rosters.departures.of(id)));
     const lost = gone[departures.findIndex((departure) => losses.includes(departure))];
     if (lost === undefined) return null;
     const how = `is gone without calling leave(), so its work may be incomplete; ${NEW_COMMUNICATOR}`;

@@ -12,7 +12,7 @@ import { layout } from '../../base/records/layout.ts';
 import { isRound, stateFileOf } from '../../base/records/member-state.ts';
 import type { View } from '../../base/records/record-kinds.ts';
 import type { Iterations } from './iterate/iterations.ts';
-import { LASTING_MS, type Activity, type GroupOperation, type Lasting } from './activity.ts';
+import { LASTING_MS, type GroupOperation, type Lasting } from './activity.ts';
 import type { GroupContext } from './context.ts';
 import type { Inbox } from './inbox.ts';
 import type { Rosters } from './rosters.ts';
@@ -70,7 +70,7 @@ const summaryOf = (waits: readonly OpenWait[]): OpenWait[] => {
   return Array.from(alike.values(), ({ first, others }) => merged(first, others));
 };
 
-type Context = GroupContext & { activity: Activity; inbox: Inbox; iterations: Iterations };
+type Context = GroupContext & { inbox: Inbox; iterations: Iterations };
 
 export class StateFile {
   private readonly context: Context;
@@ -84,7 +84,7 @@ export class StateFile {
     const { host = '', pid = 0 } = view.members[context.rosters.rank] ?? {};
     this.context = context;
     this.own = { host, pid };
-    this.running = this.run(view);
+    this.running = this.run();
   }
 
   /** Stops the updates, so that the file shows the program's last waits and not their cancellation at its end. */
@@ -114,10 +114,10 @@ export class StateFile {
     }
   }
 
-  private async run({ cause }: View): Promise<void> {
+  private async run(): Promise<void> {
     const { rosters, clock } = this.context;
     await this.update();
-    if (cause.kind === 'founded' && rosters.rank === 0)
+    if (rosters.isFounder && rosters.rank === 0)
       await this.removeStatesOf((id) => !rosters.has(id));
     for (;;) {
       await clock.sleep(SAMPLE_MS, this.closed.signal);

@@ -6,7 +6,7 @@ import type { CallResult, KeptState } from '../rpc/index.ts';
 import { SerialQueue } from '../../base/async/queues.ts';
 import { FlockstepError } from '../../base/errors/errors.ts';
 import type { GroupContext } from './context.ts';
-import type { Declared, Question, Response, Served } from './served.ts';
+import type { Declared, Question, Response } from './served.ts';
 
 /** Limit on a state or an effect, as a text within JSON. It leaves room for the envelope in 1 MiB. */
 const KEPT_BYTES_MAX = 1_000_000;
@@ -25,15 +25,13 @@ interface Tenure {
 
 export class KeptProcedures {
   private readonly context: GroupContext;
-  private readonly served: Served;
   /** A `journal` procedure decides on the state that the call before it has left. */
   private readonly byName = new SerialQueue();
   private readonly closing = new AbortController();
   private tenure: Tenure | null = null;
 
-  constructor(context: GroupContext, served: Served) {
+  constructor(context: GroupContext) {
     this.context = context;
-    this.served = served;
   }
 
   async run({ procedure, effect }: Declared, mark: string, ask: Ask): Promise<Ended> {
@@ -90,7 +88,7 @@ export class KeptProcedures {
     const effect: unknown = JSON.parse(json);
     const from = `rank-${this.context.rosters.rank}`;
     const question = { procedure, arguments: {}, from, step: 'apply', effect, mark } as const;
-    const response = await this.served.ask(question, this.closing.signal);
+    const response = await this.context.agent.served.ask(question, this.closing.signal);
     if (response?.ok !== true) throw new Error(response?.text ?? 'the member has left');
   }
 }

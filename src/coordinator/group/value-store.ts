@@ -24,6 +24,7 @@ import { createVerifier } from '../wire/values/checksum.ts';
 import { parseHeader, survivesJson } from '../wire/values/pack.ts';
 import type { LineValue } from '../wire/values/transfer.ts';
 import type { Crc32Support } from './crc32-support.ts';
+import type { MemberLink } from './member-link.ts';
 
 export type { Carried };
 export type Receipt = Pick<AgentRequestOf<'read'>, 'ok' | 'result'>;
@@ -60,19 +61,17 @@ export class ValueStore {
   private readonly releases = new SerialQueue();
   private lastNumber = 0;
 
-  constructor(parts: {
-    directory: SharedDirectory;
-    clock: Clock;
-    id: string;
-    client: ClientTraits;
-    crc32Support: Crc32Support;
-  }) {
-    this.directory = parts.directory;
-    this.clock = parts.clock;
-    this.id = parts.id;
-    this.client = parts.client;
-    this.crc32Support = parts.crc32Support;
-    this.prefix = parts.directory.hostPath(pathOf(`${parts.id}.`));
+  constructor(
+    { id, directory }: MemberLink,
+    { clock, client }: { clock: Clock; client: ClientTraits },
+    crc32Support: Crc32Support,
+  ) {
+    this.directory = directory;
+    this.clock = clock;
+    this.id = id;
+    this.client = client;
+    this.crc32Support = crc32Support;
+    this.prefix = directory.hostPath(pathOf(`${id}.`));
   }
 
   /** Takes a value from the client. Throws E_USAGE for a file that is not the client's. */

@@ -18,6 +18,7 @@ import {
   boundedText,
   isFlockstepError,
   messageOf,
+  refuseUsage,
 } from '../../base/errors/errors.ts';
 import type { Calls } from '../../coordinator/rpc/index.ts';
 import type { Clock } from '../../base/ports/clock.ts';
@@ -44,7 +45,7 @@ import {
 import { OpenRequests } from './open-requests.ts';
 import { ClientPool } from './pool.ts';
 import { deferred, limitTo } from '../../base/async/queues.ts';
-import type { WriteFile } from './completion.ts';
+import { bytesOf, type WriteFile } from './completion.ts';
 import { whyInexact } from '../../coordinator/wire/exact-json.ts';
 import { Wait, ignoreRefusal, type FailureReason } from '../../coordinator/wire/wait.ts';
 import { within } from '../../base/async/waiting.ts';
@@ -83,15 +84,10 @@ const CLEAN_CLOSE_MS = 5_000;
 const PUBLISHES_AT_ONCE = 256;
 const DIED = 'its program died while it held the item';
 
-const usage = (text: string): FlockstepError => new FlockstepError('E_USAGE', text);
-
 const whenAborted = (signal: AbortSignal, action: (reason: unknown) => void): void => {
   if (signal.aborted) action(signal.reason);
   else signal.addEventListener('abort', () => action(signal.reason), { once: true });
 };
-
-const bytesOf = (text = '', base64?: string): Buffer =>
-  base64 === undefined ? Buffer.from(text, 'utf8') : Buffer.from(base64, 'base64');
 
 /**
  * Throws E_USAGE if a number in the data would change. A response fails its call and a contribution its
@@ -105,12 +101,22 @@ const checkedNumbers = (request: AgentRequest, line: string): AgentRequest => {
   if (request.type === 'iterate')
     return { type: 'iterate', id: request.id, error: { name: 'RangeError', message: why } };
   if (request.type === 'exchange') return { ...request, refused: `exchange: ${why}` };
-  throw usage(`${request.type}: ${why}`);
+  refuseUsage(`${request.type}: ${why}`);
+};
+
+const refusalOf = (id: number, error: unknown): AgentMessage => {
+  const known = isFlockstepError(error) ? error : null;
+  const code = known?.code ?? 'E_INVARIANT';
+  const reason = known?.details.reason as FailureReason | undefined;
+  const text = messageOf(error);
+  return { type: 'refused', id, code, text, ...(reason !== undefined && { reason }) };
 };
 
 export class Agent {
   /** Resolves to the exit status once `ended` has been sent. */
   readonly ended: Promise<number>;
+  /** Called when `hasRoom` becomes true again. */
+  room = (): void => {};
   private readonly world: AgentWorld;
   private readonly lifetime = new Lifetime();
   private readonly pool: ClientPool;
@@ -139,7 +145,6 @@ export class Agent {
   private isProgramOver = false;
   private hasOtherFinished = false;
   private readonly ending = deferred<number>();
-  private onRoom = (): void => {};
 
   constructor(world: AgentWorld) {
     this.world = { ...world, clock: this.lifetime.clock(world.clock) };
@@ -155,11 +160,6 @@ export class Agent {
     return this.openRequests.hasRoom;
   }
 
-  /** Sets the listener that is called when `hasRoom` becomes true again. */
-  set room(listener: () => void) {
-    this.onRoom = listener;
-  }
-
   /** Handles one line from the client. Null means that the line, which began with `head`, was too long. */
   receive(line: string | null, head = ''): void {
     this.line += 1;
@@ -171,7 +171,8 @@ export class Agent {
       this.dispatch(checkedNumbers(request, line ?? ''), line?.length ?? 0);
     } catch (error) {
       if (!isFlockstepError(error) || error.code === 'E_INVARIANT') throw error;
-      if ('id' in request && !this.openRequests.has(request.id)) this.refuse(request.id, error);
+      if ('id' in request && !this.openRequests.has(request.id))
+        this.world.send(refusalOf(request.id, error));
       else this.sendError(error);
     }
   }
@@ -201,25 +202,27 @@ export class Agent {
 
   private dispatch(request: AgentRequest, characters: number): void {
     if (request.type === 'hello') return this.greet(request);
-    if (this.state === 'new') throw usage('the first line must be hello');
+    if (this.state === 'new') refuseUsage('the first line must be hello');
     if (request.type === 'serve' || request.type === 'join') {
-      if (this.state !== 'greeted') throw usage(`${request.type} comes before the master runs`);
+      if (this.state !== 'greeted') refuseUsage(`${request.type} comes before the master runs`);
       if (request.type === 'join') this.join();
       else this.served.declare(request);
       return;
     }
-    if (this.state !== 'running') throw usage(`${request.type} comes after join`);
+    if (this.state !== 'running') refuseUsage(`${request.type} comes after join`);
     // The group judges its own operations, because a receive that is given up is no activity.
     if (!('id' in request) || request.type === 'publish') this.group?.activity.noteActive();
     switch (request.type) {
       case 'claim':
         return this.pool.claim(request.count);
       case 'complete':
-        return this.complete(request);
+        if (request.stdout !== undefined && request.stdoutBase64 !== undefined)
+          refuseUsage('complete: stdout and stdoutBase64 are mutually exclusive');
+        return this.pool.complete(request);
       case 'release':
-        return this.pool.release(request.item, request.token);
+        return this.pool.release(request);
       case 'abandon':
-        return this.pool.abandon(request.item, request.token);
+        return this.pool.abandon(request);
       case 'map-add':
       case 'map-claim':
       case 'map-end':
@@ -249,7 +252,7 @@ export class Agent {
   }
 
   private greet(hello: AgentRequestOf<'hello'>): void {
-    if (this.state !== 'new') throw usage('hello comes once');
+    if (this.state !== 'new') refuseUsage('hello comes once');
     this.state = 'greeted';
     this.hello = hello;
     const { send, version, pid } = this.world;
@@ -335,12 +338,12 @@ export class Agent {
       },
       onView: (view) => this.group?.enter(view),
       hasLeft: async () => {
-        const { link, departures, rosters } = await this.joined.promise;
+        const { link, rosters } = await this.joined.promise;
         if (this.drain.signal.aborted) return false;
         if (this.isProgramOver) return true;
         // With a fixed membership, the first member that finishes ends the others.
         this.hasOtherFinished =
-          link.isFailFast && (await departures.hasAnyFinished(rosters.current.ids));
+          link.isFailFast && (await rosters.departures.hasAnyFinished(rosters.current.ids));
         return this.hasOtherFinished;
       },
     };
@@ -351,23 +354,15 @@ export class Agent {
     this.isProgramOver = finished !== undefined;
     group?.stateFile.freeze();
     if (finished !== undefined && group !== null && group.rosters.current.ids.length > 1)
-      await group.departures.announce(group.link.id, finished ? 'finished' : 'left');
+      await group.rosters.departures.announce(group.link.id, finished ? 'finished' : 'left');
     this.leaving.abort(this.world.leave.reason ?? 'asked to leave');
-  }
-
-  private complete(request: AgentRequestOf<'complete'>): void {
-    const { item, token, exitStatus = 0, stdout, stdoutBase64, stderr, failed } = request;
-    if (stdout !== undefined && stdoutBase64 !== undefined)
-      throw usage('complete: stdout and stdoutBase64 are mutually exclusive');
-    const bytes = bytesOf(stdout, stdoutBase64);
-    this.pool.complete(item, token, { exitStatus, stdout: bytes, stderr, failed });
   }
 
   // --- Requests that are answered asynchronously ---
 
   private begin(request: OpenRequest, characters: number): void {
     const { id } = request;
-    if (this.openRequests.has(id)) throw usage(`id ${id} is in use`);
+    if (this.openRequests.has(id)) refuseUsage(`id ${id} is in use`);
     const refusal = this.openRequests.refusalOf(request.type);
     if (refusal !== null) {
       if ('packed' in request) this.group?.store.discard([{ json: null, packed: request.packed }]);
@@ -380,8 +375,8 @@ export class Agent {
     const wait = new Wait(what, this.world.clock, deadlineMs);
     this.openRequests.add(request, wait, characters);
     void this.answer(request, wait).then(
-      (message) => this.close(id, () => this.world.send(message)),
-      (error: unknown) => this.close(id, () => this.refuse(id, error)),
+      (message) => this.close(id, message),
+      (error: unknown) => this.close(id, refusalOf(id, error)),
     );
   }
 
@@ -411,25 +406,25 @@ export class Agent {
     }
   }
 
-  private close(id: number, sendAnswer: () => void): void {
+  private close(id: number, answer: AgentMessage): void {
     const wasFull = !this.hasRoom;
     if (!this.openRequests.remove(id)) return;
-    sendAnswer();
-    if (wasFull) this.onRoom();
+    this.world.send(answer);
+    if (wasFull) this.room();
   }
 
   private async publish(request: AgentRequestOf<'publish'>): Promise<AgentMessage> {
     const { id, name, content, contentBase64, path } = request;
     const given = [content, contentBase64, path].filter((each) => each !== undefined);
     if (given.length !== 1)
-      throw usage('publish needs exactly one of content, contentBase64 and path');
+      refuseUsage('publish needs exactly one of content, contentBase64 and path');
     const bytes = bytesOf(content, contentBase64);
     await this.openCalls();
     const brought = await this.pool.bring({
       name,
       content: path === undefined ? { bytes } : { path },
     });
-    if (brought.kind === 'refused') throw usage(`publish ${name ?? path ?? ''}: ${brought.text}`);
+    if (brought.kind === 'refused') refuseUsage(`publish ${name ?? path ?? ''}: ${brought.text}`);
     return { type: 'published', id, item: brought.item, added: brought.kind === 'added' };
   }
 
@@ -464,7 +459,7 @@ export class Agent {
       : 'the master has ended';
     const gone = new FlockstepError(code, notice?.text ?? `${ending}${cause}`);
     if (notice !== null) this.world.send(notice);
-    for (const id of this.openRequests.removeAll()) this.refuse(id, gone);
+    for (const id of this.openRequests.removeAll()) this.world.send(refusalOf(id, gone));
     this.maps.close();
     this.lifetime.end();
     const error = this.failed
@@ -488,7 +483,7 @@ export class Agent {
   // --- Refusals ---
 
   private refuseLine(reason: string, line: string): void {
-    this.sendError(usage(reason));
+    this.sendError(new FlockstepError('E_USAGE', reason));
     if (EXCHANGE_HEAD.test(line)) {
       // The other members must not pair this round with the client's next one.
       const round = {
@@ -510,17 +505,5 @@ export class Agent {
 
   private sendError({ code, message: text }: FlockstepError): void {
     this.world.send({ type: 'error', line: this.line, code, text: boundedText(text) });
-  }
-
-  private refuse(id: number, error: unknown): void {
-    const known = isFlockstepError(error) ? error : null;
-    const reason = known?.details.reason as FailureReason | undefined;
-    this.world.send({
-      type: 'refused',
-      id,
-      code: known?.code ?? 'E_INVARIANT',
-      text: boundedText(messageOf(error)),
-      ...(reason === undefined ? {} : { reason }),
-    });
   }
 }

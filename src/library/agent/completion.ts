@@ -6,16 +6,13 @@ import { isMomentary } from '../../base/errors/file-failure.ts';
 import { RESULT_TAIL_BYTES, STDOUT_KEPT_BYTES } from '../../base/records/limits.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { REASON_CHARACTERS_MAX, withoutMiddle } from '../../coordinator/wire/reasons.ts';
-
-export interface Completion {
-  readonly exitStatus: number;
-  readonly stdout: Buffer;
-  readonly stderr: string | undefined;
-  readonly failed: string | undefined;
-}
+import type { AgentRequestOf } from '../../coordinator/wire/messages.ts';
 
 /** Writes a file by its path on this host, with its directories. */
 export type WriteFile = (path: string, bytes: Uint8Array) => void;
+
+export const bytesOf = (text = '', base64?: string): Buffer =>
+  base64 === undefined ? Buffer.from(text, 'utf8') : Buffer.from(base64, 'base64');
 
 export const digestOf = (bytes: Uint8Array): StreamDigest => ({
   bytes: bytes.length,
@@ -46,11 +43,12 @@ const spoolStreams = (
 };
 
 export const resultOfCompletion = (
-  completion: Completion,
+  completion: AgentRequestOf<'complete'>,
   spool: OutputSpool | undefined,
   write: WriteFile,
 ): Partial<CommandResult> => {
-  const { exitStatus, stdout, failed } = completion;
+  const { exitStatus = 0, failed } = completion;
+  const stdout = bytesOf(completion.stdout, completion.stdoutBase64);
   const reason = withoutMiddle(failed ?? '', REASON_CHARACTERS_MAX);
   // The ledger keeps a reason as one short line, so a traceback also becomes the standard error.
   const details = boundedText(reason) === failed ? '' : failed;

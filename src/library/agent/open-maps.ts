@@ -1,6 +1,6 @@
 /** The agent's side of the maps that its client has open. maps.ts is the client's side. */
 import type { FollowedMap, MapCall } from '../../base/ports/map-calls.ts';
-import { FlockstepError, boundedText } from '../../base/errors/errors.ts';
+import { FlockstepError, boundedText, refuseUsage } from '../../base/errors/errors.ts';
 import { isMapCall } from '../../base/records/items/map-call.ts';
 import type { AgentMessage, AgentRequestOf } from '../../coordinator/wire/messages.ts';
 import type { ClientPool } from './pool.ts';
@@ -13,9 +13,6 @@ interface OpenMap {
   followed?: Promise<FollowedMap>;
   isAwaited: boolean;
 }
-
-const usage = (map: number, text: string): FlockstepError =>
-  new FlockstepError('E_USAGE', `map ${map} ${text}`);
 
 export class OpenMaps {
   private readonly pool: ClientPool;
@@ -41,7 +38,7 @@ export class OpenMaps {
   async wait({ id, map }: AgentRequestOf<'map-wait'>, signal: AbortSignal): Promise<AgentMessage> {
     const open = this.find(map);
     if (this.isClosed) throw new FlockstepError('E_INTERRUPTED', `map ${map} was cancelled`);
-    if (open.isAwaited) throw usage(map, 'has an open map-wait');
+    if (open.isAwaited) refuseUsage(`map ${map} has an open map-wait`);
     open.isAwaited = true;
     const over = new AbortController();
     for (const each of [signal, open.closed.signal])
@@ -65,14 +62,15 @@ export class OpenMaps {
   }
 
   private add({ map, calls }: AgentRequestOf<'map-add'>): void {
-    if (!calls.every(({ item }) => isMapCall(item))) throw usage(map, 'has a key of another item');
+    if (!calls.every(({ item }) => isMapCall(item)))
+      refuseUsage(`map ${map} has a key of another item`);
     const open: OpenMap = this.maps.get(map) ?? {
       calls: [],
       items: new Set(),
       closed: new AbortController(),
       isAwaited: false,
     };
-    if (open.followed !== undefined) throw usage(map, 'takes no calls after map-wait');
+    if (open.followed !== undefined) refuseUsage(`map ${map} takes no calls after map-wait`);
     this.maps.set(map, open);
     open.calls.push(...calls);
     for (const { item } of calls) open.items.add(item);
@@ -80,9 +78,7 @@ export class OpenMaps {
   }
 
   private find(map: number): OpenMap {
-    const open = this.maps.get(map);
-    if (open === undefined) throw usage(map, 'is not open');
-    return open;
+    return this.maps.get(map) ?? refuseUsage(`map ${map} is not open`);
   }
 
   private async follow(map: number, calls: readonly MapCall[]): Promise<FollowedMap> {

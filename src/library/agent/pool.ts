@@ -25,10 +25,15 @@ import type {
   WorkerEvents,
   WorkerPool,
 } from '../../base/ports/workers.ts';
-import type { AgentMessage } from '../../coordinator/wire/messages.ts';
-import { digestOf, resultOfCompletion, type Completion, type WriteFile } from './completion.ts';
+import type { AgentMessage, AgentRequestOf } from '../../coordinator/wire/messages.ts';
+import { digestOf, resultOfCompletion, type WriteFile } from './completion.ts';
+
+type Lease = Pick<Assignment, 'item' | 'token'>;
+/** How an attempt ended. */
+type Ending = Partial<CommandResult>;
 
 interface Held {
+  readonly worker: number;
   readonly assignment: Assignment;
   readonly sinceMs: number;
   readonly timer: AbortController;
@@ -61,7 +66,7 @@ export class ClientPool implements WorkerPool {
   private readonly waiting = new Set<number>();
   /** The number of open claims: the plain ones, and those of each open map. */
   private readonly claims = new Map<Wanted, number>([[PLAIN, 0]]);
-  private readonly held = new Map<number, Held>();
+  private readonly held = new Set<Held>();
   private events: WorkerEvents | null = null;
   private readonly started = deferred<WorkerEvents>();
   private hold: boolean | null = null;
@@ -84,7 +89,7 @@ export class ClientPool implements WorkerPool {
 
   /** Throws E_USAGE if open claims plus held items would exceed `size`. */
   claim(count: number): void {
-    const held = [...this.held.values()].filter(({ assignment }) => PLAIN.has(assignment.item));
+    const held = [...this.held].filter(({ assignment }) => PLAIN.has(assignment.item));
     const open = held.length + this.claimsOf(PLAIN);
     if (open + count > this.size)
       refuseUsage(`claim of ${count}: ${open} of ${this.size} claims (--workers) are open`);
@@ -117,22 +122,21 @@ export class ClientPool implements WorkerPool {
   }
 
   /** Throws E_LEASE if the client does not hold the item. */
-  complete(item: string, token: number, completion: Completion): void {
-    const worker = this.workerOf(item, token);
-    const spool = this.held.get(worker)?.assignment.spool;
-    this.end(worker, resultOfCompletion(completion, spool, this.options.writeFile));
+  complete(request: AgentRequestOf<'complete'>): void {
+    const held = this.heldUnder(request);
+    this.end(held, resultOfCompletion(request, held.assignment.spool, this.options.writeFile));
   }
 
   /** Throws E_LEASE if the client does not hold the item. */
-  release(item: string, token: number): void {
-    this.end(this.workerOf(item, token), { exitStatus: null, released: true });
+  release(lease: Lease): void {
+    this.end(this.heldUnder(lease), { released: true });
   }
 
   /** Fails the attempt unless the client ends it soon. Ignores an item that is not held. */
-  abandon(item: string, token: number): void {
-    const worker = this.findWorker(item, token);
-    if (worker === undefined) return;
-    void this.revokeAfter(worker, ABANDONED_MS, ABANDONED, { failed: ABANDONED });
+  abandon(lease: Lease): void {
+    const held = this.find(lease);
+    if (held === undefined) return;
+    void this.revokeAfter(held, ABANDONED_MS, ABANDONED, { failed: ABANDONED });
   }
 
   /** Releases every item that is assigned from now on. Returns whether the client holds items. */
@@ -144,7 +148,7 @@ export class ClientPool implements WorkerPool {
   /** Releases the client's items, or fails their attempts for this reason. */
   endHeld(failed?: string): void {
     const how = failed === undefined ? ({ released: true } as const) : { failed };
-    for (const worker of this.held.keys()) this.end(worker, { exitStatus: null, ...how });
+    for (const held of this.held) this.end(held, how);
   }
 
   setHold(hold: boolean | null): void {
@@ -173,16 +177,16 @@ export class ClientPool implements WorkerPool {
     if (this.ended) return;
     invariant(this.waiting.delete(worker), `worker ${worker} has claimed an item`);
     const { clock, send } = this.options;
-    const held = { assignment, sinceMs: clock.now(), timer: new AbortController() };
-    this.held.set(worker, held);
+    const held = { worker, assignment, sinceMs: clock.now(), timer: new AbortController() };
+    this.held.add(held);
     const claim = this.claimFor(assignment.item);
     if (claim !== undefined) this.claims.set(claim, this.claimsOf(claim) - 1);
     if (this.gone || claim === undefined) {
-      this.end(worker, { exitStatus: null, released: true });
+      this.end(held, { released: true });
       return this.matchWorkers();
     }
     if (assignment.timeoutMs > 0)
-      void this.revokeAfter(worker, assignment.timeoutMs, 'its time is over', { timedOut: true });
+      void this.revokeAfter(held, assignment.timeoutMs, 'its time is over', { timedOut: true });
     send({
       type: 'item',
       item: assignment.item,
@@ -197,8 +201,7 @@ export class ClientPool implements WorkerPool {
    * Revokes all items. The client cannot be killed, so its later completions are refused instead.
    */
   killAll(): void {
-    for (const [worker, held] of this.held)
-      this.revoke(worker, held, 'the job is being stopped', { released: true });
+    for (const held of this.held) this.revoke(held, 'the job is being stopped', { released: true });
   }
 
   expectsInputs(): boolean {
@@ -207,7 +210,7 @@ export class ClientPool implements WorkerPool {
     return hasOpenMap || (this.hold ?? this.claimsOf(PLAIN) === 0);
   }
 
-  settled({ item, token }: { item: string; token: number }, outcome: Settlement): void {
+  settled({ item, token }: Lease, outcome: Settlement): void {
     this.options.send({ type: 'settled', item, token, outcome });
   }
 
@@ -256,22 +259,21 @@ export class ClientPool implements WorkerPool {
     }
   }
 
-  private findWorker(item: string, token: number): number | undefined {
-    for (const [worker, { assignment }] of this.held)
-      if (assignment.item === item && assignment.token === token) return worker;
+  private find({ item, token }: Lease): Held | undefined {
+    for (const held of this.held)
+      if (held.assignment.item === item && held.assignment.token === token) return held;
     return undefined;
   }
 
-  private workerOf(item: string, token: number): number {
-    const worker = this.findWorker(item, token);
-    if (worker !== undefined) return worker;
+  private heldUnder({ item, token }: Lease): Held {
+    const held = this.find({ item, token });
+    if (held !== undefined) return held;
     throw new FlockstepError('E_LEASE', `item ${item} is not held under token ${token}`);
   }
 
-  private end(worker: number, how: Partial<CommandResult>): void {
-    const held = this.held.get(worker);
-    if (held === undefined) return;
-    this.held.delete(worker);
+  private end(held: Held, how: Ending): void {
+    if (!this.held.delete(held)) return;
+    const { worker } = held;
     held.timer.abort();
     this.unclaimed.push(worker);
     const nothing = digestOf(EMPTY);
@@ -279,7 +281,7 @@ export class ClientPool implements WorkerPool {
       worker,
       item: held.assignment.item,
       token: held.assignment.token,
-      exitStatus: 0,
+      exitStatus: null,
       signal: null,
       timedOut: false,
       startError: null,
@@ -291,21 +293,14 @@ export class ClientPool implements WorkerPool {
     });
   }
 
-  private async revokeAfter(
-    worker: number,
-    delayMs: number,
-    reason: string,
-    how: Partial<CommandResult>,
-  ): Promise<void> {
-    const held = this.held.get(worker);
-    invariant(held !== undefined, `worker ${worker} holds an item`);
+  private async revokeAfter(held: Held, delayMs: number, why: string, how: Ending): Promise<void> {
     await this.options.clock.sleep(delayMs, held.timer.signal);
-    if (this.held.get(worker) === held) this.revoke(worker, held, reason, how);
+    if (this.held.has(held)) this.revoke(held, why, how);
   }
 
-  private revoke(worker: number, held: Held, reason: string, how: Partial<CommandResult>): void {
+  private revoke(held: Held, reason: string, how: Ending): void {
     const { item, token } = held.assignment;
     this.options.send({ type: 'revoked', item, token, reason });
-    this.end(worker, { exitStatus: null, ...how });
+    this.end(held, how);
   }
 }

@@ -218,7 +218,7 @@ export class Cluster<P = any> {
       await cluster.join();
       return cluster;
     } catch (error) {
-      cluster.lines.close();
+      channel.close();
       await cluster.gone.promise;
       throw error;
     }
@@ -404,7 +404,8 @@ export class Cluster<P = any> {
    * @throws `E_EXCHANGE` if the round fails.
    */
   exchange<T = unknown>(payload: unknown, options: WaitOptions = {}): Promise<T[]> {
-    return this.iterations.guard(this.collect('exchange', payload, options));
+    const round = this.group.exchange({ kind: 'exchange', value: payload }, options);
+    return this.iterations.guard(round as Promise<T[]>);
   }
 
   /**
@@ -416,7 +417,8 @@ export class Cluster<P = any> {
    * await cluster.barrier({ deadlineMs: 60_000 });
    */
   barrier(options: WaitOptions = {}): Promise<void> {
-    return this.iterations.guard(this.collect('barrier', null, options).then(() => undefined));
+    const round = this.group.exchange({ kind: 'barrier' }, options);
+    return this.iterations.guard(round.then(() => undefined));
   }
 
   /**
@@ -471,8 +473,8 @@ export class Cluster<P = any> {
    */
   gather<T>(value: T, root = 0, options: WaitOptions = {}): Promise<T[] | null> {
     const isRoot = this.membership.current.rank === root;
-    const round = this.collect<T>('gather', value, options, root);
-    return this.iterations.guard(round.then((values) => (isRoot ? values : null)));
+    const round = this.group.exchange({ kind: 'gather', root, value }, options);
+    return this.iterations.guard(round.then((values) => (isRoot ? (values as T[]) : null)));
   }
 
   /**
@@ -533,7 +535,8 @@ export class Cluster<P = any> {
    * process.exitCode = (await cluster.leave()).exitCode;
    */
   leave(): Promise<ClusterEnd> {
-    return this.depart({ finished: true });
+    this.group.leave({ finished: true });
+    return this.ended;
   }
 
   /**
@@ -542,7 +545,8 @@ export class Cluster<P = any> {
    */
   async [Symbol.asyncDispose](): Promise<void> {
     this.abandon('its member was disposed of while it held the item');
-    await this.depart({ finished: false }).catch((error: unknown) => {
+    this.group.leave({ finished: false });
+    await this.ended.catch((error: unknown) => {
       ignoreRefusal(error);
       this.warnIfUnreported();
     });
@@ -569,7 +573,7 @@ export class Cluster<P = any> {
       .finally(() => signal?.removeEventListener('abort', abort));
     const refused = (error: Error): void => {
       this.opened.reject(error);
-      this.lines.close();
+      this.channel.close();
     };
     this.lines.greet();
     for (const [procedure, served] of Object.entries(procedures)) {
@@ -584,25 +588,6 @@ export class Cluster<P = any> {
     await this.opened.promise;
   }
 
-  private depart({ finished }: { readonly finished: boolean }): Promise<ClusterEnd> {
-    this.group.leave(finished);
-    return this.ended;
-  }
-
-  private collect<T>(
-    kind: string,
-    value: unknown,
-    options: WaitOptions,
-    root?: number,
-  ): Promise<T[]> {
-    const collective = {
-      kind,
-      ...(root === undefined ? {} : { root }),
-      contribution: () => ({ value }),
-    };
-    return this.group.exchange(collective, options) as Promise<T[]>;
-  }
-
   private receive(message: AgentMessage): void {
     switch (message.type) {
       case 'item':
@@ -615,10 +600,7 @@ export class Cluster<P = any> {
         this.items.get(keyOf(message))?.revoke(message.reason);
         break;
       case 'request':
-        return void serve(message, this.options.procedures ?? {}, {
-          lines: this.lines,
-          transfer: this.transfer,
-        });
+        return void serve(message, this.options.procedures ?? {}, this.lines, this.transfer);
       case 'open':
         this.transfer.prefix = message.valuePrefix;
         this.isOpen = true;
@@ -651,7 +633,7 @@ export class Cluster<P = any> {
   }
 
   private deliverItem(message: AgentMessageOf<'item'>): void {
-    const item = new Item(message, { lines: this.lines, files: this.files });
+    const item = new Item(message, this.lines, this.files);
     this.items.set(keyOf(message), item);
     if (this.maps.take(item)) return;
     const claimant = this.claimants.shift();
@@ -686,7 +668,7 @@ export class Cluster<P = any> {
     for (const item of this.items.values()) item.revoke(`the member has ended${why}`);
     this.items.clear();
     this.ending.resolve(this.end);
-    this.lines.close();
+    this.channel.close();
   }
 
   /**

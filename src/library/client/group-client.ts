@@ -7,7 +7,7 @@
  */
 import type { CallOptions, CallResult } from '../../coordinator/rpc/index.ts';
 import { deferred } from '../../base/async/queues.ts';
-import { boundedText, isFlockstepError, messageOf, refuseUsage } from '../../base/errors/errors.ts';
+import { isFlockstepError, messageOf, refuseUsage } from '../../base/errors/errors.ts';
 import { CallSite } from './call-site.ts';
 import { orAbort, type Lines, type Question } from './lines.ts';
 import {
@@ -40,18 +40,15 @@ export interface Collective {
   readonly root?: number;
   /** The digest of an allreduce's reducer. */
   readonly reducer?: string;
-  /** Returns what this member contributes: one value, or the shares of a scatter. It may refuse. */
-  readonly contribution: () =>
+  readonly value?: unknown;
+  /** Replaces `value` if preparing the contribution may throw, which refuses the round. */
+  readonly contribution?: () =>
     { readonly value: unknown } | { readonly shares: readonly unknown[] };
 }
 
-const packedField = ({ packed }: LineValue): Pick<LineValue, 'packed'> & object =>
-  packed === undefined ? {} : { packed };
-
 type Share = NonNullable<AgentRequestOf<'read'>['result']>;
 
-const shareOf = (value: LineValue): Share =>
-  ({ payload: value.json, ...packedField(value) }) as Share;
+export const shareOf = ({ json, packed }: LineValue): Share => ({ payload: json, packed }) as Share;
 
 /** A file of this member is given by its entry in `sent`, which `Transfer` reads from memory. */
 const valuesOf = (
@@ -97,7 +94,7 @@ export class GroupClient {
     this.membership = membership;
   }
 
-  leave(finished: boolean): void {
+  leave({ finished }: { readonly finished: boolean }): void {
     void this.sendInOrder({ send: () => this.lines.send({ type: 'leave', finished }) });
   }
 
@@ -108,8 +105,7 @@ export class GroupClient {
   }
 
   async allreduce<T>(value: T, reducer: Reducer<T>, options: WaitOptions): Promise<T> {
-    const contribution = (): { value: T } => ({ value });
-    const collective = { kind: 'allreduce', contribution, reducer: reducerDigest(reducer) };
+    const collective = { kind: 'allreduce', value, reducer: reducerDigest(reducer) };
     const answer = await this.round(collective, options);
     const { receipt, reduction } = answer;
     if (reduction !== 'wanted' || receipt === undefined)
@@ -133,16 +129,15 @@ export class GroupClient {
     return reduce(values, reducer);
   }
 
-  private async round(
-    { kind, root, reducer, contribution }: Collective,
-    options: WaitOptions,
-  ): Promise<RoundResult> {
+  private async round(collective: Collective, options: WaitOptions): Promise<RoundResult> {
+    const { value, contribution = () => ({ value }), ...fields } = collective;
+    const { kind, root } = fields;
     const { collectives: toldView } = this.notifiedViews;
     const view = this.membership.seenView;
     const head: Exchange = { type: 'exchange', kind, ...shareOf({ json: null }), view, toldView };
     // The agent must count the round, or it would pair the next one with it.
     const refuse = (cause: unknown): void => {
-      const refused = withoutMiddle(boundedText(messageOf(cause)), REASON_CHARACTERS_MAX);
+      const refused = withoutMiddle(messageOf(cause), REASON_CHARACTERS_MAX);
       this.lines.ask({ ...head, refused }).catch(ignoreRefusal);
     };
     let given: ReturnType<typeof contribution>;
@@ -154,7 +149,7 @@ export class GroupClient {
       given = contribution();
       const values = 'value' in given ? [given.value ?? null] : given.shares;
       const bytesMax = INLINE_BYTES_MAX / values.length;
-      outgoing = Array.from(values, (value) => this.transfer.prepare(value, bytesMax));
+      outgoing = Array.from(values, (each) => this.transfer.prepare(each, bytesMax));
     } catch (error) {
       await this.sendInOrder({ send: () => refuse(error) });
       throw error;
@@ -164,12 +159,7 @@ export class GroupClient {
     const send = (...values: LineValue[]): Promise<AgentMessage> => {
       sent = values;
       const shares = values.map(shareOf);
-      const question: Exchange = {
-        ...head,
-        ...(root === undefined ? {} : { root }),
-        ...(reducer === undefined ? {} : { reducer }),
-        ...('value' in given ? shares[0] : { shares }),
-      };
+      const question = { ...head, ...fields, ...('value' in given ? shares[0] : { shares }) };
       return this.lines.begin(question, options, site);
     };
     const answer = this.sendInOrder({ outgoing, send, onFailure: refuse });
@@ -209,7 +199,7 @@ export class GroupClient {
     options.signal?.throwIfAborted();
     const outgoing = this.transfer.prepare(data, INLINE_BYTES_MAX, 1);
     const questionOf = (value: LineValue): Question =>
-      ({ type: 'send', ...head, data: value.json, ...packedField(value) }) as Question;
+      ({ type: 'send', ...head, data: value.json, packed: value.packed }) as Question;
     await this.ask(questionOf, options, [outgoing]);
   }
 
@@ -238,7 +228,7 @@ export class GroupClient {
     const head = { type: 'call', peer, procedure, guarded, toldView: this.notifiedViews.ranks };
     const site = new CallSite();
     const value = await this.transfer.prepareObject(args ?? {})();
-    const question = { ...head, arguments: value.json, ...packedField(value) } as Question;
+    const question = { ...head, arguments: value.json, packed: value.packed } as Question;
     const answer = (await this.lines.begin(question, options, site)) as AgentMessageOf<'answer'>;
     const { outcome, ok, status, text, packed, receipt } = answer;
     if (status === VIEW_STATUS) this.notifiedViews.ranks = this.membership.current.view;

@@ -3,7 +3,7 @@
  * is durable, and reject with E_LEASE if the member no longer holds the item. Only the first of
  * them takes effect.
  */
-import { FlockstepError, isFlockstepError } from '../../base/errors/errors.ts';
+import { FlockstepError, hasCode } from '../../base/errors/errors.ts';
 import type { Settlement } from '../../base/ports/workers.ts';
 import { CallSite } from './call-site.ts';
 import type { ItemFiles } from '../../coordinator/wire/channel.ts';
@@ -49,14 +49,14 @@ export class Item {
   private outcome: Deferred<Settlement> | null = null;
 
   /** @internal Items come from `Cluster.claim`. */
-  constructor(given: AgentMessageOf<'item'>, parts: { lines: Lines; files: ItemFiles }) {
+  constructor(given: AgentMessageOf<'item'>, lines: Lines, files: ItemFiles) {
     this.id = given.item;
     this.token = given.token;
     this.name = given.name;
     this.path = given.path;
     this.out = given.out;
-    this.lines = parts.lines;
-    this.files = parts.files;
+    this.lines = lines;
+    this.files = files;
   }
 
   /** Aborts when flockstep takes the item back, for example after `timeoutMs`. */
@@ -150,7 +150,7 @@ export class Item {
       return await this.outcome.promise;
     } catch (error) {
       // A refused request, such as one with too much output, leaves the item with this member.
-      if (isFlockstepError(error) && error.code === 'E_USAGE') this.outcome = null;
+      if (hasCode(error, 'E_USAGE')) this.outcome = null;
       throw error === this.signal.reason ? error : site.locate(error);
     } finally {
       forget();

@@ -7,7 +7,7 @@ import {
   knownCode,
   refuseUsage,
 } from '../../base/errors/errors.ts';
-import type { GroupClient } from './group-client.ts';
+import { shareOf, type GroupClient } from './group-client.ts';
 import type { MapHistory } from './map/identity.ts';
 import type { AgentChannel, MainProgram } from '../../coordinator/wire/channel.ts';
 import type { AgentMessageOf, AgentRequestOf } from '../../coordinator/wire/messages.ts';
@@ -123,9 +123,6 @@ const describeFirst = (first: unknown): Pick<Report, 'firstParts'> => {
   return { firstParts };
 };
 
-const reportOf = ({ json, packed }: LineValue): Report =>
-  ({ payload: json, ...(packed && { packed }) }) as Report;
-
 const sha256Of = ({ packed }: LineValue): string | undefined =>
   packed !== undefined && 'sha256' in packed ? packed.sha256 : undefined;
 
@@ -230,7 +227,7 @@ export class IterationClient {
           continue;
         }
         if (instruction.action === 'send') {
-          report = reportOf(await this.writeState(unpack(held)));
+          report = shareOf(await this.writeState(unpack(held)));
           continue;
         }
         held = instruction.isHeld === true ? returned : first;
@@ -252,7 +249,7 @@ export class IterationClient {
 
   private async shareState(state: unknown): Promise<Report> {
     this.shared = await this.writeState(state);
-    return reportOf(this.shared);
+    return shareOf(this.shared);
   }
 
   /** After a failed round, the agent offers an earlier state than the one that this member shared. */

@@ -171,10 +171,6 @@ export class Lines {
     return this.questions.size > 0;
   }
 
-  close(): void {
-    this.channel.close();
-  }
-
   private receive(line: string): void {
     const message = parseMessage(line);
     if (message.type === 'notice' && Object.values<string>(FAIL_FAST).includes(message.kind))
@@ -229,16 +225,11 @@ export const orAbort = async <T>(answer: Promise<T>, { signal }: WaitOptions): P
 /** Validates a request before it is sent, because the agent ends after too many invalid lines. */
 const checkedText = (request: AgentRequest): string => {
   const text = exactJson(request);
-  const why = whyNotRequest(text);
+  if (Buffer.byteLength(text) > AGENT_LINE_BYTES_MAX)
+    refuseUsage(`${request.type}: longer than ${AGENT_LINE_BYTES_MAX} bytes: pass a path instead`);
+  const why = AGENT_REQUEST.is(JSON.parse(text)) ? whyUnparsable(text) : AGENT_REQUEST.why();
   if (why !== '') refuseUsage(`${request.type}: ${why}`);
   return text;
-};
-
-const whyNotRequest = (text: string): string => {
-  if (Buffer.byteLength(text) > AGENT_LINE_BYTES_MAX)
-    return `longer than ${AGENT_LINE_BYTES_MAX} bytes: pass a path instead`;
-  const parsed: unknown = JSON.parse(text);
-  return AGENT_REQUEST.is(parsed) ? whyUnparsable(text) : AGENT_REQUEST.why();
 };
 
 const parseMessage = (line: string): AgentMessage => {

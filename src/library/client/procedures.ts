@@ -196,7 +196,8 @@ const run = async (procedure: Procedures[string], request: Request, args: object
 export const serve = async (
   request: Request,
   procedures: Procedures,
-  { lines, transfer }: { readonly lines: Lines; readonly transfer: Transfer },
+  lines: Lines,
+  transfer: Transfer,
 ): Promise<void> => {
   const { id, procedure: name } = request;
   const textOf = (text: string): string => withoutMiddle(text, REASON_CHARACTERS_MAX);

@@ -21,7 +21,7 @@ const holding = async (item: string) => {
 
 test('an abandoned item is revoked after five seconds, and its attempt fails', async () => {
   const { pool, sent, results, wait } = await holding('a');
-  pool.abandon('a', 1);
+  pool.abandon({ item: 'a', token: 1 });
   await wait(4_900);
   assert.equal(results.length, 0);
   await wait(200);
@@ -31,12 +31,11 @@ test('an abandoned item is revoked after five seconds, and its attempt fails', a
 
 test('an abandoned item can still be completed in time', async () => {
   const { pool, sent, results, wait } = await holding('a');
-  pool.abandon('a', 2);
+  pool.abandon({ item: 'a', token: 2 });
   await wait(10_000);
-  pool.abandon('a', 1);
+  pool.abandon({ item: 'a', token: 1 });
   await wait(1_000);
-  const stdout = Buffer.from('ok');
-  pool.complete('a', 1, { exitStatus: 0, stdout, stderr: undefined, failed: undefined });
+  pool.complete({ type: 'complete', item: 'a', token: 1, stdout: 'ok' });
   await wait(10_000);
   assert.deepEqual(
     results.map(({ failed }) => failed),

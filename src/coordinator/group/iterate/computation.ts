@@ -11,14 +11,9 @@
  *
  * A member that is alone has nobody to share a state with, so its client holds the states that are not stored.
  */
-import {
-  FlockstepError,
-  boundedText,
-  isFlockstepError,
-  knownCode,
-} from '../../../base/errors/errors.ts';
+import { FlockstepError, boundedText, knownCode, hasCode } from '../../../base/errors/errors.ts';
 import { contentDigest } from '../../../base/records/content.ts';
-import { unlessFailing } from '../../../base/errors/expected-failures.ts';
+import { unlessFailing, isExpectedFailure } from '../../../base/errors/expected-failures.ts';
 import { isIterationMessage } from '../../../base/records/generated/iteration-message.ts';
 import type { IterationMessage } from '../../../base/records/generated/iteration-message.ts';
 import { layout } from '../../../base/records/layout.ts';
@@ -56,10 +51,6 @@ const INLINE_BYTES_MAX = 16 * 1024;
 
 export interface ComputationContext extends GroupContext {
   readonly collectives: Collectives;
-  /** Whether this member is one of those that began the run. */
-  readonly isFounder: boolean;
-  readonly notify: (text: string) => void;
-  readonly leave: () => void;
 }
 
 /** Why a member has gone back to the meeting. */
@@ -73,14 +64,11 @@ interface Setback {
   readonly isAfterLast?: boolean;
 }
 
-const isExchangeFailure = (error: unknown): error is FlockstepError =>
-  isFlockstepError(error) && error.code === 'E_EXCHANGE';
-
 const isConsequence = (error: unknown): boolean =>
-  isExchangeFailure(error) && ['view', 'broken'].includes(String(error.details.reason));
+  hasCode(error, 'E_EXCHANGE') && ['view', 'broken'].includes(String(error.details.reason));
 
 const failureOf = (error: unknown): Failure => {
-  if (!isFlockstepError(error) || error.code === 'E_INVARIANT') throw error;
+  if (!isExpectedFailure(error)) throw error;
   const message = boundedText(error.message);
   return { message, code: error.code, isConsequence: isConsequence(error) };
 };
@@ -114,13 +102,13 @@ export class Computation {
 
   /** Returns the last instruction. */
   async *run(): Dialogue<Instruction> {
-    const { link, rosters, isFounder } = this.context;
+    const { link, rosters } = this.context;
     const { directory, epoch } = link;
     await directory.makeDirectory(layout.iterations(epoch));
     this.program = await withRetry(directory, () => this.continuedProgram());
     let setback: Setback | null = null;
     // Members that were started together meet, so that the answer of rank 0 to `until` counts.
-    const isOnItsOwn = !isFounder || rosters.first.ids.length === 1;
+    const isOnItsOwn = !rosters.isFounder || rosters.first.ids.length === 1;
     let isOver = isOnItsOwn && (yield* this.takeFinished(0));
     while (!isOver) {
       const { roster, statuses, verdict } = await this.meet(setback);
@@ -174,8 +162,8 @@ export class Computation {
 
   /** Members that were started together share their output, so rank 0 warns for them. */
   private compareMembers(roster: Roster, statuses: readonly MemberStatus[]): void {
-    const { rosters, isFounder } = this.context;
-    if (isFounder && roster.ids[0] !== rosters.ownId) return;
+    const { rosters } = this.context;
+    if (rosters.isFounder && roster.ids[0] !== rosters.ownId) return;
     for (const [rank, id] of roster.ids.entries())
       this.begun.used.compareWithMember(nameIn(roster, id), statuses[rank]?.used);
   }
@@ -185,7 +173,7 @@ export class Computation {
    * again, because the program may want more rounds than before.
    */
   private async *takeFinished(timeoutMs: number): Dialogue<boolean> {
-    const { clock, notify } = this.context;
+    const { clock, notify } = this.context.agent;
     for (const untilMs = clock.now() + timeoutMs; ; await clock.sleep(HEARTBEAT_MS)) {
       const record = this.finishedRecord();
       if (record === null && clock.now() < untilMs) continue;
@@ -211,7 +199,8 @@ export class Computation {
 
   /** Members of 0.2.0 would fail on this member's description, and cannot read its pickled states. */
   private refuseIfOthersAreOlder({ ids }: Roster): void {
-    if (this.context.isFounder || this.begun.caller === undefined || this.state.round > 0) return;
+    const { isFounder } = this.context.rosters;
+    if (isFounder || this.begun.caller === undefined || this.state.round > 0) return;
     const [newest] = this.records();
     if (newest !== undefined && newest.caller === undefined && ids.includes(newest.incarnation))
       this.refuse('a newer release of flockstep');
@@ -235,7 +224,7 @@ export class Computation {
         this.recovery = (await collectives.recover(0, this.wait)).recovery;
       } catch (error) {
         // The members may be a collective apart, which does no harm, because all take the state of rank 0.
-        if (isExchangeFailure(error) && error.details.reason === 'mismatch') continue;
+        if (hasCode(error, 'E_EXCHANGE') && error.details.reason === 'mismatch') continue;
         throw error;
       }
       const roster = collectives.former;
@@ -291,7 +280,7 @@ export class Computation {
           await leader.save(this.state, verdict.isLast);
         }
         const verdicts = await this.exchange('end-of-until', leader && verdict, roster);
-        await leader?.sweep(this.state);
+        await leader?.store.sweep(this.state);
         if (checked(verdicts[0], 'verdict').isLast) return null;
         isAfterLast = false;
 
@@ -317,7 +306,8 @@ export class Computation {
     const { store } = this.context;
     const carried = await store.carry({ json: payload, packed }, INLINE_BYTES_MAX);
     const value = 'file' in carried ? await store.withSha256(carried) : carried;
-    return this.leader.adopt({ round, value });
+    await this.leader.store.adopt({ round, value });
+    return { round, value };
   }
 
   private checksumOf({ packed }: Report): Checksum {
@@ -351,7 +341,7 @@ export class Computation {
       const { json, packed } = await store.deliver(value, pathOf);
       instruction = { ...until, state: { payload: json as Payload, ...(packed && { packed }) } };
     } catch (error) {
-      if (!isFlockstepError(error) || error.code !== 'E_RECORD') throw error;
+      if (!hasCode(error, 'E_RECORD')) throw error;
       const { name, code, message } = error;
       return { error: { name, code, message: boundedText(message) }, isUnreadable: true };
     }
@@ -391,7 +381,7 @@ export class Computation {
 
   /** The others wait for every member, so this one must leave, whatever its program does with the error. */
   private refuse(difference: string): never {
-    this.context.leave();
+    this.context.agent.leave();
     const remedy = 'start it with the same, or in another directory';
     throw new FlockstepError(
       'E_IN_USE',

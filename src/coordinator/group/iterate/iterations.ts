@@ -1,6 +1,6 @@
 /** Passes a client's `iterate` requests to its computation, and keeps other operations out of its way. */
 import { contentDigest } from '../../../base/records/content.ts';
-import { FlockstepError, isFlockstepError, refuseUsage } from '../../../base/errors/errors.ts';
+import { FlockstepError, refuseUsage, hasCode } from '../../../base/errors/errors.ts';
 import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 import type { MemberState } from '../../../base/records/generated/member-state.ts';
 import type { GroupOperation } from '../activity.ts';
@@ -67,7 +67,7 @@ export class Iterations {
   /** Runs an operation between members. Throws E_USAGE for one that would disturb the rounds. */
   async beside<T>({ type }: GroupOperation, wait: Wait, perform: () => Promise<T>): Promise<T> {
     const { running } = this;
-    if (running === null && type === 'exchange' && !this.context.isFounder)
+    if (running === null && type === 'exchange' && !this.context.rosters.isFounder)
       return perform().catch((error: unknown) => this.explainFailedCollective(error));
     if (running === null || type === 'iterate') return perform();
     if (type === 'recover') refuseUsage('recover: iterate recovers by itself; let the step throw');
@@ -80,7 +80,7 @@ export class Iterations {
 
   /** The usual advice to recover does not help a member that has joined a running computation. */
   private explainFailedCollective(error: unknown): never {
-    if (!isFlockstepError(error) || error.code !== 'E_EXCHANGE') throw error;
+    if (!hasCode(error, 'E_EXCHANGE')) throw error;
     const { link, rosters } = this.context;
     const [newest] = unlessFailing(() => newestRecords(link.directory, link.epoch)) ?? [];
     const isRunning =
@@ -119,7 +119,7 @@ export class Iterations {
     const begun = {
       program,
       ...(caller && { caller }),
-      used: new UsedValueCheck(caller, used ?? [], this.context.notify),
+      used: new UsedValueCheck(caller, used ?? [], this.context.agent.notify),
       canHold,
       storeIntervalMs,
       call: this.calls,

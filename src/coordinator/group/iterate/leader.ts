@@ -18,19 +18,17 @@ export interface Begun extends Identity {
   readonly call: number;
 }
 
-type LeaderContext = GroupContext & { readonly notify: (text: string) => void };
-
 export class Leader {
   /** The number of members in the last meeting at which this one was rank 0. */
   members = 0;
-  private readonly context: LeaderContext;
+  private readonly context: GroupContext;
   private readonly begun: Begun;
   private opened: StateStore | null = null;
   private storedAtMs = 0;
   /** Whether the notice about a finished computation waits for the answer of `until`. */
   private isNoticeDue = false;
 
-  constructor(context: LeaderContext, begun: Begun) {
+  constructor(context: GroupContext, begun: Begun) {
     this.context = context;
     this.begun = begun;
   }
@@ -39,7 +37,7 @@ export class Leader {
     return this.opened?.stored[0];
   }
 
-  private get store(): StateStore {
+  get store(): StateStore {
     invariant(this.opened !== null, 'rank 0 opens the store before a round');
     return this.opened;
   }
@@ -54,7 +52,7 @@ export class Leader {
     held: State,
     damaged: readonly string[],
   ): Promise<State> {
-    const { notify } = this.context;
+    const { notify } = this.context.agent;
     this.members = roster.ids.length;
     if (this.opened === null) await this.open(program, roster, held);
     for (const file of damaged) this.store.forget(file);
@@ -72,11 +70,6 @@ export class Leader {
     return state;
   }
 
-  async adopt(state: State): Promise<State> {
-    await this.store.adopt(state);
-    return state;
-  }
-
   get hasIntervalPassed(): boolean {
     return this.context.clock.now() - this.storedAtMs >= this.begun.storeIntervalMs;
   }
@@ -84,7 +77,8 @@ export class Leader {
   /** Takes the answer of `until`, and says whether the state must be stored. */
   judge({ round }: State, isLast: boolean): boolean {
     const { newest } = this;
-    if (this.isNoticeDue) this.context.notify((isLast ? finishedNotice : resumedNotice)(round));
+    const { notify } = this.context.agent;
+    if (this.isNoticeDue) notify((isLast ? finishedNotice : resumedNotice)(round));
     this.isNoticeDue = false;
     if (newest?.state.round === round && newest.isLast === isLast) return false;
     return isLast || this.hasIntervalPassed;
@@ -110,27 +104,11 @@ export class Leader {
     await this.opened?.saveFailure(text).catch(ignoreFailure);
   }
 
-  sweep(current: State): Promise<void> {
-    return this.store.sweep(current);
-  }
-
   private async open(program: Program, { view }: Roster, held: State): Promise<void> {
-    const { link, clock, notify } = this.context;
-    const { directory, epoch, id } = link;
-    const { caller, call, used } = this.begun;
-    const records = newestRecords(directory, epoch, program.position);
-    const context = {
-      directory,
-      clock,
-      epoch,
-      id,
-      view,
-      call,
-      program,
-      notify,
-      ...(caller && { caller }),
-    };
-    this.opened = await StateStore.open(context);
+    const { link, agent } = this.context;
+    const { clock, notify } = agent;
+    const records = newestRecords(link.directory, link.epoch, program.position);
+    this.opened = await StateStore.open({ ...link, ...this.begun, program, view, clock, notify });
     const round = this.newest?.state.round ?? 0;
     // If each new rank 0 waited a whole interval, short batch jobs would never store a state.
     this.storedAtMs = held.round > round ? -Infinity : clock.now();
@@ -139,6 +117,6 @@ export class Leader {
     const notice = round > 0 ? resumedNotice(round) : beginsAnewNotice(this.begun, records);
     if (notice !== null && !this.isNoticeDue) notify(notice);
     for (const line of noticesOfOthers(this.begun, program, records)) notify(line);
-    if (this.newest !== undefined) used.compareWithStored(this.newest);
+    if (this.newest !== undefined) this.begun.used.compareWithStored(this.newest);
   }
 }

@@ -6,28 +6,25 @@
  * next number taken. A state's file is durable before a record names it.
  */
 import type { Clock } from '../../../base/ports/clock.ts';
-import type { SharedDirectory } from '../../../base/ports/directory.ts';
 import { readRecord } from '../../../base/async/record-reader.ts';
 import { withRetry } from '../../../base/async/retry-policy.ts';
 import { capabilityMark } from '../../../base/records/capabilities.ts';
 import { sealRecord, UNKNOWN_VERSION } from '../../../base/records/envelope.ts';
-import { FlockstepError, isFlockstepError } from '../../../base/errors/errors.ts';
+import { FlockstepError, hasCode } from '../../../base/errors/errors.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import { ITERATION } from '../../../base/records/generated/iteration.ts';
 import { layout } from '../../../base/records/layout.ts';
 import type { Identity } from './identity.ts';
 import { keyOf, listIterations, STATES_KEPT, type Iteration, type State } from './records.ts';
+import type { MemberLink } from '../member-link.ts';
 
 /** More records than states are kept, so that a listing which is some rounds old still leads to the newest. */
 const RECORDS_KEPT = 8;
 
 export type Stored = Pick<Iteration, 'state' | 'isLast' | 'members' | 'at' | 'used'>;
 
-export interface StoreContext extends Identity {
-  readonly directory: SharedDirectory;
+export interface StoreContext extends Identity, Pick<MemberLink, 'directory' | 'epoch' | 'id'> {
   readonly clock: Clock;
-  readonly epoch: string;
-  readonly id: string;
   /** A view in which this member is rank 0. */
   readonly view: number;
   readonly call: number;
@@ -167,7 +164,7 @@ export class StateStore {
       const record = await readRecord(this.context, this.recordPath(number), ITERATION);
       return keyOf(record.program) === this.key ? record : null;
     } catch (error) {
-      const isRefused = isFlockstepError(error) && error.code === 'E_RECORD';
+      const isRefused = hasCode(error, 'E_RECORD');
       if (isRefused && !String(error.details.reason).startsWith(UNKNOWN_VERSION)) return null;
       throw error;
     }

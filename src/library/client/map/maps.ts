@@ -4,7 +4,7 @@
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { MapOutcome } from '../../../base/ports/map-calls.ts';
-import { FlockstepError, isFlockstepError, knownCode } from '../../../base/errors/errors.ts';
+import { FlockstepError, knownCode, refuseUsage, hasCode } from '../../../base/errors/errors.ts';
 import { isMapCall } from '../../../base/records/items/map-call.ts';
 import type { ItemFiles } from '../../../coordinator/wire/channel.ts';
 import type { Item } from '../item.ts';
@@ -34,9 +34,7 @@ interface OpenMap {
   readonly running: Set<Promise<unknown>>;
 }
 
-interface MemberEnd {
-  readonly error: { readonly code: string; readonly message: string } | null;
-}
+type MemberEnd = Pick<AgentMessageOf<'ended'>, 'error'>;
 
 interface Collected {
   readonly results: unknown[];
@@ -49,14 +47,12 @@ const CALLS_PER_LINE = 1000;
 /** Holds the `Maps` whose call is running. */
 const caller = new AsyncLocalStorage<Maps>();
 
-const usage = (text: string): FlockstepError => new FlockstepError('E_USAGE', `map: ${text}`);
-
 const checkArguments = (fn: unknown, { concurrency = 1, version = '' }: MapOptions): void => {
-  if (typeof fn !== 'function') throw usage('the second argument must be a function');
+  if (typeof fn !== 'function') refuseUsage('map: the second argument must be a function');
   if (!Number.isInteger(concurrency) || concurrency < 1 || concurrency > CONCURRENCY_MAX)
-    throw usage(`concurrency must be a whole number from 1 to ${CONCURRENCY_MAX}`);
+    refuseUsage(`map: concurrency must be a whole number from 1 to ${CONCURRENCY_MAX}`);
   if (typeof version !== 'string' && typeof version !== 'number')
-    throw usage('version must be a string or a number');
+    refuseUsage('map: version must be a string or a number');
 };
 
 export class Maps {
@@ -81,7 +77,7 @@ export class Maps {
     checkArguments(fn, options);
     // All members must begin the same maps. An inner map would be begun only by the member that runs the
     // outer call.
-    if (caller.getStore() === this) throw usage('a call of a map cannot start another map');
+    if (caller.getStore() === this) refuseUsage('map: a call of a map cannot start another map');
     const { concurrency = 1, version, signal } = options;
     const values = [...given];
     const identity = this.history.begin(Function.prototype.toString.call(fn), version);
@@ -95,7 +91,7 @@ export class Maps {
     let digests: string[] | null = null;
     try {
       signal?.throwIfAborted();
-      this.begin(map, { identity, values, concurrency });
+      this.begin(map, identity, values, concurrency);
       const collected = await this.finish(map);
       digests = collected.digests;
       return collected.results as Awaited<R>[];
@@ -125,12 +121,8 @@ export class Maps {
     return true;
   }
 
-  private begin(
-    map: OpenMap,
-    about: { identity: string; values: readonly unknown[]; concurrency: number },
-  ): void {
+  private begin(map: OpenMap, identity: string, values: unknown[], concurrency: number): void {
     const { number } = map;
-    const { identity, values, concurrency } = about;
     const calls = values.map((value, index) => callOf({ identity, number }, value, index));
     if (calls.length === 0) return;
     for (const [index, { item }] of calls.entries()) map.indexes.set(item, index);
@@ -179,7 +171,7 @@ export class Maps {
       const answer = await this.lines.ask({ type: 'map-wait', map: map.number });
       return (answer as AgentMessageOf<'mapped'>).outcomes;
     } catch (refusal) {
-      const isEnd = isFlockstepError(refusal) && refusal.code === 'E_INTERRUPTED';
+      const isEnd = hasCode(refusal, 'E_INTERRUPTED');
       if (!isEnd || !this.open.has(map)) throw refusal;
       const { error } = await this.ended;
       const { code, message } = error ?? { code: 'E_INTERRUPTED', message: 'the job is over' };
