@@ -38,9 +38,9 @@ import {
   type LocalContext,
   type Probe,
 } from './local.ts';
-import { lockProbes, lockProcessIn } from './locks.ts';
+import { LOCK_PROBES, lockProcessIn } from './locks.ts';
 import { PEER_PROBES } from './peer.ts';
-import { fcntlLock } from './other-kinds.ts';
+import { FCNTL_PROBE } from './other-kinds.ts';
 import { mapUncaughtErrors } from '../process/stack-traces.ts';
 import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
 
@@ -62,56 +62,46 @@ const send = (line: Line): void => {
 
 const bounded = ({ code, detail }: Diagnosis): Diagnosis => ({ code, detail: boundedText(detail) });
 
-class Examiner {
-  readonly #outcomes = new Map<string, Reading['outcome']>();
-  /** Set when the parent has asked to stop or is gone. */
-  isStopped = false;
-
-  /** Returns true if the probe passed. */
-  async probe(
-    name: string,
-    run: () => Measured | Promise<Measured>,
-    needs: readonly string[] = [],
-  ): Promise<boolean> {
-    if (this.isStopped) return false;
-    const missing = needs.find((need) => this.#outcomes.get(need) !== 'passed');
-    if (missing !== undefined) {
-      this.#report(name, 'skipped', `needs ${missing}`, performance.now(), []);
-      return false;
-    }
-    send({ kind: 'begin', probe: name });
-    const startedMs = performance.now();
-    try {
-      const { figure, diagnoses = [], failed = false } = await run();
-      this.#report(name, failed ? 'failed' : 'passed', figure, startedMs, diagnoses);
-      return !failed;
-    } catch (error) {
-      ignoreFailure(error);
-      const known = error instanceof ProbeFailure ? error : null;
-      const diagnoses = known?.diagnoses ?? [diagnosisOf(name, error)];
-      const figure = known?.message ?? diagnoses[0]?.detail ?? messageOf(error);
-      this.#report(name, 'failed', figure, startedMs, diagnoses);
-      return false;
-    }
+const measure = async (name: string, run: Probe<void>['run']): Promise<Measured> => {
+  try {
+    return await run();
+  } catch (error) {
+    ignoreFailure(error);
+    const known = error instanceof ProbeFailure ? error : null;
+    const diagnosis = known?.diagnosis ?? diagnosisOf(name, error);
+    return { figure: known?.message ?? diagnosis.detail, diagnoses: [diagnosis], failed: true };
   }
+};
 
-  async probeAll<Context>(probes: readonly Probe<Context>[], context: Context): Promise<void> {
-    for (const { name, run, needs } of probes) await this.probe(name, () => run(context), needs);
-  }
+const passed = new Set<string>();
+/** Set when the parent has asked to stop or is gone. */
+let isStopped = false;
 
-  #report(
-    probe: string,
-    outcome: Reading['outcome'],
-    figure: string,
-    startedMs: number,
-    diagnoses: readonly Diagnosis[],
-  ): void {
-    this.#outcomes.set(probe, outcome);
-    const elapsedMs = Math.round((performance.now() - startedMs) * 1000) / 1000;
-    const reading = { probe, outcome, figure: boundedText(figure), elapsedMs };
-    send({ kind: 'reading', reading, diagnoses: diagnoses.map(bounded) });
+const report = (reading: Reading, diagnoses: readonly Diagnosis[] = []): void => {
+  if (reading.outcome === 'passed') passed.add(reading.probe);
+  send({ kind: 'reading', reading, diagnoses: diagnoses.map(bounded) });
+};
+
+/** Returns true if the probe passed. */
+const probe = async (name: string, run: Probe<void>['run']): Promise<boolean> => {
+  if (isStopped) return false;
+  send({ kind: 'begin', probe: name });
+  const startedMs = performance.now();
+  const { figure, diagnoses, failed } = await measure(name, run);
+  const elapsedMs = Math.round((performance.now() - startedMs) * 1000) / 1000;
+  const outcome = failed ? 'failed' : 'passed';
+  report({ probe: name, outcome, figure: boundedText(figure), elapsedMs }, diagnoses);
+  return !failed;
+};
+
+const probeAll = async <T>(probes: readonly Probe<T>[], context: T): Promise<void> => {
+  for (const { name, run, needs = [] } of probes) {
+    if (isStopped) return;
+    const missing = needs.find((need) => !passed.has(need));
+    if (missing === undefined) await probe(name, () => run(context));
+    else report({ probe: name, outcome: 'skipped', figure: `needs ${missing}`, elapsedMs: 0 });
   }
-}
+};
 
 /** Reports the owner and mode of `directory`. Throws a ProbeFailure if it cannot be used. */
 const checkDirectory = (directory: string): Measured => {
@@ -121,18 +111,19 @@ const checkDirectory = (directory: string): Measured => {
   } catch (error) {
     const errno = errnoOf(error) ?? '';
     const code = errno === 'ENOENT' || errno === 'ENOTDIR' ? 'directory-absent' : 'does-not-answer';
-    const kind = errno === 'EACCES' ? 'directory-closed' : code;
-    throw new ProbeFailure(messageOf(error), [found(kind, messageOf(error))]);
+    throw new ProbeFailure(errno === 'EACCES' ? 'directory-closed' : code, messageOf(error));
   }
   if (!status.isDirectory())
-    throw new ProbeFailure('not a directory', [
-      found('directory-absent', `${directory} is not a directory`),
-    ]);
+    throw new ProbeFailure(
+      'directory-absent',
+      `${directory} is not a directory`,
+      'not a directory',
+    );
   try {
     accessSync(directory, constants.R_OK | constants.W_OK | constants.X_OK);
   } catch (error) {
     const code = errnoOf(error) === 'EROFS' ? 'mount-read-only' : 'directory-closed';
-    throw new ProbeFailure(messageOf(error), [found(code, messageOf(error))]);
+    throw new ProbeFailure(code, messageOf(error));
   }
   const problem = problemOf(directory, lstatSync(directory));
   const owner = `uid ${status.uid}, mode ${(status.mode & 0o7777).toString(8)}`;
@@ -151,44 +142,36 @@ const makeProbeDirectories = (own: string, mount: MountFacts): Measured => {
     const isRefused = errno === 'EACCES' || errno === 'EPERM';
     if (!isRefused) throw error;
     const isSquashed = process.geteuid?.() === 0 && mount.type.startsWith('nfs');
-    throw new ProbeFailure(messageOf(error), [
-      found(isSquashed ? 'root-squashed' : 'directory-closed', messageOf(error)),
-    ]);
+    throw new ProbeFailure(isSquashed ? 'root-squashed' : 'directory-closed', messageOf(error));
   }
   return { figure: 'made' };
 };
 
-/** Removes the probes' directory, even after a stop. A failure to do so becomes a diagnosis. */
-const cleanUp = async (examiner: Examiner, own: string): Promise<void> => {
-  examiner.isStopped = false;
-  await examiner.probe('removal', async () => {
-    try {
-      await removeGradually(own);
-    } catch (error) {
-      ignoreFailure(error);
-      throw new ProbeFailure(messageOf(error), [found('left-behind', own)]);
-    }
-    return { figure: 'nothing left' };
+const removeProbeDirectories = async (own: string): Promise<Measured> => {
+  await removeGradually(own).catch((error: unknown) => {
+    ignoreFailure(error);
+    throw new ProbeFailure('left-behind', own, messageOf(error));
   });
+  return { figure: 'nothing left' };
 };
 
-const reportMount = (which: 'directory' | 'peer', path: string): MountFacts => {
+const reportMount = (which: 'mount' | 'peerMount', path: string): MountFacts => {
   const mount = mountWithFuseOptions(path);
   send({ kind: 'mount', which, mount });
   return mount;
 };
 
-const examine = async (task: DoctorTask, examiner: Examiner): Promise<void> => {
+const examine = async (task: DoctorTask): Promise<void> => {
   const given = resolve(task.directory);
   const seen: { mount: MountFacts | null } = { mount: null };
-  const isUsable = await examiner.probe('directory', () => {
+  const isUsable = await probe('directory', () => {
     // A missing directory has no mount.
-    if (existsSync(given)) seen.mount = reportMount('directory', given);
+    if (existsSync(given)) seen.mount = reportMount('mount', given);
     return checkDirectory(given);
   });
   const mount = seen.mount;
   if (mount === null) return;
-  await examiner.probe('mount', () => ({
+  await probe('mount', () => ({
     figure: `${mount.type} ${mount.source}`,
     diagnoses: mountDiagnoses(mount),
   }));
@@ -197,10 +180,10 @@ const examine = async (task: DoctorTask, examiner: Examiner): Promise<void> => {
   const directory = realpathSync(given);
   const name = `.flockstep-doctor-${randomBytes(16).toString('hex')}`;
   const own = `${directory}/${name}`;
-  send({ kind: 'creating', paths: [own] });
+  send({ kind: 'creating', path: own });
   const locks = lockProcessIn(directory, task.timeoutMs);
   const context: LocalContext = {
-    directory,
+    isFuse: isFuse(mount.type),
     own,
     left: `${own}/left`,
     right: `${own}/right`,
@@ -210,34 +193,32 @@ const examine = async (task: DoctorTask, examiner: Examiner): Promise<void> => {
     timeoutMs: task.timeoutMs,
   };
   try {
-    await examiner.probe('space', () => spaceReading(spaceOf(directory)));
-    if (!(await examiner.probe('making', () => makeProbeDirectories(own, mount)))) return;
-    const fcntl: Probe = { name: 'fcntl_lock', run: fcntlLock(isFuse(mount.type)) };
-    const all = [...FILE_PROBES, ...lockProbes(isFuse(mount.type)), ...AFTER_LOCK_PROBES, fcntl];
-    await examiner.probeAll(all, context);
+    await probe('space', () => spaceReading(spaceOf(directory)));
+    if (!(await probe('making', () => makeProbeDirectories(own, mount)))) return;
+    await probeAll([...FILE_PROBES, ...LOCK_PROBES, ...AFTER_LOCK_PROBES, FCNTL_PROBE], context);
     if (task.peer === null) return;
     const peer = resolve(task.peer);
-    const isThere = await examiner.probe('peer_path', () => {
-      if (existsSync(peer)) reportMount('peer', peer);
+    const isThere = await probe('peer_path', () => {
+      if (existsSync(peer)) reportMount('peerMount', peer);
       return checkDirectory(peer);
     });
-    if (isThere)
-      await examiner.probeAll(PEER_PROBES, { ...context, peer: `${realpathSync(peer)}/${name}` });
+    if (isThere) await probeAll(PEER_PROBES, { ...context, peer: `${realpathSync(peer)}/${name}` });
   } finally {
     locks.close();
-    await cleanUp(examiner, own);
+    // The files are removed even after a stop.
+    isStopped = false;
+    await probe('removal', () => removeProbeDirectories(own));
   }
 };
 
 const main = async (text: string): Promise<void> => {
-  const examiner = new Examiner();
-  process.stdin.on('end', () => (examiner.isStopped = true)).resume();
+  process.stdin.on('end', () => (isStopped = true)).resume();
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGUSR2', 'SIGXCPU', 'SIGALRM'] as const)
-    process.on(signal, () => (examiner.isStopped = true));
+    process.on(signal, () => (isStopped = true));
   // The parent decides whether HUP stops the examination, because it may run under nohup.
   for (const signal of ['SIGHUP', 'SIGUSR1'] as const) process.on(signal, () => {});
   try {
-    await examine(JSON.parse(text) as DoctorTask, examiner);
+    await examine(JSON.parse(text) as DoctorTask);
     send({ kind: 'end' });
   } catch (error) {
     const code = isFlockstepError(error) ? error.code : 'E_INVARIANT';

@@ -10,10 +10,10 @@ import type { Doctor } from '../../base/records/generated/doctor.ts';
 /** The outcome of one probe. Its name is stable, so that programs can match it. */
 export type Reading = Readonly<Doctor['probes'][number]>;
 
-/** A message from the child. `creating` lists the paths that it is about to create. */
+/** A message from the child. `creating` names the directory that it is about to create. */
 export type Line =
-  | { readonly kind: 'creating'; readonly paths: readonly string[] }
-  | { readonly kind: 'mount'; readonly which: 'directory' | 'peer'; readonly mount: MountFacts }
+  | { readonly kind: 'creating'; readonly path: string }
+  | { readonly kind: 'mount'; readonly which: 'mount' | 'peerMount'; readonly mount: MountFacts }
   | { readonly kind: 'begin'; readonly probe: string }
   | {
       readonly kind: 'reading';
@@ -28,15 +28,15 @@ export interface Measured {
   readonly figure: string;
   readonly diagnoses?: readonly Diagnosis[];
   /** The probe has failed without throwing. */
-  readonly failed?: true;
+  readonly failed?: boolean;
 }
 
-/** Thrown by a failed probe, with the diagnoses that explain the failure. */
+/** Thrown by a failed probe, with the diagnosis that explains the failure. */
 export class ProbeFailure extends Error {
-  readonly diagnoses: readonly Diagnosis[];
-  constructor(figure: string, diagnoses: readonly Diagnosis[]) {
+  readonly diagnosis: Diagnosis;
+  constructor(code: DiagnosisCode, detail: string, figure = detail) {
     super(figure);
-    this.diagnoses = diagnoses;
+    this.diagnosis = { code, detail };
   }
 }
 

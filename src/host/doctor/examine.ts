@@ -6,13 +6,13 @@
  * named in a diagnosis. Not guaranteed: that a child stuck in a dead mount exits. It is killed, and the
  * kernel ends it when the mount answers or is removed.
  */
-import { FlockstepError, knownCode, messageOf } from '../../base/errors/errors.ts';
+import { FlockstepError, knownCode } from '../../base/errors/errors.ts';
 import type { Diagnosis } from '../../base/mounts/diagnoses.ts';
 import { removeGradually } from '../fs/remove-gradually.ts';
 import type { MountFacts } from '../fs/mount/mount.ts';
 import { Child, type ChildEnd } from '../process/child.ts';
 import type { DoctorTask } from './child.ts';
-import type { Line, Reading } from './examination.ts';
+import { found, type Line, type Reading } from './examination.ts';
 import { packageFile } from '../process/package-files.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
@@ -38,26 +38,24 @@ const CLEANUP_MS = 5_000;
  */
 const STARTS_MAX = 4;
 
+/** What the child has reported so far. */
 class Session {
   readonly readings: Reading[] = [];
   readonly diagnoses: Diagnosis[] = [];
-  readonly mounts: { directory: MountFacts | null; peer: MountFacts | null } = {
-    directory: null,
-    peer: null,
-  };
-  createdPaths: readonly string[] = [];
+  mount: MountFacts | null = null;
+  peerMount: MountFacts | null = null;
+  createdPath: string | null = null;
   /** The probe in progress. */
   current: { readonly probe: string; readonly beganMs: number } | null = null;
-  hasEnded = false;
-  failure: FlockstepError | null = null;
+  last: Extract<Line, { kind: 'end' | 'error' }> | null = null;
 
   take(line: Line): void {
     switch (line.kind) {
       case 'creating':
-        this.createdPaths = line.paths;
+        this.createdPath = line.path;
         break;
       case 'mount':
-        this.mounts[line.which] = line.mount;
+        this[line.which] = line.mount;
         break;
       case 'begin':
         this.current = { probe: line.probe, beganMs: performance.now() };
@@ -67,26 +65,19 @@ class Session {
         this.readings.push(line.reading);
         this.diagnoses.push(...line.diagnoses);
         break;
-      case 'error':
-        this.failure = new FlockstepError(knownCode(line.code), line.message);
-        break;
-      case 'end':
-        this.hasEnded = true;
+      default:
+        this.last = line;
     }
   }
 
   /** Records that the probe in progress did not return. */
   noteTimeout(silenceMs: number): void {
     const { probe, beganMs } = this.current ?? { probe: 'start', beganMs: performance.now() };
-    const figure = `nothing for ${silenceMs / 1000} s`;
+    const limit = `${silenceMs / 1000} s`;
     const elapsedMs = Math.round(performance.now() - beganMs);
-    this.readings.push({ probe, outcome: 'failed', figure, elapsedMs });
-    this.diagnoses.push({
-      code: 'does-not-answer',
-      detail: `${probe} did not return within ${silenceMs / 1000} s`,
-    });
-    for (const path of this.createdPaths)
-      this.diagnoses.push({ code: 'left-behind', detail: path });
+    this.readings.push({ probe, outcome: 'failed', figure: `nothing for ${limit}`, elapsedMs });
+    this.diagnoses.push(found('does-not-answer', `${probe} did not return within ${limit}`));
+    if (this.createdPath !== null) this.diagnoses.push(found('left-behind', this.createdPath));
   }
 }
 
@@ -120,17 +111,6 @@ const runChild = async (session: Session, options: ExamineOptions): Promise<Chil
   return end;
 };
 
-/** Removes the files of a child that ended without a final message, and so without cleaning up. */
-const removeAfter = async (session: Session): Promise<void> => {
-  for (const path of session.createdPaths)
-    try {
-      await removeGradually(path);
-    } catch (error) {
-      ignoreFailure(error);
-      session.diagnoses.push({ code: 'left-behind', detail: `${path}: ${messageOf(error)}` });
-    }
-};
-
 /**
  * Throws E_NATIVE, E_INTERRUPTED or E_INVARIANT. Problems of the directory are diagnoses, not
  * errors.
@@ -139,17 +119,17 @@ export const examineDirectory = async (options: ExamineOptions): Promise<Examina
   const session = new Session();
   const { status, signal, startError, timedOut } = await runChild(session, options);
   if (timedOut) session.noteTimeout(options.silenceMs);
-  const wasGivenUp = session.diagnoses.some(({ code }) => code === 'does-not-answer');
-  const isSilent = !session.hasEnded && session.failure === null;
-  if (isSilent && !wasGivenUp) await removeAfter(session);
+  const { mount, peerMount, readings, diagnoses, createdPath, last } = session;
+  const hasDied = last === null && !diagnoses.some(({ code }) => code === 'does-not-answer');
+  // A child that exits without a final message has not cleaned up.
+  if (hasDied && createdPath !== null) await removeGradually(createdPath).catch(ignoreFailure);
   if (options.stop.aborted)
     throw new FlockstepError('E_INTERRUPTED', 'asked to stop before all probes were done');
-  if (session.failure !== null) throw session.failure;
-  if (isSilent && !wasGivenUp)
+  if (last?.kind === 'error') throw new FlockstepError(knownCode(last.code), last.message);
+  if (hasDied)
     throw new FlockstepError(
       'E_INVARIANT',
       `the examining process exited early (${startError?.message ?? signal ?? status})`,
     );
-  const { mounts, readings, diagnoses } = session;
-  return { mount: mounts.directory, peerMount: mounts.peer, readings, diagnoses };
+  return { mount, peerMount, readings, diagnoses };
 };

@@ -5,12 +5,10 @@
  * guaranteed: anything about other hosts.
  */
 import {
-  closeSync,
   fstatSync,
   fsyncSync,
   linkSync,
   lstatSync,
-  openSync,
   readFileSync,
   readdirSync,
   renameSync,
@@ -21,8 +19,8 @@ import {
   writeSync,
 } from 'node:fs';
 import { inodeOf } from '../fs/file-stamp.ts';
-import { errnoOf, messageOf } from '../../base/errors/errors.ts';
-import type { Diagnosis } from '../../base/mounts/diagnoses.ts';
+import { errnoOf, messageOf, isFlockstepError } from '../../base/errors/errors.ts';
+import type { Diagnosis, DiagnosisCode } from '../../base/mounts/diagnoses.ts';
 import { linkCountOf, mtimeStepOf, type SpaceFacts } from '../fs/mount/facts.ts';
 import { STEPS, type ProbeContext } from '../fs/mount/probes.ts';
 import {
@@ -40,9 +38,8 @@ import { sizeText } from '../../base/strings/words.ts';
 import { withFileSync } from '../fs/descriptors.ts';
 
 export interface LocalContext extends ProbeContext {
-  /** The directory under examination. */
-  readonly directory: string;
-  /** The probes' private directory in it. */
+  readonly isFuse: boolean;
+  /** The probes' private directory, inside the one under examination. */
   readonly own: string;
 }
 
@@ -53,22 +50,18 @@ export interface Probe<Context = LocalContext> {
   readonly needs?: readonly string[];
 }
 
-const WRITE_BACK_ERRNOS: ReadonlySet<string> = new Set(['EIO', 'EDQUOT']);
-const FULL_ERRNOS: ReadonlySet<string> = new Set(['ENOSPC', 'EDQUOT']);
+const CODE_BY_ERRNO: Readonly<Record<string, DiagnosisCode>> = {
+  EROFS: 'mount-read-only',
+  ENOSPC: 'no-space',
+  EDQUOT: 'no-space',
+  EIO: 'write-back',
+};
 
 /** The errno of an error or of one of its causes, which is where a FlockstepError keeps it. */
-const deepErrno = (error: unknown): string => {
-  for (
-    let at: unknown = error, depth = 0;
-    at instanceof Error && depth < 5;
-    at = at.cause, depth++
-  ) {
-    const details = (at as { details?: { errno?: unknown } }).details;
-    if (typeof details?.errno === 'string') return details.errno;
-    const errno = errnoOf(at);
-    if (errno !== undefined && !errno.startsWith('E_')) return errno;
-  }
-  return '';
+const deepErrno = (error: unknown, depth = 0): string => {
+  if (!(error instanceof Error) || depth === 5) return '';
+  if (isFlockstepError(error)) return error.details.errno ?? deepErrno(error.cause, depth + 1);
+  return errnoOf(error) ?? deepErrno(error.cause, depth + 1);
 };
 
 export const diagnosisOf = (operation: string, error: unknown): Diagnosis => {
@@ -76,11 +69,7 @@ export const diagnosisOf = (operation: string, error: unknown): Diagnosis => {
   const message = messageOf(error);
   // Node's message gives only a number for some errors (EDQUOT, ESTALE).
   const named = errno === '' || message.includes(errno) ? message : `${errno}, ${message}`;
-  const detail = `${operation}: ${named}`;
-  if (errno === 'EROFS') return found('mount-read-only', detail);
-  if (FULL_ERRNOS.has(errno)) return found('no-space', detail);
-  if (WRITE_BACK_ERRNOS.has(errno)) return found('write-back', detail);
-  return found('operation-refused', detail);
+  return found(CODE_BY_ERRNO[errno] ?? 'operation-refused', `${operation}: ${named}`);
 };
 
 const operation = (name: LocalOperation, needs: readonly string[] = []): Probe => ({
@@ -149,7 +138,7 @@ const createOnce = ({ left }: LocalContext): Measured => {
   const content = readFileSync(first, 'utf8');
   const figure = `link: ${linked || 'replaced it'}, O_EXCL: ${opened || 'opened it'}`;
   if (linked !== 'EEXIST' || opened !== 'EEXIST' || content !== 'first')
-    throw new ProbeFailure(figure, [found('exclusive-create', `${figure}, content ${content}`)]);
+    throw new ProbeFailure('exclusive-create', `${figure}, content ${content}`, figure);
   return { figure };
 };
 
@@ -177,13 +166,12 @@ const inodes = ({ left, right }: LocalContext): Measured => {
   for (let index = 0; index < NUMBERS_TRIED; index++)
     writeFileSync(`${left}/numbered-${index}`, '');
   renameSync(path, `${right}/numbered`);
-  const descriptor = openSync(`${right}/numbered`, 'r+');
-  const after = [numberOf(`${right}/numbered`), inodeOf(fstatSync(descriptor, { bigint: true }))];
-  closeSync(descriptor);
-  const isStable = after.every((number) => number === before);
-  const figure = isStable ? 'kept' : `${before}, then ${after.join(' and ')}`;
-  if (!isStable) throw new ProbeFailure(figure, [found('inode-changes', figure)]);
-  return { figure };
+  const after = withFileSync(`${right}/numbered`, 'r+', (descriptor) => [
+    numberOf(`${right}/numbered`),
+    inodeOf(fstatSync(descriptor, { bigint: true })),
+  ]);
+  if (after.every((number) => number === before)) return { figure: 'kept' };
+  throw new ProbeFailure('inode-changes', `${before}, then ${after.join(' and ')}`);
 };
 
 const MODE = 0o640;
@@ -206,7 +194,7 @@ const ownership = ({ left }: LocalContext): Measured => {
         ? [found('modes-ignored', `${umasked.toString(8)} became ${kept.toString(8)}`)]
         : []),
     ],
-    ...(isMapped ? { failed: true as const } : {}),
+    failed: isMapped,
   };
 };
 
@@ -239,7 +227,7 @@ const listing = async ({ right }: LocalContext): Promise<Measured> => {
   if (madeMs === null || goneMs === null) {
     const state = madeMs === null ? 'listed' : 'still listed';
     const figure = `${listed()} of ${NAMES_LISTED} names ${state} after ${LISTING_DEADLINE_MS / 1000} s`;
-    throw new ProbeFailure(figure, [found('listing-late', figure)]);
+    throw new ProbeFailure('listing-late', figure);
   }
   const figure = `${NAMES_LISTED} names, created and removed: within ${milliseconds(Math.max(madeMs, goneMs))}`;
   return { figure };
@@ -248,11 +236,9 @@ const listing = async ({ right }: LocalContext): Promise<Measured> => {
 const registers = async ({ left }: LocalContext): Promise<Measured> => {
   const { kept, fresh } = await measureCarriers(left, left);
   const figure = `rewritten in place ${toText(kept)}, fresh name ${toText(fresh)}`;
-  if (kept.isBlind)
-    throw new ProbeFailure(figure, [
-      found('register-late', `not read back within ${ROUND_DEADLINE_MS / 1000} s`),
-    ]);
-  return { figure };
+  if (!kept.isBlind) return { figure };
+  const detail = `not read back within ${ROUND_DEADLINE_MS / 1000} s`;
+  throw new ProbeFailure('register-late', detail, figure);
 };
 
 const WATCH_DEADLINE_MS = 250;

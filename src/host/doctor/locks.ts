@@ -7,7 +7,6 @@
  * that.
  */
 import {
-  closeSync,
   constants,
   fstatSync,
   fsyncSync,
@@ -18,7 +17,7 @@ import {
 } from 'node:fs';
 import { fileStatusOf } from '../fs/file-stamp.ts';
 import { deviceNumbers } from '../fs/mount/identity.ts';
-import type { Diagnosis, DiagnosisCode } from '../../base/mounts/diagnoses.ts';
+import type { DiagnosisCode } from '../../base/mounts/diagnoses.ts';
 import { lockHangs } from '../../base/records/lock-texts.ts';
 import { releaseFlock, tryFlock } from '../fs/locks/flock.ts';
 import { LockProcess } from '../fs/locks/lock-process.ts';
@@ -27,13 +26,13 @@ import { closeQuietly } from '../fs/read.ts';
 import { found, ProbeFailure, milliseconds, type Measured } from './examination.ts';
 import type { LocalContext, Probe } from './local.ts';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
+import { withFileSync } from '../fs/descriptors.ts';
 
 /** Classifies a failed lock call by its message. */
-export const lockDiagnosis = (text: string): Diagnosis => {
-  if (/\bENOLCK\b/.test(text)) return found('lock-no-service', text);
-  if (/\b(ENOSYS|EOPNOTSUPP|ENOTSUP)\b/.test(text)) return found('lock-unsupported', text);
-  if (text.includes(lockHangs('flock'))) return found('lock-hangs', text);
-  return found('lock-failed', text);
+export const lockFailureCode = (text: string): DiagnosisCode => {
+  if (/\bENOLCK\b/.test(text)) return 'lock-no-service';
+  if (/\b(ENOSYS|EOPNOTSUPP|ENOTSUP)\b/.test(text)) return 'lock-unsupported';
+  return text.includes(lockHangs('flock')) ? 'lock-hangs' : 'lock-failed';
 };
 
 /**
@@ -65,8 +64,9 @@ export const whileHeld = <T>(path: string, act: () => Promise<T>): Promise<T> =>
   withLockFile(path, constants.O_RDWR, (descriptor) => {
     const own = tryFlock(descriptor);
     if (own.kind === 'contended')
-      throw new ProbeFailure('a free lock was refused', [found('lock-refused-free', path)]);
-    if (own.kind === 'failed') throw new ProbeFailure(own.errno, [lockDiagnosis(own.text)]);
+      throw new ProbeFailure('lock-refused-free', path, 'a free lock was refused');
+    if (own.kind === 'failed')
+      throw new ProbeFailure(lockFailureCode(own.text), own.text, own.errno);
     return act();
   });
 
@@ -77,10 +77,8 @@ const expectAnswer = (
 ): void => {
   if (answer === wanted) return;
   const text = answerText(answer);
-  if (typeof answer !== 'string') throw new ProbeFailure(text, [lockDiagnosis(text)]);
-  throw new ProbeFailure(`another process: ${text}`, [
-    found(otherwise, `another process: ${text}`),
-  ]);
+  if (typeof answer !== 'string') throw new ProbeFailure(lockFailureCode(text), text);
+  throw new ProbeFailure(otherwise, `another process: ${text}`);
 };
 
 const exclusion = async (context: LocalContext): Promise<Measured> => {
@@ -139,13 +137,10 @@ const descriptors = async (context: LocalContext): Promise<Measured> => {
   const write = await holderAnswers(context);
   const read = await withLockFile(context.lockFile, constants.O_RDONLY, lockOutcomeText);
   const figure = `read-write: ${write.first}, again: ${write.again}, read-only: ${read}`;
-  if (write.first !== 'acquired')
-    throw new ProbeFailure(figure, [
-      write.first === 'contended'
-        ? found('lock-refused-free', figure)
-        : lockDiagnosis(`read-write descriptor: ${write.first}`),
-    ]);
-  if (!write.isKept) throw new ProbeFailure(figure, [found('lock-not-kept', figure)]);
+  if (write.first === 'contended') throw new ProbeFailure('lock-refused-free', figure);
+  const detail = `read-write descriptor: ${write.first}`;
+  if (write.first !== 'acquired') throw new ProbeFailure(lockFailureCode(detail), detail, figure);
+  if (!write.isKept) throw new ProbeFailure('lock-not-kept', figure);
   return {
     figure,
     diagnoses: [
@@ -176,23 +171,18 @@ export const isListed = (
  * that a FUSE file system handles, and lists one that it does not. For other file systems the list
  * proves nothing, because the kernel keeps a copy of their locks.
  */
-const keeper =
-  (isFuse: boolean) =>
-  async ({ lockFile }: LocalContext): Promise<Measured> => {
-    if (!isFuse) return { figure: 'known for FUSE file systems only' };
-    const listing = await whileHeld(lockFile, async () => readFileSync('/proc/locks', 'utf8'));
-    const descriptor = openSync(lockFile, constants.O_RDONLY);
-    const file = fileStatusOf(fstatSync(descriptor, { bigint: true }));
-    closeSync(descriptor);
-    if (!isListed(listing, file)) return { figure: 'the file system' };
-    throw new ProbeFailure('this kernel alone', [
-      found('lock-kept-here', 'flock is listed in /proc/locks of this host'),
-    ]);
-  };
+const keeper = async ({ lockFile, isFuse }: LocalContext): Promise<Measured> => {
+  if (!isFuse) return { figure: 'known for FUSE file systems only' };
+  const listing = await whileHeld(lockFile, async () => readFileSync('/proc/locks', 'utf8'));
+  const status = withFileSync(lockFile, 'r', (file) => fstatSync(file, { bigint: true }));
+  if (!isListed(listing, fileStatusOf(status))) return { figure: 'the file system' };
+  const detail = 'flock is listed in /proc/locks of this host';
+  throw new ProbeFailure('lock-kept-here', detail, 'this kernel alone');
+};
 
-export const lockProbes = (isFuse: boolean): readonly Probe[] => [
+export const LOCK_PROBES: readonly Probe[] = [
   { name: 'lock_exclusion', run: exclusion },
   { name: 'lock_release', run: release, needs: ['lock_exclusion'] },
   { name: 'lock_descriptors', run: descriptors, needs: ['lock_release'] },
-  { name: 'lock_keeper', run: keeper(isFuse), needs: ['lock_descriptors'] },
+  { name: 'lock_keeper', run: keeper, needs: ['lock_descriptors'] },
 ];

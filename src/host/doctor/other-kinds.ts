@@ -14,22 +14,28 @@ import {
 } from '../fs/locks/lock-witness.ts';
 import { touch } from './carriers.ts';
 import { until, type Measured } from './examination.ts';
-import type { LocalContext } from './local.ts';
+import type { LocalContext, Probe } from './local.ts';
 import { isListed, lockProcessIn } from './locks.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
-type TwoMounts = LocalContext & { readonly peer: string };
+export interface PeerContext extends LocalContext {
+  /** The path of `own` through the other mount. */
+  readonly peer: string;
+}
 
-const VISIBLE_MS_MAX = 5_000;
+export const VISIBLE_MS_MAX = 5_000;
 
-const measured = async (probe: () => Promise<string>): Promise<Measured> => {
-  try {
-    return { figure: await probe() };
-  } catch (error) {
-    ignoreFailure(error);
-    return { figure: messageOf(error), failed: true };
-  }
-};
+/** Makes a probe of a check that returns its figure or throws. */
+const withoutDiagnosis =
+  <Context>(check: (context: Context) => Promise<string> | string) =>
+  async (context: Context): Promise<Measured> => {
+    try {
+      return { figure: await check(context) };
+    } catch (error) {
+      ignoreFailure(error);
+      return { figure: messageOf(error), failed: true };
+    }
+  };
 
 /** Holds an fcntl lock on `held` while another process tries it on `tried`, which is the same file. */
 const checkFcntl = async (
@@ -52,27 +58,25 @@ const checkFcntl = async (
 };
 
 /** On FUSE, /proc/locks lists only the locks that the kernel keeps to itself. */
-export const fcntlLock =
-  (isFuse: boolean) =>
-  ({ lockFile, timeoutMs }: LocalContext): Promise<Measured> =>
-    measured(async () => {
-      await checkFcntl({ held: lockFile, tried: lockFile, timeoutMs }, () => {
-        const file = fileStatusOf(statSync(lockFile, { bigint: true }));
-        if (isFuse && isListed(readFileSync('/proc/locks', 'utf8'), file, 'POSIX'))
-          throw new Error('kept by this kernel alone');
-      });
-      return 'kept out another process, and was released';
-    });
-
-export const peerFcntl = ({ own, peer, timeoutMs }: TwoMounts): Promise<Measured> =>
-  measured(async () => {
-    const name = 'peer-fcntl.lock';
-    touch(`${own}/${name}`);
-    await until(() => readdirSync(peer).includes(name), VISIBLE_MS_MAX);
-    await checkFcntl({ held: `${own}/${name}`, tried: `${peer}/${name}`, timeoutMs });
-    await checkFcntl({ held: `${peer}/${name}`, tried: `${own}/${name}`, timeoutMs });
-    return 'excludes both ways';
+const fcntlLock = async ({ lockFile, timeoutMs, isFuse }: LocalContext): Promise<string> => {
+  await checkFcntl({ held: lockFile, tried: lockFile, timeoutMs }, () => {
+    const file = fileStatusOf(statSync(lockFile, { bigint: true }));
+    if (isFuse && isListed(readFileSync('/proc/locks', 'utf8'), file, 'POSIX'))
+      throw new Error('kept by this kernel alone');
   });
+  return 'kept out another process, and was released';
+};
+
+export const FCNTL_PROBE: Probe = { name: 'fcntl_lock', run: withoutDiagnosis(fcntlLock) };
+
+export const peerFcntl = withoutDiagnosis(async ({ own, peer, timeoutMs }: PeerContext) => {
+  const name = 'peer-fcntl.lock';
+  touch(`${own}/${name}`);
+  await until(() => readdirSync(peer).includes(name), VISIBLE_MS_MAX);
+  await checkFcntl({ held: `${own}/${name}`, tried: `${peer}/${name}`, timeoutMs });
+  await checkFcntl({ held: `${peer}/${name}`, tried: `${own}/${name}`, timeoutMs });
+  return 'excludes both ways';
+});
 
 /** Links one name through `first`, then through `second`, which must be refused. */
 const checkOneWinner = (first: string, second: string, name: string): void => {
@@ -90,9 +94,8 @@ const checkOneWinner = (first: string, second: string, name: string): void => {
   throw new Error('both mounts created one name');
 };
 
-export const peerCreateOnce = ({ own, peer }: TwoMounts): Promise<Measured> =>
-  measured(async () => {
-    checkOneWinner(own, peer, 'once-here');
-    checkOneWinner(peer, own, 'once-there');
-    return 'one winner, both ways';
-  });
+export const peerCreateOnce = withoutDiagnosis(({ own, peer }: PeerContext) => {
+  checkOneWinner(own, peer, 'once-here');
+  checkOneWinner(peer, own, 'once-there');
+  return 'one winner, both ways';
+});

@@ -14,22 +14,14 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { deviceText } from '../fs/mount/identity.ts';
-import type { LockProcess } from '../fs/locks/lock-process.ts';
 import { askUntilFree, witnessBy, type LockWitness } from '../fs/locks/lock-witness.ts';
 import { ROUND_DEADLINE_MS, toText, touch, measureCarriers } from './carriers.ts';
 import { found, until, milliseconds, ProbeFailure, type Measured } from './examination.ts';
-import type { LocalContext, Probe } from './local.ts';
-import { lockDiagnosis, lockProcessIn, whileHeld } from './locks.ts';
-import { peerCreateOnce, peerFcntl } from './other-kinds.ts';
+import type { Probe } from './local.ts';
+import { lockFailureCode, lockProcessIn, whileHeld } from './locks.ts';
+import { peerCreateOnce, peerFcntl, VISIBLE_MS_MAX, type PeerContext } from './other-kinds.ts';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
 import { baseName, parentOf } from '../../base/strings/paths.ts';
-
-export interface PeerContext extends LocalContext {
-  /** The path of `own` through the other mount. */
-  readonly peer: string;
-}
-
-const SAME_DEADLINE_MS = 5_000;
 
 /** Checks that the other mount lists the probes' directory, and a new file in it. */
 const sameDirectory = async ({ own, peer }: PeerContext): Promise<Measured> => {
@@ -41,10 +33,10 @@ const sameDirectory = async ({ own, peer }: PeerContext): Promise<Measured> => {
       () =>
         readdirSync(parentOf(peer)).includes(baseName(peer)) && readdirSync(peer).includes(mark),
     ) ?? false;
-  const seenMs = await until(isVisible, SAME_DEADLINE_MS);
+  const seenMs = await until(isVisible, VISIBLE_MS_MAX);
   if (seenMs !== null) return { figure: `seen after ${milliseconds(seenMs)}` };
-  const detail = `${baseName(peer)} is not listed there within ${SAME_DEADLINE_MS / 1000} s`;
-  throw new ProbeFailure(detail, [found('peer-other-directory', detail)]);
+  const detail = `${baseName(peer)} is not listed there within ${VISIBLE_MS_MAX / 1000} s`;
+  throw new ProbeFailure('peer-other-directory', detail);
 };
 
 const clients = ({ own, peer }: PeerContext): Measured => {
@@ -57,34 +49,32 @@ const clients = ({ own, peer }: PeerContext): Measured => {
 /** Holds the lock through one mount while a process tries it through the other. */
 const crossLock = async (
   label: string,
-  sides: { readonly holder: string; readonly other: LockWitness },
+  holder: string,
+  other: LockWitness,
   timeoutMs: number,
 ): Promise<string> => {
-  const { holder, other } = sides;
   const held = await whileHeld(holder, () => other.ask(timeoutMs));
-  if (held === 'acquired')
-    throw new ProbeFailure(`${label}: not exclusive`, [
-      found('peer-lock-not-exclusive', `${label}: acquired a lock that is held`),
-    ]);
-  if (held !== 'contended') throw new ProbeFailure(held.failed, [lockDiagnosis(held.failed)]);
+  if (held === 'acquired') {
+    const detail = `${label}: acquired a lock that is held`;
+    throw new ProbeFailure('peer-lock-not-exclusive', detail, `${label}: not exclusive`);
+  }
+  if (held !== 'contended') throw new ProbeFailure(lockFailureCode(held.failed), held.failed);
   const startedMs = performance.now();
   const free = await askUntilFree(other, timeoutMs);
   if (free === 'acquired') return milliseconds(performance.now() - startedMs);
   const text = free === 'contended' ? `still refused after ${timeoutMs} ms` : free.failed;
-  throw new ProbeFailure(`${label}: ${text}`, [found('peer-lock-not-released', text)]);
+  throw new ProbeFailure('peer-lock-not-released', text, `${label}: ${text}`);
 };
 
 const locking = async ({ own, peer, timeoutMs }: PeerContext): Promise<Measured> => {
   const name = 'peer.lock';
   touch(`${own}/${name}`);
-  await until(() => readdirSync(peer).includes(name), SAME_DEADLINE_MS);
+  await until(() => readdirSync(peer).includes(name), VISIBLE_MS_MAX);
   const here = lockProcessIn(own, timeoutMs);
   const there = lockProcessIn(peer, timeoutMs);
-  const excludes = (label: string, holder: string, locks: LockProcess): Promise<string> =>
-    crossLock(label, { holder: `${holder}/${name}`, other: witnessBy(locks, name) }, timeoutMs);
   try {
-    const out = await excludes('held here', own, there);
-    const back = await excludes('held there', peer, here);
+    const out = await crossLock('held here', `${own}/${name}`, witnessBy(there, name), timeoutMs);
+    const back = await crossLock('held there', `${peer}/${name}`, witnessBy(here, name), timeoutMs);
     return { figure: `excludes both ways; free again after ${out} and ${back}` };
   } finally {
     there.close();
@@ -97,7 +87,7 @@ const dataUnderLock = async ({ own, peer }: PeerContext): Promise<Measured> => {
   const [lock, data] = ['data.lock', 'data'];
   touch(`${own}/${lock}`);
   writeFileSync(`${own}/${data}`, 'old', { flush: true });
-  await until(() => readdirSync(peer).includes(data), SAME_DEADLINE_MS);
+  await until(() => readdirSync(peer).includes(data), VISIBLE_MS_MAX);
   // Fills this client's cache, without which a stale read could not occur.
   readFileSync(`${peer}/${data}`, 'latin1');
   await whileHeld(`${own}/${lock}`, async () => {
@@ -111,9 +101,8 @@ const dataUnderLock = async ({ own, peer }: PeerContext): Promise<Measured> => {
   ]);
   const ways = [...(reopened ? ['reopening by name'] : []), ...(listed ? ['a fresh listing'] : [])];
   if (ways.length > 0) return { figure: `current by ${ways.join(' and by ')}` };
-  throw new ProbeFailure('stale by every way of reading', [
-    found('peer-data-stale', 'neither reopening by name nor a fresh listing showed it'),
-  ]);
+  const detail = 'neither reopening by name nor a fresh listing showed it';
+  throw new ProbeFailure('peer-data-stale', detail, 'stale by every way of reading');
 };
 
 /** A longer delay is reported as a diagnosis. */
@@ -122,7 +111,7 @@ const LATE_MS = 250;
 const carriers = async ({ own, peer }: PeerContext): Promise<Measured> => {
   const { kept, fresh } = await measureCarriers(own, peer);
   const figure = `rewritten in place ${toText(kept)}; fresh name ${toText(fresh)}`;
-  if (kept.isBlind && fresh.isBlind) throw new ProbeFailure(figure, [found('peer-blind', figure)]);
+  if (kept.isBlind && fresh.isBlind) throw new ProbeFailure('peer-blind', figure);
   const isLate = (carrier: typeof kept): boolean => carrier.isBlind || carrier.medianMs > LATE_MS;
   const better = !fresh.isBlind && (kept.isBlind || fresh.medianMs < kept.medianMs);
   return {
@@ -146,7 +135,7 @@ const names = async ({ own, peer }: PeerContext): Promise<Measured> => {
   touch(`${own}/early`);
   const byNameMs = await until(() => early || existsSync(`${peer}/early`), ROUND_DEADLINE_MS);
   writeFileSync(`${own}/replaced`, 'old', { flush: true });
-  await until(() => readdirSync(peer).includes('replaced'), SAME_DEADLINE_MS);
+  await until(() => readdirSync(peer).includes('replaced'), VISIBLE_MS_MAX);
   readFileSync(`${peer}/replaced`, 'latin1');
   writeFileSync(`${own}/replacing`, 'new!', { flush: true });
   renameSync(`${own}/replacing`, `${own}/replaced`);
