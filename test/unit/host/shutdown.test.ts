@@ -170,7 +170,6 @@ test('when nobody can answer any more it ends at once, and not clean', () => {
 
 test('a refused result is not clean', () => {
   const { state, outcome } = play([1, 2], [result(3, false), ready(3), ack(1), ack(2), ack(3)]);
-  assert.equal(state.drainedResults, 1);
   assert.equal(state.resultErrors, 1);
   assert.equal(outcome.clean, false);
 });

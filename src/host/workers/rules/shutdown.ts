@@ -47,7 +47,6 @@ export interface ShutdownState {
   readonly graceMs: number;
   /** Indexed by worker - 1. */
   readonly phases: readonly WorkerPhase[];
-  readonly drainedResults: number;
   readonly resultErrors: number;
   readonly quarantinedAcks: number;
   readonly communicationErrors: number;
@@ -89,25 +88,17 @@ export const beginShutdown = (
 ): ShutdownStep => {
   check(options.graceMs >= 0, 'a shutdown grace is not negative');
   const phases = Array.from({ length: options.workers }, (): WorkerPhase => 'busy');
-  let step: ShutdownStep = {
-    state: {
-      seed: options.seed,
-      startedAtMs: nowMs,
-      graceMs: options.graceMs,
-      phases,
-      drainedResults: 0,
-      resultErrors: 0,
-      quarantinedAcks: 0,
-      communicationErrors: 0,
-      ended: false,
-    },
-    effects: [],
+  const state: ShutdownState = {
+    seed: options.seed,
+    startedAtMs: nowMs,
+    graceMs: options.graceMs,
+    phases,
+    resultErrors: 0,
+    quarantinedAcks: 0,
+    communicationErrors: 0,
+    ended: false,
   };
-  for (const worker of options.ready) {
-    const next = onReady(step.state, worker);
-    step = { state: next.state, effects: [...step.effects, ...next.effects] };
-  }
-  return options.workers === 0 ? endWhenDone(step, nowMs) : step;
+  return options.workers === 0 ? end(state) : stopWorkers(state, [...options.ready]);
 };
 
 /** An ended shutdown ignores all events, so that late messages cannot change its outcome. */
@@ -117,69 +108,53 @@ export const stepShutdown = (
   nowMs: number,
 ): ShutdownStep => {
   if (state.ended) return { state, effects: [] };
+  check(nowMs >= state.startedAtMs, 'the shutdown clock is monotonic');
   switch (event.kind) {
     case 'result':
-      return endWhenDone(onResult(state, event.accepted), nowMs);
+      return { state: event.accepted ? state : counted(state, 'resultErrors'), effects: [] };
     case 'ready':
-      return endWhenDone(onReady(state, event.worker), nowMs);
+      return stopWorkers(state, [event.worker]);
     case 'ack':
-      return endWhenDone(onAck(state, event.source, event.ack), nowMs);
+      return onAck(state, event.source, event.ack);
     case 'communication-error':
-      return endWhenDone(
-        { state: { ...state, communicationErrors: state.communicationErrors + 1 }, effects: [] },
-        nowMs,
-      );
+      return { state: counted(state, 'communicationErrors'), effects: [] };
     case 'gone':
-      return onGone(state);
+      return end(counted(state, 'communicationErrors'));
     case 'poll':
-      return onPoll(state, nowMs);
+      return nowMs < state.startedAtMs + state.graceMs ? { state, effects: [] } : end(state);
   }
 };
 
-const onResult = (state: ShutdownState, accepted: boolean): ShutdownStep => ({
-  state: {
-    ...state,
-    drainedResults: state.drainedResults + 1,
-    resultErrors: state.resultErrors + (accepted ? 0 : 1),
-  },
-  effects: [],
-});
-
-const onReady = (state: ShutdownState, worker: number): ShutdownStep => {
+const stopWorkers = (state: ShutdownState, ready: readonly number[]): ShutdownStep => {
   // A READY from an unknown worker, or from one that was sent STOP, must not cause another STOP.
-  if (state.phases[worker - 1] !== 'busy') return { state, effects: [] };
-  const token = shutdownToken(state.seed, worker);
+  const workers = ready.filter((worker) => state.phases[worker - 1] === 'busy');
+  const stops = workers.map((worker) => ({ worker, token: shutdownToken(state.seed, worker) }));
   return {
-    state: withPhase(state, worker, 'stopping'),
-    effects: [{ kind: 'send-stop', worker, token }],
+    state: workers.reduce((before, worker) => withPhase(before, worker, 'stopping'), state),
+    effects: stops.map((stop) => ({ kind: 'send-stop', ...stop })),
   };
 };
 
-const onAck = (state: ShutdownState, source: number, ack: Ack | null): ShutdownStep => {
-  if (classifyAck(state, source, ack) !== 'current')
-    return { state: { ...state, quarantinedAcks: state.quarantinedAcks + 1 }, effects: [] };
-  return { state: withPhase(state, source, 'stopped'), effects: [] };
+const onAck = (before: ShutdownState, source: number, ack: Ack | null): ShutdownStep => {
+  if (classifyAck(before, source, ack) !== 'current')
+    return { state: counted(before, 'quarantinedAcks'), effects: [] };
+  const state = withPhase(before, source, 'stopped');
+  return state.phases.every((phase) => phase === 'stopped') ? end(state) : { state, effects: [] };
 };
 
-const onGone = (state: ShutdownState): ShutdownStep => ({
-  state: { ...state, communicationErrors: state.communicationErrors + 1, ended: true },
+const end = (state: ShutdownState): ShutdownStep => ({
+  state: { ...state, ended: true },
   effects: [{ kind: 'end' }],
 });
 
-const onPoll = (state: ShutdownState, nowMs: number): ShutdownStep => {
-  if (nowMs < state.startedAtMs + state.graceMs) return endWhenDone({ state, effects: [] }, nowMs);
-  return { state: { ...state, ended: true }, effects: [{ kind: 'end' }] };
-};
-
-const endWhenDone = (step: ShutdownStep, nowMs: number): ShutdownStep => {
-  check(nowMs >= step.state.startedAtMs, 'the shutdown clock is monotonic');
-  if (step.state.phases.some((phase) => phase !== 'stopped')) return step;
-  return { state: { ...step.state, ended: true }, effects: [...step.effects, { kind: 'end' }] };
-};
+const counted = (
+  state: ShutdownState,
+  counter: 'resultErrors' | 'quarantinedAcks' | 'communicationErrors',
+): ShutdownState => ({ ...state, [counter]: state[counter] + 1 });
 
 const withPhase = (state: ShutdownState, worker: number, phase: WorkerPhase): ShutdownState => ({
   ...state,
-  phases: state.phases.map((current, index) => (index === worker - 1 ? phase : current)),
+  phases: state.phases.with(worker - 1, phase),
 });
 
 const workersIn = (state: ShutdownState, stopped: boolean): number[] =>
