@@ -35,7 +35,6 @@ import {
   type FromHost,
   type ToHost,
   type WorkerAssign,
-  type WorkerStarted,
 } from './messages.ts';
 import {
   closeInherited,
@@ -47,7 +46,6 @@ import {
 import { PythonStarter } from './command/python-starter.ts';
 import { ResidentStarter } from './command/resident-starter.ts';
 import { isResident } from '../../base/template/resident.ts';
-import { ThreadStarter } from './command/thread-starter.ts';
 import { withChanges } from './setup-shell.ts';
 import { LineSplitter } from '../../base/strings/lines.ts';
 import { mapUncaughtErrors } from '../process/stack-traces.ts';
@@ -80,9 +78,8 @@ export interface HostGuard {
   readonly deadlineMs: number;
 }
 
-/** How often the output of a long-running command reaches the log. */
-const LOG_FLUSH_MS = 250;
-const SAMPLE_MS = 250;
+/** How often a long-running command's output reaches the log, and its signal mask is sampled. */
+const POLL_MS = 250;
 const DESCRIPTOR = 3;
 /**
  * Queued assignments are returned once the command before them has run this long, so that another
@@ -114,7 +111,7 @@ class Worker {
   lease = '';
   run: CommandRun | null = null;
   output: CommandOutput | null = null;
-  resident: ResidentStarter | undefined;
+  readonly resident = new ResidentStarter();
   /** The assignments that wait for the running command (`WorkerPool.queuesAssignments`). */
   readonly queue: WorkerAssign[] = [];
   /** Returns the queued assignments. It restarts with each command. */
@@ -147,16 +144,11 @@ class Host {
   constructor(configuration: HostConfiguration, socket: Socket) {
     this.configuration = configuration;
     // Read once: enumerating process.env costs more than a quick command's bookkeeping.
-    const environment = markedEnvironment(
+    this.environment = markedEnvironment(
       withoutLauncher({ ...process.env, ...configuration.withheld }),
       configuration.mark,
     );
-    this.environment = environment;
-    this.starter = new PythonStarter(
-      environment,
-      configuration.mark,
-      new ThreadStarter(environment),
-    );
+    this.starter = new PythonStarter(this.environment, configuration.mark);
     this.starter.onSignal = (signal) => this.noteSignal(signal);
     this.outbox = new Outbox(socket);
     this.log = new LogWriter(configuration.logPath, (text) => this.notice('log-failed', text));
@@ -241,8 +233,7 @@ class Host {
         return;
       case 'flockstep-worker-environment-v1':
         this.environment = withChanges(this.environment, message.changes);
-        for (const { resident } of this.workers) resident?.share(this.environment);
-        return this.starter.share(this.environment);
+        return;
       default:
         assertNever(message, 'message');
     }
@@ -325,25 +316,22 @@ class Host {
   }
 
   private start(worker: Worker, message: WorkerAssign, finish: (end: RunEnd) => unknown): void {
-    const { item, token } = message;
     const mark = `${this.configuration.mark}-${++this.runCount}`;
     worker.run = new CommandRun({
-      starter: isResident(message.argv)
-        ? (worker.resident ??= new ResidentStarter(this.environment))
-        : this.starter,
+      starter: isResident(message.argv) ? worker.resident : this.starter,
       mark,
       request: {
         argv: message.argv,
         directory: message.directory,
+        common: this.environment,
         environment: Object.assign(message.environment, markVariable(this.environment, mark)),
         stdout: worker.stdout,
         stderr: worker.stderr,
       },
-      searchPath: this.environment['PATH'],
       timeoutMs: message.timeoutMs,
       memoryBytes: message.memoryBytes,
       commands: this.configuration.commands,
-      onStart: (pid) => queueMicrotask(() => this.follow(worker, { item, token, pid })),
+      onStart: (pid) => queueMicrotask(() => this.follow(worker, message, pid)),
       onEnd: finish,
       ...this.memoryWarnings.watchOf(message),
     });
@@ -370,15 +358,12 @@ class Host {
   }
 
   /** Reports the start and streams the output, unless the command has already ended. */
-  private follow(worker: Worker, started: Pick<WorkerStarted, 'item' | 'token' | 'pid'>): void {
+  private follow(worker: Worker, { item, token }: WorkerAssign, pid: number): void {
     if (worker.run === null) return;
     worker.stdout.listen();
     worker.stderr.listen();
-    this.report(worker, {
-      schema: 'flockstep-worker-started-v1',
-      worker: worker.number,
-      ...started,
-    });
+    const schema = 'flockstep-worker-started-v1';
+    this.report(worker, { schema, worker: worker.number, item, token, pid });
   }
 
   private async finish(
@@ -474,12 +459,11 @@ class Host {
     this.outbox.send({ schema: 'flockstep-worker-notice-v1', kind, text: boundedText(text) });
   }
 
-  flushOutput(): void {
-    for (const worker of this.workers) worker.output?.flush();
-  }
-
-  sampleCommands(): void {
-    for (const worker of this.workers) worker.run?.sampleIgnoredSignals();
+  poll(): void {
+    for (const { output, run } of this.workers) {
+      output?.flush();
+      run?.sampleIgnoredSignals();
+    }
   }
 
   onMasterGone(): void {
@@ -509,7 +493,7 @@ class Host {
     // killMarked ends whatever still runs after this wait.
     while (this.workers.some(({ run }) => run !== null) && performance.now() < untilMs)
       await new Promise((resolve) => setTimeout(resolve, 10));
-    const reaped = Promise.all(this.workers.map(async ({ resident }) => resident?.end()));
+    const reaped = Promise.all(this.workers.map(({ resident }) => resident.end()));
     killMarked(this.configuration.mark);
     await withinRealTime(ENDED_MS_MAX, reaped);
     await Promise.all([Promise.race([this.log.close(), this.hung.promise]), this.starter.reaped()]);
@@ -529,8 +513,7 @@ const main = (): void => {
   const splitter = new LineSplitter((line) => {
     if (host !== null) return host.receive(line);
     host = new Host(JSON.parse(line ?? 'null') as HostConfiguration, socket);
-    setInterval(() => host?.flushOutput(), LOG_FLUSH_MS).unref();
-    setInterval(() => host?.sampleCommands(), SAMPLE_MS).unref();
+    setInterval(() => host?.poll(), POLL_MS).unref();
   });
   socket.on('data', (chunk: Buffer) => splitter.push(chunk));
   for (const event of ['end', 'error', 'close'])

@@ -323,7 +323,7 @@ export class HostResources {
       this.warnOfUnusedTmpdir('the scratch directory of --setup');
     // Not in TMPDIR, which may be on a shared file system.
     const files = newScratch(neighbours.directory);
-    neighbours.change((_, own) => ({ ...own, directories: [...own.directories, files] }));
+    neighbours.addDirectory(files);
     for (const directory of [setup.directory, files]) makePrivateDirectory(directory);
     const result = await this.pool.runSetup({
       item: SETUP_ITEM,
@@ -442,9 +442,7 @@ export class HostResources {
       this.warnOfUnusedTmpdir('{scratch}');
       const root = newScratch(scratchParent(this.common));
       // Registered before it is created, so that the next master removes it after a crash.
-      this.tolerateLostRegistry(() =>
-        this.neighbours?.change((_, own) => ({ ...own, directories: [...own.directories, root] })),
-      );
+      this.tolerateLostRegistry(() => this.neighbours?.addDirectory(root));
       this.scratchRoot = root;
     }
     this.scratchCount += 1;

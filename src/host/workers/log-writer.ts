@@ -22,6 +22,8 @@ import type { LogRecord } from '../../base/records/generated/log-record.ts';
 import type { Note } from '../../base/records/generated/note.ts';
 import { indexOf, indexPathOf, type IndexedLine } from '../../base/records/log-index.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
+import { Condition } from '../../base/async/waiting.ts';
+import { RealClock } from '../process/clock.ts';
 
 /** Above this backlog, no output is read and no command starts until the log has caught up. */
 export const LOG_BACKLOG_BYTES_MAX = 16 * 1024 * 1024;
@@ -52,8 +54,9 @@ export class LogWriter {
   private writtenAtMs = Number.NEGATIVE_INFINITY;
   private torn = false;
   private writing: Promise<void> | null = null;
-  private waiting: (() => void)[] = [];
-  private endDelay: () => void = () => {};
+  private readonly backlogShrank = new Condition();
+  /** Ends the batching delay early. */
+  private readonly urgent = new Condition();
 
   constructor(path: string, onFailure: (text: string) => void) {
     this.path = path;
@@ -71,7 +74,7 @@ export class LogWriter {
     }
     this.backlogBytes += line.length;
     this.writing ??= this.writeAll();
-    if (this.backlogBytes >= BATCH_BYTES) this.endDelay();
+    if (this.backlogBytes >= BATCH_BYTES) this.urgent.notifyAll();
   }
 
   private get behind(): boolean {
@@ -80,13 +83,13 @@ export class LogWriter {
 
   /** Returns null, or a promise that the caller should await before it appends more. */
   caughtUp(): Promise<void> | null {
-    return this.behind ? new Promise((resolve) => this.waiting.push(resolve)) : null;
+    return this.behind ? this.backlogShrank.wait() : null;
   }
 
   /** Resolves when every record appended so far has been written or dropped. */
   async flush(): Promise<void> {
     while (this.writing !== null) {
-      this.endDelay();
+      this.urgent.notifyAll();
       await this.writing;
     }
   }
@@ -97,16 +100,8 @@ export class LogWriter {
   }
 
   private async writeAll(): Promise<void> {
-    await new Promise<void>((resolve) => {
-      const timer = setTimeout(
-        resolve,
-        Math.max(BATCH_DELAY_MS, this.writtenAtMs + WRITE_INTERVAL_MS - performance.now()),
-      );
-      this.endDelay = () => {
-        clearTimeout(timer);
-        resolve();
-      };
-    });
+    const leftMs = this.writtenAtMs + WRITE_INTERVAL_MS - performance.now();
+    await this.urgent.waitUpTo(new RealClock(), Math.max(BATCH_DELAY_MS, leftMs));
     while (this.lines.length > 0) {
       let count = 0;
       let batchBytes = 0;
@@ -122,7 +117,7 @@ export class LogWriter {
         this.reportFailure(error);
       }
       this.backlogBytes -= batchBytes;
-      if (!this.behind) for (const resume of this.waiting.splice(0)) resume();
+      if (!this.behind) this.backlogShrank.notifyAll();
     }
     this.writtenAtMs = performance.now();
     this.writing = null;

@@ -9,26 +9,24 @@ import { boundedText } from '../../base/errors/errors.ts';
 import { EMPTY_SHA256 } from './command/output.ts';
 import type { RecordKind } from '../../base/records/envelope.ts';
 import { WORKER_ASSIGN, type WorkerAssign } from '../../base/records/generated/worker-assign.ts';
-import {
-  WORKER_ENVIRONMENT,
-  type WorkerEnvironment,
-} from '../../base/records/generated/worker-environment.ts';
-import { WORKER_KILL, type WorkerKill } from '../../base/records/generated/worker-kill.ts';
-import { WORKER_NOTICE, type WorkerNotice } from '../../base/records/generated/worker-notice.ts';
-import { WORKER_READY, type WorkerReady } from '../../base/records/generated/worker-ready.ts';
-import { WORKER_RELEASE, type WorkerRelease } from '../../base/records/generated/worker-release.ts';
+import { WORKER_ENVIRONMENT } from '../../base/records/generated/worker-environment.ts';
+import { WORKER_KILL } from '../../base/records/generated/worker-kill.ts';
+import { WORKER_NOTICE } from '../../base/records/generated/worker-notice.ts';
+import { WORKER_READY } from '../../base/records/generated/worker-ready.ts';
+import { WORKER_RELEASE } from '../../base/records/generated/worker-release.ts';
 import { WORKER_RESULT, type WorkerResult } from '../../base/records/generated/worker-result.ts';
-import { WORKER_STARTED, type WorkerStarted } from '../../base/records/generated/worker-started.ts';
-import { WORKER_STOP, type WorkerStop } from '../../base/records/generated/worker-stop.ts';
-import {
-  WORKER_STOP_ACK,
-  type WorkerStopAck,
-} from '../../base/records/generated/worker-stop-ack.ts';
+import { WORKER_STARTED } from '../../base/records/generated/worker-started.ts';
+import { WORKER_STOP } from '../../base/records/generated/worker-stop.ts';
+import { WORKER_STOP_ACK } from '../../base/records/generated/worker-stop-ack.ts';
 import { parseJson } from '../../base/strings/json.ts';
 
-export type ToHost = WorkerAssign | WorkerStop | WorkerRelease | WorkerKill | WorkerEnvironment;
-export type FromHost = WorkerReady | WorkerStarted | WorkerResult | WorkerStopAck | WorkerNotice;
-export type { WorkerAssign, WorkerResult, WorkerStarted };
+const TO_HOST = [WORKER_ASSIGN, WORKER_STOP, WORKER_RELEASE, WORKER_KILL, WORKER_ENVIRONMENT];
+const FROM_HOST = [WORKER_READY, WORKER_STARTED, WORKER_RESULT, WORKER_STOP_ACK, WORKER_NOTICE];
+
+type MessageOf<Kind> = Kind extends RecordKind<infer Message> ? Message : never;
+export type ToHost = MessageOf<(typeof TO_HOST)[number]>;
+export type FromHost = MessageOf<(typeof FROM_HOST)[number]>;
+export type { WorkerAssign };
 
 export type Parsed<T> =
   | { readonly ok: true; readonly message: T }
@@ -40,16 +38,10 @@ export type Parsed<T> =
       readonly worker: number | null;
     };
 
-const TO_HOST = [WORKER_ASSIGN, WORKER_STOP, WORKER_RELEASE, WORKER_KILL, WORKER_ENVIRONMENT];
-const FROM_HOST = [WORKER_READY, WORKER_STARTED, WORKER_RESULT, WORKER_STOP_ACK, WORKER_NOTICE];
-
 const parse = <T>(line: string, kinds: readonly RecordKind<T>[]): Parsed<T> => {
   const value = parseJson(line);
   if (value === undefined) return { ok: false, reason: 'not JSON', schema: null, worker: null };
-  const fields = (typeof value === 'object' && value !== null ? value : {}) as {
-    schema?: unknown;
-    worker?: unknown;
-  };
+  const fields = (value ?? {}) as { schema?: unknown; worker?: unknown };
   const schema = typeof fields.schema === 'string' ? fields.schema : null;
   const worker = Number.isSafeInteger(fields.worker) ? (fields.worker as number) : null;
   const kind = kinds.find((each) => each.schema === schema);

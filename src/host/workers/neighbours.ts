@@ -158,6 +158,11 @@ export class Neighbours {
     return this.own;
   }
 
+  /** Lists a scratch directory, so that the next master removes it after a crash. */
+  addDirectory(path: string): void {
+    this.change((_, own) => ({ ...own, directories: [...own.directories, path] }));
+  }
+
   /** Releases all resources of this master. */
   async close(): Promise<void> {
     let left = this.own.directories;
@@ -191,16 +196,6 @@ export class Neighbours {
     return living;
   }
 }
-
-/**
- * Lists a scratch directory in the registry, so that the next master removes it after a crash. An
- * unusable registry is no error here, because the pool warns of it.
- */
-export const registerScratch = (directory: string): Neighbours | null => {
-  const neighbours = unlessFailing(() => new Neighbours());
-  unlessFailing(() => neighbours?.change((_, own) => ({ ...own, directories: [directory] })));
-  return neighbours;
-};
 
 const openIfThere = (path: string): number | null => {
   try {

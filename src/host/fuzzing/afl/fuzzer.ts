@@ -53,12 +53,7 @@ export interface FuzzerSpec {
   readonly options: readonly string[];
   /** On a local disk, for the file that is rewritten for each execution. */
   readonly scratch: string;
-}
-
-export interface FuzzerContext extends Pick<HybridContext, 'clock' | 'warn' | 'fatal'> {
   readonly watchdog: Watchdog;
-  /** False while the directory may be another master's. */
-  readonly mayStart: () => boolean;
 }
 
 interface RunEnd {
@@ -99,12 +94,12 @@ const environmentOf = ({ isMain, scratch }: FuzzerSpec, harness: Harness): NodeJ
 
 export class Fuzzer {
   readonly #spec: FuzzerSpec;
-  readonly #context: FuzzerContext;
+  readonly #context: HybridContext;
   readonly #stop = new AbortController();
   readonly #ended: Promise<void>;
   #child: Child | null = null;
 
-  constructor(spec: FuzzerSpec, context: FuzzerContext) {
+  constructor(spec: FuzzerSpec, context: HybridContext) {
     this.#spec = spec;
     this.#context = context;
     this.#ended = this.#supervise().catch(context.fatal);
@@ -144,15 +139,16 @@ export class Fuzzer {
 
   /** Waits until the instance may start. Returns whether it resumes, or null after a stop. */
   async #prepare(): Promise<boolean | null> {
-    const { clock, mayStart, warn } = this.#context;
+    const { clock, hasValidProof, warn } = this.#context;
     const { sync, name, seeds, scratch, isMain } = this.#spec;
     await rm(scratch, { recursive: true, force: true });
     await mkdir(scratch, { recursive: true, mode: 0o700 });
     for (let polls = 0; !this.#isStopped; polls++) {
-      if (mayStart()) {
+      // Without a valid proof, the directory may be another master's.
+      if (hasValidProof()) {
         const resumes = await prepareInstance(`${sync}/${name}`);
         const isReady = resumes || (await namesIn(seeds)).some(isEntry);
-        if (isReady && mayStart() && !this.#isStopped) return resumes;
+        if (isReady && hasValidProof() && !this.#isStopped) return resumes;
         if (isMain && polls === SEEDLESS_MS / POLL_MS)
           warn(
             'the fuzzers wait for a seed of 1 byte to 1 MiB that the coverage build runs without a finding',
@@ -164,22 +160,19 @@ export class Fuzzer {
   }
 
   async #run(): Promise<RunEnd | null> {
-    const harness = await harnessOf(this.#spec.build);
+    const { build, options, scratch, watchdog } = this.#spec;
+    const harness = await harnessOf(build);
     const resumes = await this.#prepare();
     if (resumes === null || this.#isStopped) return null;
-    const { watchdog } = this.#context;
-    const child = new Child(
-      '/bin/sh',
-      ['-c', GATE, 'sh', FUZZER, ...argumentsOf(this.#spec, resumes, harness)],
-      {
-        // Its own process group, so that only the master reacts to the terminal's signals.
-        detached: true,
-        stdio: ['pipe', 'pipe', 'ignore'],
-        cwd: targetDirectory(this.#spec.scratch),
-        env: environmentOf(this.#spec, harness),
-        pipeWaitMs: () => PIPE_WAIT_MS,
-      },
-    );
+    const words = argumentsOf(this.#spec, resumes, harness);
+    const child = new Child('/bin/sh', ['-c', GATE, 'sh', FUZZER, ...words], {
+      // Its own process group, so that only the master reacts to the terminal's signals.
+      detached: true,
+      stdio: ['pipe', 'pipe', 'ignore'],
+      cwd: targetDirectory(scratch),
+      env: environmentOf(this.#spec, harness),
+      pipeWaitMs: () => PIPE_WAIT_MS,
+    });
     this.#child = child;
     const errors: string[] = [];
     let hasFuzzed = false;
@@ -194,13 +187,12 @@ export class Fuzzer {
     const { pid } = child.process;
     if (pid !== undefined) watchdog.add(pid);
     child.process.stdin?.end('\n');
-    const { build, options } = this.#spec;
     const memory = options.some((word) => word.startsWith('-m'))
       ? null
       : new TargetMemory(pid, build);
     const { status, signal, startError } = await child.ended;
     memory?.stop();
-    returnMovedFiles(this.#spec.scratch);
+    returnMovedFiles(scratch);
     if (pid !== undefined) watchdog.remove(pid);
     child.process.stdout?.destroy();
     if (startError !== null) throw startError;

@@ -6,16 +6,14 @@
  * and the master that takes its seat waits until that has happened. Not guaranteed: anything in
  * the first seconds after a whole host wakes from suspension.
  */
-import { rm } from 'node:fs/promises';
 import type { HybridContext } from '../../../base/ports/hybrid.ts';
 import type { CoverageBuild, HybridOptions } from '../../../base/records/exploration/options.ts';
-import { scratchParent } from '../../workers/host-resources.ts';
-import { newScratch, registerScratch } from '../../workers/neighbours.ts';
 import { Fuzzer } from './fuzzer.ts';
 import { explorerName, fuzzerName } from './names.ts';
 import { Seats, type Seat, type SeatView } from './seats.ts';
 import { KILL_MS, Watchdog } from '../watchdog.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
+import { Scratch } from '../coverage/scratch.ts';
 
 /** Added to the watchdog's times before a lost seat is used. */
 const MARGIN_MS = 1_000;
@@ -48,9 +46,8 @@ export class Fuzzers {
   readonly #context: HybridContext;
   readonly #home: string;
   readonly #seats: Seats;
-  readonly #scratch = newScratch(scratchParent());
+  readonly #scratch = new Scratch();
   readonly #running: Fuzzer[] = [];
-  readonly #neighbours = registerScratch(this.#scratch);
   #seat: (Seat & { readonly usableAtMs: number }) | null = null;
   /** The view in which this master has last looked for a seat. */
   #view: HostsView | null = null;
@@ -102,11 +99,9 @@ export class Fuzzers {
   #start(seat: number, index: number): Fuzzer {
     const { sync, build, fuzzerOptions: options } = this.#options;
     const name = fuzzerName(this.#context.epoch, seat, index);
-    const places = { seeds: `${this.#home}/queue`, scratch: `${this.#scratch}/${index}` };
-    return new Fuzzer(
-      { sync, name, isMain: seat === 0 && index === 0, build, options, ...places },
-      { ...this.#context, watchdog: this.watchdog, mayStart: this.#context.hasValidProof },
-    );
+    const places = { seeds: `${this.#home}/queue`, scratch: `${this.#scratch.path}/${index}` };
+    const spec = { sync, name, isMain: seat === 0 && index === 0, build, options, ...places };
+    return new Fuzzer({ ...spec, watchdog: this.watchdog }, this.#context);
   }
 
   async #keep(count: number): Promise<void> {
@@ -116,7 +111,6 @@ export class Fuzzers {
   async close(): Promise<void> {
     await this.#leaveSeat();
     await this.watchdog.close();
-    await rm(this.#scratch, { recursive: true, force: true }).catch(ignoreFailure);
-    await this.#neighbours?.close();
+    await this.#scratch.remove();
   }
 }

@@ -36,7 +36,7 @@ const probe = async (build: CoverageBuild, directory: string): Promise<string> =
   }
 };
 
-export const absolute = (path: string): string =>
+const absolute = (path: string): string =>
   path.startsWith('/') || hasRawBytes(workingDirectory())
     ? path
     : `${workingDirectory()}/${path.replace(/^(?:\.\/+)+/, '')}`;
@@ -57,6 +57,19 @@ export const portableWords = (words: readonly string[]): string[] =>
 export const targetFileOf = (file: string, words: readonly string[]): string =>
   locateHere(withoutWrappers([file, ...words])[0] ?? file).file ?? file;
 
+/** The absolute path of a build's program, and the digest of its target. */
+export const locateBuild = async (
+  program: string,
+  words: readonly string[],
+): Promise<{ file: string; sha256: string } | { refusal: string }> => {
+  const { file, refusal } = locateProgram(program, process.env['PATH']);
+  if (file === null) return { refusal };
+  const target = targetFileOf(file, words);
+  const found = await hashFile(target, { maxBytes: Number.MAX_SAFE_INTEGER, follow: true });
+  if (found.kind !== 'content') return { refusal: `${program} ${found.text}` };
+  return { file: absolute(file), sha256: found.sha256 };
+};
+
 /** Throws E_USAGE unless `afl-showmap` gets coverage from the program. */
 export const openCoverageBuild = async (
   [program = '', ...words]: readonly string[],
@@ -64,17 +77,13 @@ export const openCoverageBuild = async (
   extension?: string,
   memoryBytes?: number,
 ): Promise<CoverageBuild> => {
-  const located = locateProgram(program, process.env['PATH']);
-  if (located.file === null) return refuse(located.refusal);
+  const found = await locateBuild(program, words);
+  if ('refusal' in found) return refuse(found.refusal);
   const missing = locateHere(SHOWMAP).refusal;
   if (missing !== null) refuse(`${missing}; it comes with AFL++`);
-  const target = targetFileOf(located.file, words);
-  const found = await hashFile(target, { maxBytes: Number.MAX_SAFE_INTEGER, follow: true });
-  if (found.kind !== 'content') return refuse(`${program} ${found.text}`);
-  const portable = portableWords(words);
   const named = extension === undefined ? {} : { extension };
-  const parts = [found.sha256, portable, ...Object.values(named)];
-  const file = absolute(located.file);
+  const parts = [found.sha256, portableWords(words), ...Object.values(named)];
+  const { file } = found;
   const harness = await harnessOf({ argv: [file], digest: hash('sha256', JSON.stringify(parts)) });
   const { isLibFuzzer, crashStatuses } = harness;
   // If other exit statuses count as crashes, a kept input may be one now. The new digest makes the job

@@ -1,23 +1,10 @@
 /** Finds the builds that a script starts. A job compares only the program that its option names. */
-import { open } from 'node:fs/promises';
-import { onFailure } from '../../../base/errors/expected-failures.ts';
 import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
 import { printable } from '../../../base/strings/words.ts';
 import { INTERPRETER } from '../../../base/template/shell/script-commands.ts';
 import { basename } from 'node:path';
 import { targetFileOf } from './coverage-build.ts';
-
-const SHEBANG = '#!';
-
-const beginsAsScript = async (file: string): Promise<boolean> => {
-  const handle = await open(file);
-  try {
-    const { buffer } = await handle.read(Buffer.alloc(SHEBANG.length), 0, SHEBANG.length, 0);
-    return buffer.toString() === SHEBANG;
-  } finally {
-    await handle.close();
-  }
-};
+import { magicOf } from '../../workers/command/programs.ts';
 
 /** One warning for each option that names a script or its interpreter. */
 export const warningsOfHiddenBuilds = async (build?: CoverageBuild | null): Promise<string[]> => {
@@ -27,7 +14,7 @@ export const warningsOfHiddenBuilds = async (build?: CoverageBuild | null): Prom
     if (program === undefined) continue;
     const file = targetFileOf(program, words);
     const name = basename(file);
-    if (INTERPRETER.test(name) || (await beginsAsScript(file).catch(onFailure(false))))
+    if (INTERPRETER.test(name) || (await magicOf(file)).startsWith('#!'))
       warnings.push(
         `${option}: the build that ${printable(name)} starts is not compared, so a rebuild goes unnoticed; ` +
           `name the build itself, as in ${option} 'env NAME=VALUE ./build {}'`,

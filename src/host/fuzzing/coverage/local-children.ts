@@ -2,9 +2,6 @@
  * Implements base/ports/children.ts in a scratch directory of this host. Each batch has a directory,
  * which is the executor's {out}: NAME.features lists the features of the child NAME, and .features
  * those of the input. From there the children move to a workspace (workspace.ts).
- *
- * The scratch directory is registered with neighbours.ts, so the next master on this host removes
- * it after a crash.
  */
 import { type BigIntStats, chmodSync, rmSync, statSync } from 'node:fs';
 import { randomBytes } from 'node:crypto';
@@ -29,14 +26,14 @@ import { OUTPUT_FILES_MAX } from '../../../base/records/limits.ts';
 import { bytesOfText } from '../../../base/strings/bytes.ts';
 import { printable } from '../../../base/strings/words.ts';
 import { killMarked } from '../../process/process-group.ts';
-import { makePrivateDirectory, scratchParent } from '../../workers/host-resources.ts';
-import { type Neighbours, newScratch, registerScratch } from '../../workers/neighbours.ts';
+import { makePrivateDirectory } from '../../workers/host-resources.ts';
 import { configureEngine, warnOfVariables } from './engines.ts';
 import { TargetChecks } from './target-checks.ts';
-import { Workspace, type Source } from './workspace.ts';
+import { Workspace, type Source, type WorkspaceOptions } from './workspace.ts';
 import { ignoreFailure, isProgrammingError } from '../../../base/errors/expected-failures.ts';
 import { cachedStatus, isUnchanged } from '../../fs/file-stamp.ts';
 import { withoutWrappers } from '../../process/wrappers.ts';
+import { Scratch } from './scratch.ts';
 
 const FEATURES = '.features';
 /** The builds may lie on a file server, which must not get a request for each execution. */
@@ -88,30 +85,29 @@ export class BuildWatch {
 
 export class LocalChildren implements ChildrenPort {
   readonly #options: LocalChildrenOptions;
-  readonly #root = newScratch(scratchParent());
-  readonly #mark = randomBytes(16).toString('hex');
+  readonly #scratch = new Scratch();
   /** The key is the name of the batch that the workspace holds. */
   readonly #busy = new Map<string, Workspace>();
   readonly #idle: Workspace[] = [];
   /** The file whose copy the executor of each batch has got, and may have changed. */
   readonly #originals = new Map<string, string>();
-  readonly #checks: TargetChecks;
+  readonly #workspaceOptions: WorkspaceOptions;
   readonly #builds: BuildWatch;
   #made = 0;
   #isAborted = false;
-  #neighbours: Neighbours | null;
 
   constructor(options: LocalChildrenOptions) {
     this.#options = options;
-    const { extension, readsStdin } = options.explore;
-    this.#checks = new TargetChecks(options.warn, extension !== undefined || readsStdin);
-    this.#builds = new BuildWatch(options.explore.coverage, options.warn);
-    this.#neighbours = registerScratch(this.#root);
+    const { coverage, extension, readsStdin } = options.explore;
+    const checks = new TargetChecks(options.warn, extension !== undefined || readsStdin);
+    const mark = randomBytes(16).toString('hex');
+    this.#workspaceOptions = { coverage, bytesMax: options.bytesMax, mark, checks };
+    this.#builds = new BuildWatch(coverage, options.warn);
     warnOfVariables(options.explore, options.warn);
   }
 
   outOf(batch: string): string {
-    return `${this.#root}/${batch}`;
+    return `${this.#scratch.path}/${batch}`;
   }
 
   /** The copy has a directory of its own, because a program may write further files beside it. */
@@ -140,7 +136,7 @@ export class LocalChildren implements ChildrenPort {
   equip(batch: string, worker: number, assignment: Assignment): Assignment {
     const out = this.outOf(batch);
     makePrivateDirectory(out);
-    const pruningMap = `${this.#root}/pruning-${worker}`;
+    const pruningMap = `${this.#scratch.path}/pruning-${worker}`;
     return configureEngine(assignment, { ...this.#options, out, pruningMap });
   }
 
@@ -207,14 +203,7 @@ export class LocalChildren implements ChildrenPort {
   }
 
   #newWorkspace(): Workspace {
-    const { explore, bytesMax } = this.#options;
-    const directory = `${this.#root}/workspace-${++this.#made}`;
-    return new Workspace(directory, {
-      coverage: explore.coverage,
-      bytesMax,
-      mark: this.#mark,
-      checks: this.#checks,
-    });
+    return new Workspace(`${this.#scratch.path}/workspace-${++this.#made}`, this.#workspaceOptions);
   }
 
   async remove(batch: string): Promise<void> {
@@ -239,12 +228,9 @@ export class LocalChildren implements ChildrenPort {
   }
 
   async close(): Promise<void> {
-    const neighbours = this.#neighbours;
-    this.#neighbours = null;
     this.#builds.check();
     await this.#stopAll();
-    killMarked(this.#mark);
-    await removeGradually(this.#root).catch(ignoreFailure);
-    await neighbours?.close();
+    killMarked(this.#workspaceOptions.mark);
+    await this.#scratch.remove();
   }
 }

@@ -127,6 +127,8 @@ interface Launch {
   readonly current: string;
   /** Replaces the build's. */
   readonly hangMs?: number;
+  /** An input that is still growing at the time limit may continue up to the memory limit. */
+  readonly mayGrow?: boolean;
 }
 
 type Measured = Map<number, Measurement> | Unmeasured;
@@ -163,11 +165,7 @@ export class Showmap {
    * result is valid for those that `fitsBatch` accepts. Each runs in a process of its own, so that
    * none sees what another has left, and LSan looks for its leaks.
    */
-  async measure(
-    folder: string,
-    count: number,
-    extension = this.#build.extension,
-  ): Promise<Measured> {
+  async measure(folder: string, count: number, extension?: string): Promise<Measured> {
     const harness = await harnessOf(this.#build);
     const { argv } = this.#build;
     const direct = { argv, environment: this.#environment, current: this.#current(extension) };
@@ -182,7 +180,7 @@ export class Showmap {
     return this.#canFork ? this.#batch(folder, count, forked) : this.#oneByOne(folder, direct);
   }
 
-  #current(extension: string | undefined): string {
+  #current(extension = this.#build.extension): string {
     return `${this.#directory}/${withExtension('current', extension)}`;
   }
 
@@ -201,7 +199,7 @@ export class Showmap {
     for (const name of readdirSync(`${this.#directory}/${folder}`)) {
       const path = `${this.#directory}/${folder}/${name}`;
       if (!fitsBatch(statSync(path).size)) continue;
-      const measured = await this.#alone(path, persistent.current);
+      const measured = await this.measureAlone(path, { current: persistent.current });
       if ('failed' in measured) return measured;
       measurements.set(Number(name), measured);
       if (measured.finding?.kind === 'hang') hangs.push(Number(name));
@@ -229,19 +227,18 @@ export class Showmap {
   }
 
   /** Measures a file of any size. It costs as much as dozens in a batch. */
-  measureAlone(path: string, mayGrow = false): Promise<Measurement | Unmeasured> {
-    return this.#alone(path, this.#current(this.#build.extension), mayGrow);
-  }
-
-  async #alone(path: string, current: string, mayGrow = false): Promise<Measurement | Unmeasured> {
+  async measureAlone(
+    path: string,
+    { current = this.#current(), mayGrow = false } = {},
+  ): Promise<Measurement | Unmeasured> {
     const map = `${this.#directory}/map`;
     const argv = [...REDIRECTED, current, ...this.#build.argv];
-    const launch = { argv, environment: behindShell(this.#environment), current };
+    const launch = { argv, environment: behindShell(this.#environment), current, mayGrow };
     try {
       // The program may change the file that it gets.
       await copyFile(path, current);
       await chmod(current, 0o600);
-      const messages = await this.#run(['-o', map], launch, 1, mayGrow);
+      const messages = await this.#run(['-o', map], launch, 1);
       await rm(current, { force: true });
       return takeMap(map, findingsIn(messages).get(UNNAMED) ?? null);
     } catch (error) {
@@ -258,7 +255,7 @@ export class Showmap {
     const sound = files.filter(({ finding }) => finding === undefined);
     if (crashStatuses.length === 0 || sound.length === 0) return null;
     if (this.#isClosed) return failure('it was stopped');
-    const current = this.#current(this.#build.extension);
+    const current = this.#current();
     const { argv, hangMs } = this.#build;
     const words = [
       ...REDIRECTED,
@@ -291,31 +288,26 @@ export class Showmap {
    * runs alone, because the memory of a persistent loop is also that of the inputs before it, and
    * because the time limit may come before the memory limit.
    */
-  async checkMemory(files: readonly MeasuredFile[]): Promise<MeasuredFile[] | Unmeasured> {
-    const checked = [...files];
+  async checkMemory(files: MeasuredFile[]): Promise<Unmeasured | null> {
     const hasGrown = this.#hasGrown;
     for (const [number, { finding, ...file }] of files.entries()) {
       const isKilled = finding?.signal === KILLED.signal && this.#build.memoryBytes !== undefined;
       if (!isKilled && !(finding?.kind === 'hang' && hasGrown)) continue;
-      const alone = await this.measureAlone(file.path, true);
+      const alone = await this.measureAlone(file.path, { mayGrow: true });
       if ('failed' in alone) return alone;
       if (this.#memory?.hasExceeded === true)
-        checked[number] = { ...file, ...alone, finding: KILLED, examination: OUT_OF_MEMORY };
+        files[number] = { ...file, ...alone, finding: KILLED, examination: OUT_OF_MEMORY };
       else if (isKilled && this.#memory?.hasStalled === true)
-        checked[number] = { ...file, ...alone, finding: { kind: 'hang' } };
-      else if (isKilled) checked[number] = { ...file, ...alone };
+        files[number] = { ...file, ...alone, finding: { kind: 'hang' } };
+      else if (isKilled) files[number] = { ...file, ...alone };
     }
     this.#hasGrown = false;
-    return checked;
+    return null;
   }
 
   /** Returns the messages, and throws if the call fails. */
-  async #run(
-    words: readonly string[],
-    launch: Launch,
-    count: number,
-    mayGrow = false,
-  ): Promise<string> {
+  async #run(words: readonly string[], launch: Launch, count: number): Promise<string> {
+    const { mayGrow } = launch;
     if (this.#isClosed) throw new Error('it was stopped');
     const hangMs = Math.max(launch.hangMs ?? this.#build.hangMs, mayGrow ? GROWTH_MS_MAX : 0);
     const pipe = (this.#pipe ??= createCapturePipes(1)[0] as CapturePipe);

@@ -81,10 +81,8 @@ const isHang = (measurement?: Measurement): boolean => measurement?.finding?.kin
 
 export class Workspace {
   readonly #directory: string;
-  readonly #bytesMax: number;
-  readonly #coverage: CoverageBuild | null;
+  readonly #options: WorkspaceOptions;
   readonly #showmap: Showmap | null;
-  readonly #checks: TargetChecks | undefined;
   readonly #crashes: BatchExaminer | null;
   readonly #sanitized: BatchExaminer | null;
   /** The content of `inputs`, by number. */
@@ -93,17 +91,14 @@ export class Workspace {
   #isTidy = true;
   #isStopped = false;
 
-  constructor(directory: string, { coverage, bytesMax, mark, checks }: WorkspaceOptions) {
-    this.#checks = checks;
+  constructor(directory: string, options: WorkspaceOptions) {
+    const { coverage, mark, checks } = options;
     this.#directory = directory;
-    this.#bytesMax = bytesMax;
-    this.#coverage = coverage;
+    this.#options = options;
     this.#showmap = coverage === null ? null : new Showmap(coverage, directory, mark);
+    const onRefusal = (why: string): void => checks?.noteSanitizerRefusal(why);
     this.#crashes =
-      coverage &&
-      new BatchExaminer(coverage, `${directory}/crashes`, mark, (why) =>
-        checks?.noteSanitizerRefusal(why),
-      );
+      coverage && new BatchExaminer(coverage, `${directory}/crashes`, mark, onRefusal);
     this.#sanitized = coverage && new BatchExaminer(coverage, `${directory}/sanitized`, mark);
   }
 
@@ -113,20 +108,21 @@ export class Workspace {
     // Made for each batch, because a cleaner of old temporary files may have removed it.
     makePrivateDirectory(`${this.#directory}/inputs`);
     const skipped = await this.#bring(sources, isKnown);
-    const showmap = this.#showmap;
-    const failure =
-      showmap && ((await this.#runBatch(showmap)) ?? (await this.#runOthers(showmap)));
+    const failure = this.#showmap && (await this.#run(this.#showmap));
     if (failure !== null) return failure;
-    const checked = (await showmap?.checkMemory(this.#files)) ?? this.#files;
-    if ('failed' in checked) return checked;
-    this.#files = checked;
-    const unread = await showmap?.checkStatuses(this.#files);
-    if (unread) return unread;
-    if (showmap !== null) await this.#checkTarget(showmap);
-    const unexamined = await this.#crashes?.examine(this.#files);
-    if (unexamined) return unexamined;
     this.#isTidy = true;
     return { files: this.#files, skipped };
+  }
+
+  async #run(showmap: Showmap): Promise<Unmeasured | null> {
+    const failure =
+      (await this.#runBatch(showmap)) ??
+      (await this.#runOthers(showmap)) ??
+      (await showmap.checkMemory(this.#files)) ??
+      (await showmap.checkStatuses(this.#files));
+    if (failure !== null) return failure;
+    await this.#checkTarget(showmap);
+    return this.#crashes?.examine(this.#files) ?? null;
   }
 
   /** For files of the measured batch. */
@@ -137,7 +133,8 @@ export class Workspace {
   /** Fills `inputs` with each new content once. Returns how many children or imports it left out. */
   async #bring(sources: readonly Source[], isKnown: IsKnown): Promise<number> {
     const files = this.#files;
-    const options = { maxBytes: this.#bytesMax };
+    const { bytesMax, checks } = this.#options;
+    const options = { maxBytes: bytesMax };
     const seen = new Set<string>();
     let skipped = 0;
     for (const source of sources) {
@@ -170,7 +167,7 @@ export class Workspace {
         continue;
       }
       if (isThere) unlinkSync(path);
-      if (found?.kind === 'too-large' && !isInput) this.#checks?.noteTooLarge(this.#bytesMax);
+      if (found?.kind === 'too-large' && !isInput) checks?.noteTooLarge(bytesMax);
       if (!isInput) skipped += 1;
     }
     return skipped;
@@ -208,16 +205,17 @@ export class Workspace {
   }
 
   async #checkTarget(showmap: Showmap): Promise<void> {
+    const { coverage, checks } = this.#options;
     const measureAgain: MeasureAgain = async (files, extension) => {
       const numbers = files.map((file) => this.#files.indexOf(file));
       const measured = await this.#runAgain(showmap, numbers, extension);
       return 'failed' in measured ? null : numbers.map((number) => measured.get(number));
     };
     const sound = this.#files.filter(({ finding, bytes }) => !finding && fitsBatch(bytes));
-    await this.#checks?.check(sound, measureAgain);
+    await checks?.check(sound, measureAgain);
     const hasEmpty = this.#files.some(({ bytes }) => bytes === 0);
-    if (hasEmpty && this.#coverage !== null && (await harnessOf(this.#coverage)).isLibFuzzer)
-      this.#checks?.noteSkippedEmpty();
+    if (hasEmpty && coverage !== null && (await harnessOf(coverage)).isLibFuzzer)
+      checks?.noteSkippedEmpty();
   }
 
   /** Measures the files that are too large for a batch, and an empty one. */

@@ -96,10 +96,9 @@ export const examineBatch = async (
 
 /** Examines one batch after another in a directory that exists only while it holds reports. */
 export class BatchExaminer {
-  readonly #build: CoverageBuild;
   readonly #directory: string;
   readonly #processes: Processes;
-  readonly #onRefusal: (why: string) => void;
+  readonly #newExaminer: () => Examiner;
   #running: Promise<unknown> | null = null;
 
   /** `onRefusal` learns why the sanitizer build cannot be started. */
@@ -109,39 +108,24 @@ export class BatchExaminer {
     mark: string,
     onRefusal: (why: string) => void = () => undefined,
   ) {
-    this.#onRefusal = onRefusal;
-    this.#build = build;
     this.#directory = directory;
     this.#processes = new Processes(mark);
+    this.#newExaminer = () => new Examiner(build, directory, this.#processes, onRefusal);
   }
 
   /** Call `clear` before the next batch. */
   async examine(files: readonly MeasuredFile[]): Promise<Unmeasured | null> {
-    return files.some(needsExamining) ? (this.#running = this.#examine(files)) : null;
-  }
-
-  async #examine(files: readonly MeasuredFile[]): Promise<Unmeasured | null> {
-    const examiner = new Examiner(this.#build, this.#directory, this.#processes, this.#onRefusal);
-    try {
+    if (!files.some(needsExamining)) return null;
+    return (this.#running = this.#run('a crash could not be run again', async (examiner) => {
       await examineBatch(files, examiner);
       return null;
-    } catch (error) {
-      ignoreFailure(error);
-      return { failed: boundedText(`a crash could not be run again: ${messageOf(error)}`) };
-    } finally {
-      await examiner.close();
-    }
+    }));
   }
 
   /** Runs each file once with the sanitizer build. Call `clear` before the next batch. */
   sanitize(files: readonly LocalFile[]): Promise<Sanitized | Unmeasured> {
-    return (this.#running = this.#sanitize(files));
-  }
-
-  async #sanitize(files: readonly LocalFile[]): Promise<Sanitized | Unmeasured> {
-    const examiner = new Examiner(this.#build, this.#directory, this.#processes);
-    const crashes = new Map<string, SanitizerCrash>();
-    try {
+    return (this.#running = this.#run('the sanitizer build cannot be started', async (examiner) => {
+      const crashes = new Map<string, SanitizerCrash>();
       for (const { path } of files) {
         const examined = await examiner.sanitize(path);
         if (examined === null) continue;
@@ -149,9 +133,16 @@ export class BatchExaminer {
         crashes.set(path, { finding: { kind: 'crash', ...(signal && { signal }) }, examination });
       }
       return crashes;
+    }));
+  }
+
+  async #run<T>(failure: string, use: (examiner: Examiner) => Promise<T>): Promise<T | Unmeasured> {
+    const examiner = this.#newExaminer();
+    try {
+      return await use(examiner);
     } catch (error) {
       ignoreFailure(error);
-      return { failed: boundedText(`the sanitizer build cannot be started: ${messageOf(error)}`) };
+      return { failed: boundedText(`${failure}: ${messageOf(error)}`) };
     } finally {
       await examiner.close();
     }

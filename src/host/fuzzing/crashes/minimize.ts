@@ -85,13 +85,14 @@ class Minimizer {
   #seen: Cause | null = null;
   #bug: Cause;
   readonly #options: MinimizeOptions;
+  readonly #processes = new Processes();
   readonly #examiner: Examiner;
   readonly #stop: AbortSignal;
 
-  constructor(bug: Cause, options: MinimizeOptions, examiner: Examiner, stop: AbortSignal) {
+  constructor(bug: Cause, options: MinimizeOptions, stop: AbortSignal) {
     this.#bug = bug;
     this.#options = options;
-    this.#examiner = examiner;
+    this.#examiner = new Examiner(options.build, `${options.directory}/examined`, this.#processes);
     this.#stop = stop;
   }
 
@@ -132,9 +133,25 @@ class Minimizer {
     return false;
   }
 
-  async shrink(start: Uint8Array): Promise<void> {
-    if (this.#options.hasTmin && (await this.#tryTmin(start))) return;
-    await removeBlocks(this.best ?? start, (input) => this.offer(input), this.#stop);
+  async run(starts: readonly Uint8Array[]): Promise<Minimized> {
+    const stop = this.#stop;
+    if (stop.aborted) return { outcome: 'unfinished', best: null };
+    const end = (): void => this.#processes.stop();
+    stop.addEventListener('abort', end);
+    try {
+      let runs: (Cause | null)[] = [];
+      for (const start of starts) if (this.best === null) runs = await this.begin(start);
+      if (this.best === null) return { outcome: 'impossible', reason: reasonOf(runs) };
+      const isMinimal = this.#options.hasTmin && (await this.#tryTmin(this.best));
+      if (!isMinimal) await removeBlocks(this.best, (input) => this.offer(input), stop);
+    } catch (error) {
+      ignoreFailure(error);
+      if (!stop.aborted) throw error;
+    } finally {
+      stop.removeEventListener('abort', end);
+      await this.#examiner.close();
+    }
+    return { outcome: stop.aborted ? 'unfinished' : 'complete', best: this.best };
   }
 }
 
@@ -148,34 +165,6 @@ const reasonOf = (runs: readonly (Cause | null)[]): string => {
   return `its input ${now}; ${causes} (then resume the job)`;
 };
 
-const minimizeUntil = async (
-  stop: AbortSignal,
-  bug: Cause,
-  starts: readonly Uint8Array[],
-  options: MinimizeOptions,
-): Promise<Minimized> => {
-  if (stop.aborted) return { outcome: 'unfinished', best: null };
-  const processes = new Processes();
-  const examiner = new Examiner(options.build, `${options.directory}/examined`, processes);
-  const end = (): void => processes.stop();
-  stop.addEventListener('abort', end);
-  const minimizer = new Minimizer(bug, options, examiner, stop);
-  try {
-    let runs: (Cause | null)[] = [];
-    for (const start of starts) if (minimizer.best === null) runs = await minimizer.begin(start);
-    const { best } = minimizer;
-    if (best === null) return { outcome: 'impossible', reason: reasonOf(runs) };
-    await minimizer.shrink(best);
-  } catch (error) {
-    ignoreFailure(error);
-    if (!stop.aborted) throw error;
-  } finally {
-    stop.removeEventListener('abort', end);
-    await examiner.close();
-  }
-  return { outcome: stop.aborted ? 'unfinished' : 'complete', best: minimizer.best };
-};
-
 /**
  * Begins with the first of `starts` that shows the bug on this host. Throws if a build cannot be
  * started.
@@ -185,4 +174,6 @@ export const minimize = (
   starts: readonly Uint8Array[],
   options: MinimizeOptions,
 ): Promise<Minimized> =>
-  within(options.limitMs, options.interrupted, (stop) => minimizeUntil(stop, bug, starts, options));
+  within(options.limitMs, options.interrupted, (stop) =>
+    new Minimizer(bug, options, stop).run(starts),
+  );

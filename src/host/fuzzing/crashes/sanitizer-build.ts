@@ -1,18 +1,11 @@
 /** Finds the program of `--sanitizer-build` and tries it, so that a wrong one costs one message. */
 import { hash } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
-import { hashFile } from '../../fs/content.ts';
 import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
 import { messageOf, refuseUsage } from '../../../base/errors/errors.ts';
 import { printable } from '../../../base/strings/words.ts';
-import {
-  absolute,
-  anchoredWords,
-  portableWords,
-  targetFileOf,
-} from '../coverage/coverage-build.ts';
+import { anchoredWords, portableWords, locateBuild } from '../coverage/coverage-build.ts';
 import { withScratch } from '../coverage/scratch.ts';
-import { locateProgram } from '../../process/locate-program.ts';
 import { withoutWrappers } from '../../process/wrappers.ts';
 import { Processes } from './processes.ts';
 import { Target } from './target.ts';
@@ -50,18 +43,15 @@ export const withSanitizerBuild = async (
   [program = '', ...words]: readonly string[],
   coverageLine: readonly string[] = coverage.argv,
 ): Promise<CoverageBuild> => {
-  const located = locateProgram(program, process.env['PATH']);
-  if (located.file === null) return refuse(located.refusal);
-  const target = targetFileOf(located.file, words);
-  const found = await hashFile(target, { maxBytes: Number.MAX_SAFE_INTEGER, follow: true });
-  if (found.kind !== 'content') return refuse(`${program} ${found.text}`);
+  const found = await locateBuild(program, words);
+  if ('refusal' in found) return refuse(found.refusal);
   const own = anchoredWords(words.length > 0 ? words : withoutWrappers(coverageLine).slice(1));
   // The constant changes the digest of jobs that predate `--makes`, which did not run kept inputs with this
   // build. Their corpus is therefore measured again.
   const parts = ['kept inputs', coverage.digest, found.sha256, portableWords(words)];
   const build = {
     ...coverage,
-    sanitizerArgv: [absolute(located.file), ...own],
+    sanitizerArgv: [found.file, ...own],
     digest: hash('sha256', JSON.stringify(parts)),
   };
   const why = await withScratch((directory) => probe(build, directory));

@@ -197,13 +197,10 @@ const fromLocation = (frames: readonly Frame[], { file, line, name }: SourceLoca
   return [own, ...withoutHelpers(frames)];
 };
 
-const withoutHelpers = (frames: readonly Frame[]): Frame[] =>
-  frames.slice(
-    Math.max(
-      0,
-      frames.findIndex((frame) => !isFatalHelper(frame)),
-    ),
-  );
+const withoutHelpers = (frames: readonly Frame[]): Frame[] => {
+  const first = frames.findIndex((frame) => !isFatalHelper(frame));
+  return frames.slice(Math.max(0, first));
+};
 
 /** The frames of a check with which the program has ended itself. */
 export const checkFrames = (stack: Stack, location: SourceLocation | undefined): Frame[] => {

@@ -100,24 +100,3 @@ export const watchMemory = (options: MemoryWatchOptions): (() => void) => {
     timer = null;
   };
 };
-
-/** A warning is in no hurry, and at this pace a quick command is never sampled. */
-const RESERVED_PAUSE_MS = 1_000;
-
-/** Calls `onAbove` at most once. Returns the function that ends the watch. */
-export const watchReserved = (options: {
-  readonly bytes: number;
-  readonly sets: MemoryWatchOptions['sets'];
-  readonly onAbove: (bytes: number) => void;
-}): (() => void) => {
-  const stop = watchMemory({
-    limitBytes: options.bytes,
-    sets: options.sets,
-    fixedPauseMs: RESERVED_PAUSE_MS,
-    onAbove: (_, bytes) => {
-      stop();
-      options.onAbove(bytes);
-    },
-  });
-  return stop;
-};

@@ -33,8 +33,8 @@ const SEPARATORS = /[\s;&|()<>'"`=]+/;
 export const SCRIPT_EXTENSION =
   /\.(?:sh|bash|zsh|py|r|pl|rb|[cm]?[jt]s|jl|lua|awk|tcl|php|jar|m)$/i;
 
-/** Reads in the thread pool, because the word may name a data file that must be recalled from tape. */
-const beginsAsProgram = async (path: string): Promise<boolean> => {
+/** The first bytes, or ''. Reads in the thread pool, because a data file may be recalled from tape. */
+export const magicOf = async (path: string): Promise<string> => {
   const head = Buffer.alloc(ELF_MAGIC.length);
   try {
     const descriptor = await pooledInputCalls.open(bytesOfText(path), 'r');
@@ -45,10 +45,9 @@ const beginsAsProgram = async (path: string): Promise<boolean> => {
     }
   } catch (error) {
     ignoreFailure(error);
-    return false;
+    return '';
   }
-  const text = head.toString('latin1');
-  return text.startsWith('#!') || text === ELF_MAGIC;
+  return head.toString('latin1');
 };
 
 /** Returns the file of the program that `word` names, or null. */
@@ -62,7 +61,9 @@ const programAt = async (
   const { file } = locateProgram(word, path);
   if (file !== null && (isRun || !word.includes('/'))) return file;
   if (isElsewhere || cachedStatus(bytesOfText(word))?.isFile() !== true) return null;
-  return isScript || SCRIPT_EXTENSION.test(word) || (await beginsAsProgram(word)) ? word : null;
+  if (isScript || SCRIPT_EXTENSION.test(word)) return word;
+  const magic = await magicOf(word);
+  return magic.startsWith('#!') || magic === ELF_MAGIC ? word : null;
 };
 
 const filesIn = async (

@@ -30,6 +30,7 @@ import { packageFile } from '../../process/package-files.ts';
 import { readHead } from '../../fs/tail.ts';
 import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 import { withinRealTime } from '../../process/clock.ts';
+import { ThreadStarter } from './thread-starter.ts';
 
 /**
  * A child is found by its environment, which it has only after exec. That takes at most this time.
@@ -54,10 +55,10 @@ const usageOf = (pairs: readonly string[]): Usage | undefined => {
 };
 
 export class PythonStarter implements Starter {
-  /** The environment that all commands share. */
+  /** The shared environment as Python knows it. */
   private common: Readonly<Record<string, string>>;
   private readonly mark: string;
-  private readonly fallback: Starter;
+  private readonly fallback = new ThreadStarter();
   private child: Child | null = null;
   isReady = false;
   /**
@@ -70,10 +71,9 @@ export class PythonStarter implements Starter {
   /** Caches the lookups in PATH. */
   private readonly files = new Map<string, string>();
 
-  constructor(common: Readonly<Record<string, string>>, mark: string, fallback: Starter) {
+  constructor(common: Readonly<Record<string, string>>, mark: string) {
     this.common = common;
     this.mark = mark;
-    this.fallback = fallback;
   }
 
   /**
@@ -90,14 +90,11 @@ export class PythonStarter implements Starter {
 
   /** A Python before 3.8 is unfit, and so is one built without setsid in posix_spawn, as conda's. */
   private async tryInterpreter(interpreter: string, pipe: CapturePipe): Promise<void> {
-    const child = new Child(
-      interpreter,
-      ['-I', '-S', '-c', readFileSync(packageFile('pythonStarter'), 'utf8')],
-      {
-        env: this.common,
-        stdio: ['pipe', 'pipe', 'ignore'],
-      },
-    );
+    const words = ['-I', '-S', '-c', readFileSync(packageFile('pythonStarter'), 'utf8')];
+    const child = new Child(interpreter, words, {
+      env: this.common,
+      stdio: ['pipe', 'pipe', 'ignore'],
+    });
     this.child = child;
     const ready = new Promise<void>((resolve) =>
       child.readLines((line) => {
@@ -118,14 +115,14 @@ export class PythonStarter implements Starter {
     await withinRealTime(REAP_MS_MAX, this.child?.ended);
   }
 
-  share(environment: Readonly<Record<string, string>>): void {
+  private share(environment: Readonly<Record<string, string>>): void {
     this.common = environment;
     this.files.clear();
-    this.fallback.share(environment);
     this.send(['share', ...variables(environment)]);
   }
 
   start(request: StartRequest, events: StartEvents): void {
+    if (request.common !== this.common) this.share(request.common);
     const file = this.isReady ? this.locate(request.argv[0] as string) : null;
     if (file === null) return this.fallback.start(request, events);
     const number = ++this.count;

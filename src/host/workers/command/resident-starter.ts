@@ -24,14 +24,13 @@ const REPORT_DELAY_MS = 5;
 const PER_COMMAND = /^FLOCKSTEP_(?:ITEM|TOKEN|INPUT|NAME|ATTEMPT|HOST)$/;
 const NEWLINE = 10;
 
-type Variables = Readonly<Record<string, string>>;
-
 interface Resident {
   readonly child: Child;
   readonly channel: Socket;
   readonly pid: number;
   /** Its words, directory and lasting variables. */
   readonly setting: string;
+  readonly common: StartRequest['common'];
 }
 
 interface Command {
@@ -48,18 +47,8 @@ const append = (pipe: CapturePipe, text: () => string): void => {
 };
 
 export class ResidentStarter implements Starter {
-  private common: Variables;
   private resident: Resident | null = null;
   private command: Command | null = null;
-
-  constructor(common: Variables) {
-    this.common = common;
-  }
-
-  share(environment: Variables): void {
-    this.common = environment;
-    void this.end();
-  }
 
   start(request: StartRequest, events: StartEvents): void {
     const command: Command = { request, events, unreported: null, isInLine: false };
@@ -81,12 +70,12 @@ export class ResidentStarter implements Starter {
   }
 
   private send(command: Command): void {
-    const { argv, directory, environment } = command.request;
+    const { argv, directory, common, environment } = command.request;
     const words = argv.slice(0, argv.indexOf(RESIDENT_MARK) + 1);
     const variables = Object.entries(environment);
     const lasting = variables.filter(([name]) => !PER_COMMAND.test(name));
     const setting = JSON.stringify([words, directory, lasting]);
-    if (this.resident?.setting !== setting) void this.end();
+    if (this.resident?.setting !== setting || this.resident.common !== common) void this.end();
     this.resident ??= this.launch(command, words, setting);
     if (this.resident === null) return;
     const { channel, pid } = this.resident;
@@ -97,12 +86,13 @@ export class ResidentStarter implements Starter {
   }
 
   private launch({ request, events }: Command, words: string[], setting: string): Resident | null {
+    const { common } = request;
     let child: Child;
     try {
-      const { argv, cwd } = forSpawn({ argv: words, directory: request.directory });
+      const { argv, cwd } = forSpawn(words, request.directory);
       child = new Child(argv[0] as string, argv.slice(1), {
         cwd,
-        env: { ...this.common, ...request.environment },
+        env: { ...common, ...request.environment },
         detached: true,
         stdio: ['ignore', request.stdout.hold(), request.stderr.hold(), 'pipe'],
       });
@@ -115,7 +105,7 @@ export class ResidentStarter implements Starter {
       void child.ended.then(({ startError }) => events.failed(startError));
       return null;
     }
-    const resident = { child, pid, setting, channel: child.process.stdio[3] as Socket };
+    const resident = { child, pid, setting, common, channel: child.process.stdio[3] as Socket };
     const receive = forEachLine((line) => this.receive(resident, line));
     // The exit reports a broken channel.
     resident.channel.on('data', receive).on('error', () => {});
@@ -135,9 +125,9 @@ export class ResidentStarter implements Starter {
     if (resident !== this.resident || command === null) return;
     const { request, events } = command;
     this.reportStart(command, resident.pid);
-    if (line === 'preparing' || line === 'prepared') return events.setTimed?.(line === 'prepared');
+    if (line === 'preparing' || line === 'prepared') return events.setTimed(line === 'prepared');
     const [head, status, cpuMs] = /^returned (\d+) (\d+) /.exec(line) ?? [];
-    if (events.isBeingEnded?.() === true || (head === undefined && line !== 'outdated'))
+    if (events.isBeingEnded() || (head === undefined && line !== 'outdated'))
       return void signalGroup(resident.pid, 'SIGKILL');
     this.command = null;
     if (head === undefined) {
@@ -148,7 +138,7 @@ export class ResidentStarter implements Starter {
     }
     request.stderr.finish();
     append(request.stdout, () => (command.isInLine ? '\n' : '') + line.slice(head.length));
-    events.returned?.(Number(status), { cpuMs: Number(cpuMs) });
+    events.returned(Number(status), { cpuMs: Number(cpuMs) });
   }
 
   private exited(resident: Resident): void {
@@ -157,7 +147,7 @@ export class ResidentStarter implements Starter {
     if (resident !== this.resident) return;
     this.resident = null;
     this.command = null;
-    const isBeingEnded = command?.events.isBeingEnded?.() === true;
+    const isBeingEnded = command?.events.isBeingEnded() === true;
     // Its children would hold the pipes. During a stop they keep their grace.
     if (!isBeingEnded) signalGroup(resident.pid, 'SIGKILL');
     if (command === null) return;

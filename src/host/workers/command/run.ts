@@ -20,7 +20,7 @@ import {
   type StopCause,
 } from '../rules/run.ts';
 import { Descendants } from '../../process/descendants.ts';
-import { watchMemory, watchReserved } from './memory-watch.ts';
+import { watchMemory } from './memory-watch.ts';
 import { groupLives, isChildless, signalBit, signalGroup } from '../../process/process-group.ts';
 import { processState } from '../../process/process-table.ts';
 import { signalEach, treeOf } from '../../process/process-tree.ts';
@@ -46,6 +46,8 @@ const DETACHED_WAIT_MS = 250;
  * job is stopping.
  */
 const SIGNAL_SPREAD_MS = 1000;
+/** A memory warning is not urgent, and at this pace a quick command is never sampled. */
+const RESERVED_PAUSE_MS = 1_000;
 
 /** The signals with which batch systems announce a limit (frontends/terminal/stop-requests.ts). */
 export const WARNINGS = ['SIGUSR1', 'SIGUSR2', 'SIGXCPU'] as const;
@@ -56,8 +58,6 @@ const WARNING_BITS = WARNINGS.reduce((bits, signal) => bits | signalBit(signal),
 export interface RunOptions {
   readonly starter: Starter;
   readonly request: StartRequest;
-  /** The PATH of all commands, for the message about one that fails to start. */
-  readonly searchPath?: string | undefined;
   /** Only this command has the mark in its environment. */
   readonly mark: string;
   /** 0 means no timeout. */
@@ -90,6 +90,8 @@ export interface RunEnd {
   readonly usage: Usage | null;
 }
 
+type Interruption = { readonly signal: string; readonly at: number };
+
 export class CommandRun {
   /** The id of the process group, or null until the command has started. */
   private pid: number | null = null;
@@ -106,13 +108,9 @@ export class CommandRun {
   private isUsagePartial = false;
   private timeoutTimer: RunTimer | undefined;
   private stopMemoryWatch: (() => void) | undefined;
-  private interruption: { readonly signal: string; readonly at: number } | null = null;
+  private interruption: Interruption | null = null;
   /** The latest warning. It becomes the interruption if the command ends soon after it. */
-  private warning: {
-    readonly signal: string;
-    readonly at: number;
-    readonly lastsMs: number;
-  } | null = null;
+  private warning: (Interruption & { readonly lastsMs: number }) | null = null;
   /** The masks of the signals that the leader ignored, oldest first. */
   private readonly ignoredSamples: number[] = [];
   private killTimer: RunTimer | undefined;
@@ -136,10 +134,10 @@ export class CommandRun {
   }
 
   private start(): void {
-    const { starter, request, searchPath } = this.options;
+    const { starter, request } = this.options;
     starter.start(request, {
       started: (pid) => this.started(pid),
-      failed: (error) => this.failToStart(whyNotStarted(request.argv[0] ?? '', searchPath, error)),
+      failed: (error) => this.failToStart(whyNotStarted(request, error)),
       ended: (exitStatus, signal, mayBeLeft, usage) => {
         this.usage = mayBeLeft ? null : (usage ?? null);
         this.leaderEnded(exitStatus, signal, mayBeLeft);
@@ -173,7 +171,7 @@ export class CommandRun {
   }
 
   private started(pid: number): void {
-    const { memoryBytes, onStart } = this.options;
+    const { memoryBytes, reserved, onStart } = this.options;
     const isTakenOver = this.pid !== null;
     this.pid = pid;
     if (!isTakenOver) this.step({ kind: 'started' });
@@ -184,16 +182,17 @@ export class CommandRun {
     if (termination !== null) this.interrupt(termination.signal);
     if (isTakenOver) return;
     this.setTimed(true);
-    const sets = (): number[][] => [this.descendants.sample()];
-    const { reserved } = this.options;
-    if (memoryBytes === undefined) {
-      if (reserved !== undefined) this.stopMemoryWatch = watchReserved({ ...reserved, sets });
-      return;
-    }
+    const limitBytes = memoryBytes ?? reserved?.bytes;
+    if (limitBytes === undefined) return;
     this.stopMemoryWatch = watchMemory({
-      limitBytes: memoryBytes,
-      sets,
-      onAbove: (pids) => this.killAboveMemory(pids),
+      limitBytes,
+      sets: () => [this.descendants.sample()],
+      ...(memoryBytes === undefined && { fixedPauseMs: RESERVED_PAUSE_MS }),
+      onAbove: (pids, bytes) => {
+        if (memoryBytes !== undefined) return this.killAboveMemory(pids);
+        this.stopMemoryWatch?.();
+        reserved?.onAbove(bytes);
+      },
     });
   }
 
@@ -246,13 +245,9 @@ export class CommandRun {
     // A handler may already have replaced itself by "ignore", even before the newest sample.
     const isNewlyIgnored = (this.ignoredSignals() & ~(this.ignoredSamples.at(-2) ?? 0)) !== 0;
     const isHandled = isNewlyIgnored || catchingGroups.has(this.pid);
-    if (isHandled && lastsMs === Infinity) this.noteSignal(signal);
-    else
-      this.warning = {
-        signal,
-        at: performance.now(),
-        lastsMs: SIGNAL_SPREAD_MS + (isHandled ? lastsMs : 0),
-      };
+    if (isHandled && lastsMs === Infinity) return this.noteSignal(signal);
+    const handledMs = isHandled ? lastsMs : 0;
+    this.warning = { signal, at: performance.now(), lastsMs: SIGNAL_SPREAD_MS + handledMs };
   }
 
   /** Call this at intervals, so that `noteWarning` knows what the command ignored beforehand. */

@@ -5,6 +5,7 @@ import { errnoOf, messageOf } from '../../../base/errors/errors.ts';
 import { bytesOfText, escapeRawBytes, textOfBytes } from '../../../base/strings/bytes.ts';
 import { readHead } from '../../fs/tail.ts';
 import { unlessFailing } from '../../../base/errors/expected-failures.ts';
+import type { StartRequest } from './starter.ts';
 
 /** Rejects with a message for the user. */
 export const makeWorkingDirectory = async (directory: string): Promise<void> => {
@@ -37,12 +38,9 @@ const whatIsMissing = (file: string): string | null => {
     : `its first line names the interpreter ${escapeRawBytes(interpreter)}, which is missing`;
 };
 
-export const whyNotStarted = (
-  program: string,
-  path: string | undefined,
-  error: unknown,
-): string => {
+export const whyNotStarted = ({ argv, common }: StartRequest, error: unknown): string => {
+  const [program = ''] = argv;
   const errno = errnoOf(error);
-  const file = errno === 'ENOENT' ? locateProgram(program, path).file : null;
+  const file = errno === 'ENOENT' ? locateProgram(program, common['PATH']).file : null;
   return `${program}: ${errno ?? 'unknown'} (${(file && whatIsMissing(file)) ?? messageOf(error)})`;
 };

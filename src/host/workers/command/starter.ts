@@ -14,7 +14,9 @@ export interface StartRequest {
   readonly argv: readonly string[];
   /** An absolute path that exists. Default: the working directory of this process. */
   readonly directory?: string | undefined;
-  /** Added to the environment that all commands share. */
+  /** The environment that all commands share. It is the same object until `--setup` changes it. */
+  readonly common: Readonly<Record<string, string>>;
+  /** Added to `common`. */
   readonly environment: Readonly<Record<string, string>>;
   readonly stdout: CapturePipe;
   readonly stderr: CapturePipe;
@@ -31,27 +33,22 @@ export interface StartEvents {
    */
   ended(exitStatus: number | null, signal: string | null, mayBeLeft: boolean, usage?: Usage): void;
   /** Called instead of `ended` if the leader stays for the next command. Its output has been read. */
-  returned?(exitStatus: number, usage: Usage): void;
+  returned(exitStatus: number, usage: Usage): void;
   /** True once the command has been told to end. It may then not call `returned`. */
-  isBeingEnded?(): boolean;
+  isBeingEnded(): boolean;
   /** False stops the timeout, and true begins it anew. */
-  setTimed?(isTimed: boolean): void;
+  setTimed(isTimed: boolean): void;
 }
 
 export interface Starter {
-  /** Replaces the environment that all later commands share. */
-  share(environment: Readonly<Record<string, string>>): void;
   start(request: StartRequest, events: StartEvents): void;
 }
 
 /** Node cannot pass a directory whose name is not UTF-8, so a shell changes to that. */
-export const forSpawn = ({
-  argv,
-  directory,
-}: Pick<StartRequest, 'argv' | 'directory'>): {
-  argv: readonly string[];
-  cwd: string | undefined;
-} =>
+export const forSpawn = (
+  argv: readonly string[],
+  directory: string | undefined,
+): { argv: readonly string[]; cwd: string | undefined } =>
   directory !== undefined && hasRawBytes(directory)
     ? { argv: ['/bin/sh', '-c', 'cd -P "$0" && exec "$@"', directory, ...argv], cwd: undefined }
     : { argv, cwd: directory };

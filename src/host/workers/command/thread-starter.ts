@@ -126,28 +126,22 @@ class SpawnThread {
 
 /** Each start copies the memory map of this process. Threads are created on demand. */
 export class ThreadStarter implements Starter {
-  private common: Readonly<Record<string, string>>;
   private readonly nullDescriptor = openSync('/dev/null', 'r');
   private readonly threads = new Set<SpawnThread>();
   private count = 0;
 
-  constructor(common: Readonly<Record<string, string>>) {
-    this.common = common;
+  constructor() {
     process.on('SIGCHLD', () => this.threads.forEach((thread) => thread.reapEnded()));
   }
 
-  share(environment: Readonly<Record<string, string>>): void {
-    this.common = environment;
-  }
-
   start(request: StartRequest, events: StartEvents): void {
-    const { environment, stdout, stderr } = request;
-    const { argv, cwd } = forSpawn(request);
+    const { common, environment, stdout, stderr } = request;
+    const { argv, cwd } = forSpawn(request.argv, request.directory);
     try {
       const id = ++this.count;
       const stdio = [this.nullDescriptor, stdout.hold(), stderr.hold()];
       const thread = this.chooseThread();
-      const invocation = spawnable({ argv, environment: { ...this.common, ...environment } });
+      const invocation = spawnable({ argv, environment: { ...common, ...environment } });
       thread.send({ kind: 'start', id, ...invocation, cwd, stdio });
       thread.commands.set(id, { events, pid: null, waitStatus: null });
     } catch (error) {
