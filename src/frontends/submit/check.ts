@@ -36,7 +36,8 @@ export interface Checked {
   /** The earlier steps that go on, so that more items will come. */
   readonly awaited: readonly string[];
   /** What readers show while the job is queued. */
-  readonly found: { readonly file: CheckedInput; readonly facts: Facts };
+  readonly file: CheckedInput;
+  readonly facts: Facts;
 }
 
 type Facts = Omit<NonNullable<Submission['checked']>, 'sha256'>;
@@ -54,13 +55,8 @@ const factsOf = ({ input, nullSeparated, copies }: Settings, { items, job }: Run
 };
 
 /** Throws what a master would. `warn` gets refused inputs and changed files, and `say` the other remarks. */
-export const checkOrder = async ({
-  settings,
-  step,
-  directory,
-  say,
-  warn,
-}: Order): Promise<Checked> => {
+export const checkOrder = async (order: Order): Promise<Checked> => {
+  const { settings, step, directory, say, warn } = order;
   const awaited = step === null ? [] : await awaitedJobs(step);
   const log: Log = {
     ...silentLog,
@@ -73,7 +69,7 @@ export const checkOrder = async ({
   );
   const { items, first, refused, job, earlierProblems = [] } = preview;
   if (awaited.length === 0) for (const text of earlierProblems) warn(text);
-  const found = { file: open.file, facts: factsOf(settings, preview) };
+  const facts = factsOf(settings, preview);
   if (workingDirectory() !== directory)
     refuseUsage('the working directory changed during submit: await it before changing directory');
   // The addon keeps global state, so a program's worker thread must not load it.
@@ -87,22 +83,16 @@ export const checkOrder = async ({
     warn(`input refused: ${name}: ${text}`);
   if (refused.length > REFUSALS_SHOWN)
     warn(`${refused.length - REFUSALS_SHOWN} more inputs are refused`);
+  if (job !== undefined) {
+    for (const change of job.changes) warn(eventLine({ kind: 'command-changed', ...change }) ?? '');
+    const skipsSetup = settings.equipment?.setup !== undefined && !settings.master.rerun;
+    for (const text of notComparedTexts([], { skipsSetup })) say(text);
+    for (const notice of job.losses) warn(withLossRemedy(notice));
+  }
+  const { pending, leased, committing, failed } = job?.counts ?? facts.counts;
+  const counts = { items, open: pending + leased + committing, failed, refused: refused.length };
   const { isSameSelection = false, restoresResults = false } = job ?? {};
-  const common = {
-    items,
-    refused: refused.length,
-    found,
-    awaited,
-    isSameSelection,
-    restoresResults,
-  };
-  if (job === undefined) return { ...common, open: items, failed: 0 };
-  for (const change of job.changes) warn(eventLine({ kind: 'command-changed', ...change }) ?? '');
-  const skipsSetup = settings.equipment?.setup !== undefined && !settings.master.rerun;
-  for (const text of notComparedTexts([], { skipsSetup })) say(text);
-  for (const notice of job.losses) warn(withLossRemedy(notice));
-  const { pending, leased, committing, failed } = job.counts;
-  return { ...common, open: pending + leased + committing, failed };
+  return { ...counts, isSameSelection, restoresResults, awaited, file: open.file, facts };
 };
 
 /** Stores the lists and the items that were checked. Resolves to their keys in the submission's record. */
@@ -110,7 +100,7 @@ export const storeChecked = async (
   directory: RealDirectory,
   submission: number,
   { inputs, settings, step }: Order,
-  { found: { file, facts } }: Checked,
+  { file, facts }: Checked,
 ): Promise<Pick<Submission, 'inputs' | 'checked'>> => {
   const stored = { inputs: await storeInputs(directory, submission, inputs) };
   // Without input options no master lists anything, so the ledger has all items.

@@ -14,8 +14,6 @@ import { reconcile } from '../../jobs/batch/reconcile.ts';
 import { type End, StoredSubmission } from '../../jobs/batch/submission.ts';
 import { locateJob, isCoordination } from '../../jobs/reader/locate.ts';
 import type { MasterEvent, MasterOutcome } from '../../coordinator/members/events.ts';
-import type { MasterOptions } from '../../runner/master/options.ts';
-import type { MasterPorts } from '../../base/ports/master.ts';
 import { ERRORS, messageOf, refuseUsage } from '../../base/errors/errors.ts';
 import { layout } from '../../base/records/layout.ts';
 import { TASK_DEFAULTS } from '../../runner/scheduler/options.ts';
@@ -148,9 +146,14 @@ class Allocation {
   }
 
   around(run: MasterRunner): MasterRunner {
-    const { submission, values } = this;
+    const { submission, values, start } = this;
     return async (given, ports, control) => {
-      const mayFound = await this.mayFound(given, ports);
+      const node = { identity: ports.identity.observe(), lock: given.lock ?? 'auto' };
+      const refusal = await refusalToFound(submission, { ...node, start, batchJob: this.id });
+      const mayFound = (): boolean => {
+        if (refusal !== null) throw refusal;
+        return !submission.isClosed;
+      };
       const idleMs = values['leave-idle'] ?? 0;
       const recall = new Recall(submission, {
         backlogMs: idleMs,
@@ -159,11 +162,7 @@ class Allocation {
       });
       let isRoot = false;
       let isLeaving = false;
-      const release = new Release({
-        idleMs,
-        isPaused: () => this.ticket.isPaused(),
-        whyUnwanted: () => unlessFailing(() => this.whyUnwanted) ?? '',
-      });
+      const release = new Release(this.ticket, idleMs);
       const onEvent = (event: MasterEvent): void => {
         control.onEvent(event);
         if (event.kind === 'joined' || event.kind === 'view') isRoot = event.rank === 0;
@@ -183,16 +182,13 @@ class Allocation {
         () => isLeaving,
         () => this.inBackground(submission.mark(this.start, 'worked')),
       );
-      const { options, allocationEnd } = await asOneRun(
-        given,
-        submission,
-        values['max-time'] !== undefined,
-      );
+      const hasMaxTime = values['max-time'] !== undefined;
+      const { options, endsWithAllocation } = await asOneRun(given, submission, hasMaxTime);
       const leave = eitherSignal(control.leave, release.controller);
       let isAllocationOver = false;
       const onTimeUp = (): void => {
         control.onTimeUp?.();
-        isAllocationOver = allocationEnd !== null;
+        isAllocationOver = endsWithAllocation;
       };
       const own = { leave, onEvent, onTimeUp, attempts, mayFound };
       const outcome = await run(options, ports, { ...control, ...own });
@@ -201,24 +197,6 @@ class Allocation {
       this.wasToLeave = leave.aborted || control.now.aborted || isAllocationOver;
       await Promise.all([recall.settled(), ...this.marking]);
       return outcome;
-    };
-  }
-
-  private get whyUnwanted(): string {
-    if (this.submission.isClosed) return 'the submission was stopped';
-    return this.ticket.isVoid ? 'this batch job is no longer wanted' : '';
-  }
-
-  private async mayFound(
-    { lock = 'auto' }: MasterOptions,
-    { identity }: MasterPorts,
-  ): Promise<() => boolean> {
-    const { submission, start, id: batchJob } = this;
-    const node = { identity: identity.observe(), lock, start, batchJob };
-    const refusal = await refusalToFound(submission, node);
-    return () => {
-      if (refusal !== null) throw refusal;
-      return !submission.isClosed;
     };
   }
 
@@ -317,14 +295,10 @@ class Allocation {
     await reconcile(this.submission, { endsRunning: true, spared: this.id });
   }
 
-  private async markDueIfValid(): Promise<void> {
-    if (unlessFailing(() => this.ticket.isVoid) === false) await this.ticket.markDue();
-  }
-
   private async replace(end: End): Promise<number | null> {
     const { submission, start } = this;
     const { system, record } = submission;
-    setTimeout(() => void this.markDueIfValid(), SLOW_ANSWER_MS).unref();
+    setTimeout(() => void this.ticket.markDueIfValid(), SLOW_ANSWER_MS).unref();
     const isCancelled = await system.isCancelled(record, receivedSignals()).catch(onFailure(false));
     // A file system that has failed on this node must not prevent the replacement.
     const why = isCancelled

@@ -6,19 +6,13 @@ import { onFailure } from '../../base/errors/expected-failures.ts';
 
 type Options = BatchJobs['options'];
 
-export interface Accepted {
-  readonly options: Options;
-  readonly ids: readonly string[];
-  /** The batch system has queued the batch jobs, but will not start them. */
-  readonly isAboveLimit: boolean;
-}
-
 /** The options of the order, and then its fallbacks. */
 export const choicesOf = ({ jobs, plan }: Order): Options[] => [
   jobs.options,
   ...(plan.fallbacks ?? []).map((options) => [...options]),
 ];
 
+/** Whether the batch system has queued the batch job, but will not start it. */
 export const isAboveMemoryLimit = async (
   order: Order,
   jobs: BatchJobs,
@@ -38,19 +32,19 @@ const warnOfLess = ({ jobs, warn }: Order, options: Options, cause: string): voi
   );
 };
 
-/** Calls `submit` with one choice of options after another. Throws the refusal of the last. */
+/** Resolves to the first options that the site accepts. Throws the refusal of the last choice. */
 export const withAcceptedMemory = async (
   order: Order,
-  submit: (options: Options) => Promise<Accepted>,
-): Promise<Accepted> => {
+  submit: (options: Options) => Promise<{ isAboveLimit: boolean }>,
+): Promise<Options> => {
   let choices = choicesOf(order);
   let cause: string | undefined;
   for (;;) {
     const [options = [], ...others] = choices;
     try {
-      const accepted = await submit(options);
-      if (!accepted.isAboveLimit && cause !== undefined) warnOfLess(order, options, cause);
-      if (!accepted.isAboveLimit || others.length === 0) return accepted;
+      const { isAboveLimit } = await submit(options);
+      if (!isAboveLimit && cause !== undefined) warnOfLess(order, options, cause);
+      if (!isAboveLimit || others.length === 0) return options;
       cause ??= 'it exceeds a limit';
       choices = others;
     } catch (error) {

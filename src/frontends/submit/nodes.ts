@@ -17,12 +17,7 @@ import { addMissing } from '../../jobs/batch/version-1.ts';
 import { FlockstepError, messageOf } from '../../base/errors/errors.ts';
 import { plural } from '../../base/strings/words.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
-import {
-  choicesOf,
-  isAboveMemoryLimit,
-  withAcceptedMemory,
-  type Accepted,
-} from './memory-fallback.ts';
+import { choicesOf, isAboveMemoryLimit, withAcceptedMemory } from './memory-fallback.ts';
 import type { Order } from './order.ts';
 import { announceToEarlier } from './step.ts';
 
@@ -96,16 +91,13 @@ export const askForFirstNodes = async (
   order: Order,
   demand: ReconcileOptions,
 ): Promise<readonly string[]> => {
-  const accepted = await withAcceptedMemory(order, async (options) => {
+  let ids: readonly string[] = [];
+  await withAcceptedMemory(order, async (options) => {
     if (options !== order.jobs.options) await submission.want({ nodes: order.nodes, options });
-    const ids = await askForNodes(submission, order, demand);
-    return {
-      options,
-      ids,
-      isAboveLimit: await isAboveMemoryLimit(order, submission.record, ids[0]),
-    };
+    ids = await askForNodes(submission, order, demand);
+    return { isAboveLimit: await isAboveMemoryLimit(order, submission.record, ids[0]) };
   });
-  return accepted.ids;
+  return ids;
 };
 
 /**
@@ -120,18 +112,16 @@ export const tryOptions = async (
 ): Promise<Nodes['options']> => {
   const { system, record, script } = submission;
   const after = (await queueOf(submission)).slice(0, 1).map(({ id }) => id);
-  const submitTrial = async (options: Nodes['options']): Promise<Accepted> => {
+  return withAcceptedMemory(order, async (options) => {
     const trial = { ...record, options, name: redrawName(record.name) };
     const id = await system.submit(trial, script, { ticket: `${record.number}-0`, after });
     const isAboveLimit = await isAboveMemoryLimit(order, trial, id);
     await system.cancel(trial, [id]);
-    return { options, ids: [], isAboveLimit };
-  };
-  const accepted = await withAcceptedMemory(order, submitTrial).catch((error: unknown) => {
+    return { isAboveLimit };
+  }).catch((error: unknown) => {
     ignoreFailure(error);
     throw new FlockstepError('E_BATCH', `${messageOf(error)}; ${consequence}`, { cause: error });
   });
-  return accepted.options;
 };
 
 /** Resolves to the new ids. */
@@ -139,7 +129,7 @@ export const changeNodes = async (
   submission: StoredSubmission,
   order: Order,
 ): Promise<readonly string[]> => {
-  const { nodes, jobs, settings } = order;
+  const { nodes, jobs, settings, say } = order;
   const before = await submission.wanted();
   if (before === null)
     return addMissing(submission, { nodes, options: choicesOf(order).at(-1) ?? jobs.options });
@@ -150,14 +140,10 @@ export const changeNodes = async (
   const options = hasOtherOptions
     ? await tryOptions(submission, order, 'the batch jobs keep their options')
     : before.options;
-  storeEnvironment(
-    submission.directory.hostPath(submission.path('environment')),
-    order.environment,
-  );
+  storeEnvironment(submission.hostPath('environment'), order.environment);
   await wantNodes(submission, { nodes, options });
   const ids = await askForNodes(submission, order, {});
   const { running } = await allocationsOf(submission, 0);
-  const { say } = order;
   if (running > nodes)
     say(`${plural(running - nodes, 'node')} will leave after the running commands`);
   if (hasOtherOptions && running > 0)

@@ -3,15 +3,14 @@
  * them. So failed items are retried once, added items stay selected, and `--max-time` runs out once.
  */
 import type { StoredSubmission } from '../../jobs/batch/submission.ts';
-import { RealClock } from '../../host/process/clock.ts';
 import { latestView } from '../../coordinator/members/stored-view.ts';
 import type { MasterOptions } from '../../runner/master/options.ts';
-import { jobEndHere, type JobEnd } from '../../jobs/site/job-end.ts';
+import { jobEndHere } from '../../jobs/site/job-end.ts';
 
 export interface OneRun {
   readonly options: MasterOptions;
-  /** Null unless the end of this allocation is the master's time limit. */
-  readonly allocationEnd: JobEnd | null;
+  /** The master's time limit is the end of this allocation. */
+  readonly endsWithAllocation: boolean;
 }
 
 /** Without `hasMaxTime`, the given time limit is the end of the allocation. */
@@ -24,7 +23,7 @@ export const asOneRun = async (
   const hasRetried =
     submission.record.continues !== undefined ||
     (given.continuesSelection === true && ownSelections.length > 0);
-  const view = await latestView({ directory: submission.directory, clock: new RealClock() });
+  const view = await latestView(submission);
   const epoch = given.epoch ?? (view === null ? submission.firstEpoch : null);
   const options = {
     ...given,
@@ -34,10 +33,10 @@ export const asOneRun = async (
     ...(hasRetried ? { retryFailed: false } : {}),
   };
   const { maxTime = null } = given;
-  if (!hasMaxTime || maxTime === null) return { options, allocationEnd: maxTime };
+  if (!hasMaxTime || maxTime === null) return { options, endsWithAllocation: maxTime !== null };
   const ms = Math.max(1, maxTime.ms - submission.elapsedMs);
   const allocationEnd = jobEndHere(process.env);
   return allocationEnd !== null && allocationEnd.ms < ms
-    ? { options: { ...options, maxTime: allocationEnd }, allocationEnd }
-    : { options: { ...options, maxTime: { ...maxTime, ms } }, allocationEnd: null };
+    ? { options: { ...options, maxTime: allocationEnd }, endsWithAllocation: true }
+    : { options: { ...options, maxTime: { ...maxTime, ms } }, endsWithAllocation: false };
 };

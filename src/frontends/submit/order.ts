@@ -173,23 +173,20 @@ export const orderOf = async (
     options: [...plan.options],
     ...(plan.cluster === undefined ? {} : { cluster: plan.cluster }),
   };
-  const spec = masterSpecOf(parsed);
-  const work = { directory, spec, replacementsMax };
+  const work = { directory, spec: masterSpecOf(parsed), replacementsMax };
   return {
     warn,
     say,
-    directory,
+    ...work,
     environment,
     settings,
     step: await stepOf(settings, settings.master),
     identity: randomBytes(16).toString('hex'),
     nodes,
-    replacementsMax,
     system,
     plan,
     jobs,
     logs,
-    spec,
     inputs,
     work: digestOfWork(work, inputs.map(({ sha256 }) => sha256).join()),
     workOfVersion1: digestOfWork(work, inputs.find(({ name }) => name === '-')?.content ?? ''),
@@ -199,13 +196,10 @@ export const orderOf = async (
 export const scriptOf = (order: Order, submission: number): string => {
   const folder = join(order.settings.dir, layout.submission(submission));
   return batchScript({
-    system: order.system,
+    ...order,
     submitCommand: order.system.submitCommand(order.jobs, join(folder, SUBMISSION_FILES.script), {
       ticket: 'TICKET',
     }),
-    identity: order.identity,
-    replacementsMax: order.replacementsMax,
-    directory: order.directory,
     program: selfWords(),
     options: flagArguments({
       ...order.spec.flags,

@@ -11,6 +11,7 @@ import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { goesOn, readActivity } from '../../jobs/pipelines/activity.ts';
 import { problemsBefore } from '../../jobs/pipelines/problems.ts';
 import { jobsOf, recordOf, type Step } from '../../jobs/pipelines/step.ts';
+import type { Order } from './order.ts';
 
 /** A `submit` with nothing to run starts no master, so a removed input is still current in its ledger. */
 export const listEarlierInputs = async (step: Step, say: (text: string) => void): Promise<void> => {
@@ -35,16 +36,13 @@ export const awaitedJobs = async (step: Step): Promise<string[]> => {
 
 /** Call this before the submission is created, so that nobody takes it for one that waits for nothing. */
 export const storeSubmittedStep = async (
-  step: Step,
+  { step, warn }: Order,
   directory: RealDirectory,
   number: number,
-  warn: (text: string) => void,
 ): Promise<void> => {
-  await storeStep(
-    directory,
-    `${layout.submission(number)}/${SUBMISSION_FILES.step}`,
-    recordOf(step, directory),
-  );
+  if (step === null) return;
+  const path = `${layout.submission(number)}/${SUBMISSION_FILES.step}`;
+  await storeStep(directory, path, recordOf(step, directory));
   await announceToEarlier(step, directory, warn);
 };
 

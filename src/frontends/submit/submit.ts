@@ -61,7 +61,7 @@ const createSubmission = async (
   checked: Checked,
   seen: StoredSubmission | null,
 ): Promise<StoredSubmission> => {
-  const { settings, identity, nodes, jobs, work, replacementsMax } = order;
+  const { settings, system, identity, nodes, jobs, work, replacementsMax } = order;
   const output = await openOutputDirectory(settings.output, { create: true });
   const directory = await openCoordinationDirectory(settings.dir, { create: true });
   linkJobDirectories(directory.root, output);
@@ -75,28 +75,16 @@ const createSubmission = async (
     last?.record.work === work && last.record.view === 0 && last.foundedViews.length === 0;
   if (last !== null && !isUnbegun) await warnOfDropped(last, order);
   const job = isUnbegun ? { epoch: last.firstEpoch } : {};
-  const fields = {
-    number,
-    system: order.system.name,
-    ...jobs,
-    identity,
-    nodes,
-    work,
-    replacementsMax,
-    ...job,
-  };
-  if (order.step !== null) await storeSubmittedStep(order.step, directory, number, order.warn);
+  const fields = { number, system: system.name, ...jobs, identity, nodes, work, replacementsMax };
+  await storeSubmittedStep(order, directory, number);
   const stored = await storeChecked(directory, number, order, checked);
-  const submission = await StoredSubmission.create(directory, { ...fields, ...stored });
+  const submission = await StoredSubmission.create(directory, { ...fields, ...job, ...stored });
   if (submission === null) throw crossed(order);
   await storeArguments(submission, toArguments(order.spec));
+  const script = Buffer.from(scriptOf(order, number));
   const options = { maxBytes: STORED_INPUT_BYTES_MAX };
-  await directory.createOnce(
-    submission.path('script'),
-    Buffer.from(scriptOf(order, number)),
-    options,
-  );
-  storeEnvironment(directory.hostPath(submission.path('environment')), order.environment);
+  await directory.createOnce(submission.path('script'), script, options);
+  storeEnvironment(submission.hostPath('environment'), order.environment);
   return submission;
 };
 
@@ -138,6 +126,13 @@ const refuseEmptyRepeat = ({ inputs, settings }: Order, last: StoredSubmission |
   );
 };
 
+/** Only a master can record what a step has found in the earlier ones. */
+const isStepUnrecorded = async (
+  { step }: Order,
+  { isSameSelection }: Checked,
+  { directory }: StoredSubmission,
+): Promise<boolean> => step !== null && !(isSameSelection && (await isUpToDate(step, directory)));
+
 const submitAnew = async (
   order: Order,
   last: StoredSubmission | null,
@@ -169,15 +164,8 @@ const submitAnew = async (
       (needsSetup && 'compare the programs of --setup') ||
       (exportTo !== null && 'export the results') ||
       (checked.restoresResults && 'end the interrupted rerun');
-    if (task !== false) {
-      order.say(`one node is requested to ${task}`);
-      return { submission, ids: await askForFirstNodes(submission, order, { after, atLeast: 1 }) };
-    }
-    // Only a master can record what a step has found in the earlier ones.
-    if (
-      order.step !== null &&
-      !(checked.isSameSelection && (await isUpToDate(order.step, submission.directory)))
-    )
+    if (task !== false) order.say(`one node is requested to ${task}`);
+    if (task !== false || (await isStepUnrecorded(order, checked, submission)))
       return { submission, ids: await askForFirstNodes(submission, order, { after, atLeast: 1 }) };
   } catch (error) {
     const { exitCode } = ERRORS.E_BATCH;

@@ -1,11 +1,10 @@
 /** The arguments of a submission's masters, for the commands that steer the job while it is queued. */
 import { readFileSync } from 'node:fs';
-import { dirname } from 'node:path';
 import { withStoreError } from '../../base/errors/errors.ts';
 import { bytesOfText, textOfBytes } from '../../base/strings/bytes.ts';
 import { splitWords } from '../../base/strings/words.ts';
 import { STORED_INPUT_BYTES_MAX } from './stored-inputs.ts';
-import { SUBMISSION_FILES, type StoredSubmission } from './submission.ts';
+import { isListed, type StoredSubmission } from './submission.ts';
 
 export const storeArguments = async (
   submission: StoredSubmission,
@@ -33,7 +32,6 @@ export const argumentsOfReleasedScript = (script: string): string[] =>
 export const storedArguments = (submission: StoredSubmission): string[] => {
   const { directory } = submission;
   const path = submission.path('arguments');
-  if (directory.listFresh(dirname(path))?.includes(SUBMISSION_FILES.arguments) !== true)
-    return argumentsOfReleasedScript(readText(submission.script));
+  if (!isListed(directory, path)) return argumentsOfReleasedScript(readText(submission.script));
   return readText(directory.hostPath(path)).split('\0').slice(0, -1);
 };

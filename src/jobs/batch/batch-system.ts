@@ -8,6 +8,9 @@ import type { Queue, Submission } from '../../base/records/record-kinds.ts';
 
 export type BatchJob = Queue['jobs'][number];
 
+/** Why a batch job waits, and whether it will ever start. */
+export type Wait = Pick<BatchJob, 'reason' | 'isStuck' | 'remedy'>;
+
 /** The reason of a running batch job whose processes the batch system has stopped. */
 export const SUSPENDED = 'suspended';
 
@@ -41,11 +44,11 @@ export interface AllocationPlan {
   /** The name that the user wants for the batch jobs, if any. */
   readonly name: string | null;
   /** The cluster or server that the user's options or variables choose, if any. */
-  readonly cluster?: string;
+  readonly cluster?: string | undefined;
   /** The batch system cannot be told the path of the log, so the script must open it. */
   readonly scriptOpensLog: boolean;
   /** For the user: how the batch jobs differ from what the flags promise. */
-  readonly notice?: string;
+  readonly notice?: string | undefined;
 }
 
 /** The batch jobs of one submission are those of its user that have its name. */

@@ -29,6 +29,14 @@ export const wordsIn = (text: string): string[] =>
 /** The name of an option, and its values. */
 export type Option = readonly [string, ...string[]];
 
+/** The options that request the resources of one node. */
+export interface NodeRequest {
+  readonly options: readonly Option[];
+  /** For a site that refuses the memory of a whole node. */
+  readonly fallback?: readonly Option[];
+  readonly notice?: string | undefined;
+}
+
 /** For programs that take each value as a word of its own. */
 export const grouped = (words: readonly string[]): Option[] => {
   const options: [string, ...string[]][] = [];

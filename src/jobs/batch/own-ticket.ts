@@ -2,7 +2,7 @@
 import { type Leaving, Replacement } from './leaving.ts';
 import { reconcile, type Reconcilable } from './reconcile.ts';
 import type { Return } from './rules/queue-plan.ts';
-import { ignoreFailure, onFailure } from '../../base/errors/expected-failures.ts';
+import { ignoreFailure, onFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
 
 export class OwnTicket {
   private readonly submission: Reconcilable;
@@ -35,6 +35,11 @@ export class OwnTicket {
     return ticket !== null && this.submission.tickets.isVoid(ticket);
   }
 
+  get whyUnwanted(): string | null {
+    if (this.submission.isClosed) return 'the submission was stopped';
+    return this.isVoid ? 'this batch job is no longer wanted' : null;
+  }
+
   /** Without a ticket, `resume` could not ask for the node again, so a pause does not count. */
   async isPaused(): Promise<boolean> {
     return (
@@ -49,9 +54,10 @@ export class OwnTicket {
   }
 
   /** If the allocation ends before its replacement is arranged, root or a `resume` asks for the node. */
-  async markDue(): Promise<void> {
+  async markDueIfValid(): Promise<void> {
     const { ticket } = this.leaving;
-    if (ticket !== null) await this.submission.tickets.mark(ticket, 'due').catch(ignoreFailure);
+    if (ticket !== null && unlessFailing(() => this.isVoid) === false)
+      await this.submission.tickets.mark(ticket, 'due').catch(ignoreFailure);
   }
 
   /** A `resume` may have counted this batch job just now, so its successor may be due at once. */

@@ -11,14 +11,23 @@ import {
 } from '../../base/errors/errors.ts';
 import { printable } from '../../base/strings/words.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
+import type { Environment } from '../../base/records/environment.ts';
+import { exactEnvironment } from '../../host/process/raw-bytes.ts';
 
 const STDERR_CHARACTERS_MAX = 2_000;
+const REASON_CHARACTERS_MAX = 256;
+/** sbatch keeps trying while the queue is full, and Grid Engine waits 60 s for a silent qmaster. */
+export const REQUEST_TIMEOUT_MS = 120_000;
+/** A query gets less time than a request, because a user waits for the answer. */
+const QUERY_TIMEOUT_MS = 20_000;
+/** How long a master waits for the time limit of its batch job before it starts without it. */
+const BLOCKING_TIMEOUT_MS = 8_000;
 
 export interface ProgramOptions {
   readonly environment: NodeJS.ProcessEnv;
   /** The working directory. Left out: that of this process. */
   readonly directory?: string | undefined;
-  readonly timeoutMs: number;
+  readonly timeoutMs?: number | undefined;
   /** Kills the program. */
   readonly stop?: AbortSignal;
 }
@@ -34,16 +43,12 @@ const causeIn = (stderr: string, program: string): string =>
  * Node reports only some failures to start through `ended`. It throws the others, such as ENOMEM, E2BIG
  * and ENOTDIR, and callers must get E_BATCH with details for those too.
  */
-const start = (
-  program: string,
-  words: readonly string[],
-  { environment, directory }: Pick<ProgramOptions, 'environment' | 'directory'>,
-): Child => {
+const start = (program: string, words: readonly string[], options: ProgramOptions): Child => {
   try {
     return new Child(program, words, {
       stdio: ['ignore', 'pipe', 'pipe'],
-      env: environment,
-      cwd: directory,
+      env: options.environment,
+      cwd: options.directory,
       stderrCharactersMax: STDERR_CHARACTERS_MAX,
     });
   } catch (error) {
@@ -55,7 +60,7 @@ const start = (
 /** Resolves to the lines of the output. Throws E_BATCH, whose details say how the program has ended. */
 export const runProgram = async (
   [program = '', ...words]: readonly string[],
-  { environment, directory, timeoutMs, stop }: ProgramOptions,
+  { environment, directory, timeoutMs = QUERY_TIMEOUT_MS, stop }: ProgramOptions,
 ): Promise<string[]> => {
   const child = start(program, words, { environment, directory });
   const lines: string[] = [];
@@ -93,9 +98,9 @@ export const runProgram = async (
  */
 export const askBlocking = (
   [program = '', ...words]: readonly string[],
-  { environment, timeoutMs }: ProgramOptions,
+  env: NodeJS.ProcessEnv,
 ): string[] => {
-  const options = { env: environment, timeout: timeoutMs, killSignal: 'SIGKILL' } as const;
+  const options = { env, timeout: BLOCKING_TIMEOUT_MS, killSignal: 'SIGKILL' } as const;
   return spawnSync(program, words, options).stdout?.toString().split('\n') ?? [];
 };
 
@@ -105,6 +110,40 @@ export const asRefusal = (error: FlockstepError): FlockstepError => {
   const details = { ...error.details, isRefusal: true } satisfies DeclaredDetails;
   return new FlockstepError('E_BATCH', error.message, { details });
 };
+
+/** How to run a batch system's submit program and read its answer. */
+interface SubmitProgram<Id> {
+  readonly environmentFor: (inherited: Environment) => NodeJS.ProcessEnv;
+  /** Whether it is certain that nothing was queued. */
+  readonly isRefusal: (error: FlockstepError) => boolean;
+  /** Sites print notices around the id. */
+  readonly idIn: (lines: readonly string[]) => Id | undefined;
+}
+
+/** With the `stored` variables of `submit`, the command also runs in the directory of `submit`. */
+export const runSubmit = async <Id>(
+  command: readonly string[],
+  stored: Environment | undefined,
+  { environmentFor, isRefusal, idIn }: SubmitProgram<Id>,
+): Promise<Id> => {
+  const lines = await runProgram(command, {
+    environment: environmentFor(stored ?? exactEnvironment()),
+    directory: stored?.['PWD'],
+    timeoutMs: REQUEST_TIMEOUT_MS,
+  }).catch((error: FlockstepError) => {
+    throw isRefusal(error) ? asRefusal(error) : error;
+  });
+  const id = idIn(lines);
+  if (id === undefined) throw batchError(`${command[0]} printed no job id: ${lines.join('; ')}`);
+  return id;
+};
+
+/** Makes a batch system's text fit for the `reason` of a batch job. */
+export const reasonText = (text: string): string => printable(text).slice(0, REASON_CHARACTERS_MAX);
+
+/** Only Slurm accepts a numeric user. */
+export const userNamed = async (user: number): Promise<string> =>
+  (await runProgram(['id', '-nu', String(user)], { environment: exactEnvironment() }))[0] ?? '';
 
 export const batchError = (text: string, details: DeclaredDetails = {}): FlockstepError =>
   new FlockstepError('E_BATCH', boundedText(printable(text)), { details: { ...details } });

@@ -105,10 +105,7 @@ export class QueuedJob {
   }
 
   /** The items that requests have added, or made wait again, since the check. */
-  private async requested(): Promise<{
-    added: QueuedItem[];
-    retried: QueuedItem[];
-  }> {
+  private async requested(): Promise<Record<'added' | 'retried', QueuedItem[]>> {
     const ports = portsOf(this.submission.directory);
     const { request: since } = this.checked;
     const additions = new Map<string, OpenItem>();

@@ -1,7 +1,6 @@
 /** The part of `stop` that concerns the batch jobs of `submit`. */
 import { ERRORS } from '../../base/errors/errors.ts';
 import { plural } from '../../base/strings/words.ts';
-import { RealClock } from '../../host/process/clock.ts';
 import { listedPosition, readAt } from '../../runner/steering/log.ts';
 import { reconcile } from './reconcile.ts';
 import type { End, StoredSubmission } from './submission.ts';
@@ -22,9 +21,9 @@ export const stoppedEnd = (text: string): End => ({
 });
 
 /** True if a stop has named the submission, even if that command died before it could end it. */
-export const isStopped = async ({ directory, record }: StoredSubmission): Promise<boolean> => {
-  const end = await readAt({ directory, clock: new RealClock() }, await listedPosition(directory));
-  return end.state.stoppedSubmission === record.digest;
+export const isStopped = async (submission: StoredSubmission): Promise<boolean> => {
+  const end = await readAt(submission, await listedPosition(submission.directory));
+  return end.state.stoppedSubmission === submission.record.digest;
 };
 
 /**

@@ -21,7 +21,7 @@
  * Only the submission with the highest number is open: `submit` ends one before it creates the next.
  */
 import { mkdirSync, statSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { dirname, basename } from 'node:path';
 import type { RealDirectory } from '../../host/fs/directory.ts';
 import { inodeOf } from '../../host/fs/file-stamp.ts';
 import { RealClock } from '../../host/process/clock.ts';
@@ -29,7 +29,7 @@ import { latestView } from '../../coordinator/members/stored-view.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { readRecord, readRecordOnce } from '../../base/async/record-reader.ts';
 import { capabilityMark } from '../../base/records/capabilities.ts';
-import { sealRecord, type RecordKind } from '../../base/records/envelope.ts';
+import { sealRecord } from '../../base/records/envelope.ts';
 import { boundedText, ERRORS, FlockstepError } from '../../base/errors/errors.ts';
 import { layout } from '../../base/records/layout.ts';
 import {
@@ -73,12 +73,6 @@ export const ALLOCATION_LOGS = 'allocations';
 
 export type End = Pick<AllocationEnd, 'batchJob' | 'exitCode' | 'code' | 'text'>;
 
-const read = <T extends { digest: string }>(
-  directory: RealDirectory,
-  path: string,
-  kind: RecordKind<T>,
-): Promise<T> => readRecord({ directory, clock: new RealClock() }, path, kind);
-
 const placeOf = ({ root }: RealDirectory): Pick<Submission, 'path' | 'inode'> => ({
   path: root,
   inode: String(inodeOf(statSync(root, { bigint: true }))),
@@ -88,20 +82,22 @@ const placeOf = ({ root }: RealDirectory): Pick<Submission, 'path' | 'inode'> =>
 const deviceAt = (path: string): number =>
   statSync(path, { throwIfNoEntry: false })?.dev ?? deviceAt(dirname(path));
 
+const NUMBER = /^[1-9][0-9]{0,9}$/;
+
 /** 0 if nothing was submitted. */
 export const lastSubmissionNumber = (directory: RealDirectory): number =>
-  highestNumber(directory.listFresh(layout.submissions) ?? [], /^[1-9][0-9]{0,9}$/);
+  highestNumber(directory.listFresh(layout.submissions) ?? [], NUMBER);
 
 /** The numbers of removed submissions count too, because their batch jobs may still start. */
 export const nextSubmissionNumber = (directory: RealDirectory): number => {
   const names = directory.listFresh(layout.submissions) ?? [];
-  return (
-    highestNumber(
-      names.map((name) => name.replace(/\.retired$/, '')),
-      /^[1-9][0-9]{0,9}$/,
-    ) + 1
-  );
+  const numbers = names.map((name) => name.replace(/\.retired$/, ''));
+  return highestNumber(numbers, NUMBER) + 1;
 };
+
+/** Uses a fresh listing, because a lookup by name may be answered from a cache. */
+export const isListed = (directory: SharedDirectory, path: string): boolean =>
+  directory.listFresh(dirname(path))?.includes(basename(path)) === true;
 
 const isClosedAt = (directory: SharedDirectory, number: number): boolean =>
   (directory.listFresh(layout.submission(number)) ?? []).some(
@@ -145,10 +141,9 @@ export class StoredSubmission implements Reconcilable {
     directory: RealDirectory,
     number = lastSubmissionNumber(directory),
   ): Promise<StoredSubmission | null> {
-    const folder = layout.submission(number);
-    if (number === 0 || directory.listFresh(folder)?.includes(SUBMISSION_FILES.record) !== true)
-      return null;
-    const record = await read(directory, `${folder}/${SUBMISSION_FILES.record}`, SUBMISSION);
+    const file = `${layout.submission(number)}/${SUBMISSION_FILES.record}`;
+    if (number === 0 || !isListed(directory, file)) return null;
+    const record = await readRecord({ directory, clock: new RealClock() }, file, SUBMISSION);
     const { path, inode } = placeOf(directory);
     const isCopy = record.path !== path && record.inode !== inode;
     return isCopy ? null : new StoredSubmission(directory, record);
@@ -183,12 +178,16 @@ export class StoredSubmission implements Reconcilable {
     return `${layout.submission(isShared ? continues : number)}/${SUBMISSION_FILES[file]}`;
   }
 
+  hostPath(file: keyof typeof SUBMISSION_FILES): string {
+    return this.directory.hostPath(this.path(file));
+  }
+
   get script(): string {
-    return this.directory.hostPath(this.path('script'));
+    return this.hostPath('script');
   }
 
   get environment(): NodeJS.ProcessEnv | undefined {
-    return storedEnvironment(this.directory.hostPath(this.path('environment')));
+    return storedEnvironment(this.hostPath('environment'));
   }
 
   /** The directory was removed, and may hold another submission now. Nothing is written to it then. */
@@ -218,18 +217,17 @@ export class StoredSubmission implements Reconcilable {
 
   /** Synchronous, so that root can close the submission before its register says that it has left. */
   close(): void {
-    if (!this.isGone) mkdirSync(this.directory.hostPath(this.path('closed')), { recursive: true });
+    if (!this.isGone) mkdirSync(this.hostPath('closed'), { recursive: true });
   }
 
   /** Like `close`, for a job that is exported before its end is recorded. */
   closeForExport(): void {
-    if (!this.isGone) mkdirSync(this.directory.hostPath(this.path('exports')), { recursive: true });
+    if (!this.isGone) mkdirSync(this.hostPath('exports'), { recursive: true });
     this.close();
   }
 
   get isClosedForExport(): boolean {
-    const names = this.directory.listFresh(layout.submission(this.record.number)) ?? [];
-    return names.includes(SUBMISSION_FILES.exports);
+    return isListed(this.directory, this.path('exports'));
   }
 
   private get lastWants(): number {
@@ -241,7 +239,7 @@ export class StoredSubmission implements Reconcilable {
     if (nodes === undefined) return null;
     const last = this.lastWants;
     if (last === 0) return { nodes, options };
-    return read(this.directory, `${this.path('wants')}/${last}.json`, WANTED);
+    return readRecord(this, `${this.path('wants')}/${last}.json`, WANTED);
   }
 
   async want({ nodes, options }: Nodes): Promise<void> {
@@ -279,10 +277,8 @@ export class StoredSubmission implements Reconcilable {
     return this.writeMark(this.path('unlisted'));
   }
 
-  async readEnd(): Promise<AllocationEnd | null> {
-    const names = this.directory.listFresh(layout.submission(this.record.number)) ?? [];
-    const hasEnded = names.includes(SUBMISSION_FILES.end);
-    return hasEnded ? read(this.directory, this.path('end'), ALLOCATION_END) : null;
+  async readEnd(path = this.path('end')): Promise<AllocationEnd | null> {
+    return isListed(this.directory, path) ? readRecord(this, path, ALLOCATION_END) : null;
   }
 
   /** Only the first recorded end counts. Resolves to true if this call has recorded it. */
@@ -315,7 +311,7 @@ export class StoredSubmission implements Reconcilable {
     };
     let last: AllocationEnd | null = null;
     for (const name of [...names].filter(isLastOfSlot)) {
-      const end = await read(this.directory, `${this.path('starts')}/${name}`, ALLOCATION_END);
+      const end = await readRecord(this, `${this.path('starts')}/${name}`, ALLOCATION_END);
       if (code !== undefined && end.code !== code) continue;
       if (end.exitCode !== 0 && end.at >= (last?.at ?? 0)) last = end;
     }
@@ -329,11 +325,8 @@ export class StoredSubmission implements Reconcilable {
 
   /** Null unless the batch system has refused the last submission of a batch job. */
   async lastRefusal(): Promise<AllocationEnd | null> {
-    const name = `${(await this.tickets.read()).last}.refused.json`;
-    const isRefused = this.directory.listFresh(this.path('tickets'))?.includes(name) === true;
-    return isRefused
-      ? read(this.directory, `${this.path('tickets')}/${name}`, ALLOCATION_END)
-      : null;
+    const { last } = await this.tickets.read();
+    return this.readEnd(`${this.path('tickets')}/${last}.refused.json`);
   }
 
   /** Whether the job's last masters were not its own, so that the job may have another command now. */
@@ -342,7 +335,7 @@ export class StoredSubmission implements Reconcilable {
     if (latest === null || latest.view <= this.record.view) return false;
     const founded = Math.max(0, ...this.foundedViews);
     if (founded === 0) return true;
-    const own = await read(this.directory, layout.view(founded), VIEW);
+    const own = await readRecord(this, layout.view(founded), VIEW);
     return own.run !== latest.run || own.configuration !== latest.configuration;
   }
 
@@ -366,20 +359,13 @@ export class StoredSubmission implements Reconcilable {
     if (!this.isGone) await this.directory.makeDirectory(path);
   }
 
-  private async writeEnd(path: string, { batchJob, exitCode, code, text }: End): Promise<boolean> {
-    const { directory } = this;
+  private async writeEnd(path: string, end: End): Promise<boolean> {
     if (this.isGone) return false;
     const { epoch = '', view = 0 } = (await latestView(this)) ?? {};
-    const fields = {
-      at: Date.now(),
-      batchJob,
-      epoch,
-      view,
-      exitCode,
-      code,
-      text: boundedText(text),
-    };
+    const { batchJob, exitCode, code } = end;
+    const text = boundedText(end.text);
+    const fields = { at: Date.now(), batchJob, epoch, view, exitCode, code, text };
     const bytes = sealRecord({ schema: ALLOCATION_END.schema, ...fields });
-    return (await directory.createOnce(path, bytes)).outcome === 'created';
+    return (await this.directory.createOnce(path, bytes)).outcome === 'created';
   }
 }

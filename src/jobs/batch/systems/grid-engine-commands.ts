@@ -8,10 +8,6 @@ import { ignoreFailure, unlessFailing } from '../../../base/errors/expected-fail
 import { batchError, runProgram } from '../program.ts';
 import { textOrEmpty } from '../../../host/process/small-file.ts';
 
-/** A client itself gives up on a silent qmaster after 60 s. A user waits for the questions. */
-const CHANGE_TIMEOUT_MS = 120_000;
-const QUESTION_TIMEOUT_MS = 20_000;
-
 /** The time limit that `submit` has asked for, for hosts on which qstat is not allowed. */
 export const LIMIT_VARIABLE = 'FLOCKSTEP_WALLTIME';
 
@@ -33,13 +29,8 @@ export const cleaned = (environment: Environment): NodeJS.ProcessEnv => {
   return withoutVariables(environment, DISTURBING, ...(isInJob ? [OF_JOB] : []));
 };
 
-/** With the `stored` variables of `submit`, the command also runs in the directory of `submit`. */
-export const ask = (command: readonly string[], stored?: Environment): Promise<string[]> =>
-  runProgram(command, {
-    environment: cleaned(stored ?? exactEnvironment()),
-    directory: stored?.['PWD'],
-    timeoutMs: /^q(sub|del)$/.test(command[0] ?? '') ? CHANGE_TIMEOUT_MS : QUESTION_TIMEOUT_MS,
-  });
+export const ask = (command: readonly string[], timeoutMs?: number): Promise<string[]> =>
+  runProgram(command, { environment: cleaned(exactEnvironment()), timeoutMs });
 
 /** What a failed command has printed. qdel and qalter give their reasons on standard output. */
 export const linesOf = (error: unknown): readonly string[] => {
@@ -161,7 +152,3 @@ export const requireUnfilteredQstat = (): void => {
   if (found !== null)
     throw batchError(`qstat may hide batch jobs: remove ${found.option} from ${found.path}`);
 };
-
-/** qstat takes no numeric user. */
-export const userNamed = async (user: number): Promise<string> =>
-  (await ask(['id', '-nu', String(user)]))[0] ?? '';

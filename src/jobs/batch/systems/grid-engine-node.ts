@@ -5,7 +5,7 @@
 import { FlockstepError, refuseUsage } from '../../../base/errors/errors.ts';
 import { plural, sizeText } from '../../../base/strings/words.ts';
 import type { AllocationRequest } from '../batch-system.ts';
-import { refuseOption, valuesOf, type Option } from '../native-options.ts';
+import { refuseOption, valuesOf, type Option, type NodeRequest } from '../native-options.ts';
 import {
   ask,
   bytesOf,
@@ -14,10 +14,10 @@ import {
   namedIn,
   qstat,
   textIn,
-  userNamed,
   type Complex,
 } from './grid-engine-commands.ts';
 import { defaultRequests, resourcesIn } from './grid-engine-options.ts';
+import { userNamed } from '../program.ts';
 
 const USUAL_ENVIRONMENT = /^(smp|shm|shared|sharedmem|threads?|threaded|openmp|omp)$/i;
 const GPU = /^(n|num_?|nvidia_)?(gpus?|cuda)(_cards?)?$/i;
@@ -37,9 +37,9 @@ interface Instance {
   readonly resources: ReadonlyMap<string, string>;
 }
 
-/** The parallel environment, if any, and the queue instances that offer it. */
+/** A parallel environment, and the queue instances that offer it. */
 interface QueueChoice {
-  readonly environment: string | null;
+  readonly environment: string;
   readonly instances: readonly Instance[];
 }
 
@@ -57,13 +57,6 @@ interface Wanted {
   readonly gpus: number;
 }
 
-export interface NodeRequest {
-  readonly options: readonly Option[];
-  /** For a site that refuses the memory of a whole node. */
-  readonly fallback?: readonly Option[];
-  readonly notice?: string;
-}
-
 /** qconf and qstat answer an empty list with status 1, and with `stderr` on standard error. */
 const orNone = async <T>(answer: Promise<T>, stderr: RegExp, none: T): Promise<T> =>
   answer.catch((error: FlockstepError) => {
@@ -78,13 +71,12 @@ const ruleOf = async (environment: string): Promise<string> =>
   /^allocation_rule\s+(\S+)/m.exec((await ask(['qconf', '-sp', environment])).join('\n'))?.[1] ??
   '';
 
-const typedValue = (
-  { options }: Pick<Wanted, 'options'>,
-  { name, shortcut }: Complex,
-): string | undefined => {
+const typedValue = (options: readonly Option[], complex: Complex): string | undefined => {
   const resources = resourcesIn(options);
-  return resources.get(name) ?? resources.get(shortcut);
+  return resources.get(complex.name) ?? resources.get(complex.shortcut);
 };
+
+const resourceOption = (name: string, value: string | number): Option => ['-l', `${name}=${value}`];
 
 const isGpu = ({ name, type, per }: Complex): boolean =>
   GPU.test(name) && per !== null && /^(INT|DOUBLE|RSMAP)$/.test(type);
@@ -98,7 +90,7 @@ const typedGpu = (wanted: Wanted): Complex | undefined =>
       /gpu|cuda|nvidia|tesla/i.test(each.name) &&
       each.type !== 'MEMORY' &&
       !each.type.endsWith('STRING') &&
-      typedValue(wanted, each) !== undefined,
+      typedValue(wanted.options, each) !== undefined,
   );
 
 /** The instances that the user may use, whatever their state and their load. */
@@ -213,9 +205,9 @@ const wholeNode = (wanted: Wanted, { environment, instances }: QueueChoice): Slo
   const exclusive = wanted.site.find(
     (each) => each.isExclusive && instances.every((instance) => offers(each, instance)),
   );
-  const options: Option[] = [['-pe', environment ?? '', isFixed ? `${min}` : `${min}-${max}`]];
-  if (exclusive !== undefined && typedValue(wanted, exclusive) === undefined)
-    options.push(['-l', `${exclusive.name}=true`]);
+  const options: Option[] = [['-pe', environment, isFixed ? `${min}` : `${min}-${max}`]];
+  if (exclusive !== undefined && typedValue(wanted.options, exclusive) === undefined)
+    options.push(resourceOption(exclusive.name, 'true'));
   const isWhole = min === max || (exclusive !== undefined && !isFixed);
   const slots = isFixed ? plural(min, 'slot') : `the free slots of its host, at least ${min}`;
   const notice = `the hosts differ in size, so each batch job takes ${slots} (--cpus sets a number)`;
@@ -233,7 +225,7 @@ const slotsOf = async (wanted: Wanted): Promise<Slots> => {
   const choice = await parallelChoice(wanted);
   if (choice !== null && isWholeNode) return wholeNode(wanted, choice);
   if (choice !== null)
-    return { ...choice, options: [['-pe', choice.environment ?? '', `${slots}`]], min: slots };
+    return { ...choice, options: [['-pe', choice.environment, `${slots}`]], min: slots };
   const lack =
     'no parallel environment keeps the slots of a job on one host (allocation_rule $pe_slots)';
   if (slots > 1)
@@ -255,7 +247,7 @@ const gpuOptions = (wanted: Wanted, { min, instances }: Slots): Option[] => {
   if (gpu === undefined) return refuseUsage('no host of the parallel environment has GPUs');
   const shares = gpu.per === 'slot' ? min : 1;
   if (typed !== undefined) {
-    const value = typedValue(wanted, typed);
+    const value = typedValue(wanted.options, typed);
     if (Number(value) * shares < gpus - 0.01)
       refuseOption(`-l ${gpu.name}=${value} gives fewer than ${plural(gpus, 'GPU')}`);
     return [];
@@ -266,7 +258,7 @@ const gpuOptions = (wanted: Wanted, { min, instances }: Slots): Option[] => {
         `pass --cpus ${gpus}`,
     );
   // Rounded down, so that the shares never add up to more than the host has.
-  return [['-l', `${gpu.name}=${Math.floor((1e6 * gpus) / shares) / 1e6}`]];
+  return [resourceOption(gpu.name, Math.floor((1e6 * gpus) / shares) / 1e6)];
 };
 
 /** What keeps the slots at work, as far as the smallest host has it, and at least the largest need. */
@@ -281,19 +273,17 @@ const memoryToAsk = ({ request }: Wanted, { min, instances }: Slots): number => 
 /** Each memory resource that the site counts is raised to the need. Without one, the host must have it. */
 const memoryOptions = (wanted: Wanted, slots: Slots): Option[] => {
   const { memoryBytes } = wanted.request.least;
-  const option = (name: string, bytes: number): Option => [
-    '-l',
-    `${name}=${Math.ceil(bytes / MIB)}M`,
-  ];
+  const option = (name: string, bytes: number): Option =>
+    resourceOption(name, `${Math.ceil(bytes / MIB)}M`);
   const counted = wanted.site.filter(
     (each) =>
-      (MEMORY.test(each.name) && typedValue(wanted, each) !== undefined) ||
+      (MEMORY.test(each.name) && typedValue(wanted.options, each) !== undefined) ||
       (isMemory(each) && slots.instances.some((one) => offers(each, one))),
   );
   if (counted.length === 0) return memoryBytes === 0 ? [] : [option('mem_total', memoryBytes)];
   return counted.flatMap((each) => {
     const shares = each.per === 'job' ? 1 : slots.min;
-    const typed = typedValue(wanted, each);
+    const typed = typedValue(wanted.options, each);
     const given = (bytesOf(typed ?? each.fallback) ?? Infinity) * shares;
     const isLimit = each.name === 'h_vmem' && (given > 0 || memoryBytes > 0);
     const forNode = isLimit ? ADDRESS_SPACE_BYTES_MIN : 0;
@@ -315,7 +305,7 @@ const wholeMemoryOptions = (
 ): Option[] => {
   const options = [...wanted.defaults, ...wanted.options];
   const isTyped = wanted.site.some(
-    (each) => MEMORY.test(each.name) && typedValue({ options }, each) !== undefined,
+    (each) => MEMORY.test(each.name) && typedValue(options, each) !== undefined,
   );
   // A host that is down reports no memory.
   const known = instances.filter(({ resources }) => resources.has('mem_total'));
@@ -328,7 +318,7 @@ const wholeMemoryOptions = (
         (bytesOf(resources.get('mem_total')) ?? 0) / (per === 'slot' ? slots : 1),
     );
     const mebibytes = Math.floor((HOST_SHARE_MAX * Math.min(...shares)) / MIB);
-    return given > 0 && given < mebibytes * MIB ? [['-l', `${name}=${mebibytes}M`]] : [];
+    return given > 0 && given < mebibytes * MIB ? [resourceOption(name, `${mebibytes}M`)] : [];
   });
 };
 
@@ -341,7 +331,7 @@ export const nodeRequest = async (
   const defaults = defaultRequests(options);
   const withDefault = (each: Complex): Complex => ({
     ...each,
-    fallback: typedValue({ options: [...defaults.site, ...defaults.user] }, each) ?? each.fallback,
+    fallback: typedValue([...defaults.site, ...defaults.user], each) ?? each.fallback,
   });
   const wanted = {
     request,
@@ -358,13 +348,10 @@ export const nodeRequest = async (
   const common = [...slots.options, ...reservation, ...gpuOptions(wanted, slots)];
   const needed = memoryOptions(wanted, slots);
   const raised = wholeMemoryOptions(wanted, slots, needed);
-  const memory = [...resourcesIn([...needed, ...raised])].map((pair): Option => [
-    '-l',
-    pair.join('='),
-  ]);
+  const memory = [...resourcesIn([...needed, ...raised])].map((pair) => resourceOption(...pair));
   return {
     options: [...common, ...memory],
     ...(raised.length > 0 && { fallback: [...common, ...needed] }),
-    ...(slots.notice === undefined ? {} : { notice: slots.notice }),
+    notice: slots.notice,
   };
 };

@@ -19,9 +19,6 @@ import {
 } from './grid-engine-commands.ts';
 import { textOrEmpty } from '../../../host/process/small-file.ts';
 
-/** A master waits this long for qstat before it begins without the answer. */
-const OWN_JOB_TIMEOUT_MS = 8_000;
-
 const spoolPath = (environment: Environment, name: string): string =>
   join(environment['SGE_JOB_SPOOL_DIR'] ?? '/dev/null', name);
 
@@ -37,7 +34,7 @@ const isTraced = (environment: Environment, line: RegExp): boolean =>
  * Whether s_rt has passed, at which Grid Engine sends USR1. It also sends USR1 before it suspends a job,
  * but traces that one as a notification.
  */
-export const isPastSoftLimit = (environment: Environment): boolean =>
+const isPastSoftLimit = (environment: Environment): boolean =>
   jobIdIn(environment) !== undefined && isTraced(environment, /kill\(-\d+, USR1\)$/m);
 
 /** Whether KILL has been announced, which happens at h_rt, on qdel and on `qmod -rj`. */
@@ -71,18 +68,14 @@ const limitSeconds = (environment: Environment): number | null => {
   if (id === undefined || queue === undefined || spool === undefined) return null;
   const host = jobSetting(environment, 'host') ?? environment['HOSTNAME'] ?? '*';
   const words = ['-xml', '-r', '-F', 'h_rt,s_rt', '-q', `${queue}@${host}`, '-s', 'rs', '-u', '*'];
-  const options = { environment: cleaned(environment), timeoutMs: OWN_JOB_TIMEOUT_MS };
-  const answered = limitsIn(askBlocking(['qstat', ...words], options).join('\n'), id);
+  const answered = limitsIn(askBlocking(['qstat', ...words], cleaned(environment)).join('\n'), id);
   const texts = answered.length > 0 ? answered : [environment[LIMIT_VARIABLE]];
   const limits = texts.map(secondsOf).filter((each): each is number => each !== null && each > 0);
   return limits.length === 0 ? null : Math.min(...limits);
 };
 
 /** Null outside a job, and without a known limit. `elapsedMs` is the age of the job's processes. */
-export const timeLeftMs = (
-  environment: Environment,
-  elapsedMs: () => number = () => 0,
-): number | null => {
+const timeLeftMs = (environment: Environment, elapsedMs = (): number => 0): number | null => {
   const seconds = limitSeconds(environment);
   if (seconds === null) return null;
   return 1000 * seconds - Math.max(elapsedMs(), sinceJobBeganMs(environment));

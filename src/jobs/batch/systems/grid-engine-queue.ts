@@ -1,7 +1,6 @@
 /** Reads the queue of Grid Engine, and finds the batch jobs that never start. */
-import { printable } from '../../../base/strings/words.ts';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
-import { SUSPENDED, type BatchJob, type BatchJobs } from '../batch-system.ts';
+import { SUSPENDED, type BatchJob, type BatchJobs, type Wait } from '../batch-system.ts';
 import {
   ask,
   complexes,
@@ -11,10 +10,8 @@ import {
   qstat,
   requireUnfilteredQstat,
   textIn,
-  userNamed,
 } from './grid-engine-commands.ts';
-
-const REASON_CHARACTERS_MAX = 256;
+import { userNamed, reasonText } from '../program.ts';
 
 /** A name must begin with a letter or an underscore (sge_types(1)). `plainName` undoes this. */
 export const nativeName = (name: string): string => name.replace(/^(?=_*[0-9.-])/, '_');
@@ -45,18 +42,14 @@ export const listed = async ({ user }: Pick<BatchJobs, 'user'>): Promise<Listed[
 export const stateOf = ({ letters }: Listed): BatchJob['state'] =>
   letters.includes('d') ? 'ending' : /[qw]/.test(letters) ? 'waiting' : 'running';
 
-type Waiting = Pick<BatchJob, 'reason' | 'isStuck' | 'remedy'>;
-
-const bounded = (text: string): string => printable(text).slice(0, REASON_CHARACTERS_MAX);
-
-const inError = async (id: string): Promise<Waiting> => {
+const inError = async (id: string): Promise<Wait> => {
   const lines = await ask(['qstat', '-j', id]).catch(onFailure([]));
   const [, cause] =
     /^error reason\s+\d+:\s+(?:[\d/-]+ [\d:.]+ \[[\d:]+\]: )?(?:error: )?(.*)$/m.exec(
       lines.join('\n'),
     ) ?? [];
   return {
-    reason: bounded(cause === undefined ? 'Eqw' : `Eqw: ${cause}`),
+    reason: reasonText(cause === undefined ? 'Eqw' : `Eqw: ${cause}`),
     isStuck: true,
     remedy: 'Fix the cause, and submit again or clear the error with `qmod -cj`.',
   };
@@ -69,7 +62,7 @@ const STATIC = /^([hs]_\w+|arch|hostname|qname|num_proc|\w+_total|m_(core|socket
  * `qalter -w v` tries the job on an empty cluster in which all queues are enabled. It knows no load
  * values, and so rejects every job that asks for one, such as mem_free. Such a job is not judged.
  */
-const verified = async ({ id, xml }: Listed): Promise<Waiting> => {
+const verified = async ({ id, xml }: Listed): Promise<Wait> => {
   const unknown = { reason: 'waiting for the scheduler', isStuck: false };
   const lines = await ask(['qalter', '-w', 'v', id]).catch(linesOf);
   if (!lines.some((line) => line.includes('no suitable queues'))) return unknown;
@@ -83,7 +76,7 @@ const verified = async ({ id, xml }: Listed): Promise<Waiting> => {
     .map((line) => /^Job \d+ (?:\(.*?\) )?(.*)$/.exec(line)?.[1])
     .findLast(Boolean);
   return {
-    reason: bounded(`no suitable queues${cause === undefined ? '' : `: ${cause}`}`),
+    reason: reasonText(`no suitable queues${cause === undefined ? '' : `: ${cause}`}`),
     isStuck: true,
     remedy:
       'Submit again with another --partition, or with less --time, --cpus or --gpus. ' +
@@ -98,7 +91,7 @@ export const fitsNoQueue = async (jobs: BatchJobs, id: string): Promise<boolean>
 };
 
 /** A hold that awaits other jobs ends by itself. */
-const held = ({ xml }: Listed): Waiting => ({
+const held = ({ xml }: Listed): Wait => ({
   reason: 'held',
   isStuck: false,
   ...(xml.includes('<predecessor_jobs') ? {} : { remedy: 'Release them with qrls.' }),
@@ -110,8 +103,8 @@ const requestOf = ({ xml }: Listed): string =>
   elementsIn(xml, 'hard_req_queue').join();
 
 export const queue = async (jobs: BatchJobs): Promise<BatchJob[]> => {
-  const verdicts = new Map<string, Waiting>();
-  const whyWaiting = async (job: Listed): Promise<Waiting> => {
+  const verdicts = new Map<string, Wait>();
+  const whyWaiting = async (job: Listed): Promise<Wait> => {
     const isSuspended = stateOf(job) === 'running' && /[sST]/.test(job.letters);
     if (stateOf(job) !== 'waiting') return { reason: isSuspended ? SUSPENDED : '', isStuck: false };
     const isInError = job.letters.includes('E');

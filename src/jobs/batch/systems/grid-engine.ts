@@ -9,15 +9,8 @@ import { dirname } from 'node:path';
 import { workingDirectory } from '../../../host/process/raw-bytes.ts';
 import { messageOf, type FlockstepError } from '../../../base/errors/errors.ts';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
-import type {
-  AllocationPlan,
-  AllocationRequest,
-  BatchJobs,
-  BatchSystem,
-  Requeue,
-  SubmitOptions,
-} from '../batch-system.ts';
-import { asRefusal, batchError } from '../program.ts';
+import type { BatchJobs, BatchSystem, Requeue, SubmitOptions } from '../batch-system.ts';
+import { batchError, REQUEST_TIMEOUT_MS, runSubmit } from '../program.ts';
 import { locateHere } from '../../../host/process/locate-program.ts';
 import {
   ask,
@@ -26,6 +19,7 @@ import {
   linesOf,
   requireUnfilteredQstat,
   secondsOf,
+  cleaned,
 } from './grid-engine-commands.ts';
 import { namesOf, nodeRequest } from './grid-engine-node.ts';
 import { grouped, valuesOf, type Option } from '../native-options.ts';
@@ -77,7 +71,7 @@ const timeOptions = (timeMs: number | undefined, hard: readonly Option[]): Optio
   return limit === Infinity ? options : [...options, ['-v', `${LIMIT_VARIABLE}=${limit}`]];
 };
 
-const plan = async (request: AllocationRequest): Promise<AllocationPlan> => {
+const plan: BatchSystem['plan'] = async (request) => {
   const typed = typedOptions(request.more);
   const hard = hardOptions(typed);
   requireUnfilteredQstat();
@@ -107,7 +101,7 @@ const plan = async (request: AllocationRequest): Promise<AllocationPlan> => {
     ...(node.fallback && { fallbacks: [optionsWith(node.fallback)] }),
     name: valuesOf(typed, '-N')?.[0] ?? null,
     scriptOpensLog: !has('-o'),
-    ...(node.notice === undefined ? {} : { notice: node.notice }),
+    notice: node.notice,
   };
 };
 
@@ -144,22 +138,18 @@ const UNANSWERED = /failed receiving|timeout|timed out|read error|unpack|no answ
 /** The second says that a limit on the number of jobs is reached. */
 const REFUSAL_STATUSES: readonly unknown[] = [1, 25];
 
-const submit: BatchSystem['submit'] = async (jobs, script, options) => {
-  const lines = await ask(submitCommand(jobs, script, options), options.environment).catch(
-    (error: FlockstepError) => {
-      const { status, stderr = '', isTimedOut = false } = error.details;
-      const isRefusal =
-        REFUSAL_STATUSES.includes(status) && !isTimedOut && !UNANSWERED.test(stderr);
-      throw isRefusal ? asRefusal(error) : error;
+const submit: BatchSystem['submit'] = (jobs, script, options) =>
+  runSubmit(submitCommand(jobs, script, options), options.environment, {
+    environmentFor: cleaned,
+    isRefusal: ({ details: { status, stderr = '', isTimedOut = false } }) =>
+      REFUSAL_STATUSES.includes(status) && !isTimedOut && !UNANSWERED.test(stderr),
+    idIn: (lines) => {
+      // A wrapper may drop -terse.
+      const ids = lines.map((line) => /^(?:([0-9]+)\s*$|Your job ([0-9]+) )/.exec(line));
+      const [, terse, verbose] = ids.findLast(Boolean) ?? [];
+      return terse ?? verbose;
     },
-  );
-  // The site's verification scripts print notices around the id, and a wrapper may drop -terse.
-  const ids = lines.map((line) => /^(?:([0-9]+)\s*$|Your job ([0-9]+) )/.exec(line));
-  const [, terse, verbose] = ids.findLast(Boolean) ?? [];
-  const id = terse ?? verbose;
-  if (id !== undefined) return id;
-  throw batchError(`qsub printed no job id: ${lines.join('; ')}`);
-};
+  });
 
 const refusalKind: BatchSystem['refusalKind'] = (message) => {
   if (/only \d+ jobs are allowed/i.test(message)) return 'job-limit';
@@ -170,7 +160,7 @@ const IS_CANCELLED = /does not exist|has deleted job|for deletion|already in del
 
 const cancel: BatchSystem['cancel'] = async (_jobs, ids) => {
   if (ids.length === 0) return;
-  await ask(['qdel', ...ids]).catch((error: FlockstepError) => {
+  await ask(['qdel', ...ids], REQUEST_TIMEOUT_MS).catch((error: FlockstepError) => {
     const lines = linesOf(error).filter((line) => line.trim() !== '');
     if (lines.length === 0) throw error;
     const failures = lines.filter((line) => !IS_CANCELLED.test(line));

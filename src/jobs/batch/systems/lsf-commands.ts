@@ -3,10 +3,6 @@ import { type Environment, withoutVariables } from '../../../base/records/enviro
 import { exactEnvironment } from '../../../host/process/raw-bytes.ts';
 import { runProgram } from '../program.ts';
 
-/** A user waits for the answer to a question, so it gets less time than a request. */
-export const REQUEST_TIMEOUT_MS = 120_000;
-const QUESTION_TIMEOUT_MS = 20_000;
-
 /** These change what the commands print, or keep bsub from queueing a job and returning. */
 const CHANGES_ANSWERS = /^(BSUB_(QUIET2?|STDERR|BLOCK|CHK_RESREQ)|LSB_B[A-Z]+_FORMAT)$/;
 
@@ -16,10 +12,7 @@ export const environmentFor = (environment: Environment): NodeJS.ProcessEnv => (
   LSB_NTRIES: '1',
 });
 
-export const ask = (
-  command: readonly string[],
-  timeoutMs = QUESTION_TIMEOUT_MS,
-): Promise<string[]> =>
+export const ask = (command: readonly string[], timeoutMs?: number): Promise<string[]> =>
   runProgram(command, { environment: environmentFor(exactEnvironment()), timeoutMs });
 
 /**

@@ -4,13 +4,8 @@
  */
 import { onFailure } from '../../../base/errors/expected-failures.ts';
 import { plural } from '../../../base/strings/words.ts';
-import { valuesOf, type Option } from '../native-options.ts';
+import { valuesOf, type Option, type NodeRequest } from '../native-options.ts';
 import { ask, limitIn } from './lsf-commands.ts';
-
-export interface NodeRequest {
-  readonly options: readonly Option[];
-  readonly notice?: string;
-}
 
 interface Queue {
   readonly allowsExclusive: boolean;
@@ -67,11 +62,8 @@ const firstQueue = async (named: string | undefined): Promise<Queue | null> => {
 /** The slots that one user can have on each host. Hosts without a limit are left out. */
 const slotsOf = async (hosts: readonly string[]): Promise<number[]> => {
   // Without -X, which volclava lacks, LSF may show a group of hosts as one.
-  const lines = await ask(['bhosts', '-w', '-X', ...hosts]).catch(onFailure(null));
-  return slotsIn(lines ?? (await answerTo(['bhosts', '-w', ...hosts])));
-};
-
-const slotsIn = (lines: readonly string[]): number[] => {
+  const expanded = await ask(['bhosts', '-w', '-X', ...hosts]).catch(onFailure(null));
+  const lines = expanded ?? (await answerTo(['bhosts', '-w', ...hosts]));
   const at = lines.findIndex((line) => line.startsWith('HOST_NAME'));
   return lines
     .slice(at + 1)

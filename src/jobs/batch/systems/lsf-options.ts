@@ -1,21 +1,17 @@
 /** The arguments of bsub. They go on its command line, and a submission stores them as they are. */
 import type { Resources } from '../../../base/records/items/needs.ts';
 import { plural, shellWords, sizeText } from '../../../base/strings/words.ts';
-import type {
-  AllocationPlan,
-  AllocationRequest,
-  BatchJobs,
-  SubmitOptions,
-} from '../batch-system.ts';
+import type { BatchJobs, SubmitOptions, BatchSystem } from '../batch-system.ts';
 import {
   grouped,
   refuseOption,
   shortageIn,
   valuesOf,
-  type Option,
   groupedFor,
+  type Option,
+  type NodeRequest,
 } from '../native-options.ts';
-import { wholeNode, type NodeRequest } from './lsf-node.ts';
+import { wholeNode } from './lsf-node.ts';
 
 const WITHOUT_VALUE = /^-(ar|B|H|hl|N|Ne|r|rn|ti|ul|x)$/;
 /** These make bsub wait or queue nothing, replace the script, or make a job of several hosts. */
@@ -71,7 +67,7 @@ const memoryNotice = (bytes: number | undefined, typed: readonly Option[]): stri
 const optional = (name: string, value: string | number | undefined): Option[] =>
   value === undefined ? [] : [[name, `${value}`]];
 
-export const plan = async (request: AllocationRequest): Promise<AllocationPlan> => {
+export const plan: BatchSystem['plan'] = async (request) => {
   const { timeMs, partition, account, least, cpus = request.gpus } = request;
   const { gpus = least.gpus } = request;
   const typed = groupedFor('bsub', request.more);

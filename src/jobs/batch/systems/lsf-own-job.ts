@@ -5,13 +5,12 @@
  */
 import type { Environment } from '../../../base/records/environment.ts';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
-import type { BatchSystem, EnclosingJob, JobClock } from '../batch-system.ts';
+import type { BatchSystem, EnclosingJob } from '../batch-system.ts';
 import { askBlocking } from '../program.ts';
 import { ask, environmentFor, limitIn } from './lsf-commands.ts';
 
 /** This question and a bsub must fit between TERM and KILL, which are 10 s apart by default. */
 const ENDING_TIMEOUT_MS = 4_000;
-const STARTING_TIMEOUT_MS = 8_000;
 const DAY_MS = 86_400_000;
 
 export const ownId = (): string | undefined => process.env['LSB_JOBID'];
@@ -53,16 +52,10 @@ const sinceStartMs = (lines: readonly string[], nowUnixMs: number): number => {
 };
 
 /** LSF scales a limit by the speed of the host, so only bjobs knows it. Without an answer, USR2 warns. */
-const timeLeftMs = (
-  environment: Environment,
-  { nowUnixMs, elapsedMs }: JobClock,
-): number | null => {
+const timeLeftMs: EnclosingJob['timeLeftMs'] = (environment, { nowUnixMs, elapsedMs }) => {
   const job = jobIn(environment);
   if (job === null) return null;
-  const lines = askBlocking(['bjobs', '-UF', job], {
-    environment: { ...environmentFor(environment), TZ: 'UTC0' },
-    timeoutMs: STARTING_TIMEOUT_MS,
-  });
+  const lines = askBlocking(['bjobs', '-UF', job], { ...environmentFor(environment), TZ: 'UTC0' });
   const [, minutes] = /^([0-9.]+) min/.exec(limitIn(lines, /RUNLIMIT/)) ?? [];
   if (minutes === undefined) return null;
   return (

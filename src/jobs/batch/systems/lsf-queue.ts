@@ -1,12 +1,10 @@
 /** The queue of LSF. */
 import type { FlockstepError } from '../../../base/errors/errors.ts';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
-import { printable } from '../../../base/strings/words.ts';
-import { SUSPENDED, type BatchJob, type BatchJobs, type BatchSystem } from '../batch-system.ts';
-import { ask, REQUEST_TIMEOUT_MS } from './lsf-commands.ts';
-import { batchError } from '../program.ts';
+import { SUSPENDED, type BatchJobs, type BatchSystem, type Wait } from '../batch-system.ts';
+import { ask } from './lsf-commands.ts';
+import { batchError, REQUEST_TIMEOUT_MS, userNamed, reasonText } from '../program.ts';
 
-const REASON_CHARACTERS_MAX = 256;
 /** ZOMBI is a job that was cancelled while its host did not answer. */
 const ENDED = /^(DONE|EXIT|ZOMBI)$/;
 const WAITING = /^(PEND|PSUSP|WAIT|PROV)$/;
@@ -25,7 +23,7 @@ const bjobs = (words: readonly string[]): Promise<string[]> =>
   askAbout(['bjobs', ...words], /^(Job <.*> is not found|No .*job found)/);
 
 const ofUser = async ({ user }: BatchJobs): Promise<string[]> =>
-  user === process.getuid?.() ? [] : ['-u', ...(await ask(['id', '-nu', String(user)]))];
+  user === process.getuid?.() ? [] : ['-u', await userNamed(user)];
 
 interface Listed {
   readonly id: string;
@@ -50,8 +48,8 @@ const reasonsOf = async (filter: readonly string[]): Promise<Map<string, string>
   return new Map(reasons);
 };
 
-const waitOf = (reasons: string): Pick<BatchJob, 'reason' | 'isStuck' | 'remedy'> => {
-  const reason = printable(reasons).slice(0, REASON_CHARACTERS_MAX);
+const waitOf = (reasons: string): Wait => {
+  const reason = reasonText(reasons);
   return /invalid or never satisfied/.test(reasons)
     ? { reason, isStuck: true, remedy: 'Submit again without that dependency.' }
     : { reason, isStuck: false };
@@ -65,7 +63,7 @@ const requireVisible = async ({ user }: BatchJobs): Promise<void> => {
   throw batchError('LSF may show batch jobs only to their owner (SECURE_JOB_INFO_LEVEL)');
 };
 
-export const queue = async (jobs: BatchJobs): Promise<BatchJob[]> => {
+export const queue: BatchSystem['queue'] = async (jobs) => {
   const filter = [...(await ofUser(jobs)), '-J', jobs.name];
   const live = await listed(filter);
   if (live.length === 0) await requireVisible(jobs);

@@ -8,11 +8,10 @@
 import { withoutVariables } from '../../../base/records/environment.ts';
 import { FlockstepError } from '../../../base/errors/errors.ts';
 import { locateHere } from '../../../host/process/locate-program.ts';
-import { exactEnvironment } from '../../../host/process/raw-bytes.ts';
 import type { BatchSystem } from '../batch-system.ts';
-import { asRefusal, batchError, runProgram } from '../program.ts';
+import { runSubmit } from '../program.ts';
 import { RESTARTS_VARIABLE, restartLine } from '../script.ts';
-import { environmentFor, REQUEST_TIMEOUT_MS } from './lsf-commands.ts';
+import { environmentFor } from './lsf-commands.ts';
 import { plan, roomOf, submitCommand } from './lsf-options.ts';
 import { isCancelled, lsfJob, ownId } from './lsf-own-job.ts';
 import { cancel, queue, queueOfUser } from './lsf-queue.ts';
@@ -24,11 +23,6 @@ const NOT_EXPORTED = new RegExp(`^(${RESTARTS_VARIABLE}|LSF_PM_TASKID)$`);
 const UNANSWERED =
   /time-?out|timed out|XDR|protocol error|internal error|library call|system call|I\/O|end of file/i;
 
-const refusalIfCertain = (error: FlockstepError): FlockstepError => {
-  const { status = null, stderr = '' } = error.details;
-  return status === null || UNANSWERED.test(stderr) ? error : asRefusal(error);
-};
-
 /** bsub follows the message about an unknown option with a page of usage. */
 const withoutUsage = (error: FlockstepError): FlockstepError => {
   const [cause = '', usage] = error.message.split(/; Usage:/);
@@ -36,21 +30,19 @@ const withoutUsage = (error: FlockstepError): FlockstepError => {
   return new FlockstepError('E_BATCH', cause, { details: { ...error.details, stderr: cause } });
 };
 
-const submit: BatchSystem['submit'] = async (jobs, script, options) => {
-  const environment = environmentFor(options.environment ?? exactEnvironment());
-  const lines = await runProgram(submitCommand(jobs, script, options), {
-    environment: withoutVariables(environment, NOT_EXPORTED),
-    directory: options.environment?.['PWD'],
-    timeoutMs: REQUEST_TIMEOUT_MS,
-  }).catch((error: FlockstepError) => {
-    throw refusalIfCertain(withoutUsage(error));
-  });
-  // Sites print notices around the id.
-  const [, id] = /^Job <([0-9]+)> is submitted/m.exec(lines.join('\n')) ?? [];
-  if (id !== undefined) return id;
-  const text = `bsub printed no job id: ${lines.join('; ')}`;
-  throw batchError(text);
+const isRefusal = (error: FlockstepError): boolean => {
+  const { status = null, stderr = '' } = withoutUsage(error).details;
+  return status !== null && !UNANSWERED.test(stderr);
 };
+
+const submit: BatchSystem['submit'] = (jobs, script, options) =>
+  runSubmit(submitCommand(jobs, script, options), options.environment, {
+    environmentFor: (inherited) => withoutVariables(environmentFor(inherited), NOT_EXPORTED),
+    isRefusal,
+    idIn: (lines) => /^Job <([0-9]+)> is submitted/m.exec(lines.join('\n'))?.[1],
+  }).catch((error: FlockstepError) => {
+    throw withoutUsage(error);
+  });
 
 const refusalKind: BatchSystem['refusalKind'] = (message) => {
   if (/Pending job (slots )?threshold reached|reached its job limit/.test(message))

@@ -6,10 +6,6 @@ import { runProgram } from '../program.ts';
 
 export type Attributes = ReadonlyMap<string, string>;
 
-/** A user waits for the answer to a question, so it gets less time than a request. */
-export const REQUEST_TIMEOUT_MS = 120_000;
-const QUESTION_TIMEOUT_MS = 20_000;
-
 /** The server that the user's variables choose (pbs_loadconf.c). */
 export const serverIn = (environment: Environment): string | undefined =>
   environment['PBS_DEFAULT'] || environment['PBS_SERVER'] || undefined;
@@ -24,7 +20,7 @@ export const environmentFor = (
 export const ask = (
   command: readonly string[],
   server: string | undefined,
-  timeoutMs = QUESTION_TIMEOUT_MS,
+  timeoutMs?: number,
 ): Promise<string[]> => runProgram(command, { environment: environmentFor(server), timeoutMs });
 
 /**

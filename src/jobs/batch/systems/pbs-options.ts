@@ -4,12 +4,7 @@
  */
 import type { Resources } from '../../../base/records/items/needs.ts';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
-import type {
-  AllocationPlan,
-  AllocationRequest,
-  BatchJobs,
-  SubmitOptions,
-} from '../batch-system.ts';
+import type { BatchJobs, SubmitOptions, BatchSystem } from '../batch-system.ts';
 import { refuseOption, wordsIn } from '../native-options.ts';
 import { ask, secondsIn, serverIn } from './pbs-commands.ts';
 import { chunkIn, chunksFor, pairOf, roomIn, selectOf } from './pbs-resources.ts';
@@ -83,7 +78,7 @@ const distinct = (options: readonly string[]): string[] => {
   return [...new Map(options.map((each) => [nameOf(each), each])).values()];
 };
 
-export const plan = async (request: AllocationRequest): Promise<AllocationPlan> => {
+export const plan: BatchSystem['plan'] = async (request) => {
   const { timeMs, partition = '', account, gpus, cpus = gpus } = request;
   const more = request.more.flatMap(optionsIn);
   for (const option of more.filter((each) => REFUSED.test(each)))
@@ -124,13 +119,7 @@ export const plan = async (request: AllocationRequest): Promise<AllocationPlan> 
   ]);
   const name = valueOf(more, '-N') ?? null;
   const fallbacks = smaller.map((each) => distinct([...options, `-lselect=${selectOf(each)}`]));
-  return {
-    options,
-    fallbacks,
-    name,
-    scriptOpensLog,
-    ...(server === undefined ? {} : { cluster: server }),
-  };
+  return { options, fallbacks, name, scriptOpensLog, cluster: server };
 };
 
 export const roomOf = (options: readonly string[]): Partial<Resources> => {

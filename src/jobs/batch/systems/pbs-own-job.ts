@@ -12,7 +12,6 @@ import { processState } from '../../../host/process/process-table.ts';
 
 /** Several questions and a qsub must fit between TERM and KILL, which kill_delay puts 10 s apart by default. */
 const ENDING_TIMEOUT_MS = 3_000;
-const STARTING_TIMEOUT_MS = 8_000;
 /** How often pbs_mom measures a job by default ($max_check_poll). */
 const POLL_MS_MAX = 120_000;
 /** The time in which the other processes of a job react to the same signal. */
@@ -54,11 +53,12 @@ const qstatOf = (environment: Environment): string => {
 const isInJob = (environment: Environment): boolean =>
   environment['PBS_JOBCOOKIE'] !== undefined && /^[0-9]/.test(environment['PBS_JOBID'] ?? '');
 
-/** The program, arguments and options of a question about the enclosing job. */
-const aboutOwnJob = (environment: Environment, timeoutMs: number) => ({
-  words: [qstatOf(environment), '-f', '-w', environment['PBS_JOBID'] ?? ''],
-  options: { environment: { ...environment, TZ: 'UTC0' }, timeoutMs },
-});
+const queryOf = (environment: Environment): string[] => [
+  qstatOf(environment),
+  '-f',
+  '-w',
+  environment['PBS_JOBID'] ?? '',
+];
 
 const jobIn = (lines: readonly string[]): Attributes | undefined =>
   [...objectsIn(lines).values()][0];
@@ -74,8 +74,7 @@ const usedMsOf = (job: Attributes | undefined): number => {
 /** Torque sets PBS_WALLTIME, which jobs/site/job-end.ts reads, and has another qstat. */
 export const timeLeftMs = (environment: Environment, { elapsedMs }: JobClock): number | null => {
   if (!isInJob(environment) || environment['PBS_WALLTIME'] !== undefined) return null;
-  const { words, options } = aboutOwnJob(environment, STARTING_TIMEOUT_MS);
-  const job = jobIn(askBlocking(words, options));
+  const job = jobIn(askBlocking(queryOf(environment), { ...environment, TZ: 'UTC0' }));
   const limit = secondsIn(job?.get('Resource_List.walltime') ?? environment[VARIABLES.walltime]);
   return limit === null ? null : 1000 * limit - Math.max(elapsedMs('PBS_JOBID'), usedMsOf(job));
 };
@@ -96,8 +95,9 @@ export const isEnding = async (environment: Environment, { signal }: Term): Prom
   if (!isInJob(environment)) return false;
   await sleep(SIGNAL_SPREAD_MS);
   if (hasSessionEnded()) return true;
-  const { words, options } = aboutOwnJob(environment, ENDING_TIMEOUT_MS);
-  const job = jobIn(await runProgram(words, { ...options, stop: signal }).catch(onFailure([])));
+  const options = { environment: { ...environment, TZ: 'UTC0' }, timeoutMs: ENDING_TIMEOUT_MS };
+  const answer = runProgram(queryOf(environment), { ...options, stop: signal });
+  const job = jobIn(await answer.catch(onFailure([])));
   const limitMs = 1000 * (secondsIn(job?.get('Resource_List.walltime')) ?? Infinity);
   return job !== undefined && (stateOf(job) !== 'running' || usedMsOf(job) >= limitMs);
 };

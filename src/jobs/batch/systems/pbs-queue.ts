@@ -1,19 +1,16 @@
 /** The queue of PBS. qselect finds the ids, because the tables of qstat cut ids and names short. */
-import { printable } from '../../../base/strings/words.ts';
 import { ignoreFailure, onFailure } from '../../../base/errors/expected-failures.ts';
-import { SUSPENDED, type BatchJob, type BatchJobs, type BatchSystem } from '../batch-system.ts';
 import {
-  addressOf,
-  ask,
-  liveJobs,
-  objectsIn,
-  REQUEST_TIMEOUT_MS,
-  type Attributes,
-} from './pbs-commands.ts';
-import { batchError } from '../program.ts';
+  SUSPENDED,
+  type BatchJob,
+  type BatchJobs,
+  type BatchSystem,
+  type Wait,
+} from '../batch-system.ts';
+import { addressOf, ask, liveJobs, objectsIn, type Attributes } from './pbs-commands.ts';
+import { batchError, REQUEST_TIMEOUT_MS, userNamed, reasonText } from '../program.ts';
 
 export const JOB_ID = /^[0-9]+(\.[\w.-]+)?$/;
-const REASON_CHARACTERS_MAX = 256;
 /** JOB_SUBSTATE_RERUN to JOB_SUBSTATE_RERUN3 in job.h. */
 const RERUN_SUBSTATE = /^6[0-3]$/;
 
@@ -35,8 +32,6 @@ const awaitedBy = (job: Attributes): string[] =>
     .split(',')
     .filter((each) => each.startsWith('after'))
     .flatMap((each) => each.match(/(?<=:)[0-9]+(\[\d*\])?\.[^:@\\]+/g) ?? []);
-
-type Wait = Pick<BatchJob, 'reason' | 'isStuck' | 'remedy'>;
 
 const waitOf = (job: Attributes, isLive: (id: string) => boolean): Wait => {
   const comment = job.get('comment') ?? '';
@@ -105,14 +100,14 @@ export const queue = async (jobs: BatchJobs): Promise<BatchJob[]> => {
     if (state !== 'waiting')
       return { id, state, reason: isSuspended ? SUSPENDED : '', isStuck: false, startsAt: '' };
     const wait = waitOf(job, isLive);
-    const reason = printable(wait.reason).trim().slice(0, REASON_CHARACTERS_MAX);
+    const reason = reasonText(wait.reason.trim());
     const startsAt = localTimeIn(job.get('estimated.start_time') ?? job.get('Execution_Time'));
     return { id, state, ...wait, reason, startsAt };
   });
 };
 
 export const queueOfUser: BatchSystem['queueOfUser'] = async (jobs) => {
-  const [user = ''] = await ask(['id', '-nu', String(jobs.user)], undefined);
+  const user = await userNamed(jobs.user);
   const live = await liveJobs(await select(jobs, ['-u', user]), jobs.cluster);
   return [...live].map(([id, job]) => ({ id, name: job.get('Job_Name') ?? '' }));
 };

@@ -121,12 +121,8 @@ export const chunksFor = async (
       .limitsOn(NAMES[resource])
       .map((texts) => Math.min(...texts.map((text) => amountIn(text) ?? Infinity)));
     // A host that has never been up reports no memory.
-    const smallest =
-      extreme(
-        fitting.filter((host) => host[resource] > 0),
-        resource,
-        Math.min,
-      ) ?? 0;
+    const known = fitting.filter((host) => host[resource] > 0);
+    const smallest = extreme(known, resource, Math.min) ?? 0;
     return Math.max(needs[resource], Math.min(smallest, Math.max(...limits)));
   };
   const wanted = MEGABYTE * Math.ceil(wantedMemoryBytes / MEGABYTE);

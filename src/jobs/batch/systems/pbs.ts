@@ -5,13 +5,12 @@
  * other cases a master submits its successor, because users may not requeue a job.
  */
 import type { Environment } from '../../../base/records/environment.ts';
-import { exactEnvironment } from '../../../host/process/raw-bytes.ts';
 import { FlockstepError } from '../../../base/errors/errors.ts';
 import type { BatchJobs, BatchSystem } from '../batch-system.ts';
-import { asRefusal, batchError, runProgram } from '../program.ts';
+import { asRefusal, runSubmit } from '../program.ts';
 import { RESTARTS_VARIABLE, restartLine } from '../script.ts';
 import { locateHere } from '../../../host/process/locate-program.ts';
-import { environmentFor, liveJobs, REQUEST_TIMEOUT_MS } from './pbs-commands.ts';
+import { environmentFor, liveJobs } from './pbs-commands.ts';
 import { plan, roomOf, submitCommand, VARIABLES, variablesSetBy } from './pbs-options.ts';
 import { isCancelled, ownId, requeue, pbsJob } from './pbs-own-job.ts';
 import { cancel, JOB_ID, queue, queueOfUser } from './pbs-queue.ts';
@@ -36,11 +35,8 @@ const exportedFor = (jobs: BatchJobs, environment: Environment): NodeJS.ProcessE
 /** After PBSE_SYSTEM or PBSE_PROTOCOL, the server may still have queued the batch job (int_rdrpy.c). */
 const UNANSWERED_STATUSES: ReadonlySet<unknown> = new Set([null, 15_010 % 256, 15_031 % 256]);
 
-const refusalIfCertain = (error: FlockstepError): FlockstepError =>
-  error.message.includes('cannot connect to server') ||
-  !UNANSWERED_STATUSES.has(error.details.status)
-    ? asRefusal(error)
-    : error;
+const isRefusal = ({ message, details }: FlockstepError): boolean =>
+  message.includes('cannot connect to server') || !UNANSWERED_STATUSES.has(details.status);
 
 const HOST_DENIED = /Access from host not allowed|Unauthorized Request|Bad UID for job execution/;
 
@@ -61,18 +57,11 @@ const stillLive = async ({ cluster }: BatchJobs, ids: readonly string[]): Promis
 
 const submit: BatchSystem['submit'] = async (jobs, script, options) => {
   const after = await stillLive(jobs, options.after ?? []);
-  const lines = await runProgram(submitCommand(jobs, script, { ...options, after }), {
-    environment: exportedFor(jobs, options.environment ?? exactEnvironment()),
-    directory: options.environment?.['PWD'],
-    timeoutMs: REQUEST_TIMEOUT_MS,
-  }).catch((error: FlockstepError) => {
-    throw refusalIfCertain(error);
+  return runSubmit(submitCommand(jobs, script, { ...options, after }), options.environment, {
+    environmentFor: (inherited) => exportedFor(jobs, inherited),
+    isRefusal,
+    idIn: (lines) => lines.findLast((line) => JOB_ID.test(line)),
   });
-  // Sites print notices around the id.
-  const id = lines.findLast((line) => JOB_ID.test(line));
-  if (id !== undefined) return id;
-  const text = `qsub printed no job id: ${lines.join('; ')}`;
-  throw batchError(text);
 };
 
 /** NCPUS decides the number of workers (jobs/site/processors.ts). */

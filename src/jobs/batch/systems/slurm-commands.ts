@@ -4,10 +4,6 @@ import { onFailure } from '../../../base/errors/expected-failures.ts';
 import { exactEnvironment } from '../../../host/process/raw-bytes.ts';
 import { runProgram } from '../program.ts';
 
-/** sbatch keeps trying while the queue is full. Questions get less time, because a user waits for them. */
-const TIMEOUT_MS = 120_000;
-const QUESTION_TIMEOUT_MS = 20_000;
-
 /**
  * Variables that would choose another cluster, filter or reformat an answer, change the exit status,
  * split the log, or make sbatch wait or submit an array.
@@ -31,15 +27,8 @@ export const onCluster = (cluster: string | undefined): string[] =>
 
 export const isSeveral = (cluster = ''): boolean => cluster === 'all' || cluster.includes(',');
 
-/** With the `stored` variables of `submit`, the command also runs in the directory of `submit`. */
-export const ask = (command: readonly string[], stored?: Environment): Promise<string[]> => {
-  const isQuestion = /^s(queue|info)$/.test(command[0] ?? '') || command.includes('show');
-  return runProgram(command, {
-    environment: cleaned(stored ?? exactEnvironment()),
-    directory: stored?.['PWD'],
-    timeoutMs: isQuestion ? QUESTION_TIMEOUT_MS : TIMEOUT_MS,
-  });
-};
+export const ask = (command: readonly string[], timeoutMs?: number): Promise<string[]> =>
+  runProgram(command, { environment: cleaned(exactEnvironment()), timeoutMs });
 
 /** One line for each object. Empty if scontrol gives no answer. */
 export const show = (cluster: string | undefined, ...what: string[]): Promise<string[]> =>

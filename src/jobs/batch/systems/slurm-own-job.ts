@@ -6,7 +6,7 @@ import type { Environment } from '../../../base/records/environment.ts';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf, type FlockstepError } from '../../../base/errors/errors.ts';
 import { ignoreFailure, onFailure } from '../../../base/errors/expected-failures.ts';
-import { askBlocking, runProgram } from '../program.ts';
+import { askBlocking, runProgram, REQUEST_TIMEOUT_MS } from '../program.ts';
 import type { EnclosingJob, JobClock, Requeue, Term } from '../batch-system.ts';
 import { ask, cleaned } from './slurm-commands.ts';
 
@@ -47,7 +47,7 @@ export const isCancelled = async (): Promise<boolean> => {
 
 export const requeue = async (): Promise<Requeue> => {
   try {
-    await ask(['scontrol', 'requeue', ownNumber()]);
+    await ask(['scontrol', 'requeue', ownNumber()], REQUEST_TIMEOUT_MS);
     return 'requeued';
   } catch (error) {
     ignoreFailure(error);
@@ -59,17 +59,13 @@ export const requeue = async (): Promise<Requeue> => {
   }
 };
 
-/** squeue's arguments and options for a question about the enclosing job. */
-const aboutOwnJob = (environment: Environment) => ({
-  words: [
-    'squeue',
-    '--noheader',
-    '--states=all',
-    `--jobs=${environment['SLURM_JOB_ID']}`,
-    '--format=%A %T %L',
-  ],
-  options: { environment: cleaned(environment), timeoutMs: OWN_JOB_TIMEOUT_MS },
-});
+const queryOf = (environment: Environment): string[] => [
+  'squeue',
+  '--noheader',
+  '--states=all',
+  `--jobs=${environment['SLURM_JOB_ID']}`,
+  '--format=%A %T %L',
+];
 
 /** The state of the enclosing job in squeue's answer, and the time that it has left. */
 const ownJobIn = (
@@ -91,8 +87,8 @@ const askTimeLeftMs = (environment: Environment): number | null => {
   const isOfSlurm =
     (environment['SLURMD_NODENAME'] ?? environment['SLURM_CLUSTER_NAME']) !== undefined;
   if (!isOfSlurm || !/^[0-9]+$/.test(environment['SLURM_JOB_ID'] ?? '')) return null;
-  const { words, options } = aboutOwnJob(environment);
-  const { state, left = '' } = ownJobIn(askBlocking(words, options), environment);
+  const answer = askBlocking(queryOf(environment), cleaned(environment));
+  const { state, left = '' } = ownJobIn(answer, environment);
   const parts = /^(?:(\d+)-)?(?:(\d+):)?(\d+):(\d+)$/.exec(left);
   if (state !== 'RUNNING' || parts === null) return null;
   const [, days = 0, hours = 0, minutes = 0, seconds = 0] = parts;
@@ -137,9 +133,9 @@ const isInSlurmStep = (environment: Environment): boolean =>
  */
 const isStillRunning = async (environment: Environment, signal: AbortSignal): Promise<boolean> => {
   const leftMs = 1000 * Number(environment['SLURM_JOB_END_TIME']) - Date.now();
-  const { words, options } = aboutOwnJob(environment);
+  const options = { environment: cleaned(environment), timeoutMs: OWN_JOB_TIMEOUT_MS };
   const answer = isInSlurmStep(environment)
-    ? await runProgram(words, { ...options, stop: signal }).catch(onFailure([]))
+    ? await runProgram(queryOf(environment), { ...options, stop: signal }).catch(onFailure([]))
     : [];
   const { state } = ownJobIn(answer, environment);
   if (state !== undefined) return RUNNING_STATES.has(state);

@@ -6,7 +6,6 @@
  */
 import { open } from 'node:fs/promises';
 import { FlockstepError } from '../../../base/errors/errors.ts';
-import { printable } from '../../../base/strings/words.ts';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
 import {
   SUSPENDED,
@@ -15,9 +14,9 @@ import {
   type BatchSystem,
   type SubmitOptions,
 } from '../batch-system.ts';
-import { asRefusal, batchError } from '../program.ts';
+import { batchError, REQUEST_TIMEOUT_MS, runSubmit, reasonText } from '../program.ts';
 import { locateHere } from '../../../host/process/locate-program.ts';
-import { ask, isSeveral, onCluster, settingOf } from './slurm-commands.ts';
+import { ask, isSeveral, onCluster, settingOf, cleaned } from './slurm-commands.ts';
 import { exceededResources } from './slurm-limits.ts';
 import { roomOf } from './slurm-needs.ts';
 import { valueIn, without } from './slurm-options.ts';
@@ -134,7 +133,7 @@ const cancelOn = async (
 ): Promise<void> => {
   // The name protects a job that has the same number on another cluster, or after a loss of state.
   const command = ['scancel', '--quiet', ...onCluster(cluster), `--name=${name}`, ...numbers];
-  await ask(command).catch((error: FlockstepError) => {
+  await ask(command, REQUEST_TIMEOUT_MS).catch((error: FlockstepError) => {
     // With a filter, scancel cancels the others and silently exits with 1 if one has ended.
     const { status, stderr } = error.details;
     if (status !== 1 || stderr !== '') throw error;
@@ -184,12 +183,12 @@ const checkCluster = async (jobs: BatchJobs, { number, cluster }: JobAddress): P
 };
 
 const submit: BatchSystem['submit'] = async (jobs, script, options) => {
-  const command = submitCommand(jobs, script, options);
-  const lines = await ask(command, options.environment).catch((error: FlockstepError) => {
-    throw isRefusal(error) ? asRefusal(error) : error;
-  });
-  const address = addressIn(lines);
-  if (address === undefined) throw batchError(`sbatch printed no job id: ${lines.join('; ')}`);
+  const sbatch = { environmentFor: cleaned, isRefusal, idIn: addressIn };
+  const address = await runSubmit(
+    submitCommand(jobs, script, options),
+    options.environment,
+    sbatch,
+  );
   await checkCluster(jobs, address);
   return idOf(jobs, address);
 };
@@ -227,7 +226,7 @@ const queue = async (jobs: BatchJobs): Promise<BatchJob[]> => {
     if (!/^[0-9]{1,20}$/.test(number)) continue;
     const state = STATES[word] ?? 'running';
     const whileRunning = word === 'SUSPENDED' || word === 'STOPPED' ? SUSPENDED : '';
-    const reason = state === 'waiting' ? printable(rest.join('|')).slice(0, 256) : whileRunning;
+    const reason = state === 'waiting' ? reasonText(rest.join('|')) : whileRunning;
     const startsAt = state === 'waiting' && /^[0-9T:-]{19}$/.test(start) ? start : '';
     const key = [cluster, partitions, reason].join('|');
     const outlook = outlooks.get(key) ?? (await outlookOf({ reason, partitions, cluster, number }));
