@@ -3,14 +3,12 @@
  * items of one run before any of them starts, but it knows neither earlier runs nor the final `{#}`.
  */
 import type { ConflictOf, FaultOfMade } from '../../base/ports/inputs.ts';
-import { withRetry } from '../../base/async/retry-policy.ts';
 import type { AttemptResult, ItemState, MadePath } from '../../base/records/items/item.ts';
 import { inputFileOf, valuesOf } from '../../base/records/items/values.ts';
 import { pathsUpFrom, tidy } from '../../base/strings/paths.ts';
 import { printable } from '../../base/strings/words.ts';
 import { declaredByAttempts } from '../../base/template/declared-paths.ts';
-import { pacer } from '../../base/async/pacer.ts';
-import { searchEnded, type FoundEnding } from '../ledger/ended-items.ts';
+import { visitEnded, type FoundEnding } from '../ledger/ended-items.ts';
 import { shardOf, type ShardState } from '../ledger/rules/ledger.ts';
 import type { RevisionRequest } from '../ledger/rules/revisions.ts';
 import { hasResult, isSelected } from '../ledger/rules/selection.ts';
@@ -72,7 +70,7 @@ export class DeclaredOwners {
   private readonly attempted = new Map<string, Pick<Owner, 'item' | 'startedAt'>>();
   private states: readonly ShardState[] = [];
   /** For each shard, the last transaction that was read. */
-  private readonly positions: number[] = [];
+  private positions: readonly number[] = [];
   private reading: Promise<void> | undefined;
 
   constructor(context: OwnersContext) {
@@ -166,22 +164,17 @@ export class DeclaredOwners {
     this.reading = (async () => {
       await earlier;
       const { ports, readStates } = this.context;
-      const pace = pacer(ports.clock);
       this.states = await readStates();
-      for (const shard of this.states) {
-        const range = { after: this.positions[shard.shard] ?? 0, until: shard.number };
-        await withRetry(ports.directory, async () => {
-          for (const found of searchEnded(ports.directory, shard, {
-            ...range,
-            onDamage: () => undefined,
-          })) {
-            this.note(found);
-            this.noteAttempt(found);
-            await pace();
-          }
-        });
-        this.positions[shard.shard] = range.until;
-      }
+      const ends = this.states.map(({ number }) => number);
+      const visit = (found: FoundEnding): void => {
+        this.note(found);
+        this.noteAttempt(found);
+      };
+      await visitEnded(ports, this.states, visit, ({ shard }) => ({
+        after: this.positions[shard] ?? 0,
+        until: ends[shard] ?? 0,
+      }));
+      this.positions = ends;
     })();
     return this.reading;
   }

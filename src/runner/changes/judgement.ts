@@ -2,7 +2,6 @@
 import type { FaultOfMade, PathsNow } from '../../base/ports/inputs.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
 import type { LostAttempts, StorePort } from '../../base/ports/store.ts';
-import { declaredByAttempts } from '../../base/template/declared-paths.ts';
 import type { RerunVerdict } from '../ledger/rules/rerun-verdict.ts';
 import type { FinishedFacts, Misfits } from './rules/finished.ts';
 import type { ShardState } from '../ledger/rules/ledger.ts';
@@ -59,10 +58,8 @@ export const findLosses = async (
     store?.findLosses(epoch, finishedItems(states)),
   );
   if (faultOfMade === undefined) return stored ?? new Map();
-  return withDeclaredLosses(stored ?? new Map(), ports, states, {
-    ...search,
-    faultOf: faultOfMade,
-  });
+  const declared = { ...search, faultOf: faultOfMade };
+  return withDeclaredLosses(stored ?? new Map(), ports, states, declared);
 };
 
 const findMisfits = async (
@@ -88,19 +85,11 @@ export const judgeResults = async (
   today: Today,
 ): Promise<Judgement> => {
   const { revisions, files, programs, onAttempt } = today;
-  const declared = declaredByAttempts(revisions);
   const until = untilOf(states, today);
   return {
     ...jobRevisionOf(revisions),
     losses: await findLosses(ports, states, today),
-    ...(await readVerdicts(ports, states, {
-      revisions,
-      declared,
-      ...files,
-      programs,
-      until,
-      onAttempt,
-    })),
+    ...(await readVerdicts(ports, states, { revisions, ...files, programs, until, onAttempt })),
     misfits: await findMisfits(ports, states, today),
   };
 };

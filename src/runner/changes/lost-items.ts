@@ -6,6 +6,7 @@ import { shardOf, type ShardState } from '../ledger/rules/ledger.ts';
 import { isSelected } from '../ledger/rules/selection.ts';
 import { attemptsDigest } from '../ledger/rules/state-digest.ts';
 import type { LedgerPorts } from '../ledger/types.ts';
+import type { TakenLease } from '../ledger/rules/lease.ts';
 
 const NAMES_SHOWN = 3;
 
@@ -21,6 +22,13 @@ export const finishedItems = (states: readonly ShardState[]): FinishedItems => (
   done: () => doneItems(states),
   digest: () => attemptsDigest(states),
 });
+
+/** Whether this attempt is the result of a done item in the selection. */
+export const isKept = (states: readonly ShardState[], { item, token }: TakenLease): boolean => {
+  const { items, selection = 0 } = states[shardOf(item, states.length)] ?? {};
+  const state = items?.get(item);
+  return state?.phase === 'done' && state.grants === token && isSelected(state, selection);
+};
 
 export type LossKind = 'lost' | 'edited';
 
@@ -44,16 +52,13 @@ export const lossNotices = (
   states: readonly ShardState[],
   losses: LostAttempts,
 ): LossNotice[] => {
-  const shardWith = (item: string): ShardState =>
-    states[shardOf(item, states.length)] as ShardState;
-  const selected = [...losses].filter(([item, { token, loss }]) => {
-    const { items, selection } = shardWith(item);
-    const state = loss.state === 'lost' ? items.get(item) : undefined;
-    return state?.phase === 'done' && state.grants === token && isSelected(state, selection);
-  });
+  const selected = [...losses].filter(
+    ([item, { token, loss }]) => loss.state === 'lost' && isKept(states, { item, token }),
+  );
   const nameInLedger = (item: string): string => {
+    const shard = states[shardOf(item, states.length)] as ShardState;
     const query = { mentioning: [item], onDamage: (): void => undefined };
-    for (const { ending } of searchEnded(ports.directory, shardWith(item), query))
+    for (const { ending } of searchEnded(ports.directory, shard, query))
       if (ending.item === item && ending.result.name !== undefined) return ending.result.name;
     return item.slice(0, 12);
   };

@@ -3,25 +3,15 @@
  * `--makes`: a file that a command has created is gone, or an input has an earlier content again.
  */
 import type { Ending } from '../ledger/endings.ts';
-import { searchEnded, type FoundEnding } from '../ledger/ended-items.ts';
-import { shardOf, type ShardState } from '../ledger/rules/ledger.ts';
+import { visitEnded, type FoundEnding } from '../ledger/ended-items.ts';
+import type { ShardState } from '../ledger/rules/ledger.ts';
 import { isSelected } from '../ledger/rules/selection.ts';
-import { pacer } from '../../base/async/pacer.ts';
-import { withRetry } from '../../base/async/retry-policy.ts';
 import type { AttemptResult, ComparedPath } from '../../base/records/items/item.ts';
 import { escapeRawBytes } from '../../base/strings/bytes.ts';
 import { printable } from '../../base/strings/words.ts';
 import type { OutputChanges } from '../../base/ports/inputs.ts';
 import type { ReadPorts } from '../../base/async/record-reader.ts';
-
-const isKept = (
-  states: readonly ShardState[],
-  { item, token }: Pick<Ending, 'item' | 'token'>,
-): boolean => {
-  const { items, selection = 0 } = states[shardOf(item, states.length)] ?? {};
-  const state = items?.get(item);
-  return state?.phase === 'done' && state.grants === token && isSelected(state, selection);
-};
+import { isKept } from './lost-items.ts';
 
 const firstOf = (names: Iterable<string>): string | null => {
   const [first, ...more] = [...new Set(names)].toSorted();
@@ -75,17 +65,7 @@ const visitMentioning = async (
   mentioning: readonly string[],
   visit: (found: FoundEnding) => void,
 ): Promise<void> => {
-  const pace = pacer(ports.clock);
-  for (const shard of mentioning.length === 0 ? [] : states)
-    await withRetry(ports.directory, async () => {
-      for (const found of searchEnded(ports.directory, shard, {
-        mentioning,
-        onDamage: () => undefined,
-      })) {
-        visit(found);
-        await pace();
-      }
-    });
+  if (mentioning.length > 0) await visitEnded(ports, states, visit, () => ({ mentioning }));
 };
 
 /** The finished items that the run has not named, such as the other contents of its inputs. */
@@ -94,7 +74,7 @@ const unselectedIn = (states: readonly ShardState[]): Set<string> => {
   for (const { items, selection, earlier, setAside } of states) {
     for (const item of setAside) keys.add(item);
     if (earlier === 0) continue;
-    for (const [item, state] of items.doneWhere(() => true))
+    for (const [item, state] of items.doneWhere())
       if (!isSelected(state, selection)) keys.add(item);
   }
   return keys;

@@ -4,7 +4,6 @@
  * The dependencies are in the endings, which are long to read. So a master makes a mark before it stores
  * the first attempt with dependencies, and a job without the mark is not read.
  */
-import { pacer } from '../../base/async/pacer.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
 import type { PathsNow } from '../../base/ports/inputs.ts';
 import { capabilityMark } from '../../base/records/capabilities.ts';
@@ -19,25 +18,23 @@ import {
 import type { Program } from '../../base/records/record-kinds.ts';
 import { escapeRawBytes } from '../../base/strings/bytes.ts';
 import { isAtOrBelow } from '../../base/strings/paths.ts';
-import { searchEnded, type FoundEnding } from '../ledger/ended-items.ts';
+import { visitEnded, type FoundEnding } from '../ledger/ended-items.ts';
 import { shardOf, type ShardState } from '../ledger/rules/ledger.ts';
 import type { RevisionRequest } from '../ledger/rules/revisions.ts';
 import { exemptBy, PathRule, withDeclared } from './rules/path-rule.ts';
-import type { RerunVerdict } from '../ledger/rules/rerun-verdict.ts';
+import type { RerunVerdict, Doubts } from '../ledger/rules/rerun-verdict.ts';
 import { editedPrograms, hasSetup, isFromSetup } from '../ledger/rules/programs.ts';
 import { JobPaths, type ComparedAttempt } from './rules/job-paths.ts';
 import { isSelected } from '../ledger/rules/selection.ts';
 import type { LedgerPorts } from '../ledger/types.ts';
 import { listNames } from '../../base/async/record-reader.ts';
+import { declaredByAttempts } from '../../base/template/declared-paths.ts';
 
 type Ports = Pick<LedgerPorts, 'directory' | 'clock' | 'log'>;
 
 export interface Comparison extends PathsNow {
   /** All revisions of the job. The last one has the present command and programs. */
   readonly revisions: readonly RevisionRequest[];
-  /** What `--makes` now declares for the item of an attempt. */
-  readonly declared:
-    ((result: AttemptResult, item: string) => { path: string; kind: string }[]) | null;
   /** The programs after `--setup`. Default: those of the last revision, completed by `withLastSetup`. */
   readonly programs?: readonly Program[] | undefined;
   /** For each shard, the last transaction whose endings count. Default: all that were read. */
@@ -86,45 +83,27 @@ export const visitEndings = async (
   until: readonly number[],
   visit: (found: FoundEnding, paths: readonly ComparedPath[]) => Promise<void> | void,
 ): Promise<void> => {
-  const pace = pacer(ports.clock);
-  for (const shard of states)
-    await withRetry(ports.directory, async () => {
-      const all = searchEnded(ports.directory, shard, {
-        until: until[shard.shard] ?? 0,
-        checks: 'digest',
-        onDamage: ({ message }) => ports.log.warn({}, message),
-      });
-      for (const found of all) {
-        const { ending, state } = found;
-        const hasFailed =
-          state?.phase === 'failed' &&
-          state.cancelled !== true &&
-          ending.result.exitStatus !== null;
-        await visit(found, pathsOf(ending.result, hasFailed));
-        await pace();
-      }
-    });
+  const visitWithPaths = (found: FoundEnding): Promise<void> | void => {
+    const { ending, state } = found;
+    const hasFailed =
+      state?.phase === 'failed' && state.cancelled !== true && ending.result.exitStatus !== null;
+    return visit(found, pathsOf(ending.result, hasFailed));
+  };
+  await visitEnded(ports, states, visitWithPaths, ({ shard }) => ({
+    until: until[shard] ?? 0,
+    checks: 'digest',
+    onDamage: ({ message }) => ports.log.warn({}, message),
+  }));
 };
-
-/** Leaves out the attempts that have neither an edited nor a doubted path. */
-function* verdictsOn(
-  paths: JobPaths,
-  open: ReadonlyMap<string, ComparedAttempt>,
-): Generator<[string, RerunVerdict]> {
-  for (const [item, attempt] of open) {
-    const verdict = paths.verdictOn(attempt);
-    const { edited, doubted, unlisted, gone } = verdict;
-    if ([edited, doubted, unlisted, gone].flat().length > 0) yield [item, verdict];
-  }
-}
 
 /** The absolute paths that `--makes` exempts from the comparison of an attempt. */
 const exemptIn = (
   { ending: { item, result } }: FoundEnding,
   recorded: readonly ComparedPath[],
-  { declared, absolute }: Pick<Comparison, 'declared' | 'absolute'>,
+  declaredBy: ReturnType<typeof declaredByAttempts>,
+  { absolute }: PathsNow,
 ): string[] =>
-  (declared?.(result, item) ?? []).flatMap(({ path, kind }) =>
+  (declaredBy?.(result, item) ?? []).flatMap(({ path, kind }) =>
     kind === 'own' ? exemptBy(absolute(path), recorded, absolute) : [absolute(path)],
   );
 
@@ -187,6 +166,9 @@ export interface ComparedResults {
   readonly verdicts: Map<string, RerunVerdict>;
 }
 
+const listsAnyPath = ({ edited, doubted, unlisted, gone }: RerunVerdict & Doubts): boolean =>
+  [edited, doubted, unlisted, gone].flat().length > 0;
+
 export const readVerdicts = async (
   ports: Ports,
   states: readonly ShardState[],
@@ -208,6 +190,7 @@ export const readVerdicts = async (
   const isLineUnchanged = !isRebuilt && isCovered && !dropsDeclaration(revisions);
   if (isLineUnchanged && !(await isMarked(ports, first.epoch))) return compared;
   if (now.programs === undefined) programs = await withLastSetup(programs, ports, states, until);
+  const declaredBy = declaredByAttempts(now.revisions);
   const open = new Map<string, ComparedAttempt>();
   const revisionOf = ({ state }: FoundEnding): typeof last | null => {
     const revision = revisions[(state?.round ?? 0) - 1];
@@ -218,7 +201,7 @@ export const readVerdicts = async (
     const revision = revisionOf(found);
     await now.onAttempt?.(found, recorded);
     if (revision === null) return rule.noteWrites(recorded, null);
-    const declared = exemptIn(found, recorded, now);
+    const declared = exemptIn(found, recorded, declaredBy, now);
     compared.paths.noteUndeclared(noLongerDeclared(result, declared, now));
     const paths = withDeclared(recorded, declared, now.absolute);
     const differing = (await now.differing(paths)).filter(
@@ -251,6 +234,9 @@ export const readVerdicts = async (
       if (revisionOf(found) !== null)
         rule.noteReads(found.ending.item, paths, found.state?.phase !== 'failed');
     });
-  for (const found of verdictsOn(compared.paths, open)) verdicts.set(...found);
+  for (const [item, attempt] of open) {
+    const verdict = compared.paths.verdictOn(attempt);
+    if (listsAnyPath(verdict)) verdicts.set(item, verdict);
+  }
   return compared;
 };

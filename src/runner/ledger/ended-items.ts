@@ -6,6 +6,9 @@ import type { SharedDirectory } from '../../base/ports/directory.ts';
 import type { ItemState } from '../../base/records/items/item.ts';
 import { endingsBetween, type Ending, type EndingsQuery } from './endings.ts';
 import type { ShardState } from './rules/ledger.ts';
+import { pacer } from '../../base/async/pacer.ts';
+import type { ReadPorts } from '../../base/async/record-reader.ts';
+import { withRetry } from '../../base/async/retry-policy.ts';
 
 /** By default, the search covers all transactions that the shard's state has. */
 interface EndedQuery extends Partial<EndingsQuery> {
@@ -36,3 +39,25 @@ export function* searchEnded(
     yield { ending, state: state?.grants === ending.token ? state : null };
   }
 }
+
+/**
+ * Searches several shards, with retries and without delaying the heartbeat. `visit` may get an ending
+ * twice. Damaged files are skipped.
+ */
+export const visitEnded = async (
+  { directory, clock }: ReadPorts,
+  states: readonly ShardState[],
+  visit: (found: FoundEnding) => Promise<void> | void,
+  queryOf?: (shard: ShardState) => EndedQuery,
+): Promise<void> => {
+  const pace = pacer(clock);
+  for (const shard of states) {
+    const query = { onDamage: (): void => undefined, ...queryOf?.(shard) };
+    await withRetry(directory, async () => {
+      for (const found of searchEnded(directory, shard, query)) {
+        await visit(found);
+        await pace();
+      }
+    });
+  }
+};

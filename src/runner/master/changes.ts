@@ -16,7 +16,6 @@ import type { Membership } from './membership.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
 import { rerunVerdicts, type FinishedFacts } from '../changes/rules/finished.ts';
 import { lossNotices, withLossRemedy } from '../changes/lost-items.ts';
-import { declaredByAttempts } from '../../base/template/declared-paths.ts';
 import { isResident } from '../../base/template/resident.ts';
 import type { ConflictOf, ListedValues, OutputChanges } from '../../base/ports/inputs.ts';
 import type { Lease } from '../../base/records/items/item.ts';
@@ -32,7 +31,8 @@ import { usesNumber } from '../../base/template/expansion.ts';
 import type { RerunRule } from '../ledger/rules/selection.ts';
 import { lastListedSelection } from '../ledger/selection/selections.ts';
 import { plural } from '../../base/strings/words.ts';
-import { readNumbersInto } from '../ledger/selection/earlier-numbers.ts';
+import { visitEnded } from '../ledger/ended-items.ts';
+import { numberIn } from '../../base/records/items/values.ts';
 
 const LISTING_POLL_MS = 250;
 /** Bounds the wait for all inputs to be listed, because the listing of a watched directory never ends. */
@@ -120,8 +120,11 @@ export class Changes {
     const { pending, leased, setAside = 0 } = ledger.counts();
     this.wasInterrupted = pending + leased + setAside > 0 && ledger.states().some(hasUnfinished);
     if (reruns) await this.fill(ledger);
-    if (this.numbers !== undefined)
-      await readNumbersInto(this.numbers, this.firstMembership.ports, ledger.states());
+    if (this.numbers === undefined) return;
+    // The row of a done item lacks its number. A damaged ending must not prevent the rerun that replaces it.
+    await visitEnded(this.firstMembership.ports, ledger.states(), ({ ending, state }) => {
+      if (state !== null) this.numbers?.set(ending.item, numberIn(ending.result.parameters));
+    });
   }
 
   private async awaitSetup(): Promise<void> {
@@ -186,11 +189,9 @@ export class Changes {
     if (await isMarked(ports, view.epoch, 'doubts')) {
       await ledger.catchUp(ledger.owners.knownPositions());
       // The files were compared when the run began, or when their commands ended.
-      const { revisions } = this.revision();
       const comparison = {
-        revisions,
+        revisions: this.revision().revisions,
         programs: this.afterSetup,
-        declared: declaredByAttempts(revisions),
         ...ports.versions.compare(),
         differing: async () => [],
       };
