@@ -16,7 +16,6 @@ import {
 } from '../../../src/runner/ledger/rules/ledger.ts';
 import { prepare, type Request } from '../../../src/runner/ledger/rules/requests.ts';
 import {
-  SNAPSHOT,
   atOnce,
   decodeSnapshot,
   difference,
@@ -26,6 +25,7 @@ import {
 } from '../../../src/runner/ledger/rules/snapshot.ts';
 import { golden } from '../../support/golden.ts';
 import { incarnationOf, itemOf, newItem, someResult } from '../../support/ledger-world.ts';
+import { SNAPSHOT } from '../../../src/base/records/generated/snapshot.ts';
 
 const epoch = 'e'.repeat(64);
 const nonce = 'a'.repeat(32);
@@ -205,6 +205,12 @@ test('a roll stands last, alone, and names the segment that follows', (t) => {
     assert.equal(segmentStart(name), 0, name);
 });
 
+const bufferBytesOf = (value: unknown): number => {
+  if (ArrayBuffer.isView(value)) return value.byteLength;
+  if (typeof value !== 'object' || value === null) return 0;
+  return Object.values(value).reduce((sum: number, each) => sum + bufferBytesOf(each), 0);
+};
+
 test('the table of done items finds all of many, and tells what is not there', () => {
   const table = new DoneTable();
   const unnamed = { revision: 0, name: Buffer.alloc(16) };
@@ -217,12 +223,13 @@ test('the table of done items finds all of many, and tells what is not there', (
   assert.ok(!table.add({ id: idOf(7), token: 8, record: null, ...unnamed }));
   assert.equal(table.count, count);
   for (let index = 0; index < count; index++) {
-    const { token, record: kept } = table.row(table.find(itemOf(index)));
+    const { token, record: kept } = table.ending(table.find(itemOf(index)));
     assert.equal(token, index + 1);
-    assert.deepEqual(kept === null ? null : Buffer.from(kept), index % 3 ? null : idOf(index + 1));
+    assert.equal(kept, index % 3 ? '' : itemOf(index + 1));
   }
   assert.equal(table.find(itemOf(count)), -1);
-  assert.ok(table.bytes / count < 120, `${table.bytes / count} bytes for each`);
+  const bytes = bufferBytesOf(table) / count;
+  assert.ok(bytes > 60 && bytes < 120, `${bytes} bytes for each`);
 });
 
 test('an item table keeps of a done item its token and record', () => {

@@ -97,7 +97,7 @@ function* candidatesIn({ items }: ShardState, query: string): Generator<[string,
   yield* maybeMentioning(items, [mentionOf(query)]);
   const firstByte = Number.parseInt(query.slice(0, 2), 16);
   if (isIdPrefix(query))
-    yield* items.doneWhere((entry) => items.done.row(entry).id[0] === firstByte);
+    yield* items.doneWhere((entry) => items.done.keyStart(entry) >>> 24 === firstByte);
 }
 
 export const findItems = (states: readonly ShardState[], query: string): readonly FoundItem[] => {

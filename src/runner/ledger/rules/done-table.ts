@@ -47,10 +47,6 @@ class Pages {
     this.entryBytes = entryBytes;
   }
 
-  get bytes(): number {
-    return this.pages.length * PAGE_ROWS * this.entryBytes;
-  }
-
   pageOf(entry: number): DataView {
     const page = this.pages[Math.floor(entry / PAGE_ROWS)];
     check(page !== undefined, 'the page of an added entry exists');
@@ -136,11 +132,6 @@ export class DoneTable {
     return this.rows.count - this.stale;
   }
 
-  /** Memory in use, for measurements. */
-  get bytes(): number {
-    return this.rows.bytes + this.marks.bytes + this.records.bytes + this.index.bytes;
-  }
-
   /** The row number of an item, or -1. */
   find(item: string): number {
     return this.findKey(keyView(item), 0);
@@ -176,24 +167,12 @@ export class DoneTable {
     this.marks.write(this.entryFor(source, at, hasRecord), source, at + NAME_END);
   }
 
-  row(entry: number): DoneRow {
-    const row = this.rows.at(entry);
-    const record = this.recordOf(entry);
-    return {
-      id: row.subarray(0, KEY_BYTES),
-      token: row.readUInt32BE(KEY_BYTES),
-      record: record < 0 ? null : this.records.at(record),
-      revision: row.readUInt32BE(REVISION_AT),
-      name: row.subarray(NAME_AT, NAME_END),
-    };
-  }
-
   /** A writable view of a row's mark (row-mark.ts). */
   mark(entry: number): Buffer {
     return this.marks.at(entry);
   }
 
-  /** Like `row`, but several times as fast, because it makes no views. `record` is hex, or ''. */
+  /** `record` is hex, or '' if the item has no result. */
   ending(entry: number): { token: number; revision: number; record: string } {
     const [page, at] = [this.rows.pageOf(entry), this.rows.offsetOf(entry)];
     const record = this.recordOf(entry);

@@ -47,10 +47,6 @@ export class HashIndex {
   private slots = new Int32Array(2 * SLOTS_MIN);
   private count = 0;
 
-  get bytes(): number {
-    return this.slots.byteLength;
-  }
-
   /** The first row with this hash that passes the test, or -1. */
   find(hash: number, test?: (row: number) => boolean): number {
     const { slots } = this;

@@ -4,30 +4,20 @@
  */
 import { identityOf } from '../../../base/records/items/item-input.ts';
 import type { ItemState } from '../../../base/records/items/item.ts';
-
-/** The part of DoneTable that the index reads. */
-interface Rows {
-  readonly count: number;
-  find(item: string): number;
-  identityHash(entry: number): number;
-  row(entry: number): { readonly id: Uint8Array; readonly name: Uint8Array };
-}
-
-const viewOf = (bytes: Uint8Array): Buffer =>
-  Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+import type { DoneTable } from './done-table.ts';
 
 const keptIdentity = (state: ItemState | undefined): string | null =>
   state === undefined || state.phase === 'done' || state.adopted ? null : identityOf(state);
 
 export class IdentityIndex {
-  private readonly rows: Rows;
+  private readonly rows: DoneTable;
   private readonly kept = new Map<string, readonly string[]>();
   /** These hold 1 + a row number, or 0: the last row of each chain, and the row before each row. */
   private last = new Uint32Array(2);
   private previous = new Uint32Array(1);
   private indexedRows = 0;
 
-  constructor(rows: Rows, kept: ReadonlyMap<string, ItemState>) {
+  constructor(rows: DoneTable, kept: ReadonlyMap<string, ItemState>) {
     this.rows = rows;
     for (const [item, state] of kept) this.replace(item, undefined, state);
   }
@@ -55,10 +45,8 @@ export class IdentityIndex {
     for (let link = this.last[this.chainOf(digest.readUInt32BE(0))] ?? 0; link > 0;) {
       const entry = link - 1;
       link = this.previous[entry] ?? 0;
-      const { id, name } = this.rows.row(entry);
-      if (!digest.equals(name)) continue;
-      const key = viewOf(id).toString('hex');
-      if (this.rows.find(key) === entry) keys.push(key);
+      if (this.rows.hasIdentity(entry, digest) && this.rows.isNewest(entry))
+        keys.push(this.rows.key(entry));
     }
     return keys;
   }

@@ -146,7 +146,11 @@ export const claimItem = (
 };
 
 /** Returns null if `actor` holds the lease under `token`, and otherwise the refusal. */
-const refuseHolder = (item: ItemState, token: number, actor: Actor): Refusal | null => {
+const refuseHolder = (
+  item: ItemState,
+  token: number,
+  actor: Pick<Actor, 'incarnation'>,
+): Refusal | null => {
   if (token !== item.grants) return 'stale';
   switch (item.phase) {
     case 'leased':
@@ -224,21 +228,8 @@ export const releaseItem = (
  * Any process may revoke a lease. The grant uses no attempt, and its completion will be refused as
  * stale.
  */
-export const revokeItem = (item: ItemState, token: number): Step => {
-  if (token !== item.grants) return 'stale';
-  switch (item.phase) {
-    case 'leased':
-      return { ...item, phase: 'pending', owner: '', attempts: item.attempts - 1 };
-    case 'committing':
-      return 'conflict';
-    case 'done':
-    case 'failed':
-      return 'duplicate';
-    case 'pending':
-    case 'withdrawn':
-      return 'stale';
-  }
-};
+export const revokeItem = (item: ItemState, token: number): Step =>
+  refuseHolder(item, token, { incarnation: item.owner }) ?? unleaseItem(item);
 
 /** Consumes the next token, so that a current holder of the item is refused as stale. */
 export const cancelItem = (
@@ -277,17 +268,19 @@ export const revokedFrom = (
       : [],
   );
 
-export const leasesOf = (
-  state: { readonly leased: Iterable<string>; readonly items: Items },
-  owner: string,
-): TakenLease[] => {
+type LeasedItems = { readonly leased: Iterable<string>; readonly items: Items };
+
+const leasesWhere = (state: LeasedItems, isOwner: (owner: string) => boolean): TakenLease[] => {
   const found: TakenLease[] = [];
   for (const item of state.leased) {
     const held = state.items.get(item);
-    if (held?.owner === owner) found.push({ item, token: held.grants });
+    if (held !== undefined && isOwner(held.owner)) found.push({ item, token: held.grants });
   }
   return found;
 };
+
+export const leasesOf = (state: LeasedItems, owner: string): TakenLease[] =>
+  leasesWhere(state, (each) => each === owner);
 
 /** Whether a lease was revoked in transactions that were skipped by loading a snapshot. */
 export const wasRevokedSince = (after: ItemState | undefined, token: number): boolean =>
@@ -315,16 +308,11 @@ export const wasApplied = (
  */
 export const expiringWith = (
   { operations: [first] }: Pick<Transaction, 'operations'>,
-  state: { readonly leased: Iterable<string>; readonly items: Items },
+  state: LeasedItems,
 ): TakenLease[] => {
   if (first?.kind !== 'view') return [];
   const members = new Set(first.members);
-  const expiring: TakenLease[] = [];
-  for (const item of state.leased) {
-    const { owner, grants } = state.items.get(item) ?? { owner: '', grants: 0 };
-    if (owner !== '' && !members.has(owner)) expiring.push({ item, token: grants });
-  }
-  return expiring;
+  return leasesWhere(state, (owner) => !members.has(owner));
 };
 
 /**

@@ -167,6 +167,8 @@ export const shardOf = (item: string, shards: number): number =>
  */
 export class Draft {
   readonly changes = new Map<string, ItemState>();
+  /** The operations that a writer has appended. */
+  readonly operations: Operation[] = [];
   readonly base: ShardState;
   actor: Actor;
   selection: number;
@@ -234,6 +236,13 @@ export class Draft {
       this.failedBefore += 1;
     this.changes.set(operation.item, withRetention(item, operation, step));
     return null;
+  }
+
+  /** Like `apply`, and adds the operation to the transaction unless it is refused. */
+  append(operation: Operation): Refusal | null {
+    const refusal = this.apply(operation);
+    if (refusal === null) this.operations.push(operation);
+    return refusal;
   }
 
   /** Like `ItemTable.isNamed`, including the draft's changes. */

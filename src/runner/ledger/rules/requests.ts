@@ -114,7 +114,7 @@ export type Request =
   | {
       readonly kind: 'claim';
       readonly count: number;
-      readonly revision?: number;
+      readonly revision?: number | undefined;
       /** The default accepts every item. */
       readonly isWanted?: Choice;
     }
@@ -138,6 +138,8 @@ export type Request =
   | ({ readonly kind: 'retry'; readonly item: string } & Steered)
   /** Always writes, which proves that the writer has read the whole shard. */
   | OperationOf<'applied'>;
+
+export type RequestOf<Kind extends Request['kind']> = Extract<Request, { kind: Kind }>;
 
 export type Outcome =
   | { readonly kind: 'fence' }
@@ -296,7 +298,7 @@ export const prepare = (
   if (entering) draft.enterView(entry);
   if (!isOutside && !draft.actor.members.has(writer.incarnation))
     return { ok: false, view: writer.view, evicted: true };
-  const operations: Operation[] = [];
+  const { operations } = draft;
   const outcomes: Outcome[] = [];
   // A new selection must be written even without operations, or the writer would keep claiming the
   // old pending items.
@@ -309,14 +311,14 @@ export const prepare = (
     roomBytes -= cost.bytes;
     if ((room < 0 || roomBytes < 0) && outcomes.length > 0) break;
     if (request.kind === 'fence') fenced = true;
-    outcomes.push(prepareOne(draft, request, operations));
+    outcomes.push(prepareOne(draft, request));
   }
   if (entering && (fenced || operations.length > 0)) operations.unshift(entry);
   check(operations.length < TRANSACTION_OPERATIONS_MAX, 'a transaction has a bounded length');
   return { ok: true, operations, outcomes, draft };
 };
 
-const prepareOne = (draft: Draft, request: Request, operations: Operation[]): Outcome => {
+const prepareOne = (draft: Draft, request: Request): Outcome => {
   if (request.kind !== 'applied' && 'position' in request && request.position <= draft.applied)
     return request.kind === 'add'
       ? { kind: 'add', added: 0, again: 0, known: request.items.length, twins: [] }
@@ -325,26 +327,25 @@ const prepareOne = (draft: Draft, request: Request, operations: Operation[]): Ou
     case 'fence':
       return { kind: 'fence' };
     case 'applied':
-      draft.apply(request);
-      operations.push(request);
+      draft.append(request);
       return { kind: 'fence' };
     case 'add':
-      return prepareAdd(draft, request, operations);
+      return prepareAdd(draft, request);
     case 'keep':
     case 'keep-all':
-      return prepareKeep(draft, request, operations);
+      return prepareKeep(draft, request);
     case 'rank':
-      return prepareRank(draft, request.items, operations);
+      return prepareRank(draft, request.items);
     case 'claim':
-      return prepareClaim(draft, request, operations);
+      return prepareClaim(draft, request);
     case 'cancel':
-      return prepareCancel(draft, request, operations);
+      return prepareCancel(draft, request);
     case 'retry':
-      return prepareRetry(draft, request, operations);
+      return prepareRetry(draft, request);
     case 'retract':
-      return prepareRetract(draft, request, operations);
+      return prepareRetract(draft, request);
     case 'accept':
-      return prepareAccept(draft, request, operations);
+      return prepareAccept(draft, request);
     case 'complete':
     case 'commit':
     case 'finish':
@@ -353,31 +354,22 @@ const prepareOne = (draft: Draft, request: Request, operations: Operation[]): Ou
     case 'revoke':
     case 'withdraw':
     case 'miss':
-      return prepareMove(draft, request, operations);
+      return prepareMove(draft, request);
   }
 };
 
-const prepareKeep = (
-  draft: Draft,
-  request: Extract<Request, { kind: 'keep' | 'keep-all' }>,
-  operations: Operation[],
-): Outcome => {
+const prepareKeep = (draft: Draft, request: RequestOf<'keep' | 'keep-all'>): Outcome => {
   const { items } = draft.base;
   const keeps =
     request.kind === 'keep'
       ? request.named.keeps(items, draft.selection, request.share)
       : [keepOfAll(items, request.from)];
   for (const keep of keeps)
-    check(draft.apply(keep) === null, 'items are kept from an earlier selection');
-  operations.push(...keeps);
+    check(draft.append(keep) === null, 'items are kept from an earlier selection');
   return { kind: 'fence' };
 };
 
-const prepareAdd = (
-  draft: Draft,
-  { items, cancel, ...rule }: Extract<Request, { kind: 'add' }>,
-  operations: Operation[],
-): Outcome => {
+const prepareAdd = (draft: Draft, { items, cancel, ...rule }: RequestOf<'add'>): Outcome => {
   let added = 0;
   let again = 0;
   const twins: NewItem[] = [];
@@ -395,10 +387,9 @@ const prepareAdd = (
     if (operation === null) continue;
     if (operation.kind === 'add') added++;
     if (operation.kind === 'again') again++;
-    check(draft.apply(operation) === null, 'an item can be added, selected or run again');
-    operations.push(operation);
+    check(draft.append(operation) === null, 'an item can be added, selected or run again');
     if (cancel !== undefined && (known?.selection ?? 0) <= cancel.selection)
-      prepareCancel(draft, { kind: 'cancel', item: item.item, ...cancel }, operations);
+      prepareCancel(draft, { kind: 'cancel', item: item.item, ...cancel });
   }
   return { kind: 'add', added, again, known: items.length - added - again - twins.length, twins };
 };
@@ -447,37 +438,27 @@ export const selectedInput = (
   return !isKnown && items.isDoneAs(item, identityOf(found)) ? inputOf(found) : null;
 };
 
-const prepareRank = (draft: Draft, items: readonly NewItem[], operations: Operation[]): Outcome => {
+const prepareRank = (draft: Draft, items: readonly NewItem[]): Outcome => {
   for (const { item, rank = 0 } of items) {
     const known = draft.get(item);
     const isOpen = known?.phase === 'pending' || known?.phase === 'leased';
     if (!isOpen || known.rank !== undefined || !isSelected(known, draft.selection)) continue;
     const operation: Operation = { kind: 'select', item, input: inputOf({ ...known, rank }) };
-    check(draft.apply(operation) === null, 'a known item can be selected');
-    operations.push(operation);
+    check(draft.append(operation) === null, 'a known item can be selected');
   }
   return { kind: 'fence' };
 };
 
-const prepareCancel = (
-  draft: Draft,
-  { item, reason, position }: Extract<Request, { kind: 'cancel' }>,
-  operations: Operation[],
-): Outcome => {
+const prepareCancel = (draft: Draft, { item, reason, position }: RequestOf<'cancel'>): Outcome => {
   const state = draft.get(item);
   if (state === undefined) return { kind: 'refused', refusal: 'unknown' };
   const mark = position === undefined ? {} : { request: position };
   const operation: Operation = { kind: 'cancel', item, token: state.grants, reason, ...mark };
-  if (draft.apply(operation) !== null) return { kind: 'refused', refusal: 'conflict' };
-  operations.push(operation);
+  if (draft.append(operation) !== null) return { kind: 'refused', refusal: 'conflict' };
   return { kind: 'cancel', wasLeased: state.phase === 'leased' };
 };
 
-const prepareRetry = (
-  draft: Draft,
-  { item, position }: Extract<Request, { kind: 'retry' }>,
-  operations: Operation[],
-): Outcome => {
+const prepareRetry = (draft: Draft, { item, position }: RequestOf<'retry'>): Outcome => {
   const state = draft.get(item);
   if (state === undefined) return { kind: 'refused', refusal: 'unknown' };
   // A stored request may be applied when the next run has not selected the item yet.
@@ -491,15 +472,19 @@ const prepareRetry = (
     token: state.grants,
     ...(position === undefined ? {} : { request: position }),
   };
-  check(draft.apply(operation) === null, 'a failed item can be run again');
-  operations.push(operation);
+  check(draft.append(operation) === null, 'a failed item can be run again');
   return { kind: 'moved', phase: 'pending' };
+};
+
+const appendClaim = (draft: Draft, item: string, token: number, revision?: number): void => {
+  const about = revision === undefined ? {} : { round: revision };
+  const refusal = draft.append({ kind: 'claim', item, token, ...about });
+  check(refusal === null, 'a pending item can be claimed');
 };
 
 const prepareClaim = (
   draft: Draft,
-  { count, revision, isWanted = () => true }: Extract<Request, { kind: 'claim' }>,
-  operations: Operation[],
+  { count, revision, isWanted = () => true }: RequestOf<'claim'>,
 ): Outcome => {
   const chosen: (readonly [string, ItemState])[] = [];
   if (count > 0)
@@ -510,14 +495,7 @@ const prepareClaim = (
   const leases: Lease[] = [];
   for (const [item, state] of chosen) {
     const token = nextToken(state);
-    const operation: Operation = {
-      kind: 'claim',
-      item,
-      token,
-      ...(revision === undefined ? {} : { round: revision }),
-    };
-    check(draft.apply(operation) === null, 'a pending item can be claimed');
-    operations.push(operation);
+    appendClaim(draft, item, token, revision);
     const { losses, interruptions, overruns, exhausted } = state;
     leases.push({
       item,
@@ -534,40 +512,29 @@ const prepareClaim = (
 };
 
 /** Only its holder can withdraw an open item, so the writer claims it first. */
-const prepareRetract = (
-  draft: Draft,
-  { item, token }: Extract<Request, { kind: 'retract' }>,
-  operations: Operation[],
-): Outcome => {
+const prepareRetract = (draft: Draft, { item, token }: RequestOf<'retract'>): Outcome => {
   const claim: Operation = { kind: 'claim', item, token: token + 1 };
-  if (draft.apply(claim) !== null) return { kind: 'refused', refusal: 'stale' };
-  operations.push(claim);
-  return prepareMove(draft, { kind: 'withdraw', item, token: token + 1 }, operations);
+  if (draft.append(claim) !== null) return { kind: 'refused', refusal: 'stale' };
+  return prepareMove(draft, { kind: 'withdraw', item, token: token + 1 });
 };
 
 const prepareAccept = (
   draft: Draft,
-  { item, token, input, revision, ending }: Extract<Request, { kind: 'accept' }>,
-  operations: Operation[],
+  { item, token, input, revision, ending }: RequestOf<'accept'>,
 ): Outcome => {
   const state = draft.get(item);
   const isDone = state?.phase === 'done';
   const isOpen = state?.phase === 'pending' && isSelected(state, draft.selection);
   if (!(isDone || isOpen) || nextToken(state) !== token)
     return { kind: 'refused', refusal: 'stale' };
-  const steps: Operation[] = [
-    ...(isDone ? [{ kind: 'again' as const, item, ...inputOf(input), token: state.grants }] : []),
-    { kind: 'claim', item, token, ...(revision !== undefined && { round: revision }) },
-  ];
-  for (const step of steps)
-    check(draft.apply(step) === null, 'a done or pending item can be claimed');
-  operations.push(...steps);
-  return prepareMove(draft, ending, operations);
+  if (isDone) draft.append({ kind: 'again', item, ...inputOf(input), token: state.grants });
+  appendClaim(draft, item, token, revision);
+  return prepareMove(draft, ending);
 };
 
 type Move = Exclude<Extract<Request, { token: number }>, { kind: 'retract' | 'accept' }>;
 
-const prepareMove = (draft: Draft, request: Move, operations: Operation[]): Outcome => {
+const prepareMove = (draft: Draft, request: Move): Outcome => {
   const prior = draft.get(request.item);
   // The same commit is repeated after a lost answer, so it succeeds without a write.
   if (
@@ -582,7 +549,7 @@ const prepareMove = (draft: Draft, request: Move, operations: Operation[]): Outc
     request.kind === 'fail'
       ? { ...request, final: prior !== undefined && prior.attempts >= request.limit }
       : request;
-  const refusal = draft.apply(operation);
+  const refusal = draft.append(operation);
   if (refusal !== null) {
     check(
       refusal !== 'not-pending' && refusal !== 'wrong-token' && refusal !== 'wrong-limit',
@@ -590,7 +557,6 @@ const prepareMove = (draft: Draft, request: Move, operations: Operation[]): Outc
     );
     return { kind: 'refused', refusal };
   }
-  operations.push(operation);
   const after = draft.get(request.item)?.phase;
   check(after !== undefined && after !== 'leased', 'a move ends the lease');
   return { kind: 'moved', phase: after };

@@ -29,8 +29,6 @@ import {
   type ParsedLines,
 } from './snapshot-lines.ts';
 
-export { SNAPSHOT };
-
 /** Runs all steps without a pause. */
 export const atOnce = <T>(steps: Generator<void, T>): T => {
   let step = steps.next();
