@@ -60,8 +60,7 @@ export class Adoption {
       rank === RANKS.edge &&
       ledger.claims.isNear(shardOf(item, shards)) &&
       !ledger.claims.hasFirstRank();
-    const isDue = (each: NewItem): boolean =>
-      ledger.owners.isOwn(shardOf(each.item, shards)) || isRunHere(each);
+    const isDue = (each: NewItem): boolean => ledger.owners.ownsItem(each.item) || isRunHere(each);
     const items = itemsOf(inputs);
     this.#deferred.push(...items.filter((item) => !isDue(item)));
     return this.#add(items.filter(isDue));

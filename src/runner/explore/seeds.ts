@@ -15,7 +15,6 @@
  * many batches at once as it has workers.
  */
 import { hasReadOwnShards } from '../ledger/rules/shard-owners.ts';
-import { shardOf } from '../ledger/rules/ledger.ts';
 import { positionOf } from '../ledger/rules/order.ts';
 import { contentOf, openedItemOf, type NewItem } from '../ledger/rules/requests.ts';
 import type {
@@ -152,9 +151,8 @@ export class Seeds {
 
   #nextBatch(): NewItem[] {
     const { ledger } = this.#context;
-    const shards = ledger.states().length;
     const isDue = ({ item }: NewItem): boolean =>
-      ledger.owners.isOwn(shardOf(item, shards)) && ledger.item(item)?.phase !== 'done';
+      ledger.owners.ownsItem(item) && ledger.item(item)?.phase !== 'done';
     if (this.#waiting.length === 0) this.#search();
     let bytes = 0;
     const fitting = this.#waiting

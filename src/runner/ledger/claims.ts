@@ -12,13 +12,19 @@ import { lossesAlone } from './rules/lease.ts';
 import { OpenRetries } from './rules/open-retries.ts';
 import { inStartOrder, priorityOf, sharesOf } from './rules/order.ts';
 import { Draft, claimableIn, type Choice, type ShardState } from './rules/ledger.ts';
-import { REQUEST_OPERATIONS_MAX, type Outcome, type Request } from './rules/requests.ts';
+import {
+  REQUEST_OPERATIONS_MAX,
+  type Outcome,
+  type Request,
+  type RequestOf,
+} from './rules/requests.ts';
 import { RetryWaits } from './rules/retry-waits.ts';
 import type { ItemState, Lease } from '../../base/records/items/item.ts';
 import { MASTERS_INLINE_MAX } from '../../base/records/limits.ts';
 import type { Transaction } from '../../base/records/record-kinds.ts';
 import type { ShardOwners } from './shard-owners.ts';
 import type { ShardLog } from './shard/shard.ts';
+import type { LedgerOptions, LedgerView } from './types.ts';
 
 /**
  * `alone` claims items that must run alone. `trial` claims items that have an attempt left after
@@ -36,12 +42,7 @@ export interface ClaimLimits {
   newBudget(): (item: ItemState) => boolean;
 }
 
-export interface ClaimContext {
-  readonly incarnation: string;
-  readonly host: string;
-  readonly maxAttempts: number;
-  readonly retryDelaysMs: readonly number[];
-  readonly revision: number | undefined;
+export interface ClaimContext extends Omit<LedgerOptions, keyof LedgerView> {
   readonly clock: Clock;
   readonly members: () => ReadonlySet<string>;
   readonly owners: ShardOwners;
@@ -93,7 +94,7 @@ export class Claims {
 
   constructor(context: ClaimContext) {
     this.context = context;
-    this.waits = new RetryWaits(context.clock, context.host, context.retryDelaysMs);
+    this.waits = new RetryWaits(context.clock, context.host ?? '', context.retryDelaysMs ?? []);
   }
 
   /** Call this before each transaction is applied. */
@@ -121,14 +122,10 @@ export class Claims {
    */
   recordFailure(
     name: string,
-    {
-      reason,
-      said = '',
-      result,
-      exhausted,
-    }: Pick<Extract<Request, { kind: 'fail' }>, 'reason' | 'said' | 'result' | 'exhausted'>,
+    failed: Pick<RequestOf<'fail'>, 'reason' | 'said' | 'result' | 'exhausted'>,
     isOfHost = false,
   ): void {
+    const { reason, said = '', result, exhausted } = failed;
     if (result === undefined || exhausted !== undefined) return;
     const failure = { name, reason, said };
     this.health.recordFailure(this.context.incarnation, failure, result.durationMs, isOfHost);
@@ -181,10 +178,11 @@ export class Claims {
   }
 
   private shardsKnownToHold(isWanted: Choice): ShardLog[] {
-    const { owners, incarnation } = this.context;
-    return owners.inOrder.filter(
-      ({ state }) => claimableIn(state, incarnation, { count: 1, isWanted }) > 0,
-    );
+    return this.context.owners.inOrder.filter((log) => this.claimable(log, isWanted) > 0);
+  }
+
+  private claimable({ state }: ShardLog, isWanted: Choice, most = 1): number {
+    return claimableIn(state, this.context.incarnation, { count: most, isWanted });
   }
 
   /**
@@ -210,14 +208,10 @@ export class Claims {
   isHeldOrDeferred(item: string, state: ItemState): boolean {
     const { incarnation, members, clock } = this.context;
     if (state.phase !== 'pending') return state.phase === 'leased' && state.owner === incarnation;
+    const actor = { incarnation, members: members() };
     return (
       this.waits.isWaiting(item, state, clock.now()) ||
-      this.health.isForOthers(
-        item,
-        { incarnation, members: members() },
-        clock.now(),
-        this.retryWaitDurations,
-      )
+      this.health.isForOthers(item, actor, clock.now(), this.retryWaitDurations)
     );
   }
 
@@ -257,7 +251,7 @@ export class Claims {
   private shardsToHelp(isWanted: Choice): ShardLog[] {
     const { owners, clock } = this.context;
     if (this.helped !== null && this.mayHold(this.helped, isWanted)) return [this.helped];
-    if (owners.all?.pendingIn.length === 0) this.waitingSinceMs = null;
+    if (owners.viewReport?.pendingIn.length === 0) this.waitingSinceMs = null;
     const logs = owners.byBacklog.filter((log) => this.mayHold(log, isWanted));
     const log = shardToHelp(logs, owners.rank);
     if (log === undefined) return [];
@@ -279,7 +273,7 @@ export class Claims {
   private mayHold(log: ShardLog, isWanted: Choice): boolean {
     const hint = this.context.owners.hintOf(log);
     if (hint !== null && hint.number > log.state.number) return hint.hasPending;
-    return claimableIn(log.state, this.context.incarnation, { count: 1, isWanted }) > 0;
+    return this.claimable(log, isWanted) > 0;
   }
 
   get isFailing(): boolean {
@@ -302,23 +296,20 @@ export class Claims {
     const { incarnation, owners, revision, submit } = this.context;
     const isWanted = this.choiceOf(filter);
     const logs = owners.inOrder;
-    const claimable = ({ state }: ShardLog, most: number): number =>
-      claimableIn(state, incarnation, { count: most, isWanted });
     const leases: Lease[] = [];
     // A failed claim updates the state, so each turn chooses from newer information.
     for (let turn = 0; turn <= logs.length && leases.length === 0; turn++) {
       const submitted: Promise<Outcome>[] = [];
       const found = await (filter === 'retry'
         ? this.shardsWithRetries(isWanted)
-        : this.shardsWithItems({ count, claimable, isWanted }));
+        : this.shardsWithItems(count, isWanted));
       const queues = found.map(({ state }) => new Draft(state, incarnation).pending(isWanted));
       const admits = filter === 'too-large' ? undefined : this.limits?.newBudget();
       const shares = sharesOf(queues, { count, fewQueues: isBulk && owners.masters > 1, admits });
       for (const [index, log] of found.entries()) {
         const share = Math.min(shares[index] ?? 0, REQUEST_OPERATIONS_MAX);
         if (share <= 0) continue;
-        const about = revision === undefined ? {} : { revision };
-        submitted.push(submit(log, { kind: 'claim', count: share, isWanted, ...about }));
+        submitted.push(submit(log, { kind: 'claim', count: share, isWanted, revision }));
       }
       if (submitted.length === 0) break;
       for (const outcome of await Promise.all(submitted)) {
@@ -335,15 +326,10 @@ export class Claims {
    * `count` items. Other shards are refreshed first: a claim on a stale state would be synced and
    * refused while the shard's owner waits for the lock.
    */
-  private async shardsWithItems(about: {
-    readonly count: number;
-    readonly claimable: (log: ShardLog, most: number) => number;
-    readonly isWanted: Choice;
-  }): Promise<ShardLog[]> {
-    const { count, claimable, isWanted } = about;
+  private async shardsWithItems(count: number, isWanted: Choice): Promise<ShardLog[]> {
     const logs = this.candidateShards(isWanted);
     const preferred = logs.filter(
-      (log) => this.context.owners.prefers(log.state.shard) && claimable(log, 1) > 0,
+      (log) => this.context.owners.prefers(log.state.shard) && this.claimable(log, isWanted) > 0,
     );
     if (preferred.length > 0)
       return [...preferred, ...(await this.betterThan(preferred, isWanted))];
@@ -352,7 +338,7 @@ export class Claims {
     for (const log of this.nearestFirst(logs)) {
       if (open <= 0) break;
       if (!(await this.catchUp(log))) continue;
-      const held = claimable(log, open);
+      const held = this.claimable(log, isWanted, open);
       if (held > 0) found.push(log);
       open -= held;
       if (this.isLargeView) break;

@@ -24,7 +24,7 @@ import type {
 } from '../../base/records/items/item.ts';
 import { isFollower } from '../../base/records/items/input-share.ts';
 import { leasesOf } from './rules/lease.ts';
-import type { WorkReport } from './rules/shard-owners.ts';
+import type { WorkReport, ViewRank } from './rules/shard-owners.ts';
 import { committingIn, failedIn, ledgerDigest, type FailedItem } from './rules/counts.ts';
 import {
   SHARDS_MAX,
@@ -58,6 +58,11 @@ export type { AttemptResult, Lease, Moved };
 
 const LARGE_ITEMS = 100_000;
 
+const rankIn = ({ view, members }: LedgerView, incarnation: string): ViewRank => {
+  invariant(members.includes(incarnation), 'the writer is a member of its view');
+  return { rank: members.indexOf(incarnation), size: members.length, view };
+};
+
 export class Ledger {
   readonly counters: LedgerCounters = freshCounters();
   readonly #options: LedgerOptions;
@@ -69,8 +74,6 @@ export class Ledger {
   readonly owners: ShardOwners;
   /** In rank order. */
   #members: ReadonlySet<string>;
-  #rank: number;
-  #size: number;
   #view: number;
   /** The last view in which this master fenced its own shards. */
   #fenced = 0;
@@ -90,25 +93,18 @@ export class Ledger {
   #end: Error | null = null;
 
   constructor(options: LedgerOptions, ports: LedgerPorts) {
-    const { shards, epoch, members, incarnation, view } = options;
+    const { shards, members, incarnation, view } = options;
     invariant(Number.isInteger(shards) && shards >= 1 && shards <= SHARDS_MAX, 'shards in range');
     this.#options = options;
     this.#ports = ports;
     this.#members = new Set(members);
-    this.#rank = members.indexOf(incarnation);
-    this.#size = members.length;
     this.#view = view;
     this.batch = new CommitBatch(ports.clock, options.batchDelayMs ?? (() => 0));
-    invariant(this.#rank >= 0, 'the writer is a member of its view');
     this.lost = new LostLeases(incarnation, ports.clock);
     const context: LedgerContext = {
+      ...options,
       ports,
-      epoch,
-      shards,
-      incarnation,
       snapshotEvery: options.snapshotEvery ?? SNAPSHOT_EVERY_DEFAULT,
-      stretchBytes: options.stretchBytes,
-      packedItemsMin: options.packedItemsMin,
       lockTimeoutMs: options.lockTimeoutMs ?? LOCK_TIMEOUT_MS,
       visibilityTimeoutMs: options.visibilityTimeoutMs ?? VISIBILITY_TIMEOUT_MS,
       counters: this.counters,
@@ -116,12 +112,11 @@ export class Ledger {
       batchDelay: (queued) =>
         queued.every(({ request }) => isBatchable(request, options)) ? this.batch.wait() : null,
       halted: () => this.#freezes.size > 0 || this.#unopened !== null || this.#end !== null,
-      mayPublish: options.mayPublish ?? (() => true),
       ended: () => this.#end,
-      fail: (error) => this.#fail(error),
+      fail: (error) => this.abandon(error),
       beforeApply: (transaction, state) => {
         this.lost.note(transaction, state);
-        this.addedInputs.note(transaction, this.#size === 1);
+        this.addedInputs.note(transaction, this.owners.masters === 1);
         this.claims.note(transaction, state);
       },
       onSnapshotLoaded: (before, after) => {
@@ -133,7 +128,7 @@ export class Ledger {
     };
     const writer: Writer = { incarnation, view, members, selection: options.selection ?? 0 };
     this.#logs = Array.from({ length: shards }, (_, shard) => new ShardLog(context, shard, writer));
-    this.owners = new ShardOwners(this.#logs, { rank: this.#rank, size: this.#size, view });
+    this.owners = new ShardOwners(this.#logs, rankIn(options, incarnation));
     this.selector = new Selector(options, {
       log: ports.log,
       logs: this.#logs,
@@ -141,11 +136,7 @@ export class Ledger {
       submit: (shard, request) => this.#submit(this.#log(shard), request),
     });
     this.claims = new Claims({
-      incarnation,
-      host: options.host ?? '',
-      retryDelaysMs: options.retryDelaysMs ?? [],
-      maxAttempts: options.maxAttempts,
-      revision: options.revision,
+      ...options,
       clock: ports.clock,
       members: () => this.#members,
       owners: this.owners,
@@ -170,14 +161,14 @@ export class Ledger {
       this.#openIfNeeded();
       const isEmpty = this.#unopened !== null;
       const isNew = isEmpty || (this.#members.has(origin) && this.isFounder);
-      const isDeferred = isNew || isFollower(this.#rank);
+      const isDeferred = isNew || isFollower(this.owners.rank);
       for (const log of this.#logs)
         await log.recover(origin, isEmpty || (isDeferred && !this.owners.isOwn(log.state.shard)));
       for (const { state } of this.#logs) this.claims.waits.noteSnapshot(state);
       if (isNew || !isDeferred)
         this.addedInputs.begin(this.#members.has(origin) ? 0 : this.selector.count);
     } catch (error) {
-      this.#fail(error);
+      this.abandon(error);
       throw error;
     }
     await this.fence();
@@ -196,7 +187,7 @@ export class Ledger {
       this.#openingView = this.#view;
       opener.open(this.#unopened, this.#view).then(
         () => this.#openIfNeeded(),
-        (error: unknown) => this.#fail(error),
+        (error: unknown) => this.abandon(error),
       );
     }
   }
@@ -234,11 +225,8 @@ export class Ledger {
     const { incarnation } = this.#options;
     this.#view = view.view;
     this.#members = new Set(view.members);
-    this.#rank = view.members.indexOf(incarnation);
-    this.#size = view.members.length;
-    invariant(this.#rank >= 0, 'the writer is a member of its view');
     this.selector.selection = view.selection ?? 0;
-    this.owners.enterView({ rank: this.#rank, size: this.#size });
+    this.owners.enterView(rankIn(view, incarnation));
     for (const log of this.#logs) log.enterView({ incarnation, ...view });
     this.#openIfNeeded();
   }
@@ -275,8 +263,8 @@ export class Ledger {
     return this.#logs.map((log) => log.state.number);
   }
 
-  /** Reads each shard up to a position that is known to exist. */
-  async catchUp(positions: readonly number[]): Promise<void> {
+  /** Reads each shard up to a position that is known to exist. By default, that is the highest one. */
+  async catchUp(positions: readonly number[] = this.owners.knownPositions()): Promise<void> {
     invariant(positions.length === this.#logs.length, 'one position per shard');
     this.#checkAlive();
     for (const [shard, position] of positions.entries()) await this.#log(shard).readUntil(position);
@@ -353,8 +341,7 @@ export class Ledger {
   }
 
   /** Ends an attempt that has no result to publish. */
-  complete(lease: LeaseName, result: AttemptResult): Promise<Moved> {
-    const { item, token } = lease;
+  complete({ item, token }: LeaseName, result: AttemptResult): Promise<Moved> {
     return this.#move({ kind: 'complete', item, token, result });
   }
 
@@ -381,14 +368,13 @@ export class Ledger {
    * Records that the result is published and durable. Also finishes the commit of a master that has
    * left.
    */
-  finishCommit(lease: LeaseName): Promise<Moved> {
-    const { item, token } = lease;
+  finishCommit({ item, token }: LeaseName): Promise<Moved> {
     return this.#move({ kind: 'finish', item, token });
   }
 
   /** Returns the item to pending, or fails it if no attempt is left or `final` is set. */
   fail(
-    lease: LeaseName,
+    { item, token }: LeaseName,
     reason: string,
     options: Pick<OperationOf<'fail'>, 'said' | 'result' | 'exhausted'> & {
       readonly final?: boolean;
@@ -398,10 +384,9 @@ export class Ledger {
       readonly delayMs?: number;
     } = {},
   ): Promise<Moved> {
-    const { item, token } = lease;
     const { final = false, said = '', result, exhausted, delayMs = 0 } = options;
     const limit = final ? 1 : (options.limit ?? this.#options.maxAttempts);
-    const request: Extract<Request, { kind: 'fail' }> = {
+    return this.#move({
       kind: 'fail',
       item,
       token,
@@ -411,23 +396,20 @@ export class Ledger {
       ...(result === undefined ? {} : { result }),
       ...(delayMs === 0 ? {} : { delay: this.claims.waits.delayOf(delayMs) }),
       ...(exhausted === undefined ? {} : { exhausted }),
-    };
-    return this.#move(request);
+    });
   }
 
   /**
    * Records that this master cannot find the input. Once every member has missed it, the item fails
    * or is set aside.
    */
-  miss(lease: LeaseName, reason: string, setsAside = false): Promise<Moved> {
-    const { item, token } = lease;
+  miss({ item, token }: LeaseName, reason: string, setsAside = false): Promise<Moved> {
     const end = setsAside ? ({ setAside: true } as const) : {};
     return this.#move({ kind: 'miss', item, token, reason: boundedText(reason), ...end });
   }
 
   /** Returns an item whose command may have started to pending without using an attempt. */
-  release(lease: LeaseName, interrupted?: Interruption): Promise<Moved> {
-    const { item, token } = lease;
+  release({ item, token }: LeaseName, interrupted?: Interruption): Promise<Moved> {
     return this.#move({ kind: 'release', item, token, ...(interrupted && { interrupted }) });
   }
 
@@ -510,7 +492,7 @@ export class Ledger {
 
   /** Rejects queued requests, and waits for writes in progress. */
   async stop(): Promise<void> {
-    this.#fail(new FlockstepError('E_INTERRUPTED', 'the ledger was stopped'));
+    this.abandon(new FlockstepError('E_INTERRUPTED', 'the ledger was stopped'));
     await Promise.all(this.#logs.map((log) => log.settled()));
     await Promise.all(this.#logs.map((log) => log.compacted()));
   }
@@ -518,14 +500,10 @@ export class Ledger {
   /**
    * Stops writing after a control failure. A transaction that is being linked may still succeed.
    */
-  abandon(cause: Error): void {
-    this.#fail(cause);
-  }
-
-  #fail(error: unknown): void {
+  abandon(error: unknown): void {
     if (this.#end !== null) return;
     this.#end = error instanceof Error ? error : new Error(String(error));
-    for (const log of this.#logs) log.wake();
+    this.wake();
   }
 
   #checkAlive(): void {

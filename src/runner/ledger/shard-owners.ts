@@ -25,7 +25,7 @@ import { countsOf, firstOpenIn } from './rules/counts.ts';
 import type { LedgerCounts } from '../../base/records/items/item.ts';
 import { isMapCall } from '../../base/records/items/map-call.ts';
 import { MASTERS_INLINE_MAX } from '../../base/records/limits.ts';
-import type { ShardState } from './rules/ledger.ts';
+import { shardOf, type ShardState } from './rules/ledger.ts';
 import type { ShardLog } from './shard/shard.ts';
 
 /** What is reported about a shard that another member owns. */
@@ -52,14 +52,15 @@ export class ShardOwners {
    */
   private readonly shared: number;
   rank = 0;
-  private size = 1;
+  /** The number of members in the view. */
+  masters = 1;
   /**
    * The work reports by rank; null until a member reports in this view. Only root reads those of
    * all members.
    */
   reports: readonly (WorkReport | null)[] = [];
   /** Root's report on all members in this view. */
-  private viewReport: ViewReport | null = null;
+  viewReport: ViewReport | null = null;
   private readonly reportedPositions: number[];
   /**
    * True once this master has fenced its own shards in this view, so that their states are current.
@@ -76,7 +77,7 @@ export class ShardOwners {
 
   enterView({ rank, size }: { readonly rank: number; readonly size: number }): void {
     this.rank = rank;
-    this.size = size;
+    this.masters = size;
     this.reports = [];
     this.viewReport = null;
     this.isFenced = false;
@@ -88,7 +89,7 @@ export class ShardOwners {
    * which it already works.
    */
   forgetPending(): void {
-    if (this.size <= MASTERS_INLINE_MAX) return;
+    if (this.masters <= MASTERS_INLINE_MAX) return;
     const isInUse = (shard: number): boolean =>
       this.prefers(shard) || Number.isFinite(this.logs[shard]?.writtenAtMs);
     this.viewReport &&= {
@@ -101,13 +102,12 @@ export class ShardOwners {
     this.isFenced = true;
   }
 
-  /** The number of members in the view. */
-  get masters(): number {
-    return this.size;
+  isOwn(shard: number): boolean {
+    return shardOwner(shard, this.masters) === this.rank;
   }
 
-  isOwn(shard: number): boolean {
-    return shardOwner(shard, this.size) === this.rank;
+  ownsItem(item: string): boolean {
+    return this.isOwn(shardOf(item, this.logs.length));
   }
 
   /** A master claims first in its own shards or, if it owns none, in one of another member. */
@@ -202,12 +202,12 @@ export class ShardOwners {
     silent: readonly number[] = [],
   ): Pick<WorkReport, 'totals' | 'all'> {
     const totals = this.counts();
-    const reports = Array.from({ length: this.size }, (_, rank) => this.reports[rank] ?? null);
+    const reports = Array.from({ length: this.masters }, (_, rank) => this.reports[rank] ?? null);
     reports[this.rank] = own;
     for (const rank of silent)
       reports[rank] &&= withUnreadPending(reports[rank], this.knownPositions(), {
         rank,
-        size: this.size,
+        size: this.masters,
       });
     const listing = completeListing(reports.map((report) => report?.listing)) ?? this.listing;
     this.listing = listing;
@@ -222,15 +222,10 @@ export class ShardOwners {
    * the masters that work there would leave, and each would read another log.
    */
   private unreported(reports: readonly (WorkReport | null)[]): number[] {
-    if (this.size <= MASTERS_INLINE_MAX) return [];
+    if (this.masters <= MASTERS_INLINE_MAX) return [];
     return [...this.logs.keys()].filter(
-      (shard) => reports[shardOwner(shard, this.size)]?.home === undefined,
+      (shard) => reports[shardOwner(shard, this.masters)]?.home === undefined,
     );
-  }
-
-  /** The latest report on all members that this master has. */
-  get all(): ViewReport | null {
-    return this.viewReport;
   }
 
   /**
@@ -260,7 +255,7 @@ export class ShardOwners {
 
   private sum(): LedgerCounts | undefined {
     const parts: LedgerCounts[] = [];
-    for (let rank = 0; rank < this.size; rank++) {
+    for (let rank = 0; rank < this.masters; rank++) {
       const ownReport = this.reports[rank]?.home;
       if (rank === this.rank && this.isFenced) parts.push(countsOf(this.ownStates()));
       else if (ownReport !== undefined) parts.push(ownReport);

@@ -8,8 +8,8 @@ import type { Random } from '../../base/ports/random.ts';
 import type { Phase, LeaseRefusal } from '../../base/records/items/item.ts';
 import type { ShardState } from './rules/ledger.ts';
 import type { HeldCancel, Outcome, Request } from './rules/requests.ts';
-import type { RerunVerdicts } from './rules/rerun-verdict.ts';
 import type { Transaction, Job } from '../../base/records/record-kinds.ts';
+import type { RerunRule } from './rules/selection.ts';
 
 export interface LedgerPorts {
   /** What this process has read of the ledger. A reader begins with a copy, and reads only the rest. */
@@ -36,7 +36,29 @@ export interface LedgerOpener {
   open(job: Job, view: number): Promise<void>;
 }
 
-export interface LedgerOptions extends LedgerView {
+export interface SelectorOptions extends RerunRule, Pick<LedgerView, 'selection'> {
+  /** Whether an input is identified by name and content. The default is content alone. */
+  readonly isNamed?: boolean;
+  /** The cancels that wait for their items, by name. Null if the job never had any. */
+  readonly heldCancels?: () => Promise<ReadonlyMap<string, HeldCancel>> | null;
+  /** Called for an item that a held cancel has failed, because it may have an earlier result. */
+  readonly onHeldCancel?: (item: string, token: number) => Promise<void>;
+  /** With feedback: reads the files of a result, so that they enter the selection with its item. */
+  readonly filesOf?: ResultPort['resultFiles'];
+  /** The least number of items in a job whose runs select finished items with `keep`. */
+  readonly keptItemsMin?: number;
+}
+
+interface WriterOptions {
+  /** The bytes of a shard's transactions that one delta covers (shard/deltas.ts). */
+  readonly stretchBytes?: number;
+  /** The least number of items that are not done, in all shards, for a snapshot with packs. */
+  readonly packedItemsMin?: number;
+  /** While this is false, requests that end an attempt wait, and the others pass them [P-194]. */
+  readonly mayPublish?: () => boolean;
+}
+
+export interface LedgerOptions extends LedgerView, SelectorOptions, WriterOptions {
   readonly epoch: string;
   readonly shards: number;
   readonly incarnation: string;
@@ -56,31 +78,10 @@ export interface LedgerOptions extends LedgerView {
   readonly isFirstView?: boolean;
   /** Needed for a job that began without shards. */
   readonly opener?: LedgerOpener;
-  /** Whether an input is identified by name and content. The default is content alone. */
-  readonly isNamed?: boolean;
-  /** The job's current revision, and the revisions whose finished items run again. */
+  /** The job's current revision. */
   readonly revision?: number;
-  readonly outdated?: ReadonlySet<number>;
-  /** See `RerunRule`. */
-  readonly retriesFailed?: boolean;
-  readonly verdicts?: RerunVerdicts | undefined;
-  readonly numbers?: ReadonlyMap<string, number> | undefined;
-  /** The cancels that wait for their items, by name. Null if the job never had any. */
-  readonly heldCancels?: () => Promise<ReadonlyMap<string, HeldCancel>> | null;
-  /** Called for an item that a held cancel has failed, because it may have an earlier result. */
-  readonly onHeldCancel?: (item: string, token: number) => Promise<void>;
-  /** With feedback: reads the files of a result, so that they enter the selection with its item. */
-  readonly filesOf?: ResultPort['resultFiles'];
   /** The least number of transactions of a shard between two snapshots. */
   readonly snapshotEvery?: number;
-  /** The bytes of a shard's transactions that one delta covers (shard/deltas.ts). */
-  readonly stretchBytes?: number;
-  /** The least number of items that are not done, in all shards, for a snapshot with packs. */
-  readonly packedItemsMin?: number;
-  /** The least number of items in a job whose runs select finished items with `keep`. */
-  readonly keptItemsMin?: number;
-  /** While this is false, requests that end an attempt wait, and the others pass them [P-194]. */
-  readonly mayPublish?: () => boolean;
   /** The current batching delay for results. */
   readonly batchDelayMs?: () => number;
   /** Whether failures are batched like results. By default they are written at once. */
@@ -112,17 +113,12 @@ export interface ReaderContext {
 }
 
 /** What the writer of a shard needs in addition. */
-export interface LedgerContext extends ReaderContext {
+export interface LedgerContext extends ReaderContext, WriterOptions {
   readonly incarnation: string;
   readonly lockTimeoutMs: number;
   readonly snapshotEvery: number;
-  /** For these two, see `LedgerOptions`. */
-  readonly stretchBytes?: number | undefined;
-  readonly packedItemsMin?: number | undefined;
   /** True while no transaction may begin, because the ledger is frozen, stopped or failed. */
   halted(): boolean;
-  /** See `LedgerOptions`. */
-  mayPublish?(): boolean;
   /** Resolves when the batching delay of these requests ends. Returns null if they cannot wait. */
   batchDelay?(queued: readonly Submission[]): Promise<void> | null;
   fail(error: unknown): void;

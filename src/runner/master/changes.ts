@@ -187,7 +187,7 @@ export class Changes {
     if (ports.versions === undefined) return;
     const all = [this.earlier?.verdicts ?? new Map<string, RerunVerdict>()];
     if (await isMarked(ports, view.epoch, 'doubts')) {
-      await ledger.catchUp(ledger.owners.knownPositions());
+      await ledger.catchUp();
       // The files were compared when the run began, or when their commands ended.
       const comparison = {
         revisions: this.revision().revisions,
@@ -209,7 +209,7 @@ export class Changes {
   private async reportUndeclared(ledger: Ledger): Promise<void> {
     const { options, ports } = this.firstMembership;
     if (this.written === null || this.isNewJob) return;
-    await ledger.catchUp(ledger.owners.knownPositions());
+    await ledger.catchUp();
     const states = ledger.states();
     // With feedback, items that commands have left may share a name without being contents of one input.
     const restored = options.feedback ? null : await restoredText(ports, states);
@@ -221,7 +221,7 @@ export class Changes {
   private async reportLeftBehind(ledger: Ledger): Promise<void> {
     const { ports, view } = this.firstMembership;
     if ((ledger.counts().earlier ?? 0) === 0) return;
-    await ledger.catchUp(ledger.owners.knownPositions());
+    await ledger.catchUp();
     const previous = await lastListedSelection(ports.directory, view.epoch, view.view);
     let count = 0;
     for (const { items, selection } of ledger.states()) {
@@ -238,7 +238,7 @@ export class Changes {
     if (this.isNewJob) return;
     const files = (await ports.versions?.besideScripts?.()) ?? [];
     if (files.length === 0) return;
-    await ledger.catchUp(ledger.owners.knownPositions());
+    await ledger.catchUp();
     const text = await newerNeighbours(ports, ledger.states(), this.until, files);
     if (text !== null) ports.log.warn({}, text);
   }
@@ -246,7 +246,7 @@ export class Changes {
   private async reportLosses(ledger: Ledger, judgement: Judgement | null): Promise<void> {
     const { ports } = this.firstMembership;
     if (judgement === null || judgement.losses.size === 0) return;
-    await ledger.catchUp(ledger.owners.knownPositions());
+    await ledger.catchUp();
     const notices = await withRetry(ports.directory, () =>
       lossNotices(ports, ledger.states(), judgement.losses),
     );
@@ -287,7 +287,7 @@ export class Changes {
     if (judgement === null) return;
     const { changes, verdicts, misfits } = judgement;
     if (changes.size + verdicts.size + misfits.size === 0) return;
-    await ledger.catchUp(ledger.owners.knownPositions());
+    await ledger.catchUp();
     this.tell(ledger, judgement);
   }
 
@@ -338,7 +338,7 @@ export class Changes {
     return this.owners.conflictsOf(lease, async () => {
       const untilMs =
         clock.now() + (firstMembership.options.rerun === undefined ? 0 : LISTING_TIMEOUT_MS);
-      while (ledger.owners.all?.imported !== true && clock.now() < untilMs && !isOver())
+      while (ledger.owners.viewReport?.imported !== true && clock.now() < untilMs && !isOver())
         await clock.sleep(LISTING_POLL_MS);
     });
   }

@@ -134,7 +134,7 @@ export class JobRunner implements MemberWork {
       const rank = rankIn(membership.view, incarnation) ?? 0;
       return membership.peers.frame(rank)?.work?.imported !== true;
     };
-    const isDone = job.opened?.ledger.owners.all?.imported === true;
+    const isDone = job.opened?.ledger.owners.viewReport?.imported === true;
     if (isDone || !membership.view.members.some(hasUnfinishedShare)) return;
     const rank = staying.findIndex(({ incarnation }) => incarnation === membership.incarnation);
     job.scan(shareOf(rank, staying.length));

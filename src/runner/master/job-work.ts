@@ -25,7 +25,7 @@ import { isTimeUp } from './deadline.ts';
 import { isAskedToStop } from '../../coordinator/lifecycle/enter.ts';
 import type { MasterControl, Membership } from './membership.ts';
 import { NO_SCANS, stepScans, type Scans } from './rules/scans.ts';
-import type { SelectorOptions } from '../ledger/selection/selector.ts';
+import type { SelectorOptions } from '../ledger/types.ts';
 import { selectKept } from '../steering/add.ts';
 import { additionsOf } from '../steering/additions.ts';
 import { readHeldCancels } from '../steering/held-cancels.ts';
@@ -436,7 +436,7 @@ export class JobWork {
     if (this.isListed) return;
     const { ledger, work } = this.parts;
     const areAllImported =
-      this.hasImported && !work.imports.isOpen && ledger.owners.all?.imported === true;
+      this.hasImported && !work.imports.isOpen && ledger.owners.viewReport?.imported === true;
     if (!areAllImported && !work.imports.hasWatched) return;
     this.isListed = true;
     this.queueBackgroundTask(() => this.endListing());

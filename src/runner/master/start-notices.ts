@@ -48,7 +48,7 @@ export class StartNotices {
     const { ports, view } = this.firstMembership;
     const revision = await abandonedRevision(ports, view.epoch, revisions);
     if (revision === null) return;
-    await ledger.catchUp(ledger.owners.knownPositions());
+    await ledger.catchUp();
     const kept = keptResults(ledger.states(), revision);
     if (kept.text !== null) ports.log.warn(DESPITE_QUIET, kept.text);
     await markReported(ports, view.epoch, revision, kept);
@@ -58,7 +58,7 @@ export class StartNotices {
   async reportWaits(ledger: Ledger): Promise<void> {
     const { ports, options } = this.firstMembership;
     if (this.stored.size === 0 || options.retryDelaysMs === undefined) return;
-    await ledger.catchUp(ledger.owners.knownPositions());
+    await ledger.catchUp();
     const nowMs = ports.clock.now();
     const left = ledger
       .states()

@@ -89,7 +89,7 @@ export class JobInView implements ViewWork {
 
   get polling(): PollHints {
     const { imports, hasFreeWorker, failures } = this.work;
-    const { all } = this.ledger.owners;
+    const all = this.ledger.owners.viewReport;
     return {
       all,
       isWaiting: imports.awaitsOthers || imports.needsNames || hasFreeWorker || failures.isNear,
@@ -199,7 +199,7 @@ export class JobInView implements ViewWork {
     const { job, membership } = this.context;
     if (membership.rank === 0) job.checkListing();
     if (!this.work.imports.awaitsOthers || !job.hasImported) return;
-    if (this.ledger.owners.all?.imported === true) job.rescan();
+    if (this.ledger.owners.viewReport?.imported === true) job.rescan();
   }
 
   private publishWork(): void {

@@ -9,7 +9,6 @@
  * still join. Then it fails.
  */
 import type { ClaimLimits } from '../ledger/claims.ts';
-import { shardOf } from '../ledger/rules/ledger.ts';
 import { loadOf, takeDevices } from './rules/device-shares.ts';
 import type { ItemState, Lease, Parameters } from '../../base/records/items/item.ts';
 import {
@@ -96,7 +95,7 @@ export class Admission implements ClaimLimits {
   /** Null until every member has reported, and if a member has no limit on its capacity. */
   private get capacities(): readonly Resources[] | null {
     const { owners } = this.context.ledger;
-    return owners.masters === 1 ? [this.capacity] : (owners.all?.capacities ?? null);
+    return owners.masters === 1 ? [this.capacity] : (owners.viewReport?.capacities ?? null);
   }
 
   private exceeds(item: Item, capacities: readonly Resources[] | null): boolean {
@@ -106,19 +105,13 @@ export class Admission implements ClaimLimits {
 
   canHold(item: ItemState, key: string): boolean {
     if (fitsInto(this.needsOf(item), this.capacity)) return true;
-    if (!this.hasWarned && this.exceeds(item, this.capacities) && this.isOwn(key)) {
+    const { ledger, warn } = this.context;
+    // Only the owner of an item's shard warns, so that a large job does not repeat the warning.
+    if (!this.hasWarned && this.exceeds(item, this.capacities) && ledger.owners.ownsItem(key)) {
       this.hasWarned = true;
-      this.context.warn?.(
-        `${item.name} ${this.whyTooLarge(item)}; it fails unless a larger host joins`,
-      );
+      warn?.(`${item.name} ${this.whyTooLarge(item)}; it fails unless a larger host joins`);
     }
     return false;
-  }
-
-  /** Only the owner of an item's shard warns, so that a large job does not repeat the warning. */
-  private isOwn(key: string): boolean {
-    const { ledger } = this.context;
-    return ledger.owners.isOwn(shardOf(key, ledger.states().length));
   }
 
   isTooLarge(item: ItemState): boolean {

@@ -243,7 +243,7 @@ export class InputImport {
   private async addMissing(share: Share): Promise<void> {
     const { ledger, clock, corpus } = this.context;
     await ledger.recoverDeferred();
-    await ledger.catchUp(ledger.owners.knownPositions());
+    await ledger.catchUp();
     const isKnown = ledger.selector.lookup('selection');
     const unlisted = ledger.addedInputs.takeNames();
     const taken = new Set<string>();

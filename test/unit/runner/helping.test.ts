@@ -77,13 +77,13 @@ test('P-148: masters that join with the same rank in successive views prefer dif
 });
 
 test('P-148: a shard does not count as empty before its new owner has reported', () => {
-  assert.deepEqual(memberAfter({ 6: null, 9: reportOf(9, 1) }).all?.pendingIn, [9, 6]);
+  assert.deepEqual(memberAfter({ 6: null, 9: reportOf(9, 1) }).viewReport?.pendingIn, [9, 6]);
 });
 
 test('P-175: during a view change a master forgets the pending items of all shards but its own', () => {
   const member = memberAfter({ 6: reportOf(6, 5), 9: reportOf(9, 5) });
   member.forgetPending();
-  assert.deepEqual(member.all?.pendingIn, [6]);
+  assert.deepEqual(member.viewReport?.pendingIn, [6]);
 });
 
 test('P-148: helpers spread over the shards with the most pending items per lease', () => {

@@ -12,11 +12,12 @@ import {
   encodeSnapshot,
   type CapturedShard,
 } from '../../../src/runner/ledger/rules/snapshot.ts';
-import { Selector, type SelectorOptions } from '../../../src/runner/ledger/selection/selector.ts';
+import { Selector } from '../../../src/runner/ledger/selection/selector.ts';
 import { silentLog } from '../../../src/base/ports/log.ts';
 import { BINARY } from '../../../src/base/records/items/snapshot-forms.ts';
 import type { Operation } from '../../../src/base/records/items/item.ts';
 import { EPOCH, itemOf, newItem, ORIGIN, someResult } from '../../support/ledger-world.ts';
+import type { SelectorOptions } from '../../../src/runner/ledger/types.ts';
 
 const RECORD = 'a'.repeat(64);
 const ALL = Array.from({ length: 12 }, (_, index) => ({ ...newItem(index), modifiedNs: '1' }));

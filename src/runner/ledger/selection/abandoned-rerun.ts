@@ -87,7 +87,7 @@ export const endRerun = async (
 ): Promise<void> => {
   const last = revisions.at(-1);
   const mayRetain = last?.rerun === 'all' && ledger.counts().failed > 0;
-  if (mayRetain) await ledger.catchUp(ledger.owners.knownPositions());
+  if (mayRetain) await ledger.catchUp();
   if (!mayRetain || !ledger.states().some(hasRetained))
     return endRevision(ports, writer.epoch, revision);
   const { command, sha256, programs = [], declared } = last;

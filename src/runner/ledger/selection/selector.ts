@@ -36,7 +36,7 @@ import {
   type RerunRule,
 } from '../rules/selection.ts';
 import type { IdentityRule } from '../../../base/records/legacy/identity-rule.ts';
-import type { LedgerOptions } from '../types.ts';
+import type { SelectorOptions } from '../types.ts';
 import { KeptItems } from './kept-items.ts';
 import { isIntact, keepAll, type Shards } from './whole-list.ts';
 
@@ -50,20 +50,6 @@ export interface Added {
 type Tally = { -readonly [K in keyof Added]: number };
 
 const noTally = (): Tally => ({ added: 0, again: 0, known: 0 });
-
-export type SelectorOptions = Pick<
-  LedgerOptions,
-  | 'selection'
-  | 'outdated'
-  | 'verdicts'
-  | 'numbers'
-  | 'retriesFailed'
-  | 'filesOf'
-  | 'isNamed'
-  | 'heldCancels'
-  | 'onHeldCancel'
-  | 'keptItemsMin'
->;
 
 export interface SelectorLedger extends Shards {
   readonly log: Log;
@@ -172,17 +158,13 @@ export class Selector {
   /** Adds or selects files that an exploration has kept, whether or not their parent is selected. */
   async adopt(items: readonly NewItem[]): Promise<Added> {
     const { outdated, verdicts, retriesFailed } = this.options;
-    const tally = noTally();
-    await this.name(items, { outdated, verdicts, retriesFailed }, tally);
-    return tally;
+    return this.name(items, { outdated, verdicts, retriesFailed });
   }
 
   /** Selects an item, and runs it again if it is finished, because its result cannot be used. */
   async repeat(item: NewItem): Promise<Added> {
-    const tally = noTally();
     const outdated = new Set([this.stateOf(this.keyOf(item))?.round ?? 0]);
-    await this.name([this.withIdentityRule(item)], { outdated, discardsResults: true }, tally);
-    return tally;
+    return this.name([this.withIdentityRule(item)], { outdated, discardsResults: true });
   }
 
   /** Stores the `rank` of items that have none yet. */
@@ -313,13 +295,10 @@ export class Selector {
     rule: RerunRule,
     signal?: AbortSignal,
   ): Promise<Added> {
-    const tally = noTally();
     // The first selection of a job has no earlier results to follow.
-    if (this.options.filesOf === undefined || this.selection <= 1) {
-      await this.name(items, rule, tally);
-      return tally;
-    }
+    if (this.options.filesOf === undefined || this.selection <= 1) return this.name(items, rule);
     await this.ledger.readAll();
+    const tally = noTally();
     const visited = new Set<string>();
     const parents: NewItem[][] = [];
     const tallyAt = (depth: number): Tally => (depth === 0 ? tally : noTally());
@@ -398,16 +377,21 @@ export class Selector {
         return state === undefined || state.parent === null ? [] : [{ item, ...inputOf(state) }];
       }),
     );
-    await this.name(items, { retriesFailed: this.options.retriesFailed }, noTally());
+    await this.name(items, { retriesFailed: this.options.retriesFailed });
   }
 
-  private async name(items: readonly NewItem[], rule: RerunRule, tally: Tally): Promise<void> {
+  private async name(
+    items: readonly NewItem[],
+    rule: RerunRule,
+    tally = noTally(),
+  ): Promise<Added> {
     const position = items.reduce((first, item) => Math.min(first, positionOf(item)), Infinity);
     const batch = { position };
     if (position < Infinity) this.arriving.add(batch);
     try {
       const twins = await this.nameKeyed(items, rule, tally);
       await this.nameKeyed(twins.map(twinOf), rule, tally);
+      return tally;
     } finally {
       this.arriving.delete(batch);
     }
