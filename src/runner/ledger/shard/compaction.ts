@@ -140,25 +140,19 @@ export class Compaction {
   writeSnapshot(state: ShardState): void {
     const captured = captureShard(state, this.#isPacked(state));
     this.#wantsRoll = false;
-    this.#work(
-      'a snapshot of the job could not be written; the next one makes up for it',
-      async () => {
-        const { incarnation } = this.#context;
-        if (!(await this.#snapshots.write(captured, incarnation))) return;
-        this.#context.counters.snapshots++;
-        this.#covered = await this.#snapshots.coveredTwice();
-        await removeDeltas(this.#context, captured.header);
-      },
-    );
+    this.#work('cannot write a ledger snapshot; retrying later', async () => {
+      await this.#snapshots.write(captured, this.#context.incarnation);
+      this.#context.counters.snapshots++;
+      this.#covered = await this.#snapshots.coveredTwice();
+      await removeDeltas(this.#context, captured.header);
+    });
   }
 
   retire(): void {
     const number = this.#covered;
     if (number === 0 || this.#working !== null) return;
     this.#covered = 0;
-    this.#work('old records of the job could not be removed yet', () =>
-      this.#snapshots.retire(number),
-    );
+    this.#work('cannot remove old ledger records yet', () => this.#snapshots.retire(number));
   }
 
   async settled(): Promise<void> {

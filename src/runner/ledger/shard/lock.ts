@@ -45,11 +45,9 @@ export const releaseShardLock = async (
  */
 export const acquireShardLock = async (
   context: LedgerContext,
-  {
-    shard,
-    view,
-    triesOnce,
-  }: { readonly shard: number; readonly view: number; readonly triesOnce?: boolean },
+  shard: number,
+  view: number,
+  triesOnce: boolean,
 ): Promise<LockDescriptor | null> => {
   const { ports, counters, lockTimeoutMs, epoch } = context;
   const path = layout.shardLock(epoch, shard, view);
@@ -83,7 +81,7 @@ export const acquireShardLock = async (
         details: { path, errno: outcome.errno },
       });
     }
-    if (context.halted() || triesOnce === true) break;
+    if (context.halted() || triesOnce) break;
     if (ports.clock.now() >= deadline) {
       counters.lockTimeouts++;
       const seconds = lockTimeoutMs / 1000;

@@ -6,7 +6,7 @@
  * known to exist: from a listing, from a peer's published position, or because linking it failed.
  */
 import { pacer } from '../../../base/async/pacer.ts';
-import { FlockstepError } from '../../../base/errors/errors.ts';
+import { FlockstepError, boundedText } from '../../../base/errors/errors.ts';
 import { EMPTY, openRecord } from '../../../base/records/envelope.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { applyTransaction, emptyShard, type Draft, type ShardState } from '../rules/ledger.ts';
@@ -17,13 +17,18 @@ import { TRANSACTION, type Transaction } from '../../../base/records/record-kind
 import type { ReaderContext } from '../types.ts';
 import { withRetry } from '../../../base/async/retry-policy.ts';
 import { loadImage } from './images.ts';
-import { damagedTransaction, MISSING_TRANSACTION } from './errors.ts';
 import { isSequentialTooSlow } from '../../../coordinator/members/parallel-reads.ts';
 import { Snapshots } from './snapshots.ts';
 import { applyDelta, listDeltas } from './deltas.ts';
 import { highestNumber, TRANSACTION_NAME } from '../../../base/records/segment.ts';
 import { doublingPauses } from '../../../base/async/waiting.ts';
-import { listNames } from '../../../base/async/record-reader.ts';
+import { listNames, PURGE_REMEDY, withRemedy } from '../../../base/async/record-reader.ts';
+
+const MISSING_TRANSACTION = 'it does not exist, though a later transaction or a peer says so';
+/** A transaction has no second copy, so the message tells the user how to recover. */
+const RESTORE_REMEDY =
+  'restore the correct file from a backup (the last of a shard may be moved away instead: ' +
+  'what it says is then done again)';
 
 const READ_PAUSE_MS_MAX = 100;
 /** The most transactions that are read in parallel. */
@@ -244,6 +249,11 @@ export class ShardReader {
 
   damaged(path: string, reason: string): FlockstepError {
     const place = this.#context.ports.directory.hostPath(path);
-    return damagedTransaction({ path, place, also: this.#alsoDamaged() }, reason);
+    const remedy =
+      reason === MISSING_TRANSACTION ? `after a purge, ${PURGE_REMEDY}` : RESTORE_REMEDY;
+    const text = withRemedy(boundedText(reason) + this.#alsoDamaged(), remedy);
+    return new FlockstepError('E_RECORD', `ledger transaction ${place}: ${text}`, {
+      details: { path, reason },
+    });
   }
 }

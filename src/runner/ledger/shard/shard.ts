@@ -13,7 +13,6 @@
  * request with that error, and the recovery of the next view finds out.
  */
 import { invariant } from '../../../base/errors/assert.ts';
-import type { CreateOnceOutcome } from '../../../base/ports/directory.ts';
 import type { LockDescriptor } from '../../../base/ports/locks.ts';
 import { capabilityMark, marksOfValues } from '../../../base/records/capabilities.ts';
 import { openRecord, sealRecord, sealedDigest } from '../../../base/records/envelope.ts';
@@ -27,12 +26,13 @@ import { TRANSACTION_BYTES_MAX } from '../../../base/records/limits.ts';
 import { TRANSACTION, type Transaction } from '../../../base/records/record-kinds.ts';
 import { Compaction } from './compaction.ts';
 import type { LedgerContext, Submission } from '../types.ts';
-import { evictedError } from './errors.ts';
 import { acquireShardLock, releaseShardLock } from './lock.ts';
 import { ShardReader } from './reader.ts';
 import { stoppedHolders } from './stopped-holders.ts';
 import { DeltaWriter } from './deltas.ts';
 import { createTransaction } from './transaction-file.ts';
+import { FlockstepError } from '../../../base/errors/errors.ts';
+import { EVICTED_TEXT } from '../../../coordinator/members/rules/view-change.ts';
 
 /** Writers take the lock for this long after they have seen another writer's transaction. */
 const CONTENDED_MS = 2_000;
@@ -54,6 +54,18 @@ const OUTCOMES: ReadonlySet<Request['kind']> = new Set([
   'miss',
   'withdraw',
 ]);
+
+const capabilitiesFor = (
+  operations: readonly Operation[],
+): NonNullable<Transaction['requires']> => {
+  const names: Transaction['requires'] = [];
+  if (operations[0]?.kind === 'view' && operations[0].stopped) names.push('announced-stops');
+  if (operations.some(({ kind }) => kind === 'keep')) names.push('kept-items');
+  if (operations.some((each) => each.kind === 'keep' && each.pending)) names.push('kept-pending');
+  if (operations.some((each) => 'retains' in each || 'unstarted' in each))
+    names.push('retained-results');
+  return names;
+};
 
 export class ShardLog {
   /** When this master last wrote to the shard. */
@@ -222,7 +234,7 @@ export class ShardLog {
     const { shard } = this.state;
     const view = viewOf(this.state, this.#writer);
     const triesOnce = this.#stuckLockView === view && this.#lostRaces < LOST_RACES_MAX;
-    const lock = await acquireShardLock(this.#context, { shard, view, triesOnce });
+    const lock = await acquireShardLock(this.#context, shard, view, triesOnce);
     this.#stuckLockView = lock === null && !this.#context.halted() ? view : null;
     return lock;
   }
@@ -251,13 +263,13 @@ export class ShardLog {
         );
         if (!prepared.ok) {
           await this.#afterRoll(segment);
-          if (prepared.evicted) throw evictedError(this.state.shard, prepared.view, this.#writer);
-          return;
+          if (!prepared.evicted) return;
+          const details = { shard, view: prepared.view, ownView: this.#writer.view };
+          throw new FlockstepError('E_EVICTED', EVICTED_TEXT, { details });
         }
         const operations = this.#withRoll(prepared.operations, segment);
         const isLinked =
-          operations.length === 0 ||
-          (await this.#publish(operations as [Operation, ...Operation[]], prepared.draft));
+          operations.length === 0 || (await this.#publish(operations, prepared.draft));
         await this.#afterRoll(segment);
         this.#lostRaces = isLinked ? 0 : this.#lostRaces + 1;
         if (!isLinked) {
@@ -303,7 +315,7 @@ export class ShardLog {
    * Appends the operation that ends the current segment, if the start number of the new one is
    * still right.
    */
-  #withRoll(operations: readonly Operation[], segment: string | null): readonly Operation[] {
+  #withRoll(operations: Operation[], segment: string | null): Operation[] {
     const { number, view } = this.state;
     if (segment === null || segmentStart(segment) !== number + 2) return operations;
     // Another view may have begun since the segment was opened.
@@ -328,21 +340,11 @@ export class ShardLog {
    * Links these operations under the next number. Returns false if another transaction has that
    * number.
    */
-  async #publish(operations: [Operation, ...Operation[]], draft: Draft): Promise<boolean> {
+  async #publish(operations: Operation[], draft: Draft): Promise<boolean> {
     const { epoch, shard, number, last } = this.state;
     const { incarnation } = this.#writer;
     const view = viewOf(this.state, this.#writer);
-    const [first] = operations;
-    const requires = [
-      ...(first.kind === 'view' && first.stopped ? (['announced-stops'] as const) : []),
-      ...(operations.some(({ kind }) => kind === 'keep') ? (['kept-items'] as const) : []),
-      ...(operations.some((each) => each.kind === 'keep' && each.pending)
-        ? (['kept-pending'] as const)
-        : []),
-      ...(operations.some((each) => 'retains' in each || 'unstarted' in each)
-        ? (['retained-results'] as const)
-        : []),
-    ];
+    const requires = capabilitiesFor(operations);
     const body = {
       schema: TRANSACTION.schema as Transaction['schema'],
       epoch,
@@ -368,7 +370,13 @@ export class ShardLog {
       await this.#context.ports.directory.makeDirectory(mark);
     for (const name of requires)
       await this.#context.ports.directory.makeDirectory(capabilityMark(name));
-    const outcome = await this.#createOnce(path, bytes, number);
+    const outcome = await createTransaction(this.#context, {
+      path,
+      bytes,
+      folder: this.#reader.segmentPath,
+      isDecided: () => this.state.number > number,
+      goOn: () => this.#reader.loadNewerSnapshot(),
+    });
     this.#context.counters.transactions++;
     const isPassed = (): boolean => contested.digest === '' && this.state.number > number;
     if (outcome === null)
@@ -391,20 +399,6 @@ export class ShardLog {
     else await this.#reader.readUntil(number + 1);
     // If the file holds this writer's bytes, the link succeeded, whatever the port reported.
     return contested.digest === own.digest;
-  }
-
-  /**
-   * Resolves to null if the number after `number` was read meanwhile, or if a snapshot covers it and its
-   * segment is retired.
-   */
-  #createOnce(path: string, bytes: Uint8Array, number: number): Promise<CreateOnceOutcome | null> {
-    return createTransaction(this.#context, {
-      path,
-      bytes,
-      folder: this.#reader.segmentPath,
-      isDecided: () => this.state.number > number,
-      goOn: () => this.#reader.loadNewerSnapshot(),
-    });
   }
 
   #onApplied(transaction: Transaction, bytes: number): void {

@@ -14,7 +14,7 @@
  */
 import { pacer } from '../../../base/async/pacer.ts';
 import { damagedRecord, listEvenIfNew } from '../../../base/async/record-reader.ts';
-import { FlockstepError, isFlockstepError, messageOf } from '../../../base/errors/errors.ts';
+import { FlockstepError, isFlockstepError } from '../../../base/errors/errors.ts';
 import { capabilityMark } from '../../../base/records/capabilities.ts';
 import { isLackingReason } from '../../../base/records/envelope.ts';
 import { layout } from '../../../base/records/layout.ts';
@@ -25,7 +25,6 @@ import { decodeSnapshot, encodeSnapshot, type CapturedShard } from '../rules/sna
 import { saveEndings } from '../endings.ts';
 import type { ReaderContext } from '../types.ts';
 import { withRetry } from '../../../base/async/retry-policy.ts';
-import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
 /** Work on a large snapshot yields to timers at this interval. */
 const SLICE_MS = 10;
@@ -98,30 +97,15 @@ export class Snapshots {
     return null;
   }
 
-  /**
-   * Returns false if the snapshot could not be written, for example because it is too large or the
-   * disk is full.
-   */
-  async write(captured: CapturedShard, incarnation: string): Promise<boolean> {
+  async write(captured: CapturedShard, incarnation: string): Promise<void> {
     const { ports, epoch } = this.#context;
     const path = layout.snapshot(epoch, this.#shard, captured.header.number);
-    try {
-      const bytes = await this.inSlices(encodeSnapshot(captured, incarnation));
-      if (bytes.length > SNAPSHOT_BYTES_MAX)
-        throw new FlockstepError('E_BUDGET', `it would have ${bytes.length} bytes`);
-      for (const capability of captured.header.requires ?? [])
-        await ports.directory.makeDirectory(capabilityMark(capability));
-      await ports.directory.createOnce(path, bytes, { maxBytes: SNAPSHOT_BYTES_MAX });
-      return true;
-    } catch (error) {
-      ignoreFailure(error);
-      if (this.#context.ended() === null)
-        ports.log.warn(
-          { path: ports.directory.hostPath(path), error: messageOf(error) },
-          'a snapshot of the job could not be written; the next one makes up for it',
-        );
-      return false;
-    }
+    const bytes = await this.inSlices(encodeSnapshot(captured, incarnation));
+    if (bytes.length > SNAPSHOT_BYTES_MAX)
+      throw new FlockstepError('E_BUDGET', `${path} would have ${bytes.length} bytes`);
+    for (const capability of captured.header.requires ?? [])
+      await ports.directory.makeDirectory(capabilityMark(capability));
+    await ports.directory.createOnce(path, bytes, { maxBytes: SNAPSHOT_BYTES_MAX });
   }
 
   /** The last transaction that two snapshots cover, or 0. */
