@@ -23,11 +23,11 @@ export const appearedText = (
 };
 
 export const warnOfAppeared = async (
-  inputs: Required<Pick<InputPort, 'findAppeared'>>,
+  inputs: InputPort,
   options: Pick<CommandSource, 'placeholder'>,
   log: Log,
 ): Promise<void> => {
   // The items are done, so an input directory that is gone by now is no fault.
-  const appeared = await inputs.findAppeared().catch(onFailure(null));
-  if (appeared !== null) log.warn(DESPITE_QUIET, appearedText(appeared, options));
+  const appeared = await inputs.findAppeared?.().catch(onFailure(null));
+  if (appeared) log.warn(DESPITE_QUIET, appearedText(appeared, options));
 };

@@ -62,10 +62,7 @@ const openUnlessBuilt = (record: Uint8Array, value?: Result): ReturnType<typeof 
 
 export class ResultStore implements ResultPort {
   readonly #files: OutputFiles;
-  readonly #epoch: string;
-  readonly #budgets: OutputBudgets;
-  readonly #onPublished: ResultStoreOptions['onPublished'];
-  readonly #keepStream: StreamKeeper | undefined;
+  readonly #options: ResultStoreOptions;
   readonly #stages: StageLayout;
   readonly #stage: Stage;
   readonly #directories: Directories;
@@ -81,18 +78,13 @@ export class ResultStore implements ResultPort {
   #tabledFiles: Map<string, OutputFile[]> | null = null;
   readonly #tableReads = new SerialQueue();
 
-  constructor(
-    files: OutputFiles,
-    { epoch, budgets, results, onPublished, keepStream }: ResultStoreOptions,
-  ) {
+  constructor(files: OutputFiles, options: ResultStoreOptions) {
+    const { epoch, results } = options;
     const directories = new Directories(files);
     const tableIn = (folder: Folder): ResultTable =>
       new ResultTable(files, directories, { folder, epoch });
     this.#files = files;
-    this.#epoch = epoch;
-    this.#budgets = budgets;
-    this.#onPublished = onPublished;
-    this.#keepStream = keepStream;
+    this.#options = options;
     this.#stages = new StageLayout(epoch);
     this.#stage = new Stage(files, this.#stages);
     this.#directories = directories;
@@ -109,8 +101,9 @@ export class ResultStore implements ResultPort {
   }
 
   inventory(item: string, token: number): Promise<Inventory> {
-    const attempt = { epoch: this.#epoch, item, token, ...this.#stage.partsOf(item, token) };
-    return takeInventory(this.#files, attempt, this.#budgets);
+    const { epoch, budgets } = this.#options;
+    const attempt = { epoch, item, token, ...this.#stage.partsOf(item, token) };
+    return takeInventory(this.#files, attempt, budgets);
   }
 
   isStageIntact(item: string, token: number): Promise<boolean> {
@@ -181,7 +174,7 @@ export class ResultStore implements ResultPort {
       throw this.#damaged(sealed, 'it is not the result that the ledger has decided for');
     await this.#records.removeEarlier('failures', item, token);
     const outcome = await this.#put('results', opened.value, record);
-    if (outcome === 'published') this.#onPublished?.(recordSha256, opened.value);
+    if (outcome === 'published') this.#options.onPublished?.(recordSha256, opened.value);
     return outcome;
   }
 
@@ -215,7 +208,7 @@ export class ResultStore implements ResultPort {
       this.#tableNames = null;
       throw error;
     }));
-    if (names.some((name) => !isTableName(name, this.#epoch))) return true;
+    if (names.some((name) => !isTableName(name, this.#options.epoch))) return true;
     return wasGrantedBefore && (this.#tables !== null || names.length > 0);
   }
 
@@ -232,7 +225,7 @@ export class ResultStore implements ResultPort {
   ): Promise<OutputFile[] | null> {
     await this.#files.turn();
     let sealed: Uint8Array | null = null;
-    for (const stages of stageLayouts(this.#epoch))
+    for (const stages of stageLayouts(this.#options.epoch))
       sealed ??= await this.#files.read(stages.sealed(item, token), RESULT_BYTES_MAX);
     for (const record of [sealed, await this.#records.read(item)]) {
       if (record === null || contentDigest(record) !== recordSha256) continue;
@@ -246,7 +239,7 @@ export class ResultStore implements ResultPort {
   }
 
   stored(): StoredResults | null {
-    return this.#tables === null ? new StoredResultFiles(this.#files, this.#epoch) : null;
+    return this.#tables === null ? new StoredResultFiles(this.#files, this.#options.epoch) : null;
   }
 
   expose(files: readonly ExposedFile[]): Promise<void> {
@@ -254,7 +247,7 @@ export class ResultStore implements ResultPort {
   }
 
   discard(item: string, token: number, { needsRoom = false } = {}): Promise<void> {
-    return this.#stage.discard(item, token, needsRoom ? undefined : this.#keepStream);
+    return this.#stage.discard(item, token, needsRoom ? undefined : this.#options.keepStream);
   }
 
   /** The path on this host at which a step is about to make the directory `{}` of an attempt. */
@@ -270,7 +263,7 @@ export class ResultStore implements ResultPort {
   async #readTables(): Promise<Map<string, OutputFile[]>> {
     const found = new Map<string, OutputFile[]>();
     for (const name of await this.#files.list(outputLayout.results)) {
-      if (!isTableName(name, this.#epoch)) continue;
+      if (!isTableName(name, this.#options.epoch)) continue;
       const table = await this.#files.read(`${outputLayout.results}/${name}`, TABLE_BYTES_MAX);
       for (const line of linesOfTable(table ?? new Uint8Array())) {
         const opened = openResult(line);
@@ -321,7 +314,8 @@ export class ResultStore implements ResultPort {
       return 'published';
     }
     const opened = openResult(visible);
-    const isLater = opened.ok && opened.value.epoch === this.#epoch && opened.value.token > token;
+    const isLater =
+      opened.ok && opened.value.epoch === this.#options.epoch && opened.value.token > token;
     return isLater ? 'duplicate' : 'missing';
   }
 

@@ -6,13 +6,7 @@
  * map, so no execution would find it again.
  */
 import type { Lease } from '../ledger/ledger.ts';
-import type {
-  ChildrenPort,
-  CopiedInput,
-  LocalFile,
-  MeasuredFile,
-  Unmeasured,
-} from '../../base/ports/children.ts';
+import type { LocalFile, MeasuredFile, Unmeasured } from '../../base/ports/children.ts';
 import type { Assignment, CommandResult } from '../../base/ports/workers.ts';
 import { byLocation } from '../../base/records/exploration/bugs.ts';
 import { campaignOf, type Campaign, type KeptInput } from '../../base/records/exploration/entry.ts';
@@ -45,8 +39,6 @@ const ILLEGAL_INSTRUCTION = 'the executor died of SIGILL, which suggests that it
 const STATUSES_OF_CRASHES: readonly number[] = [134, 135, 136, 139];
 
 export interface ExplorerContext extends KeeperContext, SeedsContext {
-  readonly children: ChildrenPort;
-  readonly warn: (text: string) => void;
   /** Asks all masters to finish their running commands and stop. */
   readonly stop: () => void;
   readonly fatal: (error: unknown) => void;
@@ -64,7 +56,8 @@ export interface Execution {
 
 type Remeasured = 'again' | 'former-finding';
 
-const batchOf = ({ item, token }: Pick<Lease, 'item' | 'token'>): string => `${item}-${token}`;
+export const batchOf = ({ item, token }: Pick<Lease, 'item' | 'token'>): string =>
+  `${item}-${token}`;
 
 /** The finding to record for an input on which the executor itself has crashed. */
 const crashOf = (
@@ -87,7 +80,7 @@ const showsCrash = ({ result, hasCrashed, listedStatuses }: Execution): boolean 
 export class Explorer {
   readonly #context: ExplorerContext;
   readonly #keeper: Keeper;
-  readonly #seeds: Seeds;
+  readonly seeds: Seeds;
   readonly #notices: ExecutorNotices;
   /** Null without a sanitizer build. */
   readonly #sanitizing: Sanitizing | null;
@@ -115,7 +108,7 @@ export class Explorer {
     this.#notices = new ExecutorNotices(context.warn);
     const hasSanitizer = context.explore.coverage?.sanitizerArgv !== undefined;
     this.#sanitizing = hasSanitizer ? new Sanitizing(this.#keeper, context.children) : null;
-    this.#seeds = new Seeds(context, {
+    this.seeds = new Seeds(context, {
       keep: async (batch, candidates) => {
         if (!this.#keeper.isOpen) await this.#keeper.refresh();
         return this.#keep(batch, candidates);
@@ -255,27 +248,7 @@ export class Explorer {
 
   /** Call this often. Starts measuring a batch of seeds if that is due. */
   measureSeedsIfDue(mayStart: boolean): Promise<void> | null {
-    return this.#seeds.measureIfDue(mayStart && this.#members !== null);
-  }
-
-  get holdsClaims(): boolean {
-    return this.#seeds.holdsClaims;
-  }
-
-  get reportsMeasuring(): boolean {
-    return this.#seeds.isReported;
-  }
-
-  outOf(lease: Lease): string {
-    return this.#context.children.outOf(batchOf(lease));
-  }
-
-  async copyInput(lease: Lease, path: string): Promise<CopiedInput> {
-    return (await this.#context.children.copyInput?.(batchOf(lease), path)) ?? {};
-  }
-
-  configure(worker: number, assignment: Assignment): Assignment {
-    return this.#context.children.equip(batchOf(assignment), worker, assignment);
+    return this.seeds.measureIfDue(mayStart && this.#members !== null);
   }
 
   /**
@@ -449,12 +422,12 @@ export class Explorer {
     const { features } = keeper.map.totals;
     // The time counts neither in a pause nor before the first measurement, which may take long.
     const isSearching =
-      !isPaused && !this.holdsClaims && (features > 0 || keeper.map.totals.kept > 0);
+      !isPaused && !this.seeds.holdsClaims && (features > 0 || keeper.map.totals.kept > 0);
     if (features !== this.#growth.features || !isSearching) this.#growth = { features, atMs: now };
     const isFlat = this.#isRoot && now - this.#growth.atMs >= (explore.plateauMs ?? Infinity);
     const { least, most, partOfRun } = REPORT_MS;
     const reportMs = Math.min(most, Math.max(least, partOfRun * (now - this.#startedAtMs)));
-    if (isFlat && this.end === null && !this.#seeds.areUnmeasured)
+    if (isFlat && this.end === null && !this.seeds.areUnmeasured)
       await keeper.mark({ end: { cause: 'plateau', view: ledger.view } });
     else if (
       !keeper.discards.isEmpty &&
@@ -468,7 +441,7 @@ export class Explorer {
   drain(): void {
     this.#isDraining = true;
     this.#keeper.adoption.mayDefer = false;
-    this.#seeds.stop();
+    this.seeds.stop();
   }
 
   /** Also ends the running measurements. */

@@ -35,12 +35,11 @@ export const openExploration: CommandCode['openExploration'] = (membership, job,
   if (ports.children === undefined) refuseUsage('these ports cannot explore: they lack `children`');
   const warn = (text: string): void => ports.log.warn({}, text);
   const common = { ...job.hooks, epoch: view.epoch, incarnation, clock: ports.clock, warn };
+  const context = { ...common, ...parts, children: ports.children() };
   const explorer = new Explorer({
-    ...common,
-    ...parts,
+    ...context,
     workers: options.workers,
     directory: ports.directory,
-    children: ports.children(),
     onEntry: newBugEvents(membership),
     onAdopted: (count) => {
       job.parts.work.counters.adopted += count;
@@ -64,6 +63,6 @@ export const openExploration: CommandCode['openExploration'] = (membership, job,
       },
     }) ?? null;
   const measuringMs = () => measuringMsOf(membership);
-  const workload = new Exploration({ ...common, ...parts, options, explorer, hybrid, measuringMs });
+  const workload = new Exploration({ ...context, options, explorer, hybrid, measuringMs });
   return { workload, explorer, hybrid };
 };

@@ -7,7 +7,7 @@ import type { OwnRegister } from '../../coordinator/members/register.ts';
 
 export const statisticsOf = (
   membership: Membership,
-  counters: WorkCounters | null,
+  { refused: _, ...counts }: WorkCounters,
   shutdownClean: boolean,
 ): PayloadStatistics => ({
   schema: 'flockstep-payload-statistics-v1',
@@ -15,15 +15,7 @@ export const statisticsOf = (
   host: boundedText(membership.observation.identity?.host ?? ''),
   client: membership.observation.identity?.client ?? '',
   workers: membership.options.workers,
-  attempts: counters?.attempts ?? 0,
-  published: counters?.published ?? 0,
-  failed: counters?.failed ?? 0,
-  adopted: counters?.adopted ?? 0,
-  imported: counters?.imported ?? 0,
-  refusedInputs: counters?.refusedInputs ?? 0,
-  staleRefused: counters?.staleRefused ?? 0,
-  duplicatesRefused: counters?.duplicatesRefused ?? 0,
-  busyMs: counters?.busyMs ?? 0,
+  ...counts,
   shutdownClean,
 });
 

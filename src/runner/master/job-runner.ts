@@ -26,6 +26,7 @@ import { Steering } from './steering.ts';
 import type { MemberWork, Ending, ViewWork, ViewParts } from '../../coordinator/lifecycle/work.ts';
 import type { RootValues } from '../../coordinator/members/agreement.ts';
 import { JobInView } from './view-work.ts';
+import { noCounters } from '../scheduler/attempt.ts';
 
 /** Maximum number of failed items that a final report names. The ledger has all of them. */
 const FAILED_ITEMS_LISTED = 100;
@@ -151,7 +152,7 @@ export class JobRunner implements MemberWork {
     const failures = kind === 'drained' ? await work?.failures.afterStop() : null;
     await explorer?.report();
     const clean = await this.stopWorkers();
-    const counters = work?.counters ?? null;
+    const counters = work?.counters ?? noCounters();
     const ownStatistics = withRefusedInputs(
       statisticsOf(this.membership, counters, clean),
       counters,
@@ -240,6 +241,7 @@ export class JobRunner implements MemberWork {
 
   summary(): WorkSummary {
     const { work, ledger, explorer } = this.job.opened ?? {};
+    const counters = work?.counters ?? noCounters();
     const final = this.finalCounts;
     return {
       ...reportedCounts(ledger?.counts() ?? countsOf([])),
@@ -247,7 +249,7 @@ export class JobRunner implements MemberWork {
       ...(this.isIncomplete && { incomplete: true }),
       ...(explorer?.isOpen === true && { campaign: explorer.campaign }),
       failedItems: ledger?.failedItems(FAILED_ITEMS_LISTED) ?? [],
-      statistics: this.statistics ?? [statisticsOf(this.membership, work?.counters ?? null, false)],
+      statistics: this.statistics ?? [statisticsOf(this.membership, counters, false)],
     };
   }
 

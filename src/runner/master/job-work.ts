@@ -53,6 +53,7 @@ type Run = JobRevision & { readonly selection: number };
 interface OpenJob extends OpenWorkload {
   readonly ledger: Ledger;
   readonly work: Work;
+  readonly corpus: CorpusPort;
   /** A later view may replace the run. */
   run: Run;
   /** Null unless the pool can run maps. */
@@ -97,7 +98,8 @@ export class JobWork {
   /** Resolves when the job is open. */
   private readonly bring = deferred<Bring>();
   private readonly mapsOpen = deferred<MapCalls>();
-  private isLoaded = false;
+  /** True once the ledger has been read and `poolReady` has resolved. */
+  isReady = false;
   private load: Promise<void> | null = null;
   /** Workers that became ready before the ledger was opened. */
   private readonly readyEarly: number[] = [];
@@ -133,11 +135,6 @@ export class JobWork {
   get parts(): OpenJob {
     invariant(this.opened !== null, 'the job is open');
     return this.opened;
-  }
-
-  /** True once the ledger has been read and `poolReady` has resolved. */
-  get isReady(): boolean {
-    return this.isLoaded;
   }
 
   startWorkers(): void {
@@ -258,7 +255,7 @@ export class JobWork {
       nudge: () => ports.wakeup.nudge(),
     });
     const mapCalls = this.mapCallsOf(work, ledger, corpus);
-    this.opened = { ledger, work, run, mapCalls, workload, explorer, hybrid };
+    this.opened = { ledger, work, corpus, run, mapCalls, workload, explorer, hybrid };
     this.bring.resolve(inputBringer(work, { corpus, ledger, clock, directory, epoch: view.epoch }));
     for (const worker of this.readyEarly.splice(0)) work.workerReady(worker);
   }
@@ -304,7 +301,7 @@ export class JobWork {
       this.notices.load(ledger, this.parts.run);
       work.imports.enterJob();
       await this.poolReady;
-      this.isLoaded = true;
+      this.isReady = true;
       if (this.lifecycle.state.mayStart) work.setHold('view', false);
       this.firstMembership.ports.wakeup.nudge();
     })();
@@ -328,7 +325,7 @@ export class JobWork {
       ledger.enterView({ view: view.view, members, selection: run.selection });
     mapCalls?.enterView(members);
     ledger.thaw('view');
-    if (this.isLoaded) work.setHold('view', false);
+    if (this.isReady) work.setHold('view', false);
     const loaded = this.ready();
     this.queueBackgroundTask(async () => {
       await loaded;
@@ -475,13 +472,13 @@ export class JobWork {
   async endRun({ ports, view, options, incarnation }: Membership): Promise<void> {
     if (!this.isListed) await this.endListing();
     this.isListed = true;
-    const { ledger, run, work } = this.parts;
+    const { ledger, run, work, corpus } = this.parts;
     await this.changes?.reportDoubts(ledger);
     if (run.revisions.some(({ declared }) => declared !== undefined))
       await ports.corpus(view.epoch).settleSaved?.((text) => ports.log.warn(DESPITE_QUIET, text));
     // Root does not know how many commands the other masters have run.
     if (view.members.length > 1 || work.counters.attempts > 0)
-      await warnOfAppeared(work.imports, options, ports.log);
+      await warnOfAppeared(corpus, options, ports.log);
     if (run.outdated.size > 0)
       await endRerun(ports, { epoch: view.epoch, incarnation }, run, ledger);
   }

@@ -44,97 +44,89 @@ const refusalFor = (error: unknown): ProcedureOutcome => {
   return { ok: false, text: boundedText(messageOf(error)) };
 };
 
-class SteeringProcedures {
-  private readonly membership: Membership;
-  private readonly job: JobWork;
-  private readonly steering: Steering;
-
-  constructor(membership: Membership, job: JobWork, steering: Steering) {
-    this.membership = membership;
-    this.job = job;
-    this.steering = steering;
-  }
-
-  private get applied(): number | undefined {
-    return this.job.opened?.ledger.selector.applied;
-  }
-
-  /** The position comes from a caller, so it is not read before a listing shows it. */
-  async request({ position }: ControlRequest): Promise<ProcedureOutcome> {
-    const { ports, requests } = this.membership;
-    const isKnown =
-      position <= requests.end.position || position <= (await listedPosition(ports.directory));
-    if (isKnown) await this.steering.applyUntil(position);
-    return { ok: true, result: this.answer(position) };
-  }
-
-  private answer(position: number): ControlApplied {
-    const { steering, job } = this;
-    if (steering.followed.applied < position) return { status: 'busy', positions: [] };
-    const effect = steering.effects.get(position) ?? {};
-    const fits = (effect.outcomes?.length ?? 0) <= OUTCOMES_MAX;
-    const positions = job.opened?.ledger.owners.knownPositions() ?? [];
-    return { status: 'applied', positions, ...(fits ? effect : {}) };
-  }
-
-  async pause({ paused }: ControlPause, signal: AbortSignal): Promise<ProcedureOutcome> {
-    const { ports, view, peers } = this.membership;
-    const { clock } = ports;
-    const stored = await storePause(ports, view.epoch, paused).catch(refusalFor);
-    if ('ok' in stored) return stored;
-    const { position } = stored.record;
-    await this.steering.applyUntil(position);
-    const unconfirmed = (): number =>
-      peers.ranks.filter((rank) => (peers.frame(rank)?.steering?.obeyed ?? 0) < position).length;
-    const untilMs = clock.now() + FOLLOW_MS_MAX;
-    while (unconfirmed() > 0 && clock.now() < untilMs && !signal.aborted)
-      await clock.sleep(FOLLOW_POLL_MS, signal);
-    const changed = stored.before.paused !== paused;
-    return { ok: true, result: { changed, unconfirmed: unconfirmed() } };
-  }
-
-  cancel({ items }: ControlCancel): Promise<ProcedureOutcome> {
-    const { ports, view } = this.membership;
-    return this.storeAndApply(() => storeCancel(ports, view.epoch, items, this.applied));
-  }
-
-  add({ addition, retryFailed }: ControlAdd): Promise<ProcedureOutcome> {
-    const { ports, view, options } = this.membership;
-    return this.storeAndApply(async () => {
-      const why = whyUnreadable(options.needs, await readAddition(ports, view.epoch, addition));
-      if (why !== null) throw new Error(`nothing was added: ${why}`);
-      return storeAddOfList(ports, view.epoch, addition, { retryFailed, applied: this.applied });
-    });
-  }
-
-  /** Stores the request as work in progress, so that the job does not end before it is applied. */
-  private async storeAndApply(store: () => Promise<Appended>): Promise<ProcedureOutcome> {
-    const { job, steering } = this;
-    const performed = !job.isReady
-      ? null
-      : job.opened?.work.perform(async () => {
-          const [stored] = await Promise.allSettled([store()]);
-          if (stored.status === 'fulfilled')
-            await steering.applyUntil(stored.value.record.position);
-          return stored;
-        });
-    if (!performed) return { ok: false, text: 'the masters are opening or ending the job' };
-    const stored = await performed;
-    if (stored.status === 'rejected') return refusalFor(stored.reason);
-    const { outcomes, counts } = this.answer(stored.value.record.position);
-    const result = counts ?? (outcomes && { outcomes });
-    if (result === undefined) throw new Error('the request is stored, and a later root applies it');
-    return { ok: true, result };
-  }
+interface Root {
+  readonly membership: Membership;
+  readonly job: JobWork;
+  readonly steering: Steering;
 }
 
-export const steeringProcedures = (
-  membership: Membership,
-  job: JobWork,
-  steering: Steering,
-): Procedure[] => {
-  if (membership.rank !== 0) return [];
-  const root = new SteeringProcedures(membership, job, steering);
+const appliedBy = ({ job }: Root): number | undefined => job.opened?.ledger.selector.applied;
+
+/** The position comes from a caller, so it is not read before a listing shows it. */
+const request = async (root: Root, { position }: ControlRequest): Promise<ProcedureOutcome> => {
+  const { ports, requests } = root.membership;
+  const isKnown =
+    position <= requests.end.position || position <= (await listedPosition(ports.directory));
+  if (isKnown) await root.steering.applyUntil(position);
+  return { ok: true, result: answer(root, position) };
+};
+
+const answer = ({ steering, job }: Root, position: number): ControlApplied => {
+  if (steering.followed.applied < position) return { status: 'busy', positions: [] };
+  const effect = steering.effects.get(position) ?? {};
+  const fits = (effect.outcomes?.length ?? 0) <= OUTCOMES_MAX;
+  const positions = job.opened?.ledger.owners.knownPositions() ?? [];
+  return { status: 'applied', positions, ...(fits ? effect : {}) };
+};
+
+const pause = async (
+  root: Root,
+  { paused }: ControlPause,
+  signal: AbortSignal,
+): Promise<ProcedureOutcome> => {
+  const { ports, view, peers } = root.membership;
+  const { clock } = ports;
+  const stored = await storePause(ports, view.epoch, paused).catch(refusalFor);
+  if ('ok' in stored) return stored;
+  const { position } = stored.record;
+  await root.steering.applyUntil(position);
+  const unconfirmed = (): number =>
+    peers.ranks.filter((rank) => (peers.frame(rank)?.steering?.obeyed ?? 0) < position).length;
+  const untilMs = clock.now() + FOLLOW_MS_MAX;
+  while (unconfirmed() > 0 && clock.now() < untilMs && !signal.aborted)
+    await clock.sleep(FOLLOW_POLL_MS, signal);
+  const changed = stored.before.paused !== paused;
+  return { ok: true, result: { changed, unconfirmed: unconfirmed() } };
+};
+
+const cancel = (root: Root, { items }: ControlCancel): Promise<ProcedureOutcome> => {
+  const { ports, view } = root.membership;
+  return storeAndApply(root, () => storeCancel(ports, view.epoch, items, appliedBy(root)));
+};
+
+const add = (root: Root, { addition, retryFailed }: ControlAdd): Promise<ProcedureOutcome> => {
+  const { ports, view, options } = root.membership;
+  return storeAndApply(root, async () => {
+    const why = whyUnreadable(options.needs, await readAddition(ports, view.epoch, addition));
+    if (why !== null) throw new Error(`nothing was added: ${why}`);
+    return storeAddOfList(ports, view.epoch, addition, { retryFailed, applied: appliedBy(root) });
+  });
+};
+
+/** Stores the request as work in progress, so that the job does not end before it is applied. */
+const storeAndApply = async (
+  root: Root,
+  store: () => Promise<Appended>,
+): Promise<ProcedureOutcome> => {
+  const { job, steering } = root;
+  const performed = !job.isReady
+    ? null
+    : job.opened?.work.perform(async () => {
+        const [stored] = await Promise.allSettled([store()]);
+        if (stored.status === 'fulfilled') await steering.applyUntil(stored.value.record.position);
+        return stored;
+      });
+  if (!performed) return { ok: false, text: 'the masters are opening or ending the job' };
+  const stored = await performed;
+  if (stored.status === 'rejected') return refusalFor(stored.reason);
+  const { outcomes, counts } = answer(root, stored.value.record.position);
+  const result = counts ?? (outcomes && { outcomes });
+  if (result === undefined) throw new Error('the request is stored, and a later root applies it');
+  return { ok: true, result };
+};
+
+export const steeringProcedures = (root: Root): Procedure[] => {
+  if (root.membership.rank !== 0) return [];
   return [
     {
       name: REQUEST_PROCEDURE,
@@ -142,28 +134,28 @@ export const steeringProcedures = (
       effect: 'none',
       checkArguments: checker(CONTROL_REQUEST),
       checkResult: checker(CONTROL_APPLIED),
-      run: (args) => root.request(args as ControlRequest),
+      run: (args) => request(root, args as ControlRequest),
     },
     {
       name: 'flockstep.pause',
       effect: 'outside',
       checkArguments: checker(CONTROL_PAUSE),
       checkResult: checker(CONTROL_PAUSED),
-      run: (args, { signal }) => root.pause(args as ControlPause, signal),
+      run: (args, { signal }) => pause(root, args as ControlPause, signal),
     },
     {
       name: 'flockstep.cancel',
       effect: 'outside',
       checkArguments: checker(CONTROL_CANCEL),
       checkResult: checker(CONTROL_CANCELLED),
-      run: (args) => root.cancel(args as ControlCancel),
+      run: (args) => cancel(root, args as ControlCancel),
     },
     {
       name: 'flockstep.add',
       effect: 'outside',
       checkArguments: checker(CONTROL_ADD),
       checkResult: checker(CONTROL_ADDED),
-      run: (args) => root.add(args as ControlAdd),
+      run: (args) => add(root, args as ControlAdd),
     },
   ];
 };

@@ -47,7 +47,7 @@ export class JobInView implements ViewWork {
   private readonly publisher: WorkPublisher;
 
   constructor(context: Context) {
-    const { membership, lifecycle, job, steering } = context;
+    const { membership, lifecycle, job } = context;
     const { ports, view, options, rank } = membership;
     this.context = context;
     this.ledger = job.parts.ledger;
@@ -68,7 +68,7 @@ export class JobInView implements ViewWork {
       queuedItems: () => this.work.queuedCount,
       releaseQueued: (count) => this.work.releaseQueued(count),
       activeItems: () => this.work.active,
-      procedures: steeringProcedures(membership, job, steering),
+      procedures: steeringProcedures(context),
     };
   }
 

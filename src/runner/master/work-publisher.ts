@@ -73,7 +73,7 @@ export class WorkPublisher {
       unbegun: work.queuedCount,
       imported: job.hasImported,
       ...work.imports.report,
-      ...(job.opened?.explorer?.reportsMeasuring === true && { measuring: true }),
+      ...(job.opened?.explorer?.seeds.isReported === true && { measuring: true }),
       published,
       failed,
       attempts,

@@ -7,6 +7,7 @@
  */
 import { FAILURES_MIN, QUICK_MS } from '../ledger/rules/host-health.ts';
 import type { CommandResult } from '../../base/ports/workers.ts';
+import { limitTo } from '../../base/async/queues.ts';
 
 const STORING_MAX = 256;
 const BYTES_MAX = 64 * 1024 * 1024;
@@ -34,8 +35,8 @@ export interface BacklogContext {
 export class Backlog {
   private readonly context: BacklogContext;
   private bytes = 0;
-  private storing = 0;
-  private readonly queue: (() => void)[] = [];
+  private count = 0;
+  private readonly withStoringSlot = limitTo(STORING_MAX);
   /** The failures since the proof was last valid, which the ledger cannot count yet. */
   private uncounted = { quickInARow: 0, hasFinal: false };
 
@@ -45,7 +46,7 @@ export class Backlog {
 
   /** True if attempts wait for others to be stored, which must then not wait for a batch. */
   get isQueuing(): boolean {
-    return this.queue.length > 0;
+    return this.count > STORING_MAX;
   }
 
   /**
@@ -72,15 +73,12 @@ export class Backlog {
   async add(output: Output, store: () => Promise<void>, hasChildren = false): Promise<void> {
     const bytes = bytesOf(output) + (hasChildren ? CHILDREN_BYTES : 0);
     this.bytes += bytes;
-    if (this.storing < STORING_MAX) this.storing += 1;
-    else await new Promise<void>((resolve) => this.queue.push(resolve));
+    this.count += 1;
     try {
-      await store();
+      await this.withStoringSlot(store);
     } finally {
       this.bytes -= bytes;
-      const next = this.queue.shift();
-      if (next === undefined) this.storing -= 1;
-      else next();
+      this.count -= 1;
     }
   }
 }

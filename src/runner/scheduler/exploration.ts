@@ -3,9 +3,9 @@
  * its children are judged, so that the worker's next item can be one of these children.
  */
 import { hasSpool } from '../commit/commit.ts';
-import type { Explorer } from '../explore/explorer.ts';
+import { batchOf, type Explorer } from '../explore/explorer.ts';
 import type { Lease } from '../ledger/ledger.ts';
-import type { CopiedInput } from '../../base/ports/children.ts';
+import type { CopiedInput, ChildrenPort } from '../../base/ports/children.ts';
 import type { HybridPort } from '../../base/ports/hybrid.ts';
 import { deferred, type Deferred } from '../../base/async/queues.ts';
 import type { Assignment, CommandResult } from '../../base/ports/workers.ts';
@@ -16,6 +16,7 @@ import { FEEDBACK, type Running, type Workload, type WorkLoop } from './workload
 
 interface ExplorationContext extends Pick<WorkContext, 'options' | 'ledger' | 'hasValidProof'> {
   readonly explorer: Explorer;
+  readonly children: ChildrenPort;
   /** Null unless fuzzers may find new inputs at any time. */
   readonly hybrid: HybridPort | null;
   /** How long children may still be measured if the commands are killed now. */
@@ -49,19 +50,19 @@ export class Exploration implements Workload {
   }
 
   get holdsClaims(): boolean {
-    return this.context.explorer.holdsClaims;
+    return this.context.explorer.seeds.holdsClaims;
   }
 
   outOf(lease: Lease): string {
-    return this.context.explorer.outOf(lease);
+    return this.context.children.outOf(batchOf(lease));
   }
 
-  copyInput(lease: Lease, path: string): Promise<CopiedInput> {
-    return this.context.explorer.copyInput(lease, path);
+  async copyInput(lease: Lease, path: string): Promise<CopiedInput> {
+    return (await this.context.children.copyInput?.(batchOf(lease), path)) ?? {};
   }
 
   configure(worker: number, assignment: Assignment): Assignment {
-    return this.context.explorer.configure(worker, assignment);
+    return this.context.children.equip(batchOf(assignment), worker, assignment);
   }
 
   judge(loop: WorkLoop, running: Running, result: CommandResult): void {

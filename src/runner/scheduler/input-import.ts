@@ -13,13 +13,10 @@
  * the job waits for the outcome.
  */
 import { boundedText } from '../../base/errors/errors.ts';
-import type { Clock } from '../../base/ports/clock.ts';
 import { MASTERS_INLINE_MAX, REFUSED_INPUTS_LISTED } from '../../base/records/limits.ts';
 import { isFaultInjected } from '../../base/errors/fault-points.ts';
-import type { CorpusPort } from '../../base/ports/corpus.ts';
 import {
   SAMPLED_INPUTS,
-  type AppearedFiles,
   type EnteredJob,
   type FoundInput,
   type ScanEntry,
@@ -41,9 +38,7 @@ import type { Ledger } from '../ledger/ledger.ts';
 import type { Selector } from '../ledger/selection/selector.ts';
 import { CorrectedInputs } from '../ledger/selection/corrected-inputs.ts';
 import type { TakenLease } from '../ledger/rules/lease.ts';
-import type { DependenciesContext } from '../changes/attempt-dependencies.ts';
 import { RewrittenInputs } from './rewritten-inputs.ts';
-import type { MasterEvent } from '../../coordinator/members/events.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
 import {
   NEW_IMPORT,
@@ -56,20 +51,10 @@ import {
 } from './rules/import.ts';
 import { countsOf } from '../ledger/rules/counts.ts';
 import { KeyChecksum } from '../ledger/rules/key-checksum.ts';
+import type { WorkContext } from './context.ts';
 
-export interface ImportContext {
-  readonly corpus: CorpusPort;
-  readonly clock: Clock;
-  readonly ledger: Ledger;
+export interface ImportContext extends WorkContext {
   readonly counters: WorkCounters;
-  /** If null, a watched job ends only when it is stopped. */
-  readonly watchIdleMs: number | null;
-  readonly emit: (event: MasterEvent) => void;
-  readonly markRefused?: (text: string) => Promise<void>;
-  readonly onScanned?: ((entry: ScanEntry) => void) | undefined;
-  readonly nudge: () => void;
-  readonly warn?: (text: string) => void;
-  readonly dependencies?: Pick<DependenciesContext, 'beforeScan'> | undefined;
   /** True while the masters vote on the end of the job, which forbids new transactions. */
   readonly isFrozen: () => boolean;
 }
@@ -159,11 +144,6 @@ export class InputImport {
       if (ledger.owners.masters > 1) await ledger.refresh();
     };
     corpus.enterJob?.(enteredJob(ledger.selector, refresh));
-  }
-
-  /** See `InputPort.findAppeared`. */
-  async findAppeared(): Promise<AppearedFiles | null> {
-    return (await this.context.corpus.findAppeared?.()) ?? null;
   }
 
   /** The fields that this master publishes in its register. */
@@ -472,7 +452,7 @@ export class InputImport {
   }
 
   private async pause(): Promise<void> {
-    const { ledger, clock, watchIdleMs } = this.context;
+    const { ledger, clock, options } = this.context;
     this.firstPauseMs ??= clock.now();
     if (this.batch.length > 0) await this.flush();
     await ledger.selector.kept.write();
@@ -486,7 +466,7 @@ export class InputImport {
     this.hasWatched = now - this.firstPauseMs >= WATCHED_MS && !this.ending.signal.aborted;
     if (items !== this.quiet.items || pending + leased + committing > 0)
       this.quiet = { items, sinceMs: now };
-    const isIdle = watchIdleMs !== null && now - this.quiet.sinceMs >= watchIdleMs;
+    const isIdle = now - this.quiet.sinceMs >= (options.watchIdleMs ?? Infinity);
     this.step({ kind: 'watch', watch: isIdle ? 'idle' : 'active' });
     if (isIdle) this.context.nudge();
   }

@@ -14,6 +14,7 @@ import { textOfValues } from '../../base/records/items/values.ts';
 import { handledElsewhere } from '../../base/errors/expected-failures.ts';
 import type { Lease } from '../ledger/ledger.ts';
 import { doublingPauses } from '../../base/async/waiting.ts';
+import type { WorkContext } from './context.ts';
 
 const POLL_MS_MIN = 50;
 const POLL_MS_MAX = 1_000;
@@ -36,10 +37,7 @@ export class PendingContents {
   private waiting = 0;
   private readonly prefetched = new WeakMap<Lease, Promise<OpenedContent>>();
 
-  constructor(
-    { corpus, clock }: { readonly corpus: InputPort; readonly clock: Clock },
-    timeoutMs: number,
-  ) {
+  constructor({ corpus, clock }: Pick<WorkContext, 'corpus' | 'clock'>, timeoutMs: number) {
     this.corpus = corpus;
     this.clock = clock;
     this.timeoutMs = timeoutMs;

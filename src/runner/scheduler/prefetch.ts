@@ -30,7 +30,6 @@ export interface PrefetchContext {
   readonly clock: Pick<Clock, 'now'>;
   readonly workers: number;
   readonly asksServer: () => boolean;
-  readonly isDisabled: boolean;
   /** In a rerun, an item loses its retained result if its lease is lost or cancelled. */
   readonly isRerun?: boolean;
   /** The number of masters in the view. */
@@ -122,7 +121,6 @@ export class Prefetch {
   /** How many leases to hold in addition to those for free slots. */
   leaseCount(): number {
     const { clock, workers, masters, pending } = this.context;
-    if (this.context.isDisabled) return 0;
     if (this.results === 0 || clock.now() < this.pausedUntilMs) return 0;
     const wanted = Math.min(LEASES_MAX, LEASES_PER_RESULT * this.results, this.neededCount);
     // Counting the pending items visits every shard, and this runs several times for each item.

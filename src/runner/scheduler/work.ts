@@ -104,9 +104,8 @@ export class Work {
     this.context = context;
     this.awaitsDemand = context.startWorkers !== undefined;
     const { counters } = this;
-    const watchIdleMs = context.options.watchIdleMs ?? null;
     const isFrozen = (): boolean => this.isHeldBy('ballot');
-    this.imports = new InputImport({ ...context, counters, watchIdleMs, isFrozen });
+    this.imports = new InputImport({ ...context, counters, isFrozen });
     this.contents = new PendingContents(context, contentTimeoutMs(context.options.memberTtlMs));
     this.failures = new TooManyFailures(context.ledger, context.clock, context.options.maxFailures);
     this.queue = new LeaseQueue(context);
@@ -131,7 +130,6 @@ export class Work {
       clock: context.clock,
       workers: context.pool.size,
       asksServer: context.asksServer ?? (() => false),
-      isDisabled: !mayTakeAhead,
       isRerun: context.options.rerun !== undefined,
       masters,
       pending: () => context.ledger.counts().pending,
@@ -498,16 +496,11 @@ export class Work {
   private claimLimit(): number {
     const { ledger, clock, host = '', emit } = this.context;
     const { trouble } = ledger.claims;
-    const about = {
-      nowMs: clock.now(),
-      isPending: trouble !== null && ledger.counts().pending > 0,
-    };
+    const isPending = trouble !== null && ledger.counts().pending > 0;
     // A master whose commands are long claims rarely, but holds its items meanwhile.
     const othersHold = trouble !== null && ledger.counts().leased > this.active;
-    const state = this.backoff.update(
-      othersHold ? { ...trouble, othersWork: true } : trouble,
-      about,
-    );
+    const seen = othersHold ? { ...trouble, othersWork: true } : trouble;
+    const state = this.backoff.update(seen, { nowMs: clock.now(), isPending });
     if (state === 'works') return Infinity;
     if (state === 'begins') {
       const { failures = 0, last = null } = trouble ?? {};

@@ -16,6 +16,7 @@ import { bytesOfText, textOfBytes } from '../../../src/base/strings/bytes.ts';
 import { golden } from '../../support/golden.ts';
 import { amount } from '../../support/long.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
+import { defaults } from '../../model/cluster.ts';
 
 const SEED = amount('FLOCKSTEP_FIRST_SEED', 1, 1);
 const RUNS = amount('FLOCKSTEP_SEEDS', 25, 2000);
@@ -292,10 +293,8 @@ test('a chosen placeholder stands for the path, and all braces stay', () => {
 test('a chosen placeholder is part of the identity of a command', () => {
   const command = ['p', '%'];
   assert.deepEqual(commandIdentity({ command }), command);
-  const judging = { feedback: false, timeoutMs: 0, maxAttempts: 1, acceptExit: [0] };
-  const shared = { command, ...judging, shards: null, memberTtlMs: 1, clusterTimeoutMs: 1 };
-  const digests = [undefined, '%', '@'].map((placeholder) =>
-    configurationDigest({ ...shared, placeholder }),
+  const digests = [{}, { placeholder: '%' }, { placeholder: '@' }].map((chosen) =>
+    configurationDigest({ ...defaults, command, ...chosen }),
   );
   assert.equal(new Set(digests).size, 3);
 });

@@ -16,6 +16,7 @@ import {
 } from '../../../src/coordinator/members/rules/rendezvous.ts';
 import { latestViewNumber, viewFault } from '../../../src/coordinator/members/rules/view.ts';
 import { golden } from '../../support/golden.ts';
+import { defaults } from '../../model/cluster.ts';
 
 const id = (index: number): string => String(index).padStart(32, '0');
 
@@ -145,7 +146,7 @@ test('P-24: options that masters must share are refused by their names, and no o
     ...limits,
   };
   const announced = (index: number, change: Partial<typeof options> = {}): Roster => {
-    const all = { ...options, ...change };
+    const all = { ...defaults, ...options, ...change };
     return roster(index, { configuration: configurationDigest(all), timing: timingDigest(all) });
   };
   const self = announced(0);

@@ -124,7 +124,6 @@ const leasesAhead = ({ commandMs = 5_000, claimMs = 200, asksServer = true, pend
   const prefetch = new Prefetch({
     clock: { now: () => 0 },
     workers: 1,
-    isDisabled: false,
     asksServer: () => asksServer,
     masters: () => MASTERS,
     pending: () => pending,

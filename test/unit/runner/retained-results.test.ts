@@ -168,7 +168,6 @@ test('a lone master gives up the leases behind a slow command only in a rerun', 
   const lone = {
     workers: 1,
     asksServer: () => false,
-    isDisabled: false,
     masters: () => 1,
     pending: () => 9,
   };
