@@ -104,7 +104,7 @@ test('P-320: a stale listing brings back no retired segment, and a lost shard is
   simulate({ seed: 1 }, async (world) => {
     const { directory, incarnation, random } = world.createMaster({ client: 0 }).ports;
     const epoch = 'e'.repeat(64);
-    const { job } = await ensureJobRecord(directory, {
+    const job = await ensureJobRecord(directory, {
       epoch,
       incarnation,
       configuration: epoch,

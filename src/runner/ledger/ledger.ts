@@ -3,7 +3,7 @@
  * ended.
  *
  * No token is granted twice, a request is durable when it resolves, and a refusal is returned as a
- * value and counted. This holds even if the shard locks do not exclude (shard/shard.ts).
+ * value. This holds even if the shard locks do not exclude (shard/shard.ts).
  *
  * After the first failed file operation, every call rejects with that error. A transaction in
  * progress may or may not be in the log, and the next view finds out.
@@ -426,8 +426,6 @@ export class Ledger {
     const outcome = await submitted;
     if (outcome.kind === 'moved') return { ok: true, phase: outcome.phase };
     invariant(outcome.kind === 'refused', 'a move request is either done or refused');
-    if (outcome.refusal === 'duplicate') this.counters.duplicatesRefused++;
-    else this.counters.staleRefused++;
     return { ok: false, refusal: outcome.refusal };
   }
 

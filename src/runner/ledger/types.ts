@@ -128,22 +128,16 @@ export interface LedgerContext extends ReaderContext, WriterOptions {
 
 /** Counts for this master since it started. */
 export interface LedgerCounters {
-  /** Attempts to link a transaction, and those that lost to another writer. */
+  /** Attempts to link a transaction. */
   transactions: number;
-  conflicts: number;
   lockTimeouts: number;
-  staleRefused: number;
-  duplicatesRefused: number;
   snapshots: number;
   transactionsRead: number;
 }
 
 export const freshCounters = (): LedgerCounters => ({
   transactions: 0,
-  conflicts: 0,
   lockTimeouts: 0,
-  staleRefused: 0,
-  duplicatesRefused: 0,
   snapshots: 0,
   transactionsRead: 0,
 });

@@ -70,7 +70,7 @@ export const openAsRoot = async (
   const mayGrow = options.join !== undefined && membership.control.feeder === undefined;
   const defersLedger =
     membership.control.member !== undefined && ports.corpus(view.epoch).namesInputs?.() === false;
-  const { job } = await ensureJobRecord(ports.directory, {
+  const job = await ensureJobRecord(ports.directory, {
     epoch: view.epoch,
     shards: options.shards,
     shardsOfNew: mayGrow ? SHARDS_MAX : shardsFor(options.size),

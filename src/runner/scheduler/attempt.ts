@@ -98,12 +98,9 @@ export const limitReached = (
 /** Returns why the attempt has failed, or null if it has succeeded. */
 export const failureOf = (
   result: CommandResult,
-  options: Pick<TaskOptions, 'timeoutMs' | 'acceptExit' | 'feedback' | 'enforceMemory' | 'explore'>,
+  options: Pick<TaskOptions, 'acceptExit' | 'feedback' | 'enforceMemory' | 'explore'>,
   draining: boolean,
-  { timeoutMs, memoryBytes, raisable = [] }: Limits = {
-    timeoutMs: options.timeoutMs,
-    memoryBytes: 0,
-  },
+  { timeoutMs, memoryBytes, raisable = [] }: Limits,
 ): string | null => {
   const { acceptExit } = options;
   if (result.failed !== undefined) return result.failed;

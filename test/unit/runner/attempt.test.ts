@@ -5,9 +5,10 @@ import { failureOf, noResult, STOPPED } from '../../../src/runner/scheduler/atte
 import type { CommandResult } from '../../../src/base/ports/workers.ts';
 import { golden } from '../../support/golden.ts';
 
-const options = { timeoutMs: 600_000, acceptExit: [10], feedback: false };
+const limits = { timeoutMs: 600_000, memoryBytes: 0 };
+const options = { acceptExit: [10], feedback: false };
 const judge = (result: Partial<CommandResult>, isDraining = false): string | null =>
-  failureOf({ ...noResult({ item: 'a', token: 1 }, 1), ...result }, options, isDraining);
+  failureOf({ ...noResult({ item: 'a', token: 1 }, 1), ...result }, options, isDraining, limits);
 
 test('a terminated command does not count as failed, however it exits', () => {
   assert.equal(judge({ exitStatus: 3 }), 'exit status 3');
@@ -19,9 +20,9 @@ test('a terminated command does not count as failed, however it exits', () => {
 });
 
 test('a command that was told to end is not done, whatever status is accepted', () => {
-  const lenient = { timeoutMs: 0, acceptExit: 'any', feedback: true } as const;
+  const lenient = { acceptExit: 'any', feedback: true } as const;
   const judgeLeniently = (result: Partial<CommandResult>, isDraining: boolean): string | null =>
-    failureOf({ ...noResult({ item: 'a', token: 1 }, 1), ...result }, lenient, isDraining);
+    failureOf({ ...noResult({ item: 'a', token: 1 }, 1), ...result }, lenient, isDraining, limits);
   for (const ending of [{ exitStatus: 0 }, { exitStatus: 10 }, { signal: 'SIGABRT' }]) {
     assert.equal(judgeLeniently(ending, true), null, 'it ended by itself during the stop');
     assert.equal(judgeLeniently({ ...ending, isStopped: true }, true), STOPPED);
@@ -45,6 +46,7 @@ test('with --feedback, a command that reaches its time limit has not failed', ()
       { ...noResult({ item: 'a', token: 1 }, 1), timedOut: true, ...result },
       searching,
       false,
+      limits,
     );
   assert.equal(late({ signal: 'SIGTERM' }), null);
   assert.equal(late({ signal: 'SIGKILL' }), null);

@@ -155,8 +155,6 @@ test('an operator and two masters race: tokens grow, one completion per item cou
       assert.equal(outcome === 'released', completed.get(item) === false, `seed ${seed} ${item}`);
       assert.ok(outcome === 'released' || outcome === 'decided', `seed ${seed} ${outcome}`);
     }
-    const refused = [...completed.values()].filter((ok) => !ok).length;
-    assert.equal(a.counters.staleRefused + b.counters.staleRefused, refused, 'and counted');
     await a.refresh();
     for (const lease of await a.claim(12)) assert.equal(lease.token, 2);
     for (const state of a.states()) assert.equal(checkState(state), null);

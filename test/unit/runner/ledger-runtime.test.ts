@@ -56,7 +56,6 @@ test('an item’s whole life, with both ways to be done, seen by a second master
     phase: 'failed',
   });
   assert.deepEqual(await a.fail(three, 'again'), { ok: false, refusal: 'stale' });
-  assert.deepEqual([a.counters.staleRefused, a.counters.duplicatesRefused], [2, 1]);
   await b.catchUp(a.positions());
   const counts = { items: 4, pending: 1, leased: 0, committing: 0, done: 2, failed: 1 };
   assert.deepEqual(b.counts(), counts);
@@ -424,13 +423,12 @@ test('job.json: first comer decides, shards must fit, configuration is reported,
       ...changes,
     });
   const created = await open({});
-  assert.equal(created.created, true);
+  assert.equal(created.incarnation, first);
   const again = await open({ incarnation: second });
-  assert.equal(again.created, false);
-  assert.equal(again.job.incarnation, first);
-  assert.deepEqual((await open({ configuration: 'b'.repeat(64) })).job, created.job);
+  assert.equal(again.incarnation, first);
+  assert.deepEqual(await open({ configuration: 'b'.repeat(64) }), created);
   await assert.rejects(open({ shards: 8 }), goldenError(t, 'E_RENDEZVOUS'));
-  assert.equal((await open({ shards: null })).job.shards, 16, 'the job keeps its own');
+  assert.equal((await open({ shards: null })).shards, 16, 'the job keeps its own');
   const path = layout.job(epoch);
   const whole = world.files.get(path);
   assert.ok(whole);

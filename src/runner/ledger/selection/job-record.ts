@@ -34,11 +34,6 @@ export interface JobOptions {
   readonly defersLedger?: boolean;
 }
 
-export interface OpenedJob {
-  readonly job: Job;
-  readonly created: boolean;
-}
-
 /**
  * Creates the first segment of each shard. The segment is named after the job's creator and is
  * created before the job record, so no master creates it again after it was retired, even with a
@@ -76,7 +71,7 @@ export const warnOfUnusedIdentity = (
 export const ensureJobRecord = async (
   directory: SharedDirectory,
   options: JobOptions,
-): Promise<OpenedJob> => {
+): Promise<Job> => {
   const { epoch, shards, shardsOfNew, configuration, incarnation, items = 'named' } = options;
   const path = layout.job(epoch);
   await directory.makeDirectory(layout.state(epoch));
@@ -95,8 +90,7 @@ export const ensureJobRecord = async (
     ...(isDeferred && { requires: ['deferred-ledger'] }),
   });
   const outcome = await directory.createOnce(path, bytes, { maxBytes: RECORD_BYTES_MAX });
-  const created = outcome.outcome === 'created';
-  const opened = openRecord(created ? bytes : outcome.bytes, JOB);
+  const opened = openRecord(outcome.outcome === 'created' ? bytes : outcome.bytes, JOB);
   if (!opened.ok) throw damagedRecord(directory, path, opened.reason);
   const job = opened.value;
   if (job.epoch !== epoch) throw damagedRecord(directory, path, `it says epoch ${job.epoch}`);
@@ -106,5 +100,5 @@ export const ensureJobRecord = async (
       `${directory.hostPath(path)}: this job has shards = ${job.shards}, this master was started with ${shards}`,
       { details: { path, field: 'shards', expected: job.shards, received: shards } },
     );
-  return { job, created };
+  return job;
 };

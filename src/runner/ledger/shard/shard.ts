@@ -273,7 +273,6 @@ export class ShardLog {
         await this.#afterRoll(segment);
         this.#lostRaces = isLinked ? 0 : this.#lostRaces + 1;
         if (!isLinked) {
-          this.#context.counters.conflicts++;
           await this.#reader.readListed();
           // The shard is contended, so the next attempt takes the lock.
           if (lock === null) return;
