@@ -130,8 +130,7 @@ export interface Attempt {
   readonly needsRecord: boolean;
 }
 
-interface Sealed {
-  readonly value: Result;
+interface Sealed extends BuiltResult {
   readonly digest: string;
   /** The record, if the ledger is to hold it. */
   readonly inline: Uint8Array | undefined;
@@ -159,11 +158,13 @@ export const hasSpool = (result?: CommandResult): boolean =>
   (result?.spooled?.stdout ?? result?.spooled?.stderr ?? null) !== null;
 
 /** The only check of a new record against its schema. It precedes the commit, which cannot be undone. */
-const sealChecked = (parts: ResultParts): BuiltResult => {
-  const built = sealResult(parts);
+const sealChecked = (parts: ResultParts, hasStage: boolean): Sealed => {
+  const { record, value } = sealResult(parts);
   // The value may have keys that are undefined, which the record omits.
-  invariant(RESULT.is(built.value) || openResult(built.record).ok, 'a result fits its schema');
-  return built;
+  invariant(RESULT.is(value) || openResult(record).ok, 'a result fits its schema');
+  const inline = record.length <= INLINE_BYTES_MAX ? record : undefined;
+  const digest = contentDigest(record);
+  return { record, value, digest, inline, hasStage: hasStage || inline === undefined };
 };
 
 export class CommitPath {
@@ -218,21 +219,14 @@ export class CommitPath {
       decision.ok ? null : 'it changed meanwhile';
     if (earlier === null)
       return why(await ledger.accept(lease, { kind: 'complete', item, token, result: summary }));
-    const { record, value } = sealChecked({ ...partsOfResult(earlier), lease, attempt: summary });
-    const inline = record.length <= INLINE_BYTES_MAX ? record : undefined;
+    const sealed = sealChecked({ ...partsOfResult(earlier), lease, attempt: summary }, true);
+    const { record, value, digest, inline } = sealed;
     if ((await corpus.sealStored?.(record, value, inline !== undefined)) !== true)
       return 'a stored file is damaged';
     await awaitValidProof();
     const about = inline === undefined ? { result: summary } : { sealed: textOf(inline) };
-    const digest = contentDigest(record);
-    const decision = await ledger.accept(lease, {
-      kind: 'commit',
-      item,
-      token,
-      record: digest,
-      ...about,
-    });
-    return why(await this.#publish(lease, { digest, value, inline, hasStage: true }, decision));
+    const ending = { kind: 'commit', item, token, record: digest, ...about } as const;
+    return why(await this.#publish(lease, sealed, await ledger.accept(lease, ending)));
   }
 
   /** Steps 3 and 4, if the ledger has accepted the record. */
@@ -271,14 +265,13 @@ export class CommitPath {
     const { spoolErrno } = attempt.result;
     try {
       if (spoolErrno !== undefined) throw lostSpool(item, spoolErrno);
-      const { record, value } = sealChecked(await this.#partsOf(attempt, { files }));
-      const inline = record.length <= INLINE_BYTES_MAX ? record : undefined;
-      const hasStage = attempt.hasStage || inline === undefined;
+      const sealed = sealChecked(await this.#partsOf(attempt, { files }), attempt.hasStage);
+      const { record, value, inline, hasStage } = sealed;
       if (hasStage) {
         await this.#context.corpus.seal(item, token, files, record, inline !== undefined, value);
         this.#lost = null;
       }
-      return { digest: contentDigest(record), value, inline, hasStage };
+      return sealed;
     } catch (error) {
       if (isChangedOutput(error)) return { changed: error.message };
       this.#tolerateLostOutput(error);

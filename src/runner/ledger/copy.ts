@@ -5,8 +5,7 @@
 import { invariant } from '../../base/errors/assert.ts';
 import { applyTransaction, type ShardState } from './rules/ledger.ts';
 import { prepare, type Outcome, type Request, type Writer } from './rules/requests.ts';
-import { isOutdated } from './rules/selection.ts';
-import type { RerunVerdicts } from './rules/rerun-verdict.ts';
+import { isOutdated, type RerunRule } from './rules/selection.ts';
 import { TRANSACTION, type Transaction } from '../../base/records/record-kinds.ts';
 import type { Log } from '../../base/ports/log.ts';
 import type { SelectorLedger } from './selection/selector.ts';
@@ -38,13 +37,10 @@ const applyRequest = (state: ShardState, writer: Writer, request: Request): Outc
   return outcome;
 };
 
-interface CopiedRun {
+interface CopiedRun extends RerunRule {
   /** A number above every view of the job. */
   readonly view: number;
   readonly selection: number;
-  /** The revisions whose finished items run again. */
-  readonly outdated: ReadonlySet<number>;
-  readonly verdicts?: RerunVerdicts | undefined;
 }
 
 /** Changes `states` in place. */

@@ -21,15 +21,16 @@ export const keyFor = (directory: SharedDirectory, view: View, given: ClusterKey
   refuseUsage(`the masters of this job have a cluster key: ${why}`);
 };
 
-/** Resolves to false if `signal` aborts before every member of `view` is over. */
+/** Resolves to false if `signal` aborts, or `givesUp` is true, before every member of `view` is over. */
 export const awaitEnd = async (
   ports: WatchPorts,
   view: View,
   signal: AbortSignal,
+  givesUp?: (watch: MemberWatch) => boolean,
 ): Promise<boolean> => {
   const watch = new MemberWatch(ports);
   while (!watch.isOver(view)) {
-    if (signal.aborted) return false;
+    if (signal.aborted || givesUp?.(watch) === true) return false;
     await ports.clock.sleep(POLL_MS, signal);
   }
   return true;
@@ -44,12 +45,6 @@ export const hasEarlierMasters = async (
   view: View,
   signal: AbortSignal,
 ): Promise<boolean> => {
-  const { directory, clock } = ports;
-  if ((rosterOf(directory, view)?.schema ?? ROSTER.schema) === ROSTER.schema) return false;
-  const watch = new MemberWatch(ports);
-  while (!watch.isOver(view)) {
-    if (watch.hasSeenLife || signal.aborted) return true;
-    await clock.sleep(POLL_MS, signal);
-  }
-  return false;
+  if ((rosterOf(ports.directory, view)?.schema ?? ROSTER.schema) === ROSTER.schema) return false;
+  return !(await awaitEnd(ports, view, signal, (watch) => watch.hasSeenLife));
 };
