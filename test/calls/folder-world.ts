@@ -322,7 +322,8 @@ export class FolderWorld extends MailboxFiles implements RowWorld {
   }
 
   async delay(isDelaying: boolean): Promise<void> {
-    this.replier.setDelaying(isDelaying);
+    assert(this.replier.current !== null);
+    this.replier.current.state.isDelaying = isDelaying;
   }
 
   async setTarget(session: string, target: number): Promise<void> {

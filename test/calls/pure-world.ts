@@ -68,6 +68,7 @@ export class PureWorld implements RowWorld {
   #state: ReplierState;
   #nowMs = 5_000;
   #life = 0;
+  #noise = 0;
   #randoms = 0;
   #crashAt: 'before' | 'after' | null = null;
   #isDown = false;
@@ -113,6 +114,7 @@ export class PureWorld implements RowWorld {
       for (const changes of structuredClone(this.#commits))
         applyChanges(table, changes, this.#rules.reduce);
     table.life = this.#life;
+    this.#noise = 0;
     const { state, changes } = restarted(table, this.#rules, this.#nowMs);
     if (changes.length > 0) this.#commits.push(changes);
     // Recovery asks for the mark and applies what is missing.
@@ -243,6 +245,7 @@ export class PureWorld implements RowWorld {
     const admission = admit(this.#state, { from, name, mail: arrival }, this.#nowMs);
     switch (admission.kind) {
       case 'noise':
+        this.#noise += 1;
         return;
       case 'silent':
         return void this.#lying.push(mail);
@@ -367,14 +370,13 @@ export class PureWorld implements RowWorld {
       for (const { body } of slots) cachedBytes += Buffer.byteLength(body);
     const published = [...this.#published.values()];
     const replies = published.filter(({ as }) => as === 'reply').length;
-    const { noise, unanswered } = this.#state.counters;
     return {
       clients: clients.size,
       sessions: sessions.size,
       cachedBytes,
       replies,
       refusals: published.length - replies,
-      noise: noise + unanswered,
+      noise: this.#noise,
     };
   }
 

@@ -217,7 +217,7 @@ serve({
     const { now } = Date;
     Date.now = () => now() + ms;
   },
-  delay: (isDelaying: boolean) => replier.setDelaying(isDelaying),
+  delay: (isDelaying: boolean) => void (stateNow().isDelaying = isDelaying),
   setTarget: async (session: string, target: number) => {
     replier.setTarget(session, target);
     await rest();

@@ -82,7 +82,7 @@ const tell = (): Rested => {
     acts: mail.takeActs(),
     outcomes,
     resumed,
-    counters: requester.counters,
+    counters: requester.state.counters,
   };
   [outcomes, resumed] = [[], []];
   return answer;

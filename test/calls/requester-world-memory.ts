@@ -170,7 +170,7 @@ export class MemoryWorld extends WorldBase implements RequesterWorld {
   }
 
   get counters(): RequesterCounters {
-    return this.requester.counters;
+    return this.requester.state.counters;
   }
 
   call(steps: readonly CallStep[], wish: CallWish = {}): Handle {

@@ -11,9 +11,10 @@ import { RealClock } from '../../src/host/process/clock.ts';
 import { realRandom } from '../../src/host/process/random.ts';
 import { Journal } from '../../src/coordinator/rpc/journal.ts';
 import { Requester, type RequesterOutbox } from '../../src/coordinator/rpc/requester.ts';
-import type {
-  CallOutcome,
-  RequesterTiming,
+import {
+  outstandingIn,
+  type CallOutcome,
+  type RequesterTiming,
 } from '../../src/coordinator/rpc/rules/requester/state.ts';
 import { ListingMail } from './listing-mail.ts';
 import { serve } from '../calls/child-link.ts';
@@ -96,7 +97,7 @@ const other = async (): Promise<void> => {
   if (!issued.has('other is done')) {
     issued.add('other is done');
     appendFileSync(issuedFile, 'other is done\n');
-    await ask(requester, OTHER, otherWorks(requester.session ?? '')[1] as Work);
+    await ask(requester, OTHER, otherWorks(requester.state.session?.id ?? '')[1] as Work);
   }
   await requester.close();
 };
@@ -111,7 +112,7 @@ serve({
     for (const group of groupsOf(isLarge))
       await Promise.all(group.map((work) => ask(requester, REQUESTER, work)));
     await others;
-    while (requester.outstanding > 0) await setTimeout(5);
+    while (outstandingIn(requester.state).length > 0) await setTimeout(5);
     await requester.close();
     return { trouble: requester.lastError };
   },

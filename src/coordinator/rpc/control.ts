@@ -78,14 +78,11 @@ const stop = (hooks: ControlHooks): MarkedProcedure => ({
     const effect: Stop = { view, kind };
     return { outcome: { ok: true, result: { rank, view, kind } }, effect };
   },
-  apply: async (effect) => {
-    const { view, kind } = effect as Stop;
+  apply: async ({ view, kind }: Stop) => {
     if (view === hooks.view) hooks.stop(kind);
   },
-  isApplied: async (effect) => {
-    const { view, kind } = effect as Stop;
-    return view !== hooks.view || stricter(kind, hooks.stopping()) === hooks.stopping();
-  },
+  isApplied: async ({ view, kind }: Stop) =>
+    view !== hooks.view || stricter(kind, hooks.stopping()) === hooks.stopping(),
 });
 
 interface Renew {
@@ -104,14 +101,11 @@ const renew = (hooks: ControlHooks): MarkedProcedure => ({
     const effect: Renew = { view: hooks.view, generation: String(next.generation) };
     return { outcome: { ok: true, result: { ...effect } }, effect };
   },
-  apply: async (effect) => {
-    const { view, generation } = effect as Renew;
+  apply: async ({ view, generation }: Renew) => {
     if (view === hooks.view) hooks.renew(BigInt(generation));
   },
-  isApplied: async (effect) => {
-    const { view, generation } = effect as Renew;
-    return view !== hooks.view || BigInt(generation) <= hooks.renewedUpTo();
-  },
+  isApplied: async ({ view, generation }: Renew) =>
+    view !== hooks.view || BigInt(generation) <= hooks.renewedUpTo(),
 });
 
 interface Steal {
@@ -134,11 +128,10 @@ const steal = (hooks: ControlHooks): MarkedProcedure => ({
     const effect: Steal | null = count === 0 ? null : { view, count };
     return { outcome: { ok: true, result: { rank, view, count } }, effect };
   },
-  apply: async (effect) => {
-    const { view, count } = effect as Steal;
+  apply: async ({ view, count }: Steal) => {
     if (view === hooks.view) await hooks.releaseQueued(count);
   },
-  isApplied: async (effect) => (effect as Steal).view !== hooks.view || hooks.queuedItems() === 0,
+  isApplied: async ({ view }: Steal) => view !== hooks.view || hooks.queuedItems() === 0,
 });
 
 export const controlProcedures = (hooks: ControlHooks): readonly Procedure[] => [

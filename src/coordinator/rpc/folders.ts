@@ -191,26 +191,24 @@ export class MailFolders {
     return this.names(layout.calls(this.epoch))
       .filter(isEndpoint)
       .filter((to) => this.names(layout.callsTo(this.epoch, to)).includes(this.endpoint))
-      .flatMap((to) =>
-        this.names(this.folder(this.endpoint, to, 'call'))
-          .filter(
-            (file) => file.endsWith(EXTENSION) && isStem('call', file.slice(0, -EXTENSION.length)),
-          )
-          .map((file) => ({ to, name: file.slice(0, -EXTENSION.length) })),
-      );
+      .flatMap((to) => this.written(to, 'call'))
+      .filter(({ name }) => isStem('call', name));
   }
 
   /** The reply and refusal files that this endpoint has written. */
   answers(): readonly PostedAnswer[] {
     return this.names(layout.callsTo(this.epoch, this.endpoint))
       .filter(isEndpoint)
-      .flatMap((to) =>
-        (['reply', 'refusal'] as const).flatMap((kind) =>
-          this.names(this.folder(this.endpoint, to, kind))
-            .filter((file) => file.endsWith(EXTENSION) && !isTemporary(file))
-            .map((file) => ({ to, kind, name: file.slice(0, -EXTENSION.length) })),
-        ),
-      );
+      .flatMap((to) => [...this.written(to, 'reply'), ...this.written(to, 'refusal')]);
+  }
+
+  private written<K extends MailKind>(
+    to: string,
+    kind: K,
+  ): { to: string; kind: K; name: string }[] {
+    return this.names(this.folder(this.endpoint, to, kind))
+      .filter((file) => file.endsWith(EXTENSION) && !isTemporary(file))
+      .map((file) => ({ to, kind, name: file.slice(0, -EXTENSION.length) }));
   }
 
   /**

@@ -9,8 +9,9 @@
  */
 import { messageOf } from '../../base/errors/errors.ts';
 import type { Log } from '../../base/ports/log.ts';
-import type { Announcement, MailPort, MailReading } from '../../base/ports/mail.ts';
+import type { Announcement, MailPort } from '../../base/ports/mail.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
+import type { Arrival } from './rules/replier/state.ts';
 
 /** Limit on the calls of one sender that are handled per round. */
 const ROUND_MAX = 64;
@@ -46,10 +47,7 @@ interface Entry {
   round: number;
 }
 
-export interface Picked {
-  readonly from: string;
-  readonly name: string;
-  readonly mail: Extract<MailReading, { kind: 'text' | 'too-large' }>;
+export interface Picked extends Arrival {
   /** The text seemed torn but has not changed for `growMs`, so it is judged as it is. */
   readonly isStable: boolean;
 }
@@ -141,8 +139,7 @@ export class Inbox {
     if (entry === undefined) return;
     entry.sinceMs = nowMs;
     entry.state = 'torn';
-    this.backOff(entry, nowMs, REREAD_MS_MIN);
-    entry.dueMs = Math.min(entry.dueMs, entry.sinceMs + this.context.growMs);
+    this.backOff(entry, nowMs, REREAD_MS_MIN, this.context.growMs);
   }
 
   /** Counts a throw of the call's procedure, and returns the total. */
@@ -208,11 +205,11 @@ export class Inbox {
     return entry;
   }
 
-  /** Schedules the next read, doubling the previous delay. */
-  private backOff(entry: Entry, nowMs: number, leastMs: number): void {
+  /** Schedules the next read, doubling the previous delay, and at most `limitMs` after `sinceMs`. */
+  private backOff(entry: Entry, nowMs: number, leastMs: number, limitMs = Infinity): void {
     const mostMs = leastMs === RECHECK_MS_MIN ? RECHECK_MS_MAX : REREAD_MS_MAX;
     entry.pauseMs = Math.min(Math.max(leastMs, 2 * entry.pauseMs), mostMs);
-    entry.dueMs = nowMs + entry.pauseMs;
+    entry.dueMs = Math.min(nowMs + entry.pauseMs, entry.sinceMs + limitMs);
   }
 
   private consider(entry: Entry, nowMs: number, take: (picked: Picked) => void): void {
@@ -228,11 +225,7 @@ export class Inbox {
     }
     const isSame = tailOf(reading) === entry.seen;
     if (isSame && entry.isRunning) return this.backOff(entry, nowMs, REREAD_MS_MIN);
-    if (isSame && isOver) {
-      this.backOff(entry, nowMs, RECHECK_MS_MIN);
-      entry.dueMs = Math.min(entry.dueMs, entry.sinceMs + LINGER_MS);
-      return;
-    }
+    if (isSame && isOver) return this.backOff(entry, nowMs, RECHECK_MS_MIN, LINGER_MS);
     // This is not a new request, so it is not judged. An abandoned file must not renew its client's
     // lease.
     if (isSame && entry.state === 'replied') {
@@ -240,11 +233,8 @@ export class Inbox {
       return this.backOff(entry, nowMs, RECHECK_MS_MIN);
     }
     const isStable = entry.state === 'torn' && nowMs - entry.sinceMs >= growMs;
-    if (isSame && entry.state === 'torn' && !isStable) {
-      this.backOff(entry, nowMs, REREAD_MS_MIN);
-      entry.dueMs = Math.min(entry.dueMs, entry.sinceMs + growMs);
-      return;
-    }
+    if (isSame && entry.state === 'torn' && !isStable)
+      return this.backOff(entry, nowMs, REREAD_MS_MIN, growMs);
     if (!isSame) entry.pauseMs = 0;
     entry.seen = tailOf(reading);
     if (entry.state !== 'torn') entry.state = 'taken';

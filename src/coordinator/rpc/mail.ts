@@ -139,8 +139,8 @@ export class RegisterMail implements ReplierMail {
   private outside: readonly Announcement[] = [];
   private outsideAtMs = Number.NEGATIVE_INFINITY;
   private outsideChangedAtMs = Number.NEGATIVE_INFINITY;
-  /** Whether the last listing showed a mailbox of another replier than root. */
-  private isFoundBeyondRoot = false;
+  /** Whether the last listing showed mail folders that other masters than root must list. */
+  hasFolders = false;
   /** The mail that the last frame announced. */
   private lastAnnounced: ReadonlySet<WaitingMail> = new Set();
   /** Whether some mail did not fit into the last frame. */
@@ -177,16 +177,6 @@ export class RegisterMail implements ReplierMail {
       readsQuickly: () => context.readsQuickly?.() ?? true,
     });
     context.own.setCallAnnouncer((roomBytes) => this.encodeAnnouncements(roomBytes), this.endpoint);
-  }
-
-  /** Whether mail was sent or received recently, so that more is likely. */
-  get isActive(): boolean {
-    return this.waiting.isActive;
-  }
-
-  /** Whether mail folders exist that other masters than root must list. */
-  get hasFolders(): boolean {
-    return this.isFoundBeyondRoot;
   }
 
   private hastened(intervalMs: number): number {
@@ -543,7 +533,7 @@ export class RegisterMail implements ReplierMail {
         from !== this.endpoint && !this.senders.has(from) && !isIncarnation(from);
       const { mail, noise, repliers } = this.folders.list(isOutside);
       this.noise.take(noise);
-      this.isFoundBeyondRoot = repliers.some(
+      this.hasFolders = repliers.some(
         (replier) => replier !== endpointOfRank(0) && !isIncarnation(replier),
       );
       if (!areSame(mail.map(keyOf), this.outside.map(keyOf))) {

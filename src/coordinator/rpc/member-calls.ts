@@ -13,7 +13,6 @@ import { Bulletins } from './bulletins.ts';
 import { RegisterMail, type Sender } from './mail.ts';
 import { Replier } from './replier.ts';
 import { Requester } from './requester.ts';
-import { CREDENTIAL } from './rules/authentication.ts';
 import type { Procedure } from './rules/procedure.ts';
 import {
   DELIVERY_MS,
@@ -46,22 +45,10 @@ interface BulletinReader {
   readonly hasUnreadAnswers: () => boolean;
 }
 
-export interface MemberCalls {
-  /** True once this member has begun to end. */
-  readonly isClosed: boolean;
-  /** Calls a member by its incarnation, which may be this member's own. Never rejects. */
-  call(member: string, procedure: string, args: object, options?: CallOptions): Promise<CallResult>;
-  readonly bulletins: Bulletins;
-  /** False while new answers must be held back. */
-  readonly mayAnswer: boolean;
-  setBulletinReader(reader: BulletinReader): void;
-  /** Polls the registers as for mail, for as long as the reader waits or serves. */
-  expectBulletins(): void;
-  /** Reports how long a request has waited, or 0 for one that this member has answered. It paces the polls. */
-  answeredAfter(waitedMs: number): void;
-}
+/** What a group may use. The master drives the rest. */
+export type MemberCalls = Omit<MemberCallService, 'serve' | 'enter' | 'poll' | 'close'>;
 
-export class MemberCallService implements MemberCalls {
+export class MemberCallService {
   readonly bulletins: Bulletins;
   private readonly context: MemberCallContext;
   private readonly mail: RegisterMail;
@@ -92,13 +79,15 @@ export class MemberCallService implements MemberCalls {
 
   /** Whether mail was sent or received recently. */
   get isActive(): boolean {
-    return this.mail.isActive;
+    return this.mail.waiting.isActive;
   }
 
+  /** True once this member has begun to end. */
   get isClosed(): boolean {
     return this.stopping.signal.aborted;
   }
 
+  /** False while new answers must be held back. */
   get mayAnswer(): boolean {
     return this.isClosed ? this.isDelivering : this.context.mayAct();
   }
@@ -107,6 +96,7 @@ export class MemberCallService implements MemberCalls {
     this.reader = reader;
   }
 
+  /** Polls the registers as for mail, for as long as the reader waits or serves. */
   expectBulletins(): void {
     this.mail.waiting.note();
     if (this.isPolling) return;
@@ -114,6 +104,7 @@ export class MemberCallService implements MemberCalls {
     this.pollForBulletins().catch(ignoreFailure);
   }
 
+  /** Reports how long a request has waited, or 0 for one that this member has answered. It paces the polls. */
   answeredAfter(waitedMs: number): void {
     this.mail.waiting.answeredAfter(waitedMs);
   }
@@ -155,6 +146,7 @@ export class MemberCallService implements MemberCalls {
     });
   }
 
+  /** Calls a member by its incarnation, which may be this member's own. Never rejects. */
   async call(
     member: string,
     procedure: string,
@@ -217,7 +209,6 @@ export class MemberCallService implements MemberCalls {
       peer,
       epoch,
       mail: this.mail,
-      principal: { flavor: CREDENTIAL.NAMED, id: endpoint, groups: [] },
       machine: host,
       limits: { slots: 2 * PROGRAM_CALLS_MAX },
       key: ports.clusterKey,

@@ -20,7 +20,6 @@ import { nextPollMs } from '../members/rules/pace.ts';
 import { endpointOfRank, MailFolders, stemOf } from './folders.ts';
 import { Requester } from './requester.ts';
 import { resultOf, type CallResult } from './service.ts';
-import { CREDENTIAL } from './rules/authentication.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';
 
 const ROOT = endpointOfRank(0);
@@ -151,7 +150,6 @@ export const callRoot = async (ports: OutsidePorts, call: OutsideCall): Promise<
     epoch,
     mail,
     key,
-    principal: { flavor: CREDENTIAL.NAMED, id: endpoint, groups: [] },
     limits: { slots: 1 },
     persistent: !isRepeatable,
   });

@@ -12,7 +12,6 @@ import type { MemberCallContext } from './member-calls.ts';
 import { Replier } from './replier.ts';
 import { REQUESTED_LIMITS } from './rules/requester/state.ts';
 import { Requester } from './requester.ts';
-import { CREDENTIAL } from './rules/authentication.ts';
 import type { Procedure } from './rules/procedure.ts';
 import { resultOf, type CallResult } from './service.ts';
 import type { Clock } from '../../base/ports/clock.ts';
@@ -142,8 +141,7 @@ export class KeptState {
       isAlive: () => true,
       settings: { requestBytesMax: REQUESTED_LIMITS.requestBytesMax },
     });
-    const principal = { flavor: CREDENTIAL.NAMED, id: endpoint, groups: [] };
-    this.requester = new Requester({ ...common, peer: endpoint, principal });
+    this.requester = new Requester({ ...common, peer: endpoint });
     this.started = this.replier.start();
     this.running = this.started
       .then(() => this.replier.run(this.stopping.signal))

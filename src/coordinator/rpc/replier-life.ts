@@ -39,6 +39,10 @@ export class ReplierLife {
   private isCompacting = false;
   private readonly ending = new AbortController();
   private readonly stopping = new AbortController();
+  /** Aborted when the life ends. Work that is still running for it is discarded. */
+  readonly signal: AbortSignal = this.ending.signal;
+  /** Aborted earlier, when the replier begins to stop, so that procedures can finish early. */
+  readonly stopSignal: AbortSignal = this.stopping.signal;
 
   constructor(
     state: ReplierState,
@@ -52,29 +56,22 @@ export class ReplierLife {
     this.failed = failed;
   }
 
-  /** Aborted when the life ends. Work that is still running for it is discarded. */
-  get signal(): AbortSignal {
-    return this.ending.signal;
-  }
-
-  /** Aborted earlier, when the replier begins to stop, so that procedures can finish early. */
-  get stopSignal(): AbortSignal {
-    return this.stopping.signal;
-  }
-
   get hasEnded(): boolean {
     return this.ending.signal.aborted;
   }
 
   /**
    * Resolves when these and all earlier changes are durable, or when the journal has failed: check
-   * `hasEnded`.
+   * `hasEnded`. It may take a snapshot, so the table must hold no other uncommitted change.
    */
   commit(changes: readonly Change[]): Promise<void> {
-    if (this.journal === null || changes.length === 0) return this.written;
-    if (this.turn === null) this.beginTurn(this.journal);
+    if (this.journal === null) return this.written;
+    if (this.turn === null && changes.length > 0) this.beginTurn(this.journal);
     this.turn?.changes.push(...changes);
-    return this.written;
+    // The caller need not wait for the snapshot.
+    const { written } = this;
+    if (this.journal.bytes > compactionBound(this.snapshotBytes)) this.compact();
+    return written;
   }
 
   private beginTurn(journal: JournalPort): void {
@@ -104,10 +101,8 @@ export class ReplierLife {
     return replaced;
   }
 
-  /** Call this only between requests, when the table holds exactly the committed changes. */
-  compactIfDue(): void {
-    if (this.hasEnded || this.journal === null || this.isCompacting) return;
-    if (this.journal.bytes <= compactionBound(this.snapshotBytes)) return;
+  private compact(): void {
+    if (this.hasEnded || this.isCompacting) return;
     this.isCompacting = true;
     const ended = (): void => {
       this.isCompacting = false;

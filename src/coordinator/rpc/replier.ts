@@ -21,13 +21,7 @@ import type { Procedure } from './rules/procedure.ts';
 import { admit, refusalWithdrawn } from './rules/replier/admission.ts';
 import { expire } from './rules/replier/leases.ts';
 import { enforce, setTarget } from './rules/replier/resize.ts';
-import type {
-  Answer,
-  GoneSession,
-  ReplierRules,
-  Run,
-  ReplierCounters,
-} from './rules/replier/state.ts';
+import type { Answer, GoneSession, ReplierRules, Run } from './rules/replier/state.ts';
 import type { Change, PendingEffect } from './rules/replier/table.ts';
 import { beginReplierLife, type ReplierLife } from './replier-life.ts';
 import { Inbox, type Picked } from './inbox.ts';
@@ -55,7 +49,6 @@ const isTransient = (error: unknown): boolean =>
 
 /** A replier's counters and sizes, for diagnostics and for tests of its limits. */
 export interface ReplierStatistics {
-  readonly counters: ReplierCounters | null;
   readonly clients: number;
   readonly sessions: number;
   /** Total size of the reply cache. */
@@ -79,7 +72,6 @@ export class Replier {
   private life: ReplierLife | null = null;
   private failure: unknown = null;
   private expiryAtMs = 0;
-  private isDelaying = false;
   private wake: (() => void) | null = null;
 
   constructor(context: ReplierContext) {
@@ -181,27 +173,20 @@ export class Replier {
     } while (this.tasks.size > 0);
   }
 
-  /** While true, requests for new sessions get DELAY. */
-  setDelaying(isDelaying: boolean): void {
-    this.isDelaying = isDelaying;
-    if (this.life !== null) this.life.state.isDelaying = isDelaying;
-  }
-
   /** Sets a session's target highest slot. */
   setTarget(session: string, target: number): void {
     const { life } = this;
-    if (life !== null) void this.commit(life, setTarget(life.state, session, target));
+    if (life !== null) void life.commit(setTarget(life.state, session, target));
   }
 
   enforce(session: string): void {
     const { life } = this;
-    if (life !== null) void this.commit(life, enforce(life.state, session));
+    if (life !== null) void life.commit(enforce(life.state, session));
   }
 
   statistics(): ReplierStatistics {
-    const { table, counters = null } = this.life?.state ?? {};
+    const table = this.life?.state.table;
     return {
-      counters: counters && { ...counters },
       clients: table?.clients.size ?? 0,
       sessions: table?.sessions.size ?? 0,
       cachedBytes: table?.cachedBytes ?? 0,
@@ -226,7 +211,6 @@ export class Replier {
     const life = await beginReplierLife(this.context, this.rules, (error) =>
       this.journalFailed(error),
     );
-    life.state.isDelaying = this.isDelaying;
     // Retries of a request stay unanswered until its effect is applied.
     for (const pending of life.state.table.pending.values())
       this.track(applyPending(this.stepContext(life), pending));
@@ -294,11 +278,11 @@ export class Replier {
   // --- Requests ---
 
   private take(life: ReplierLife, picked: Picked, nowMs: number): void {
-    const { from, name, mail, isStable } = picked;
+    const { from, name, isStable } = picked;
     // An earlier call in this round may have ended the life.
     if (life.hasEnded) return;
     this.reach('pick');
-    const admission = admit(life.state, { from, name, mail }, nowMs);
+    const admission = admit(life.state, picked, nowMs);
     switch (admission.kind) {
       case 'noise':
         return this.inbox.setAside(from, name);
@@ -325,7 +309,6 @@ export class Replier {
       log: this.context.log,
       attemptsMax: this.settings.attemptsMax,
       threw: (run) => this.inbox.threw(run.from, run.name),
-      commit: (changes) => this.commit(life, changes),
       reach: (point) => this.reach(point),
     };
   }
@@ -347,7 +330,7 @@ export class Replier {
     run: Run,
     intent: readonly Change[],
   ): Promise<void> {
-    await this.commit(life, intent);
+    await life.commit(intent);
     if (life.hasEnded) return;
     this.reach('intent.durable');
     this.ended(life, run, await runSteps(this.stepContext(life), run));
@@ -359,7 +342,7 @@ export class Replier {
     this.inbox.ended(from, name);
     if (end.kind === 'answer') return this.answer(life, end.answer, pendingOf(life.state, run));
     if (end.kind === 'again') {
-      void this.commit(life, end.changes);
+      void life.commit(end.changes);
       this.inbox.scheduleRetry(from, name, this.context.clock.now());
     } else this.inbox.defer(from, name, this.context.clock.now());
     // The retry is due earlier than the loop planned to wake.
@@ -369,7 +352,7 @@ export class Replier {
   /** Commits an answer's changes, then applies its `marked` effects, then publishes it. */
   private answer(life: ReplierLife, answer: Answer, pending: readonly PendingEffect[]): void {
     if (answer.changes.length > 0) this.reach('commit.begin');
-    const durable = this.commit(life, answer.changes);
+    const durable = life.commit(answer.changes);
     this.track(this.publishWhenDurable(life, answer, pending, durable));
   }
 
@@ -394,12 +377,6 @@ export class Replier {
     this.inbox.answered(to, name, as, this.context.clock.now());
   }
 
-  private commit(life: ReplierLife, changes: readonly Change[]): Promise<void> {
-    const done = life.commit(changes);
-    life.compactIfDue();
-    return done;
-  }
-
   private expire(life: ReplierLife, nowMs: number): void {
     const { leaseMs, graceMs } = this.settings;
     for (const { clientId, principal } of life.state.table.clients.values())
@@ -413,7 +390,7 @@ export class Replier {
     }
     if (gone.length === 0 && changes.length === 0) return;
     const clear = async (): Promise<void> => {
-      await this.commit(life, changes);
+      await life.commit(changes);
       if (life.hasEnded) return;
       this.reach('expire.durable');
       this.clear(gone);

@@ -10,7 +10,7 @@
 import { errnoOf, isFlockstepError, messageOf } from '../../base/errors/errors.ts';
 import type { JournalPort } from '../../base/ports/journal.ts';
 import type { Announcement, MailPort } from '../../base/ports/mail.ts';
-import { credentialOf, isVerified, signed } from './rules/authentication.ts';
+import { credentialOf, isVerified, signed, CREDENTIAL } from './rules/authentication.ts';
 import type { ClusterKey } from '../../base/records/cluster-key.ts';
 import type { CallStep, Principal } from './rules/envelope.ts';
 import { recoverOutbox, snapshotLines } from './rules/requester/outbox.ts';
@@ -19,9 +19,9 @@ import { isExpected, stepRequester } from './rules/requester/requester.ts';
 import {
   REQUESTED_LIMITS,
   REQUESTER_TIMING,
+  initialRequester,
   type CallOutcome,
   type RequesterConfig,
-  type RequesterCounters,
   type RequesterEffect,
   type RequesterEvent,
   type RequesterState,
@@ -47,7 +47,8 @@ export interface RequesterOptions extends Pick<ControlPorts, 'clock' | 'random'>
   readonly peer: string;
   readonly epoch: string;
   readonly mail: MailPort;
-  readonly principal: Principal;
+  /** Default: the endpoint itself. */
+  readonly principal?: Principal;
   /** The host name in the credential, for diagnostics only. */
   readonly machine?: string;
   /**
@@ -75,7 +76,8 @@ export interface CallOptions {
 const ENVELOPE_BYTES = 16 * 1024;
 
 const configOf = (options: RequesterOptions): RequesterConfig => {
-  const { endpoint, peer, epoch, principal, key = null } = options;
+  const { endpoint, peer, epoch, key = null } = options;
+  const principal = options.principal ?? { flavor: CREDENTIAL.NAMED, id: endpoint, groups: [] };
   return {
     endpoint,
     peer,
@@ -94,7 +96,8 @@ const configOf = (options: RequesterOptions): RequesterConfig => {
 export class Requester {
   readonly config: RequesterConfig;
   private readonly options: RequesterOptions;
-  private state: RequesterState;
+  /** Other code may read it, but must not replace it. */
+  state: RequesterState;
   private wakeAt = Infinity;
   private lastId = 0;
   private readonly waiting = new Map<number, (outcome: CallOutcome) => void>();
@@ -103,8 +106,7 @@ export class Requester {
   private readonly names = new SerialQueue();
   /** Effects that wait for an outbox line to become durable. */
   private pending: RequesterEffect[] = [];
-  private flushing: Promise<void> = Promise.resolve();
-  private isFlushing = false;
+  private flushing: Promise<void> | null = null;
   private looping: Promise<void> = Promise.resolve();
   private isLooping = false;
   private pausedUntil = -Infinity;
@@ -120,7 +122,7 @@ export class Requester {
   constructor(options: RequesterOptions) {
     this.options = options;
     this.config = configOf(options);
-    this.state = resumeRequester(this.draw(), { kind: 'fresh', reason: '' }).state;
+    this.state = initialRequester(this.draw());
     this.ready = options.outbox === undefined ? null : this.open(options.outbox);
     // `call` rethrows this error. Without a call, it must not count as an unhandled rejection.
     this.ready?.catch((error: unknown) => {
@@ -128,23 +130,10 @@ export class Requester {
     });
   }
 
-  get counters(): RequesterCounters {
-    return this.state.counters;
-  }
-
-  /** The number of slots in use. */
-  get outstanding(): number {
-    return this.state.session?.slots.filter(({ out }) => out !== null).length ?? 0;
-  }
-
-  get session(): string | null {
-    return this.state.session?.id ?? null;
-  }
-
   /** Rejects only if the outbox cannot be opened. */
   async call(steps: readonly CallStep[], options: CallOptions = {}): Promise<CallOutcome> {
     if (this.ready !== null) await this.ready;
-    const { signal, deadlineMs = Infinity } = options;
+    const { signal, deadlineMs = Infinity, guarded = false, cacheThis = true } = options;
     if (signal?.aborted === true)
       return { kind: 'refused', status: 'CANCELLED', text: 'cancelled before it was sent' };
     this.lastId += 1;
@@ -157,14 +146,8 @@ export class Requester {
         signal?.removeEventListener('abort', cancel);
         resolve(outcome);
       });
-      this.dispatch({
-        kind: 'call',
-        id,
-        steps,
-        guarded: options.guarded ?? false,
-        cacheThis: options.cacheThis ?? true,
-        deadlineAt: this.options.clock.now() + deadlineMs,
-      });
+      const deadlineAt = this.options.clock.now() + deadlineMs;
+      this.dispatch({ kind: 'call', id, steps, guarded, cacheThis, deadlineAt });
     });
   }
 
@@ -237,9 +220,7 @@ export class Requester {
     if (effect.kind === 'settle') return this.settle(effect.id, effect.outcome);
     if (this.options.outbox === undefined) return this.carryOutMail(effect);
     this.pending.push(effect);
-    if (this.isFlushing) return;
-    this.isFlushing = true;
-    this.flushing = this.flush(this.options.outbox);
+    this.flushing ??= this.flush(this.options.outbox);
   }
 
   private settle(id: number, outcome: CallOutcome): void {
@@ -271,7 +252,7 @@ export class Requester {
         for (const effect of batch) this.carryOutMail(effect);
       }
     } finally {
-      this.isFlushing = false;
+      this.flushing = null;
     }
   }
 

@@ -38,7 +38,6 @@ export interface StepContext {
   readonly attemptsMax: number;
   /** Counts a throw for this request, and returns the total. */
   readonly threw: (run: Run) => number;
-  readonly commit: (changes: readonly Change[]) => Promise<void>;
   readonly reach: (point: ReplierPoint) => void;
 }
 
@@ -191,7 +190,7 @@ export const applyPending = async (work: StepContext, pending: PendingEffect): P
       reach('apply.begin');
       if (!(await procedure.isApplied(effect, mark))) await procedure.apply(effect, mark);
       reach('apply.end');
-      if (!life.hasEnded) void work.commit(applied(life.state, mark));
+      if (!life.hasEnded) void life.commit(applied(life.state, mark));
       return;
     } catch (error) {
       log.warn({ mark, procedure: name, error: messageOf(error) }, 'an effect was not applied yet');

@@ -8,7 +8,6 @@
  * `unknown`.
  */
 import { messageOf, refuseUsage } from '../../base/errors/errors.ts';
-import { CREDENTIAL } from './rules/authentication.ts';
 import type { Procedure } from './rules/procedure.ts';
 import type { CallOutcome, Known } from './rules/requester/state.ts';
 import { STATUS, statusName } from './rules/status.ts';
@@ -16,10 +15,8 @@ import { layout } from '../../base/records/layout.ts';
 import type { CallPorts, ControlPorts } from '../../base/ports/master.ts';
 import { ignoreFailure, callForeign } from '../../base/errors/expected-failures.ts';
 import type { Peers } from '../members/peers.ts';
-import type { OwnRegister } from '../members/register.ts';
 import { Journal } from './journal.ts';
-import { RegisterMail, sendersByRank, type MailPace } from './mail.ts';
-import type { Partners } from './partners.ts';
+import { RegisterMail, sendersByRank, type RegisterMailContext } from './mail.ts';
 import { registryOf, PROCEDURE_NAME } from './procedures.ts';
 import { Replier } from './replier.ts';
 import { REPLIER_SETTINGS } from './replier-options.ts';
@@ -128,18 +125,16 @@ export interface Calls {
   ): Promise<CallResult>;
 }
 
-export interface CallServiceContext {
-  readonly epoch: string;
+type MailContext = Pick<RegisterMailContext, 'epoch' | 'own' | 'mayAct' | 'pace' | 'partners'>;
+
+export interface CallServiceContext extends MailContext {
   readonly rank: number;
   readonly incarnation: string;
   /** This host's name, for diagnostics. */
   readonly host: string;
-  readonly own: OwnRegister;
   readonly peers: Peers;
   readonly ports: CallPorts &
     Pick<ControlPorts, 'directory' | 'clock' | 'random' | 'wakeup' | 'log'>;
-  /** False once this master may neither start work nor publish anything. */
-  readonly mayAct: () => boolean;
   readonly tally: CallTally;
   readonly procedures: readonly Procedure[];
   readonly persistent: boolean;
@@ -147,10 +142,6 @@ export interface CallServiceContext {
   readonly outbox: CallOutboxControl | null;
   /** How long a leaving master waits for running procedures. */
   readonly drainMs: number;
-  /** The polling intervals of the mail. */
-  readonly pace?: () => MailPace;
-  /** Chooses the registers to read. Without it, `pace` does. */
-  readonly partners?: Partners | null;
 }
 
 export const resultOf = (outcome: CallOutcome): CallResult => {
@@ -192,7 +183,7 @@ export class CallService implements Calls {
 
   /** Whether mail was sent or received recently. */
   get isActive(): boolean {
-    return this.mail.isActive;
+    return this.mail.waiting.isActive;
   }
 
   /** Whether mail folders exist that other masters than root must list. */
@@ -287,7 +278,6 @@ export class CallService implements Calls {
       peer,
       epoch,
       mail: this.mail,
-      principal: { flavor: CREDENTIAL.NAMED, id: this.endpoint, groups: [] },
       machine: host,
       persistent,
       key: ports.clusterKey,

@@ -12,12 +12,14 @@ import {
   openReply,
   parseMailName,
   workDigestOf,
+  isSameAddress,
   type Call,
   type CallStep,
   type Reply,
+  type SlotAddress,
 } from '../rules/envelope.ts';
 import { isVerified, principalOf, VERIFIER } from '../rules/authentication.ts';
-import { envelopeText } from '../rules/announcements.ts';
+import { envelopeText, type MailAnnouncement } from '../rules/announcements.ts';
 import { announcedBulletin } from '../rules/bulletin.ts';
 import { announcedPairs } from '../rules/callers.ts';
 import { acceptName, authName, REJECT, rejectName, STATUS, statusName } from '../rules/status.ts';
@@ -44,8 +46,7 @@ import {
 const headerOf = (call: Call): StepSequence | null => {
   const first = call.steps[0];
   if (first?.step !== 'sequence') return null;
-  const header: unknown = first.arguments;
-  return isStepSequence(header) ? header : null;
+  return isStepSequence(first.arguments) ? first.arguments : null;
 };
 
 /** Descriptions of the control steps. Other steps are shown by name alone. */
@@ -66,17 +67,12 @@ const stepFact = (step: CallStep, index: number): Fact => {
 };
 
 /** Checks the file name in the mailbox against the envelope. */
-const nameFindings = (
-  context: InspectContext,
-  address: { session: string; slot: number; sequence: number } | null,
-): string[] => {
+const nameFindings = (context: InspectContext, address: SlotAddress | null): string[] => {
   const name = parseMailName(context.name.replace(/\.json$/, ''));
   if (name?.kind !== 'slot' || address === null) return [];
-  const isSame =
-    name.session === address.session &&
-    name.slot === address.slot &&
-    name.sequence === address.sequence;
-  return isSame ? [] : ['session, slot and sequence number are not those of its name'];
+  return isSameAddress(name, address)
+    ? []
+    : ['session, slot and sequence number are not those of its name'];
 };
 
 const workFindings = (call: Call): string[] => {
@@ -119,16 +115,16 @@ const programFact = ({ rpcVersion, program, version, procedure }: Call): Fact =>
   );
 };
 
-const addressText = (address: { session: string; slot: number; sequence: number }): string =>
+const addressText = (address: SlotAddress): string =>
   `${address.session}, slot ${address.slot}, sequence ${address.sequence}`;
+
+const shortAddress = ({ session, slot, sequence }: SlotAddress): string =>
+  `slot ${slot}, sequence ${sequence} of session ${short(session)}`;
 
 export const describeCall = (call: Call, context: InspectContext): Description => {
   const header = headerOf(call);
   const named = principalOf(call.credential);
-  const where =
-    header === null
-      ? 'outside a session'
-      : `slot ${header.slot}, sequence ${header.sequence} of session ${short(header.session)}`;
+  const where = header === null ? 'outside a session' : shortAddress(header);
   return {
     headline: `${call.from} asks ${call.to} ${requestText(call)} (${where})`,
     facts: [
@@ -160,10 +156,7 @@ export const describeCall = (call: Call, context: InspectContext): Description =
   };
 };
 
-const bodyOf = (reply: Reply): ReplyBody | null => {
-  const body: unknown = reply.body;
-  return isReplyBody(body) ? body : null;
-};
+const bodyOf = ({ body }: Reply): ReplyBody | null => (isReplyBody(body) ? body : null);
 
 /** The outcome of the call, starting with "refused" or "answered". */
 const verdictOf = (reply: Reply): string => {
@@ -194,10 +187,7 @@ const resultFact = (result: ReplyBody['results'][number], index: number): Fact =
 export const describeReply = (reply: Reply, context: InspectContext): Description => {
   const { header } = reply;
   const body = bodyOf(reply);
-  const where =
-    header === null
-      ? ''
-      : ` (slot ${header.slot}, sequence ${header.sequence} of session ${short(header.session)})`;
+  const where = header === null ? '' : ` (${shortAddress(header)})`;
   return {
     headline: `${reply.from} to ${reply.to}, ${verdictOf(reply)}${where}`,
     facts: [
@@ -233,10 +223,7 @@ export const describeReply = (reply: Reply, context: InspectContext): Descriptio
 
 const ENTRIES_SHOWN = 16;
 
-interface Announcement {
-  readonly peer: string;
-  readonly kind: 'call' | 'reply' | 'refusal';
-  readonly name: string;
+interface Announcement extends Omit<MailAnnouncement, 'envelope'> {
   /** The envelope; null if it is in a separate file. */
   readonly text: string | null;
 }

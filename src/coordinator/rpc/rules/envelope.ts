@@ -96,6 +96,9 @@ export interface SlotAddress {
   readonly sequence: number;
 }
 
+export const isSameAddress = (a: SlotAddress, b: SlotAddress): boolean =>
+  a.session === b.session && a.slot === b.slot && a.sequence === b.sequence;
+
 /**
  * The name of a call, which its answers share. No two calls have the same name.
  *

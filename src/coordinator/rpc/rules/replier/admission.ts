@@ -17,6 +17,7 @@ import {
   PROGRAM_VERSION,
   RPC_VERSION,
   workDigestOf,
+  isSameAddress,
   type Call,
   type MailName,
   type Principal,
@@ -38,10 +39,10 @@ import {
   isStepSequence,
   type StepSequence,
 } from '../../../../base/records/generated/step-sequence.ts';
-import { judge, type SlotDecision } from './judge.ts';
+import { judge, type SlotDecision, type SlotRecord } from './judge.ts';
 import {
-  liveSession,
   applyAndCollect,
+  isApplyingFor,
   type Admission,
   type Answer,
   type Arrival,
@@ -52,6 +53,7 @@ import { ACCEPT, STATUS, type Status } from '../status.ts';
 import type { SessionEntry } from './table.ts';
 import { whyUnparsable } from '../../../../base/strings/wire-text.ts';
 import { parseJson } from '../../../../base/strings/json.ts';
+import { renewLease } from './leases.ts';
 
 /** Limit on one sender's published refusals that belong to no slot of its sessions. */
 export const STRAY_REFUSALS_MAX = 8;
@@ -59,31 +61,23 @@ export const STRAY_REFUSALS_MAX = 8;
 interface Admitted {
   readonly call: Call;
   readonly addressee: Addressee;
-  readonly mailName: MailName;
   readonly bytes: number;
   readonly principal: Principal;
 }
 
-/**
- * Counts a refusal, and suppresses it if it belongs to no slot and its sender is at
- * STRAY_REFUSALS_MAX.
- */
-const refuse = (state: ReplierState, mailName: MailName, answer: Answer): Admission => {
-  const { counters, strayRefusals } = state;
-  const entry = mailName.kind === 'slot' ? state.table.sessions.get(mailName.session) : undefined;
-  const isOfSlot =
-    mailName.kind === 'slot' &&
-    entry?.record.requester === answer.to &&
-    mailName.slot < entry.slots.length;
-  if (answer.as === 'refusal' && !isOfSlot) {
-    const names = strayRefusals.get(answer.to) ?? new Set();
-    if (!names.has(answer.name) && names.size >= STRAY_REFUSALS_MAX) {
-      counters.unanswered += 1;
-      return { kind: 'noise', reason: 'refused; its sender has too many refusals already' };
-    }
-    strayRefusals.set(answer.to, names.add(answer.name));
+const answerWith = (answer: Answer): Admission => ({ kind: 'answer', answer });
+const noise = (reason: string): Admission => ({ kind: 'noise', reason });
+
+/** Counts a refusal that belongs to no slot. Returns false if its sender is at STRAY_REFUSALS_MAX. */
+const allowRefusal = (state: ReplierState, mailName: MailName, { to, name }: Answer): boolean => {
+  if (mailName.kind === 'slot') {
+    const entry = state.table.sessions.get(mailName.session);
+    if (entry?.record.requester === to && mailName.slot < entry.slots.length) return true;
   }
-  return { kind: 'answer', answer };
+  const names = state.strayRefusals.get(to) ?? new Set();
+  if (!names.has(name) && names.size >= STRAY_REFUSALS_MAX) return false;
+  state.strayRefusals.set(to, names.add(name));
+  return true;
 };
 
 /** Records that the driver has withdrawn the refusal of the call `name`. */
@@ -92,21 +86,14 @@ export const refusalWithdrawn = (state: ReplierState, to: string, name: string):
   if (names?.delete(name) === true && names.size === 0) state.strayRefusals.delete(to);
 };
 
-const noise = (state: ReplierState, reason: string): Admission => {
-  state.counters.noise += 1;
-  return { kind: 'noise', reason };
-};
-
 /** Refuses a call that is too large to read, using only its name. */
-const admitUnread = (state: ReplierState, arrival: Arrival, mailName: MailName): Admission => {
+const refuseUnread = (state: ReplierState, arrival: Arrival, mailName: MailName): Answer => {
   const addressee = { from: arrival.from, name: arrival.name, xid: 0, workDigest: '' };
-  if (mailName.kind === 'opening') {
-    const body = bodyWith([], STATUS.REQ_TOO_BIG);
-    return refuse(state, mailName, bodyRefused(state, addressee, body));
-  }
+  if (mailName.kind === 'opening')
+    return bodyRefused(state, addressee, bodyWith([], STATUS.REQ_TOO_BIG));
   const record = state.table.sessions.get(mailName.session)?.record;
   const status = record?.requester === arrival.from ? STATUS.REQ_TOO_BIG : STATUS.BADSESSION;
-  return refuse(state, mailName, headerRefused(state, addressee, mailName, status));
+  return headerRefused(state, addressee, mailName, status);
 };
 
 /**
@@ -127,16 +114,6 @@ const salvage = (text: string): { xid: number; workDigest: string } | null => {
     workDigest:
       typeof workDigest === 'string' && /^[0-9a-f]{64}$/.test(workDigest) ? workDigest : '',
   };
-};
-
-const garbage = (
-  state: ReplierState,
-  mailName: MailName,
-  addressee: Addressee,
-  mayGrow: boolean,
-): Admission => {
-  const answer = acceptedWith(state, addressee, ACCEPT.GARBAGE_ARGS);
-  return refuse(state, mailName, { ...answer, mayGrow });
 };
 
 /** The checks that RFC 5531 requires before a procedure runs. Returns null if all pass. */
@@ -160,24 +137,18 @@ const positionFault = (call: Call): Status | null => {
     : STATUS.OP_NOT_IN_SESSION;
 };
 
-const admitOpening = (state: ReplierState, admitted: Admitted, nowMs: number): Admission => {
-  const { call, addressee, mailName } = admitted;
-  const isEmpty = call.procedure === PROCEDURE_NULL || call.steps.length === 0;
-  if (isEmpty) {
-    const body = call.procedure === PROCEDURE_NULL ? null : { status: STATUS.OK, results: [] };
-    return { kind: 'answer', answer: replied(state, addressee, null, body) };
-  }
+const answerOpening = (state: ReplierState, admitted: Admitted, nowMs: number): Answer => {
+  const { call, addressee } = admitted;
+  if (call.procedure === PROCEDURE_NULL) return replied(state, addressee, null, null);
+  if (call.steps.length === 0) return replied(state, addressee, null, bodyWith([], STATUS.OK));
   const fault = call.from === addressee.from ? positionFault(call) : STATUS.CONN_NOT_BOUND;
-  if (fault !== null) {
-    const body = bodyWith(call.steps, fault);
-    return refuse(state, mailName, bodyRefused(state, addressee, body));
-  }
+  if (fault !== null) return bodyRefused(state, addressee, bodyWith(call.steps, fault));
   const run = beginRun(state, addressee, admitted.principal, call.steps, null);
   const step = nextStep(state, run, nowMs);
   check(step === null, 'a control step is decided at once');
   const answer = finish(state, run, nowMs);
   check(answer !== null, 'an opening has no session that could be gone');
-  return answer.as === 'reply' ? { kind: 'answer', answer } : refuse(state, mailName, answer);
+  return answer;
 };
 
 const decisionOf = (
@@ -189,16 +160,9 @@ const decisionOf = (
   const { call, addressee, bytes } = admitted;
   const { limits, enforcedHighest } = entry.record;
   const run = state.live.get(header.session)?.runs.get(header.slot);
-  const kept = entry.slots[header.slot] ?? null;
-  const record =
-    run?.address === undefined || run.address === null
-      ? kept
-      : {
-          sequence: run.address.sequence,
-          state: 'running' as const,
-          workDigest: run.workDigest,
-          body: '',
-        };
+  const record: SlotRecord | null = run?.address
+    ? { sequence: run.address.sequence, state: 'running', workDigest: run.workDigest, body: '' }
+    : (entry.slots[header.slot] ?? null);
   let replyBytesMin = 0;
   for (const step of call.steps) {
     const shape = state.rules.shape(step.step);
@@ -221,25 +185,14 @@ const decisionOf = (
   );
 };
 
-const renew = (state: ReplierState, entry: SessionEntry, nowMs: number): void => {
-  state.leases.set(entry.record.clientId, nowMs);
-  liveSession(state, entry.record.session).usedAtMs = nowMs;
-};
-
-const isApplying = (state: ReplierState, address: SlotAddress): boolean => {
-  if (state.table.pending.size === 0) return false;
-  const start = `${address.session}.${address.slot}.${address.sequence}.`;
-  return [...state.table.pending.keys()].some((mark) => mark.startsWith(start));
-};
-
 const replay = (
   state: ReplierState,
   admitted: Admitted,
   address: SlotAddress,
   decision: Extract<SlotDecision, { kind: 'replay' | 'uncached' }>,
 ): Admission => {
-  if (isApplying(state, address)) return { kind: 'silent', reason: 'its effect is being applied' };
-  state.counters.replayed += 1;
+  if (isApplyingFor(state, admitted.addressee.name))
+    return { kind: 'silent', reason: 'its effect is being applied' };
   const steps = admitted.call.steps.slice(1);
   const body =
     decision.kind === 'replay'
@@ -256,11 +209,10 @@ const admitInSession = (
   header: StepSequence,
   nowMs: number,
 ): Admission => {
-  const { call, addressee, mailName } = admitted;
-  const { session, slot, sequence } = header;
-  const address = { session, slot, sequence };
+  const { call, addressee } = admitted;
+  const { session, slot } = header;
   const refused = (status: Status): Admission =>
-    refuse(state, mailName, headerRefused(state, addressee, address, status));
+    answerWith(headerRefused(state, addressee, header, status));
   if (call.from !== addressee.from) return refused(STATUS.CONN_NOT_BOUND);
   const entry = state.table.sessions.get(session);
   // Do not reveal that another requester's session exists.
@@ -272,21 +224,20 @@ const admitInSession = (
     case 'running':
       return { kind: 'silent', reason: 'it is being executed' };
     case 'in-doubt':
-      return refuse(state, mailName, inDoubt(state, addressee, address));
+      return answerWith(inDoubt(state, addressee, header));
     case 'replay':
     case 'uncached':
-      renew(state, entry, nowMs);
-      return replay(state, admitted, address, decision);
+      renewLease(state, entry.record, nowMs);
+      return replay(state, admitted, header, decision);
     case 'retired': {
       const changes = applyAndCollect(state, [
         { kind: 'slot', session, slot, record: decision.next },
       ]);
-      const answer = headerRefused(state, addressee, address, STATUS.BADSLOT, changes);
-      return refuse(state, mailName, answer);
+      return answerWith(headerRefused(state, addressee, header, STATUS.BADSLOT, changes));
     }
     case 'new': {
       if (entry.record.dead) return refused(STATUS.DEADSESSION);
-      renew(state, entry, nowMs);
+      renewLease(state, entry.record, nowMs);
       const run = beginRun(state, addressee, admitted.principal, call.steps.slice(1), header);
       // Before an `outside` step begins, the slot records a durable intent, so that recovery knows
       // it may have acted.
@@ -311,26 +262,22 @@ const admitCall = (
   const { from, name, mail } = arrival;
   const addressee = { from, name, xid: call.xid, workDigest: call.workDigest };
   const wrong = rpcRefusal(state, call, addressee);
-  if (wrong !== null) return refuse(state, mailName, wrong);
+  if (wrong !== null) return answerWith(wrong);
   const authentication = state.rules.authenticate(call, from);
   if (!authentication.ok) {
-    return refuse(state, mailName, denied(state, addressee, authentication.status));
+    return answerWith(denied(state, addressee, authentication.status));
   }
   const { principal } = authentication;
-  const refuseAsGarbage = (): Admission => garbage(state, mailName, addressee, false);
+  const refuseAsGarbage = (): Admission =>
+    answerWith(acceptedWith(state, addressee, ACCEPT.GARBAGE_ARGS));
   if (workDigestOf(call, principal) !== call.workDigest) return refuseAsGarbage();
-  const admitted = { call, addressee, mailName, bytes: mail.bytes, principal };
+  const admitted = { call, addressee, bytes: mail.bytes, principal };
   const first = call.steps[0];
   if (call.procedure === PROCEDURE_NULL || first?.step !== 'sequence')
-    return admitOpening(state, admitted, nowMs);
+    return answerWith(answerOpening(state, admitted, nowMs));
   const header: unknown = first.arguments;
   if (!isStepSequence(header)) return refuseAsGarbage();
-  const matchesName =
-    mailName.kind === 'slot' &&
-    mailName.session === header.session &&
-    mailName.slot === header.slot &&
-    mailName.sequence === header.sequence;
-  if (!matchesName) return refuseAsGarbage();
+  if (mailName.kind !== 'slot' || !isSameAddress(mailName, header)) return refuseAsGarbage();
   return admitInSession(state, admitted, header, nowMs);
 };
 
@@ -340,21 +287,32 @@ const callOf = ({ text, source }: EnvelopeText): Call | null => {
   return read?.ok === true ? read.value : null;
 };
 
-/** Decides what to do with one piece of mail that was announced as a call to this replier. */
-export const admit = (state: ReplierState, arrival: Arrival, nowMs: number): Admission => {
-  const mailName = parseMailName(arrival.name);
-  if (mailName === null) return noise(state, 'not a name of mail');
+const admitMail = (
+  state: ReplierState,
+  arrival: Arrival,
+  mailName: MailName,
+  nowMs: number,
+): Admission => {
   if (arrival.mail.kind === 'too-large' || arrival.mail.bytes > state.rules.requestBytesMax)
-    return admitUnread(state, arrival, mailName);
+    return answerWith(refuseUnread(state, arrival, mailName));
   const call = callOf(arrival.mail);
   if (call === null) {
     const saved = salvage(arrival.mail.text);
-    if (saved === null) return noise(state, 'a record of another kind');
+    if (saved === null) return noise('a record of another kind');
     const addressee = { from: arrival.from, name: arrival.name, ...saved };
     // The file may just be incomplete, so the driver should wait before it refuses.
-    return garbage(state, mailName, addressee, true);
+    return answerWith({ ...acceptedWith(state, addressee, ACCEPT.GARBAGE_ARGS), mayGrow: true });
   }
-  if (call.epoch !== state.rules.epoch) return noise(state, 'a call of another job');
-  if (call.to !== state.rules.endpoint) return noise(state, 'a call to another endpoint');
+  if (call.epoch !== state.rules.epoch) return noise('a call of another job');
+  if (call.to !== state.rules.endpoint) return noise('a call to another endpoint');
   return admitCall(state, arrival, mailName, call, nowMs);
+};
+
+/** Decides what to do with one piece of mail that was announced as a call to this replier. */
+export const admit = (state: ReplierState, arrival: Arrival, nowMs: number): Admission => {
+  const mailName = parseMailName(arrival.name);
+  if (mailName === null) return noise('not a name of mail');
+  const admission = admitMail(state, arrival, mailName, nowMs);
+  if (admission.kind !== 'answer' || admission.answer.as === 'reply') return admission;
+  return allowRefusal(state, mailName, admission.answer) ? admission : noise('too many refusals');
 };

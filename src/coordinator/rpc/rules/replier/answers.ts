@@ -51,12 +51,8 @@ const answer = (
 /**
  * Builds a reply header. Its limits are zero if the session does not exist or is not the caller's.
  */
-const headerOf = (
-  state: ReplierState,
-  address: SlotAddress,
-  status: Status,
-  isKnown = true,
-): ReplyHeader => {
+const headerOf = (state: ReplierState, address: SlotAddress, status: Status): ReplyHeader => {
+  const isKnown = status !== STATUS.BADSESSION && status !== STATUS.CONN_NOT_BOUND;
   const record = isKnown ? state.table.sessions.get(address.session)?.record : undefined;
   return {
     status,
@@ -105,8 +101,7 @@ export const headerRefused = (
   status: Status,
   changes: readonly Change[] = [],
 ): Answer => {
-  const isKnown = status !== STATUS.BADSESSION && status !== STATUS.CONN_NOT_BOUND;
-  const header = headerOf(state, address, status, isKnown);
+  const header = headerOf(state, address, status);
   return answer(state, 'refusal', call, { accepted: SUCCESS, header }, changes);
 };
 

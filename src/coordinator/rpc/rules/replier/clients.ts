@@ -1,6 +1,6 @@
 /** Helpers that the control steps and the leases share. */
 import { sortedText, type Principal, type StepResult, type CallStep } from '../envelope.ts';
-import { endSession, sessionsOf, type GoneSession, type ReplierState } from './state.ts';
+import { sessionsOf, type GoneSession, type ReplierState } from './state.ts';
 import type { Change, ClientRecord } from './table.ts';
 import { result } from './answers.ts';
 import type { Status } from '../status.ts';
@@ -28,15 +28,25 @@ export const hex8 = (value: number): string => value.toString(16).padStart(8, '0
 
 export type Ended = Omit<Decided, 'result'>;
 
+/** Ends sessions. Returns the changes to apply, and what the driver must clean up. */
+export const endSessions = (state: ReplierState, sessions: readonly string[]): Ended => {
+  for (const session of sessions) state.live.delete(session);
+  const gone = sessions.map((session) => ({
+    session,
+    requester: state.table.sessions.get(session)?.record.requester ?? '',
+  }));
+  return { changes: sessions.map((session) => ({ kind: 'session-gone', session })), gone };
+};
+
 /** Removes clients with their leases and all their sessions. */
 export const endClients = (state: ReplierState, clients: readonly ClientRecord[]): Ended => {
   const changes: Change[] = [];
   const gone: GoneSession[] = [];
   for (const { clientId } of clients) {
-    const ended = sessionsOf(state, clientId).map((session) => endSession(state, session));
+    const ended = endSessions(state, sessionsOf(state, clientId));
     state.leases.delete(clientId);
-    changes.push(...ended.map(({ change }) => change), { kind: 'client-gone', clientId });
-    gone.push(...ended.map((each) => each.gone));
+    changes.push(...ended.changes, { kind: 'client-gone', clientId });
+    gone.push(...ended.gone);
   }
   return { changes, gone };
 };

@@ -13,8 +13,9 @@ import {
   samePrincipal,
   statusOnly,
   withoutChanges,
-  type Decided,
   endClients,
+  endSessions,
+  type Decided,
 } from './clients.ts';
 import { STEP_DESTROY_CLIENT } from '../../../../base/records/generated/step-destroy-client.ts';
 import { STEP_DESTROY_SESSION } from '../../../../base/records/generated/step-destroy-session.ts';
@@ -23,25 +24,11 @@ import {
   type StepExchangeId,
 } from '../../../../base/records/generated/step-exchange-id.ts';
 import { FREE_SLOT } from './judge.ts';
-import { leastRecentlyUsed } from './leases.ts';
-import {
-  endSession,
-  hasRuns,
-  isApplyingFor,
-  sessionsOf,
-  type ReplierState,
-  type Run,
-} from './state.ts';
+import { leastRecentlyUsed, idleMs, isClientBusy } from './leases.ts';
+import { isApplyingFor, sessionsOf, type ReplierState, type Run } from './state.ts';
 import { STATUS } from '../status.ts';
 import type { ClientRecord } from './table.ts';
 import { successor } from '../sequence.ts';
-
-export const CONTROL_STEPS: ReadonlySet<string> = new Set([
-  'exchange-id',
-  'create-session',
-  'destroy-session',
-  'destroy-client',
-]);
 
 const UPDATE_CONFIRMED = 1;
 
@@ -88,12 +75,9 @@ const newClient = (
   };
 };
 
-const holdsState = (state: ReplierState, client: ClientRecord, nowMs: number): boolean => {
-  const renewedAtMs = state.leases.get(client.clientId) ?? nowMs;
-  const sessions = sessionsOf(state, client.clientId);
-  const isAlive = nowMs - renewedAtMs <= state.rules.leaseMs;
-  return sessions.length > 0 && (isAlive || sessions.some((session) => hasRuns(state, session)));
-};
+const holdsState = (state: ReplierState, { clientId }: ClientRecord, nowMs: number): boolean =>
+  sessionsOf(state, clientId).length > 0 &&
+  (idleMs(state, clientId, nowMs) <= state.rules.leaseMs || isClientBusy(state, clientId));
 
 /** Implements the nine cases of RFC 8881, section 18.35.4. */
 const exchangeId = (state: ReplierState, run: Run, step: CallStep, nowMs: number): Decided => {
@@ -122,18 +106,13 @@ const exchangeId = (state: ReplierState, run: Run, step: CallStep, nowMs: number
   return newClient(state, run, step, args, [confirmed, ...unconfirmed], nowMs);
 };
 
-const destroySession = (
-  state: ReplierState,
-  run: Run,
-  step: CallStep,
-  isLast: boolean,
-): Decided => {
+const destroySession = (state: ReplierState, run: Run, step: CallStep): Decided => {
   const args: unknown = step.arguments;
   if (!STEP_DESTROY_SESSION.is(args))
     return statusOnly(step, STATUS.BADXDR, STEP_DESTROY_SESSION.why());
   const { session, force } = args;
   const isOwn = run.address?.session === session;
-  if (isOwn && !isLast)
+  if (isOwn && run.results.length + 1 < run.steps.length)
     return statusOnly(step, STATUS.NOT_ONLY_OP, 'its own session must end last');
   const record = state.table.sessions.get(session)?.record;
   if (record?.requester !== run.from) return statusOnly(step, STATUS.BADSESSION);
@@ -141,8 +120,7 @@ const destroySession = (
   const isBusy = runs.some((other) => other !== run) || isApplyingFor(state, session);
   if (!force && isBusy)
     return statusOnly(step, STATUS.DELAY, 'one of its requests is being executed');
-  const { change, gone } = endSession(state, session);
-  return { result: succeeded(step, {}), changes: [change], gone: [gone] };
+  return { result: succeeded(step, {}), ...endSessions(state, [session]) };
 };
 
 const destroyClient = (state: ReplierState, run: Run, step: CallStep): Decided => {
@@ -157,23 +135,11 @@ const destroyClient = (state: ReplierState, run: Run, step: CallStep): Decided =
   return { result: succeeded(step, {}), ...endClients(state, [client]) };
 };
 
-export const controlStep = (
-  state: ReplierState,
-  run: Run,
-  step: CallStep,
-  isLast: boolean,
-  nowMs: number,
-): Decided => {
-  switch (step.step) {
-    case 'exchange-id':
-      return exchangeId(state, run, step, nowMs);
-    case 'create-session':
-      return createSession(state, run, step, nowMs);
-    case 'destroy-session':
-      return destroySession(state, run, step, isLast);
-    case 'destroy-client':
-      return destroyClient(state, run, step);
-    default:
-      return statusOnly(step, STATUS.OP_ILLEGAL);
-  }
-};
+type ControlStep = (state: ReplierState, run: Run, step: CallStep, nowMs: number) => Decided;
+
+export const CONTROL_STEPS: ReadonlyMap<string, ControlStep> = new Map([
+  ['exchange-id', exchangeId],
+  ['create-session', createSession],
+  ['destroy-session', destroySession],
+  ['destroy-client', destroyClient],
+]);

@@ -12,8 +12,9 @@ import {
   samePrincipal,
   statusOnly,
   withoutChanges,
-  type Decided,
   endClients,
+  endSessions,
+  type Decided,
   type Ended,
 } from './clients.ts';
 import { bodyText, openBody, sortedText, type CallStep, type StepResult } from '../envelope.ts';
@@ -23,19 +24,11 @@ import {
   type StepCreateSession,
 } from '../../../../base/records/generated/step-create-session.ts';
 import { judge } from './judge.ts';
-import { evictable } from './leases.ts';
-import {
-  endSession,
-  liveSession,
-  sessionsOf,
-  type GoneSession,
-  type ReplierRules,
-  type ReplierState,
-  type Run,
-} from './state.ts';
+import { evictable, renewLease } from './leases.ts';
+import { sessionsOf, type ReplierRules, type ReplierState, type Run } from './state.ts';
 import { grantSlots } from './resize.ts';
 import { STATUS, type Status } from '../status.ts';
-import type { Change, ClientRecord, SessionLimits, SessionRecord } from './table.ts';
+import type { ClientRecord, SessionLimits, SessionRecord } from './table.ts';
 import { succeeded } from './answers.ts';
 
 const PERSIST = 1;
@@ -97,19 +90,15 @@ const create = (
   leaving: readonly string[],
 ): Created | null => {
   const own = sessionsOf(state, client.clientId);
-  const changes: Change[] = [];
-  const gone: GoneSession[] = [];
-  const ending = [...leaving];
+  const evicted: string[] = [];
   if (own.length >= state.rules.sessionsPerClientMax) {
-    const evicted = evictable(state, own);
-    if (evicted === null) return null;
-    ending.push(evicted);
-    const ended = endSession(state, evicted);
-    changes.push(ended.change);
-    gone.push(ended.gone);
+    const session = evictable(state, own);
+    if (session === null) return null;
+    evicted.push(session);
   }
+  const { changes, gone } = endSessions(state, evicted);
   const limits = limitsFor(args, state.rules);
-  const granted = grantSlots(state, limits.slots, ending);
+  const granted = grantSlots(state, limits.slots, [...leaving, ...evicted]);
   const { table } = state;
   const record: SessionRecord = {
     session: hex8(table.life) + hex8(table.sessionsMade + 1) + state.rules.random(),
@@ -123,8 +112,7 @@ const create = (
     acknowledgedGeneration: 0,
     dead: false,
   };
-  changes.push(...granted.changes, { kind: 'session', record });
-  return { record, changes, gone };
+  return { record, changes: [...changes, ...granted.changes, { kind: 'session', record }], gone };
 };
 
 const createdResult = (
@@ -152,13 +140,9 @@ const confirmAndCreate = (
   client: ClientRecord,
   args: StepCreateSession,
   nowMs: number,
-): Decided & { readonly confirmed: boolean } => {
-  const failed = (status: Status, text: string): Decided & { confirmed: boolean } => ({
-    ...statusOnly(step, status, text),
-    confirmed: client.confirmed,
-  });
+): Decided => {
   if (!samePrincipal(client.principal, run.principal))
-    return failed(STATUS.CLID_INUSE, 'another principal made this client known');
+    return statusOnly(step, STATUS.CLID_INUSE, 'another principal made this client known');
   // Confirming a client removes the owner's previous client, in the same commit.
   const earlier = client.confirmed
     ? []
@@ -168,15 +152,13 @@ const confirmAndCreate = (
   const leaving = earlier.flatMap(({ clientId }) => sessionsOf(state, clientId));
   const created = create(state, run, client, args, leaving);
   if (created === null)
-    return failed(STATUS.NOSPC, 'as many sessions as there may be, all at work');
+    return statusOnly(step, STATUS.NOSPC, 'as many sessions as there may be, all at work');
   const ended = endClients(state, earlier);
-  state.leases.set(client.clientId, nowMs);
-  liveSession(state, created.record.session).usedAtMs = nowMs;
+  renewLease(state, created.record, nowMs);
   return {
     result: createdResult(step, args, created.record),
     changes: [...ended.changes, ...created.changes],
     gone: [...ended.gone, ...created.gone],
-    confirmed: true,
   };
 };
 
@@ -220,12 +202,8 @@ export const createSession = (
   const body = bodyText({ status: made.result.status, results: [made.result] });
   const moved: ClientRecord = {
     ...client,
-    confirmed: made.confirmed,
+    confirmed: client.confirmed || made.result.status === STATUS.OK,
     creation: { ...decision.next, state: 'done', body },
   };
-  return {
-    result: made.result,
-    changes: [...made.changes, { kind: 'client', client: moved }],
-    gone: made.gone,
-  };
+  return { ...made, changes: [...made.changes, { kind: 'client', client: moved }] };
 };

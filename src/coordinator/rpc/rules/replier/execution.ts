@@ -20,7 +20,7 @@ import {
 } from '../envelope.ts';
 import { check } from '../../../../base/errors/assert.ts';
 import { bodyRefused, inDoubt, result, replied } from './answers.ts';
-import { CONTROL_STEPS, controlStep } from './control-steps.ts';
+import { CONTROL_STEPS } from './control-steps.ts';
 import type { StepSequence } from '../../../../base/records/generated/step-sequence.ts';
 import { markOf, type ProcedureOutcome } from '../procedure.ts';
 import {
@@ -35,6 +35,8 @@ import {
 import { afterUse } from './resize.ts';
 import { STATUS, type Status } from '../status.ts';
 import type { Change } from './table.ts';
+import type { Decided } from './clients.ts';
+import { renewLease } from './leases.ts';
 
 /** Space reserved in the body while steps remain, so that the next step's refusal always fits. */
 const REFUSED_STEP_BYTES = 160;
@@ -63,10 +65,7 @@ export const beginRun = (
 ): Run => {
   const run: Run = {
     principal,
-    address:
-      header === null
-        ? null
-        : { session: header.session, slot: header.slot, sequence: header.sequence },
+    address: header,
     highest: header === null ? 0 : Math.max(header.highest, header.slot),
     cacheThis: header?.cacheThis ?? true,
     acknowledgedGeneration: header?.acknowledgedGeneration ?? 0,
@@ -137,10 +136,8 @@ const refuseStep = (state: ReplierState, run: Run, status: Status, text = ''): v
   addResult(state, run, bytes <= roomFor(state, run).bytes ? stepResult : result(step, status));
 };
 
-const decideControl = (state: ReplierState, run: Run, step: CallStep, nowMs: number): void => {
+const addDecided = (state: ReplierState, run: Run, decided: Decided): void => {
   run.isDeciding = true;
-  const isLast = run.results.length + 1 === run.steps.length;
-  const decided = controlStep(state, run, step, isLast, nowMs);
   run.changes.push(...applyAndCollect(state, decided.changes));
   run.gone.push(...decided.gone);
   addResult(state, run, decided.result);
@@ -152,7 +149,8 @@ export const nextStep = (state: ReplierState, run: Run, nowMs: number): StepToRu
     const step = run.steps[run.results.length];
     if (step === undefined) break;
     const shape = state.rules.shape(step.step);
-    if (CONTROL_STEPS.has(step.step)) decideControl(state, run, step, nowMs);
+    const control = CONTROL_STEPS.get(step.step);
+    if (control !== undefined) addDecided(state, run, control(state, run, step, nowMs));
     else if (step.step === 'sequence') refuseStep(state, run, STATUS.SEQUENCE_POS);
     else if (shape === null || run.address === null)
       refuseStep(state, run, STATUS.OP_ILLEGAL, `no such procedure: ${step.step}`);
@@ -233,8 +231,7 @@ export const finish = (state: ReplierState, run: Run, nowMs: number): Answer | n
     ...afterUse(state, entry, run),
     { kind: 'slot', session, slot, record },
   ]);
-  liveSession(state, session).usedAtMs = nowMs;
-  state.leases.set(entry.record.clientId, nowMs);
+  renewLease(state, entry.record, nowMs);
   const all = run.changes.length === 0 ? changes : [...run.changes, ...changes];
   return replied(state, run, run.address, body, all, run.gone);
 };

@@ -5,14 +5,20 @@
  * every client a full lease. A client is never removed while one of its requests is executing.
  */
 import { endClients, type Ended } from './clients.ts';
-import { hasRuns, applyAndCollect, sessionsOf, type ReplierState } from './state.ts';
-import type { ClientRecord } from './table.ts';
+import { hasRuns, applyAndCollect, sessionsOf, liveSession, type ReplierState } from './state.ts';
+import type { ClientRecord, SessionRecord } from './table.ts';
 
-const idleMs = (state: ReplierState, clientId: string, nowMs: number): number =>
+export const idleMs = (state: ReplierState, clientId: string, nowMs: number): number =>
   nowMs - (state.leases.get(clientId) ?? nowMs);
 
-const isBusy = (state: ReplierState, clientId: string): boolean =>
+export const isClientBusy = (state: ReplierState, clientId: string): boolean =>
   sessionsOf(state, clientId).some((session) => hasRuns(state, session));
+
+/** Records a use of the session, which renews the lease of its client. */
+export const renewLease = (state: ReplierState, record: SessionRecord, nowMs: number): void => {
+  state.leases.set(record.clientId, nowMs);
+  liveSession(state, record.session).usedAtMs = nowMs;
+};
 
 /**
  * Removes the clients whose lease has expired. The driver commits `changes`, then removes the mail
@@ -21,7 +27,7 @@ const isBusy = (state: ReplierState, clientId: string): boolean =>
 export const expire = (state: ReplierState, nowMs: number): Ended => {
   const boundMs = state.rules.leaseMs + state.rules.graceMs;
   const overdue = [...state.table.clients.values()].filter(
-    ({ clientId }) => idleMs(state, clientId, nowMs) > boundMs && !isBusy(state, clientId),
+    ({ clientId }) => idleMs(state, clientId, nowMs) > boundMs && !isClientBusy(state, clientId),
   );
   const { changes, gone } = endClients(state, overdue);
   return { changes: applyAndCollect(state, changes), gone };
@@ -34,7 +40,7 @@ export const expire = (state: ReplierState, nowMs: number): Ended => {
 export const leastRecentlyUsed = (state: ReplierState, nowMs: number): ClientRecord | null => {
   const candidates = [...state.table.clients.values()].filter(
     (client) =>
-      !isBusy(state, client.clientId) &&
+      !isClientBusy(state, client.clientId) &&
       (!client.confirmed || idleMs(state, client.clientId, nowMs) > state.rules.leaseMs),
   );
   const longest = (a: ClientRecord, b: ClientRecord): number =>

@@ -30,7 +30,6 @@ import {
   type CallTable,
   type Change,
   type Reducer,
-  type SessionEntry,
   applyChanges,
 } from './table.ts';
 import type { JournalContents } from '../../../../base/ports/journal.ts';
@@ -46,7 +45,6 @@ export interface DamagedLine {
 }
 
 export interface RecoveryReport {
-  readonly lines: number;
   /** Whether the last line had no newline and was ignored. */
   readonly isCut: boolean;
   readonly damaged: readonly DamagedLine[];
@@ -179,7 +177,6 @@ class Fold {
       table: this.table,
       position: this.position,
       report: {
-        lines: texts.length,
         isCut: input.isCut,
         damaged: this.damaged,
         lostSessions: [...this.lostSessions],
@@ -260,20 +257,9 @@ class Fold {
    * lost line.
    */
   private isLost(change: Change): boolean {
-    switch (change.kind) {
-      case 'client':
-        return this.lostClients.has(change.client.clientId);
-      case 'session':
-        return this.lostSessions.has(change.record.session);
-      case 'slot':
-        return this.lostSessions.has(change.session);
-      case 'client-gone':
-      case 'session-gone':
-      case 'effect':
-      case 'pending':
-      case 'applied':
-        return false;
-    }
+    if (change.kind === 'client') return this.lostClients.has(change.client.clientId);
+    if (change.kind === 'session') return this.lostSessions.has(change.record.session);
+    return change.kind === 'slot' && this.lostSessions.has(change.session);
   }
 
   /** Accounts for damaged lines at the end, which have no successor to give their scope. */
@@ -336,9 +322,7 @@ const tableOf = (snapshot: CallSnapshot, life: number): CallTable => ({
   clientsMade: snapshot.clientsMade,
   sessionsMade: snapshot.sessionsMade,
   clients: new Map(snapshot.clients.map((client) => [client.clientId, client])),
-  sessions: new Map(
-    snapshot.sessions.map((entry): [string, SessionEntry] => [entry.record.session, entry]),
-  ),
+  sessions: new Map(snapshot.sessions.map((entry) => [entry.record.session, entry])),
   cachedBytes: cachedBytesOf(snapshot.sessions),
   states: new Map(
     snapshot.states.map(({ procedure, state }) => [procedure, (state as { value: unknown }).value]),

@@ -27,17 +27,10 @@ const slotsInUse = (state: ReplierState, except: readonly string[] = []): number
  * Releases the cached replies above a slot. Intent records stay, because their `outside` effect may
  * have begun.
  */
-const retire = (entry: SessionEntry, above: number): Change[] =>
-  entry.slots.flatMap((record, slot) =>
+const retire = ({ record: { session }, slots }: SessionEntry, above: number): Change[] =>
+  slots.flatMap((record, slot): Change[] =>
     slot > above && (record.state === 'done' || record.state === 'uncached')
-      ? [
-          {
-            kind: 'slot' as const,
-            session: entry.record.session,
-            slot,
-            record: { ...record, state: 'free' as const, body: '' },
-          },
-        ]
+      ? [{ kind: 'slot', session, slot, record: { ...record, state: 'free', body: '' } }]
       : [],
   );
 
@@ -57,18 +50,11 @@ export const afterUse = (state: ReplierState, entry: SessionEntry, run: Run): Ch
   const { record } = entry;
   const isCurrent = run.acknowledgedGeneration === record.resizeGeneration;
   const isUnseen = record.acknowledgedGeneration !== record.resizeGeneration;
-  if (isCurrent && isUnseen && run.highest <= record.targetHighest)
-    return [
-      {
-        kind: 'session',
-        record: {
-          ...record,
-          enforcedHighest: record.targetHighest,
-          acknowledgedGeneration: record.resizeGeneration,
-        },
-      },
-      ...retire(entry, record.targetHighest),
-    ];
+  if (isCurrent && isUnseen && run.highest <= record.targetHighest) {
+    const { targetHighest: enforcedHighest, resizeGeneration: acknowledgedGeneration } = record;
+    const acknowledged = { ...record, enforcedHighest, acknowledgedGeneration };
+    return [{ kind: 'session', record: acknowledged }, ...retire(entry, enforcedHighest)];
+  }
   const isFull =
     run.address?.slot === record.targetHighest && record.enforcedHighest === record.targetHighest;
   const ceiling = liveSession(state, record.session).growthCeiling;

@@ -12,7 +12,7 @@
  *   from the journal.
  * - Apply `marked` effects (`table.pending`) after their commit and before their answer.
  */
-import type { EnvelopeText } from '../../../../base/ports/mail.ts';
+import type { MailReading } from '../../../../base/ports/mail.ts';
 import type {
   CallStep,
   OpenedCall,
@@ -24,23 +24,24 @@ import type {
 } from '../envelope.ts';
 import type { SlotRecord } from './judge.ts';
 import type { Mark, Procedure } from '../procedure.ts';
-import { type CallTable, type Change, type Reducer, applyChanges } from './table.ts';
+import {
+  applyChanges,
+  type CallTable,
+  type Change,
+  type Reducer,
+  type SessionLimits,
+} from './table.ts';
 import type { Authenticated } from '../authentication.ts';
 
 /** The parts of a procedure that admission needs. */
 export type ProcedureShape = Pick<Procedure, 'effect' | 'checkArguments' | 'resultBytesMin'>;
 
-export interface ReplierLimits {
-  /**
-   * This and the next limits cap what a session may negotiate. A request above requestBytesMax is
-   * never read.
-   */
+/**
+ * The limits of a session cap what it may negotiate. A request above `requestBytesMax` is never read,
+ * and `replyBytesMax` excludes the envelope.
+ */
+export interface ReplierLimits extends Omit<SessionLimits, 'slots'> {
   readonly slotsMax: number;
-  readonly operationsMax: number;
-  readonly requestBytesMax: number;
-  /** Limit on a reply's body, excluding its envelope. */
-  readonly replyBytesMax: number;
-  readonly cachedReplyBytesMax: number;
   readonly clientsMax: number;
   readonly sessionsPerClientMax: number;
   /** Limit on the slots of all sessions together. Each session keeps at least one. */
@@ -65,13 +66,6 @@ export interface ReplierRules extends ReplierLimits {
   readonly random: () => string;
 }
 
-export interface ReplierCounters {
-  noise: number;
-  /** Refusals that were suppressed because their sender had too many. */
-  unanswered: number;
-  replayed: number;
-}
-
 /** The part of a session's state that is kept only in memory. */
 export interface LiveSession {
   usedAtMs: number;
@@ -88,8 +82,7 @@ export interface ReplierState {
   readonly live: Map<string, LiveSession>;
   /** For each sender, the names of published refusals that belong to no slot of its sessions. */
   readonly strayRefusals: Map<string, Set<string>>;
-  readonly counters: ReplierCounters;
-  /** Set by the driver while it cannot accept new sessions, which then get DELAY. */
+  /** While true, requests for new sessions get DELAY. */
   isDelaying: boolean;
 }
 
@@ -169,9 +162,7 @@ export interface Arrival {
   /** The endpoint whose mailbox held the call. */
   readonly from: string;
   readonly name: string;
-  readonly mail:
-    | ({ readonly kind: 'text'; readonly bytes: number } & EnvelopeText)
-    | { readonly kind: 'too-large'; readonly bytes: number };
+  readonly mail: Extract<MailReading, { kind: 'text' | 'too-large' }>;
 }
 
 /** A step that the driver has to run. */
@@ -188,7 +179,6 @@ export const newReplierState = (table: CallTable, rules: ReplierRules): ReplierS
   leases: new Map(),
   live: new Map(),
   strayRefusals: new Map(),
-  counters: { noise: 0, unanswered: 0, replayed: 0 },
   isDelaying: false,
 });
 
@@ -231,24 +221,14 @@ const isDurable = (state: ReplierState, change: Change): boolean => {
   }
 };
 
-/** Ends a session. Returns the change to apply, and what the driver must clean up. */
-export const endSession = (
-  state: ReplierState,
-  session: string,
-): { readonly change: Change; readonly gone: GoneSession } => {
-  const requester = state.table.sessions.get(session)?.record.requester ?? '';
-  state.live.delete(session);
-  return { change: { kind: 'session-gone', session }, gone: { session, requester } };
-};
-
 export const sessionsOf = (state: ReplierState, clientId: string): string[] =>
   [...state.table.sessions.values()]
     .filter(({ record }) => record.clientId === clientId)
     .map(({ record }) => record.session);
 
-/** Whether one of the session's `marked` effects is committed but not yet applied. */
-export const isApplyingFor = (state: ReplierState, session: string): boolean =>
-  [...state.table.pending.keys()].some((mark) => mark.startsWith(`${session}.`));
+/** Whether a `marked` effect of a session, or of the request with this name, is committed but not yet applied. */
+export const isApplyingFor = ({ table: { pending } }: ReplierState, name: string): boolean =>
+  pending.size > 0 && [...pending.keys()].some((mark) => mark.startsWith(`${name}.`));
 
 /** Whether one of the session's requests is executing. If so, only a forced destroy may end it. */
 export const hasRuns = (state: ReplierState, session: string): boolean =>

@@ -14,33 +14,19 @@ import type { EnvelopeText } from '../../../../base/ports/mail.ts';
 import { bodyFor, matchAnswer, openAnswer, type Match } from './match.ts';
 import {
   probeSequence,
-  isSessionLoss,
-  knownOf,
   adoptLimits,
   release,
   backOff,
   backOffWithNewHeader,
   returnToCall,
+  settleUnknown,
 } from './slots.ts';
-import {
-  settleUnexecuted,
-  headerText,
-  rpcRefusal,
-  unknownCall,
-  type Transition,
-} from './transition.ts';
+import { settleUnexecuted, headerText, rpcRefusal, type Transition } from './transition.ts';
 import type { OpenedReply, ReplyBody, ReplyHeader } from '../envelope.ts';
-import type { Outstanding, Session, PendingCall } from './state.ts';
+import { outstandingNamed, type Outstanding, type PendingCall } from './state.ts';
 import { takeOpening } from './handshake.ts';
 import { drain, loseSession } from './end.ts';
 import { STATUS, statusName } from '../status.ts';
-
-/** Settles the call as `unknown`, unless it is a lone header or was already settled. */
-const settleUnknown = (work: Transition, index: number, out: Outstanding, text: string): void => {
-  const { session } = work.state;
-  if (session === null || out.call === null || out.abandoned) return;
-  work.settle(out.call, unknownCall(text, knownOf(session, index, out)));
-};
 
 const refuse = (work: Transition, out: Outstanding, status: string): void => {
   if (out.call === null || out.abandoned) return;
@@ -62,46 +48,29 @@ const delayRemainingSteps = (work: Transition, call: PendingCall, body: ReplyBod
   work.set({ delayed: [...work.state.delayed, delayed] });
 };
 
-const takeBody = (
-  work: Transition,
-  session: Session,
-  index: number,
-  out: Outstanding,
-  body: ReplyBody,
-): void => {
-  release(work, index, out, true);
+const takeBody = (work: Transition, out: Outstanding, body: ReplyBody): void => {
   const { call } = out;
   if (call === null || out.abandoned) return;
   const last = body.results.at(-1);
   if (last?.status === STATUS.DELAY) return delayRemainingSteps(work, call, body);
-  if (last?.status === STATUS.RETRY_UNCACHED_REP) {
-    const known = { ...knownOf(session, index, out), executed: true };
-    return work.settle(call, unknownCall('executed, but its reply was not kept', known));
-  }
-  work.settle(call, {
-    kind: 'replied',
-    body:
-      call.results.length === 0
-        ? body
-        : { status: body.status, results: [...call.results, ...body.results] },
-  });
+  if (last?.status === STATUS.RETRY_UNCACHED_REP)
+    return settleUnknown(work, out, 'executed, but its reply was not kept', true);
+  const results = [...call.results, ...body.results];
+  work.settle(call, { kind: 'replied', body: { status: body.status, results } });
 };
 
 /** Handles an accepted header: the sequence id is used up, and the body has the outcome. */
-const takeOk = (work: Transition, index: number, out: Outstanding, reply: OpenedReply): void => {
-  const { session } = work.state;
-  if (session === null) return;
+const takeOk = (work: Transition, out: Outstanding, reply: OpenedReply): void => {
   const isOfHeader = out.original !== null && reply.xid === out.sent.xid;
   const steps = isOfHeader ? [] : (out.call?.steps ?? []);
   const body = bodyFor(reply, steps);
   if (body === null) return work.count('ignored');
-  work.state.session = { ...session, lastReplyAt: work.now };
+  work.state.session = { ...work.session, lastReplyAt: work.now };
   work.state.attempts = 0;
-  if (isOfHeader) {
-    // The lone header has used up the sequence id, so the original call can never be admitted.
-    release(work, index, out, true);
-    refuse(work, out, 'SEQ_MISORDERED');
-  } else takeBody(work, session, index, out, body);
+  release(work, out, true);
+  // A lone header has used up the sequence id, so the original call can never be admitted.
+  if (isOfHeader) refuse(work, out, 'SEQ_MISORDERED');
+  else takeBody(work, out, body);
   if (reply.header?.dead === true) drain(work, 'the peer answers retries only');
 };
 
@@ -109,17 +78,17 @@ const takeOk = (work: Transition, index: number, out: Outstanding, reply: Opened
  * Handles SEQ_MISORDERED. It probes once with a lone header, and never guesses another sequence id
  * [P-225].
  */
-const takeMisordered = (work: Transition, index: number, out: Outstanding): void => {
-  if (out.call !== null && !out.wasProbed) return probeSequence(work, index, out);
-  settleUnknown(work, index, out, 'the peer expects another sequence id for this call');
-  release(work, index, out, true);
+const takeMisordered = (work: Transition, out: Outstanding): void => {
+  if (out.call !== null && !out.wasProbed) return probeSequence(work, out);
+  settleUnknown(work, out, 'the peer expects another sequence id for this call');
+  release(work, out, true);
   drain(work, 'the peer expects other sequence ids');
 };
 
-const takeFalseRetry = (work: Transition, index: number, out: Outstanding): void => {
+const takeFalseRetry = (work: Transition, out: Outstanding): void => {
   // The lone header found other work under the sequence id, most likely the original call.
-  if (out.original !== null) return returnToCall(work, index, out);
-  release(work, index, out, true);
+  if (out.original !== null) return returnToCall(work, out);
+  release(work, out, true);
   work.count('flagged');
   refuse(work, out, 'SEQ_FALSE_RETRY');
   drain(work, 'the peer has other work under this sequence id');
@@ -130,90 +99,69 @@ const takeFalseRetry = (work: Transition, index: number, out: Outstanding): void
  * admitted, so the call keeps its sequence id until it is answered, or ends `unknown` with the
  * session.
  */
-const retryWhileDraining = (
-  work: Transition,
-  index: number,
-  out: Outstanding,
-  status: number,
-): void => {
-  backOff(work, index, out);
+const retryWhileDraining = (work: Transition, out: Outstanding, status: number): void => {
+  backOff(work, out);
   drain(work, headerText(status));
 };
 
-const takeHeaderRefusal = (
-  work: Transition,
-  index: number,
-  out: Outstanding,
-  header: ReplyHeader,
-): void => {
-  if (isSessionLoss(header.status))
-    return loseSession(work, header.status, headerText(header.status));
+const takeHeaderRefusal = (work: Transition, out: Outstanding, header: ReplyHeader): void => {
   switch (header.status) {
+    case STATUS.BADSESSION:
+    case STATUS.STALE_CLIENTID:
+    case STATUS.CONN_NOT_BOUND:
+      return loseSession(work, statusName(header.status), headerText(header.status));
     case STATUS.DELAY:
-      return backOff(work, index, out);
+      return backOff(work, out);
     case STATUS.DEADSESSION:
-      release(work, index, out, false);
+      release(work, out, false);
       refuse(work, out, 'DEADSESSION');
       return drain(work, 'the session is dead');
     case STATUS.SEQ_MISORDERED:
-      return takeMisordered(work, index, out);
+      return takeMisordered(work, out);
     case STATUS.SEQ_FALSE_RETRY:
-      return takeFalseRetry(work, index, out);
+      return takeFalseRetry(work, out);
     case STATUS.BAD_HIGH_SLOT:
       adoptLimits(work, header);
       return out.original === null
-        ? backOffWithNewHeader(work, index, out)
-        : retryWhileDraining(work, index, out, header.status);
+        ? backOffWithNewHeader(work, out)
+        : retryWhileDraining(work, out, header.status);
     case STATUS.REQ_TOO_BIG:
     case STATUS.TOO_MANY_OPS:
     case STATUS.REP_TOO_BIG:
     case STATUS.REP_TOO_BIG_TO_CACHE:
-      release(work, index, out, false);
+      release(work, out, false);
       return refuse(work, out, statusName(header.status));
     default:
       if (header.status === STATUS.BADSLOT) adoptLimits(work, header);
-      return retryWhileDraining(work, index, out, header.status);
+      return retryWhileDraining(work, out, header.status);
   }
 };
 
 /** Handles a refusal by the RPC layer, which came before any check of the session. */
-const takeRpcRefusal = (
-  work: Transition,
-  index: number,
-  out: Outstanding,
-  life: number,
-  name: string,
-): void => {
-  if (name.startsWith('PROG_')) return loseSession(work, null, `the peer answered ${name}`);
-  if (name === 'SYSTEM_ERR') return backOff(work, index, out);
+const takeRpcRefusal = (work: Transition, out: Outstanding, life: number, name: string): void => {
+  if (name.startsWith('PROG_'))
+    return loseSession(work, 'PROG_UNAVAIL', `the peer answered ${name}`);
+  if (name === 'SYSTEM_ERR') return backOff(work, out);
   // One life always judges the same bytes alike, but an earlier life may have admitted them.
   if (life === out.life) refuse(work, out, name);
-  else settleUnknown(work, index, out, `the peer answered ${name}`);
-  release(work, index, out, false);
+  else settleUnknown(work, out, `the peer answered ${name}`);
+  release(work, out, false);
   // Do not reuse the sequence id, because a later life might still admit the old bytes.
   drain(work, `the peer answered ${name}`);
 };
 
-const matchSlot = (
-  session: Session,
-  index: number,
-  out: Outstanding,
-  reply: OpenedReply,
-): Match => {
-  const address = { session: session.id, slot: index, sequence: out.sequence };
-  const match = matchAnswer(reply, address, out.sent);
+const matchSlot = (out: Outstanding, reply: OpenedReply): Match => {
+  const match = matchAnswer(reply, out, out.sent);
   if (match === 'fits' || out.original === null) return match;
   // During a probe, the answer to the original call may still arrive.
-  const former = matchAnswer(reply, address, out.original.sent);
+  const former = matchAnswer(reply, out, out.original.sent);
   if (former !== 'fits') return match;
   // Anything but success is the refusal that is being probed.
   return reply.header?.status === STATUS.OK ? former : 'ignored';
 };
 
-const takeSlot = (work: Transition, index: number, out: Outstanding, reply: OpenedReply): void => {
-  const { session } = work.state;
-  if (session === null) return;
-  const match = matchSlot(session, index, out, reply);
+const takeSlot = (work: Transition, out: Outstanding, reply: OpenedReply): void => {
+  const match = matchSlot(out, reply);
   if (match === 'ignored') return work.count('ignored');
   if (match === 'other-call') {
     work.count('ignored');
@@ -223,11 +171,11 @@ const takeSlot = (work: Transition, index: number, out: Outstanding, reply: Open
   if (reply.life > work.state.life) work.set({ life: reply.life });
   const refusal = rpcRefusal(reply);
   const { header } = reply;
-  if (refusal !== '') return takeRpcRefusal(work, index, out, reply.life, refusal);
+  if (refusal !== '') return takeRpcRefusal(work, out, reply.life, refusal);
   if (header === null) return work.count('ignored');
-  if (header.status !== STATUS.OK) return takeHeaderRefusal(work, index, out, header);
+  if (header.status !== STATUS.OK) return takeHeaderRefusal(work, out, header);
   adoptLimits(work, header);
-  takeOk(work, index, out, reply);
+  takeOk(work, out, reply);
 };
 
 /**
@@ -235,13 +183,12 @@ const takeSlot = (work: Transition, index: number, out: Outstanding, reply: Open
  * it matches.
  */
 export const takeMail = (work: Transition, name: string, envelope: EnvelopeText): void => {
-  const { opening, session } = work.state;
-  const index = session?.slots.findIndex(({ out }) => out?.name === name) ?? -1;
-  const out = session?.slots[index]?.out ?? null;
+  const { opening } = work.state;
+  const out = outstandingNamed(work.state, name);
   if (out === null && opening?.name !== name) return work.count('ignored');
   const reply = openAnswer(work.config, envelope);
   if (reply === null) return work.count('ignored');
-  if (out !== null) return takeSlot(work, index, out, reply);
+  if (out !== null) return takeSlot(work, out, reply);
   if (opening === null) return;
   if (reply.life > work.state.life) work.set({ life: reply.life });
   takeOpening(work, opening, reply);

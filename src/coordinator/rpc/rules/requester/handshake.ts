@@ -90,14 +90,16 @@ export const failWaiters = (work: Transition, status: string, text: string): voi
   for (const call of [...delayed, ...queue]) settleUnexecuted(work, call, status, text);
 };
 
+const failHandshake = (work: Transition, status: string, text: string): void => {
+  failWaiters(work, status, text);
+  work.set({ openAt: work.backOff(0) });
+};
+
 /** Counts a failed attempt and schedules the next. */
 export const noteAttempt = (work: Transition, status: string, text: string): void => {
   const attempts = work.state.attempts + 1;
-  if (attempts > work.config.timing.attemptsMax) {
-    failWaiters(work, status, `no session after ${attempts - 1} attempts: ${text}`);
-    work.set({ openAt: work.backOff(0), attempts: 0 });
-    return;
-  }
+  if (attempts > work.config.timing.attemptsMax)
+    return failHandshake(work, status, `no session after ${attempts - 1} attempts: ${text}`);
   // The first two failures are normal after the replier has lost its table, so they need no
   // backoff.
   work.set({ attempts, openAt: attempts <= 2 ? work.now : work.backOff(attempts - 3) });
@@ -112,26 +114,18 @@ const backOffOpening = (work: Transition, opening: Opening): void => {
 };
 
 const takeExchanged = (work: Transition, status: number, result: unknown): void => {
-  if (status === STATUS.OK && isResultExchangeId(result)) {
-    const { clientId, sequence, confirmed } = result;
-    // The client is already confirmed, but its sequence id is unknown here, so start a new client.
-    if (confirmed) {
-      work.freshVerifier();
-      noteAttempt(work, 'CLID_INUSE', 'the peer knows this client from an earlier life');
-      return;
-    }
-    work.set({ client: { clientId, sequence } });
-    return;
-  }
-  fail(work, status);
+  if (status !== STATUS.OK || !isResultExchangeId(result)) return fail(work, status);
+  const { clientId, sequence, confirmed } = result;
+  if (!confirmed) return work.set({ client: { clientId, sequence } });
+  // The client is already confirmed, but its sequence id is unknown here, so start a new client.
+  work.freshVerifier();
+  noteAttempt(work, 'CLID_INUSE', 'the peer knows this client from an earlier life');
 };
 
 const fail = (work: Transition, status: number): void => {
   const name = statusName(status);
-  if (FINAL.has(status)) {
-    failWaiters(work, name, headerText(status));
-    work.set({ openAt: work.backOff(0) });
-  } else noteAttempt(work, name, headerText(status));
+  if (FINAL.has(status)) failHandshake(work, name, headerText(status));
+  else noteAttempt(work, name, headerText(status));
 };
 
 const startSession = (work: Transition, result: ResultCreateSession): void => {
@@ -158,7 +152,6 @@ const startSession = (work: Transition, result: ResultCreateSession): void => {
     drainUntil: Infinity,
   };
   work.set({ session });
-  work.count('sessionsMade');
   work.record(() => sessionLine(work.config, work.state, false));
 };
 
@@ -185,8 +178,7 @@ const takeRefused = (work: Transition, opening: Opening, name: string): void => 
   const text = `the peer answered ${name}`;
   // The peer's program may still be starting. Other RPC errors are permanent.
   if (name.startsWith('PROG_')) return noteAttempt(work, name, text);
-  failWaiters(work, name, text);
-  work.set({ openAt: work.backOff(0) });
+  failHandshake(work, name, text);
 };
 
 /** Handles an answer that has the name of the outstanding opening. */

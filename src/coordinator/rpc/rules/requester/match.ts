@@ -7,6 +7,7 @@ import type { EnvelopeText } from '../../../../base/ports/mail.ts';
 import { ACCEPT, STATUS } from '../status.ts';
 import {
   openReply,
+  isSameAddress,
   type CallStep,
   type OpenedReply,
   type ReplyBody,
@@ -51,13 +52,7 @@ export const matchAnswer = (reply: OpenedReply, address: SlotAddress | null, sen
   }
   const { header } = reply;
   if (address === null) return header === null && isOf(reply, sent) ? 'fits' : 'ignored';
-  if (header === null) return 'ignored';
-  if (
-    header.session !== address.session ||
-    header.slot !== address.slot ||
-    header.sequence !== address.sequence
-  )
-    return 'ignored';
+  if (header === null || !isSameAddress(header, address)) return 'ignored';
   return isOf(reply, sent) || isUnread(reply) ? 'fits' : 'other-call';
 };
 

@@ -13,7 +13,7 @@
 import { openText, sealText, UNKNOWN_VERSION } from '../../../../base/records/envelope.ts';
 import { openCall, type Call } from '../envelope.ts';
 import { SEQUENCE_BEFORE_FIRST, successor } from '../sequence.ts';
-import type { RequesterConfig, RequesterState } from './state.ts';
+import { outstandingIn, type RequesterConfig, type RequesterState } from './state.ts';
 import {
   CALL_OUTBOX_POSTED,
   type CallOutboxPosted,
@@ -67,10 +67,9 @@ export const sessionLine = (
 
 /** The lines that recovery needs for the current state: at most 1 + slots. */
 export const snapshotLines = (config: RequesterConfig, state: RequesterState): string[] => {
-  const { session } = state;
-  if (session === null) return [];
-  const posted = session.slots.flatMap(({ out }, index) =>
-    out === null ? [] : [postedLine(session.id, index, out.sequence, out.text)],
+  if (state.session === null) return [];
+  const posted = outstandingIn(state).map(({ session, slot, sequence, text }) =>
+    postedLine(session, slot, sequence, text),
   );
   return [sessionLine(config, state, false), ...posted];
 };

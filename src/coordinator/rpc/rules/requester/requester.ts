@@ -12,8 +12,8 @@
  */
 import { takeMail } from './answers.ts';
 import { endOpening, failWaiters, noteAttempt, openSession, retryOpening } from './handshake.ts';
-import { drain, endDrained, forgetPeer } from './end.ts';
-import { settleUnexecuted, refusedCall, Transition } from './transition.ts';
+import { drain, endDrained, dropSession } from './end.ts';
+import { settleUnexecuted, Transition } from './transition.ts';
 import {
   abandon,
   isAbandonedByHalf,
@@ -22,13 +22,15 @@ import {
   sendAgain,
   sendNew,
 } from './slots.ts';
-import type {
-  RequesterConfig,
-  RequesterEffect,
-  RequesterEvent,
-  RequesterState,
-  Session,
-  PendingCall,
+import {
+  outstandingIn,
+  outstandingNamed,
+  type RequesterConfig,
+  type RequesterEffect,
+  type RequesterEvent,
+  type RequesterState,
+  type Session,
+  type PendingCall,
 } from './state.ts';
 
 export interface RequesterStep {
@@ -48,7 +50,11 @@ const enqueue = (work: Transition, calls: readonly PendingCall[], isFirst: boole
 
 const enqueueCall = (work: Transition, event: Extract<RequesterEvent, { kind: 'call' }>): void => {
   if (work.state.closed)
-    return work.settle(event, refusedCall('CLOSED', 'this requester is closed'));
+    return work.settle(event, {
+      kind: 'refused',
+      status: 'CLOSED',
+      text: 'this requester is closed',
+    });
   const { id, steps, guarded, cacheThis, deadlineAt } = event;
   const call = { id, steps, guarded, cacheThis, deadlineAt };
   enqueue(work, [{ ...call, results: [], notBefore: 0, mayHaveRun: false }], false);
@@ -56,11 +62,10 @@ const enqueueCall = (work: Transition, event: Extract<RequesterEvent, { kind: 'c
 
 /** Ends a call whose caller has cancelled it or reached its deadline. */
 const giveUp = (work: Transition, id: number, status: string, text: string): void => {
-  const { queue, delayed, session } = work.state;
+  const { queue, delayed } = work.state;
   const hasId = (call: PendingCall | null): boolean => call?.id === id;
-  const index = session?.slots.findIndex(({ out }) => hasId(out?.call ?? null)) ?? -1;
-  const out = session?.slots[index]?.out;
-  if (out) return abandon(work, index, out, text);
+  const out = outstandingIn(work.state).find(({ call }) => hasId(call));
+  if (out) return abandon(work, out, text);
   const unsent = queue.find(hasId) ?? delayed.find(hasId);
   // The call is already settled.
   if (unsent === undefined) return;
@@ -71,18 +76,12 @@ const giveUp = (work: Transition, id: number, status: string, text: string): voi
   settleUnexecuted(work, unsent, status, text);
 };
 
-const DEADLINE_TEXT = 'the deadline has passed';
-
 const passDeadlines = (work: Transition): void => {
-  const { session, queue, delayed, queueDeadlineAt } = work.state;
-  const late: number[] = [];
-  for (const { out } of session?.slots ?? [])
-    if (out?.call && !out.abandoned && out.call.deadlineAt <= work.now) late.push(out.call.id);
-  for (const call of delayed) if (call.deadlineAt <= work.now) late.push(call.id);
-  if (queueDeadlineAt <= work.now) {
-    for (const call of queue) if (call.deadlineAt <= work.now) late.push(call.id);
-  }
-  for (const id of late) giveUp(work, id, 'DEADLINE', DEADLINE_TEXT);
+  const { queue, delayed, queueDeadlineAt } = work.state;
+  const sent = outstandingIn(work.state).map((out) => (out.abandoned ? null : out.call));
+  for (const call of [...sent, ...delayed, ...(queueDeadlineAt <= work.now ? queue : [])])
+    if (call !== null && call.deadlineAt <= work.now)
+      giveUp(work, call.id, 'DEADLINE', 'the deadline has passed');
   if (queueDeadlineAt <= work.now)
     work.set({
       queueDeadlineAt: Math.min(Infinity, ...work.state.queue.map((call) => call.deadlineAt)),
@@ -93,8 +92,7 @@ const passTime = (work: Transition): void => {
   passDeadlines(work);
   const { opening } = work.state;
   if (opening !== null && opening.retryAt <= work.now) retryOpening(work, opening);
-  for (const [index, { out }] of (work.state.session?.slots ?? []).entries())
-    if (out !== null && out.retryAt <= work.now) sendAgain(work, index, out);
+  for (const out of outstandingIn(work.state)) if (out.retryAt <= work.now) sendAgain(work, out);
   const due = work.state.delayed.filter((call) => call.notBefore <= work.now);
   if (due.length === 0) return;
   work.set({ delayed: work.state.delayed.filter((call) => call.notBefore > work.now) });
@@ -107,8 +105,7 @@ const takeConflict = (work: Transition, name: string): void => {
     endOpening(work);
     return noteAttempt(work, 'CONFLICT', `other mail already has the name ${name}`);
   }
-  const isOurs = work.state.session?.slots.some(({ out }) => out?.name === name);
-  if (isOurs !== true) return;
+  if (outstandingNamed(work.state, name) === null) return;
   work.count('flagged');
   drain(work, `other mail already has the name ${name}`);
 };
@@ -116,13 +113,11 @@ const takeConflict = (work: Transition, name: string): void => {
 const close = (work: Transition): void => {
   work.set({ closed: true });
   failWaiters(work, 'CLOSED', 'this requester was closed');
-  const { session } = work.state;
-  for (const [index, { out }] of (session?.slots ?? []).entries())
-    if (out !== null) {
-      abandon(work, index, out, 'this requester was closed');
-      // With an outbox, the call stays posted for the next life to resume.
-      if (!work.config.durable) work.withdraw(out.name);
-    }
+  for (const out of outstandingIn(work.state)) {
+    abandon(work, out, 'this requester was closed');
+    // With an outbox, the call stays posted for the next life to resume.
+    if (!work.config.durable) work.withdraw(out.name);
+  }
   endOpening(work);
 };
 
@@ -200,7 +195,7 @@ const take = (work: Transition, event: RequesterEvent): void => {
       return passTime(work);
     case 'peer-gone':
       endOpening(work);
-      forgetPeer(work, event.text);
+      if (work.state.session !== null) dropSession(work, event.text);
       return failWaiters(work, 'PEER_GONE', event.text);
     case 'close':
       return close(work);
@@ -221,6 +216,4 @@ export const stepRequester = (
 
 /** Whether the requester is waiting for an answer with this name. */
 export const isExpected = (state: RequesterState, name: string): boolean =>
-  !state.closed &&
-  (state.opening?.name === name ||
-    (state.session?.slots.some(({ out }) => out?.name === name) ?? false));
+  !state.closed && (state.opening?.name === name || outstandingNamed(state, name) !== null);

@@ -47,6 +47,8 @@ const outstandingOf = (
   name: mailNameText({ kind: 'slot', session, slot, sequence }),
   text,
   sent: { xid: call.xid, workDigest: call.workDigest },
+  session,
+  slot,
   sequence,
   call: pendingCallOf(
     -1 - slot,
@@ -85,15 +87,8 @@ export const resumeRequester = (
   const resumed = [...outs.entries()].flatMap(([slot, { call, sequence }]) =>
     call === null ? [] : [{ id: call.id, slot, sequence, steps: call.steps }],
   );
-  return {
-    state: {
-      ...initial,
-      verifier: record.verifier,
-      client: { clientId: record.clientId, sequence: record.clientSequence },
-      session,
-    },
-    resumed,
-  };
+  const client = { clientId: record.clientId, sequence: record.clientSequence };
+  return { state: { ...initial, verifier: record.verifier, client, session }, resumed };
 };
 
 /**

@@ -6,17 +6,15 @@
  * id is used only after the previous one was answered. Older limits never replace newer ones.
  */
 import { check } from '../../../../base/errors/assert.ts';
-import { mailNameText, type CallStep, type ReplyHeader } from '../envelope.ts';
+import { mailNameText, type CallStep, type ReplyHeader, type SlotAddress } from '../envelope.ts';
 import { postedLine, settledLine } from './outbox.ts';
-import { sealSteps, unknownCall, type Transition } from './transition.ts';
-import type { Known, Outstanding, Session, PendingCall } from './state.ts';
+import { sealSteps, type Transition } from './transition.ts';
+import type { Outstanding, Session, PendingCall } from './state.ts';
 import { successor } from '../sequence.ts';
-import { STATUS } from '../status.ts';
 
-/** Replaces a slot's request. The slot keeps its sequence id, unless `used` is the next one. */
+/** Frees a slot or replaces its request. It keeps its sequence id, unless `used` is the next one. */
 const putSlot = (work: Transition, index: number, out: Outstanding | null, used?: number): void => {
-  const { session } = work.state;
-  check(session !== null, 'a session holds the slot');
+  const { session } = work;
   const sequence = used ?? session.slots[index]?.sequence ?? 0;
   work.state.session = { ...session, slots: session.slots.with(index, { sequence, out }) };
 };
@@ -56,66 +54,35 @@ export const isAbandonedByHalf = (session: Session): boolean => {
 
 /** Adopts the limits in a reply header, unless they are older than the known ones. */
 export const adoptLimits = (work: Transition, header: ReplyHeader): void => {
-  const { session } = work.state;
-  if (session === null) return;
+  const { session } = work;
   const ahead = (header.resizeGeneration - session.resizeGeneration) >>> 0;
   if (!isUnconfirmed(session) && (ahead === 0 || ahead >= 2 ** 31)) return;
-  work.set({
-    session: {
-      ...session,
-      enforcedHighest: header.highest,
-      targetHighest: header.target,
-      resizeGeneration: header.resizeGeneration,
-    },
-  });
+  const { highest: enforcedHighest, target: targetHighest, resizeGeneration } = header;
+  work.set({ session: { ...session, enforcedHighest, targetHighest, resizeGeneration } });
 };
 
-const headerStep = (
-  session: Session,
-  index: number,
-  sequence: number,
-  cacheThis: boolean,
-): { readonly step: CallStep; readonly highest: number } => {
-  const highest = Math.max(index, highestOut(session));
-  return {
-    highest,
-    step: {
-      step: 'sequence',
-      arguments: {
-        session: session.id,
-        slot: index,
-        sequence,
-        highest,
-        cacheThis,
-        acknowledgedGeneration: session.resizeGeneration,
-      },
-    },
-  };
-};
+const headerStep = (session: Session, address: SlotAddress, cacheThis = true): CallStep => ({
+  step: 'sequence',
+  arguments: {
+    session: address.session,
+    slot: address.slot,
+    sequence: address.sequence,
+    highest: Math.max(address.slot, highestOut(session)),
+    cacheThis,
+    acknowledgedGeneration: session.resizeGeneration,
+  },
+});
 
-/**
- * Records that a header has acknowledged the newest limits, with a highest slot within the target.
- */
-const noteReport = (work: Transition, highest: number): void => {
-  const { session } = work.state;
-  if (session === null || highest > session.targetHighest) return;
-  if (session.reportedGeneration === session.resizeGeneration) return;
-  work.set({ session: { ...session, reportedGeneration: session.resizeGeneration } });
-};
+/** Whether a header would acknowledge new limits, which requires that no slot above the target is in use. */
+const isReportDue = (session: Session): boolean =>
+  session.reportedGeneration !== session.resizeGeneration &&
+  highestOut(session) <= session.targetHighest;
 
-/** Posts a slot's request. With an outbox, it is made durable first. */
-const send = (work: Transition, index: number, out: Outstanding): void => {
-  const { session } = work.state;
-  check(session !== null, 'a session to send in');
-  work.record(() => postedLine(session.id, index, out.sequence, out.text));
+/** Puts a request into its slot and posts it. With an outbox, it is made durable first. */
+const send = (work: Transition, out: Outstanding): void => {
+  putSlot(work, out.slot, out);
+  work.record(() => postedLine(out.session, out.slot, out.sequence, out.text));
   work.post(out.name, out.text);
-};
-
-/** The name of the status if the request exceeds the session's limits, otherwise ''. */
-const whyTooBig = (session: Session, steps: readonly CallStep[], bytes: number): string => {
-  if (steps.length > session.limits.operationsMax) return 'TOO_MANY_OPS';
-  if (bytes > session.limits.requestBytesMax) return 'REQ_TOO_BIG';
-  return '';
 };
 
 /**
@@ -123,19 +90,18 @@ const whyTooBig = (session: Session, steps: readonly CallStep[], bytes: number):
  * is too large.
  */
 export const sendNew = (work: Transition, index: number, call: PendingCall | null): string => {
-  const { session } = work.state;
-  const slot = session?.slots[index];
-  check(session !== null && slot?.out === null, 'a free slot');
-  const sequence = successor(slot.sequence);
-  const { step, highest } = headerStep(session, index, sequence, call?.cacheThis ?? true);
+  const { session } = work;
+  const slot = session.slots[index];
+  check(slot?.out === null, 'a free slot');
+  const address = { session: session.id, slot: index, sequence: successor(slot.sequence) };
   const steps = call?.steps ?? [];
-  const sealed = work.seal([step, ...steps]);
-  const tooBig = whyTooBig(session, steps, Buffer.byteLength(sealed.text));
-  if (tooBig !== '') return tooBig;
-  const out: Outstanding = {
-    name: mailNameText({ kind: 'slot', session: session.id, slot: index, sequence }),
+  const sealed = work.seal([headerStep(session, address, call?.cacheThis), ...steps]);
+  if (steps.length > session.limits.operationsMax) return 'TOO_MANY_OPS';
+  if (Buffer.byteLength(sealed.text) > session.limits.requestBytesMax) return 'REQ_TOO_BIG';
+  send(work, {
+    name: mailNameText({ kind: 'slot', ...address }),
     ...sealed,
-    sequence,
+    ...address,
     call,
     abandoned: false,
     isBackingOff: false,
@@ -144,67 +110,56 @@ export const sendNew = (work: Transition, index: number, call: PendingCall | nul
     life: work.state.life,
     original: null,
     wasProbed: false,
-  };
-  putSlot(work, index, out);
-  noteReport(work, highest);
-  send(work, index, out);
+  });
+  if (isReportDue(work.session))
+    work.set({ session: { ...work.session, reportedGeneration: session.resizeGeneration } });
   return '';
 };
 
 /** Withdraws a request, to post the same bytes again after a backoff. */
-export const backOff = (work: Transition, index: number, out: Outstanding): void => {
+export const backOff = (work: Transition, out: Outstanding): void => {
   // This refusal was already handled; the peer has not withdrawn it yet.
   if (out.isBackingOff) return;
   work.withdraw(out.name);
   const retryAt = work.backOff(out.retries);
-  putSlot(work, index, { ...out, isBackingOff: true, retryAt, retries: out.retries + 1 });
+  putSlot(work, out.slot, { ...out, isBackingOff: true, retryAt, retries: out.retries + 1 });
 };
 
 /**
  * Retries the same work and sequence id after a backoff, with the current highest slot in its
  * header.
  */
-export const backOffWithNewHeader = (work: Transition, index: number, out: Outstanding): void => {
-  const { session } = work.state;
-  check(session !== null, 'a session to send in');
-  const { step } = headerStep(session, index, out.sequence, out.call?.cacheThis ?? true);
+export const backOffWithNewHeader = (work: Transition, out: Outstanding): void => {
+  const step = headerStep(work.session, out, out.call?.cacheThis);
   const sealed = sealSteps(work.config, out.sent.xid, [step, ...(out.call?.steps ?? [])]);
-  backOff(work, index, { ...out, ...sealed });
+  backOff(work, { ...out, ...sealed });
 };
 
 /**
  * Replaces the call by a lone header with the same sequence id, to learn whether the peer expects
  * that id.
  */
-export const probeSequence = (work: Transition, index: number, out: Outstanding): void => {
-  const { session } = work.state;
-  check(session !== null, 'a session to ask in');
+export const probeSequence = (work: Transition, out: Outstanding): void => {
   work.withdraw(out.name);
-  const { step } = headerStep(session, index, out.sequence, true);
-  const sealed = work.seal([step]);
-  const next: Outstanding = {
+  send(work, {
     ...out,
-    ...sealed,
+    ...work.seal([headerStep(work.session, out)]),
     original: { text: out.text, sent: out.sent },
     wasProbed: true,
     retryAt: work.backOff(0),
     retries: 0,
-  };
-  putSlot(work, index, next);
-  send(work, index, next);
+  });
 };
 
 /** Resends the original call, after the lone header has found its sequence id used. */
-export const returnToCall = (work: Transition, index: number, out: Outstanding): void => {
+export const returnToCall = (work: Transition, out: Outstanding): void => {
   check(out.original !== null, 'the slot is being probed');
   work.withdraw(out.name);
-  const next: Outstanding = { ...out, ...out.original, original: null, retryAt: work.backOff(0) };
-  putSlot(work, index, next);
-  send(work, index, next);
+  send(work, { ...out, ...out.original, original: null, retryAt: work.backOff(0) });
 };
 
 /** Retries with the same bytes and name, in case the request or its answer was lost. */
-export const sendAgain = (work: Transition, index: number, out: Outstanding): void => {
+export const sendAgain = (work: Transition, out: Outstanding): void => {
   work.count('repeats');
   const next: Outstanding = {
     ...out,
@@ -212,34 +167,35 @@ export const sendAgain = (work: Transition, index: number, out: Outstanding): vo
     retryAt: work.backOff(out.retries + 1),
     retries: out.retries + 1,
   };
-  putSlot(work, index, next);
-  if (out.isBackingOff) send(work, index, next);
-  else work.post(out.name, out.text);
+  if (out.isBackingOff) return send(work, next);
+  putSlot(work, out.slot, next);
+  work.post(out.name, out.text);
 };
 
 /** Frees a slot. `used` says whether the request has used up its sequence id. */
-export const release = (work: Transition, index: number, out: Outstanding, used: boolean): void => {
-  const { session } = work.state;
-  check(session !== null, 'a session holds the slot');
+export const release = (work: Transition, out: Outstanding, used: boolean): void => {
   work.withdraw(out.name);
-  putSlot(work, index, null, used ? out.sequence : undefined);
-  work.record(() => settledLine(session.id, index, out.sequence, used));
+  putSlot(work, out.slot, null, used ? out.sequence : undefined);
+  work.record(() => settledLine(out.session, out.slot, out.sequence, used));
 };
 
-export const knownOf = (session: Session, index: number, out: Outstanding): Known => ({
-  session: session.id,
-  slot: index,
-  sequence: out.sequence,
-  executed: false,
-  results: out.call?.results ?? [],
-});
+/** Settles the call as `unknown`, unless it is a lone header or was already settled. */
+export const settleUnknown = (
+  work: Transition,
+  out: Outstanding,
+  text: string,
+  executed = false,
+): void => {
+  const { session, slot, sequence, call } = out;
+  if (call === null || out.abandoned) return;
+  const known = { session, slot, sequence, executed, results: call.results };
+  work.settle(call, { kind: 'unknown', text, known });
+};
 
 /** Settles the call as `unknown`. Its slot stays in use until an answer arrives. */
-export const abandon = (work: Transition, index: number, out: Outstanding, text: string): void => {
-  const { session } = work.state;
-  if (session === null || out.abandoned || out.call === null) return;
-  work.settle(out.call, unknownCall(text, knownOf(session, index, out)));
-  putSlot(work, index, { ...out, abandoned: true });
+export const abandon = (work: Transition, out: Outstanding, text: string): void => {
+  settleUnknown(work, out, text);
+  if (out.call !== null) putSlot(work, out.slot, { ...out, abandoned: true });
 };
 
 /**
@@ -247,14 +203,7 @@ export const abandon = (work: Transition, index: number, out: Outstanding, text:
  * needed only if no call has carried the acknowledgement.
  */
 export const reportLimits = (work: Transition): void => {
-  const { session } = work.state;
-  if (session === null || session.reportedGeneration === session.resizeGeneration) return;
-  if (highestOut(session) > session.targetHighest) return;
-  const free = lowestFree(session);
+  if (!isReportDue(work.session)) return;
+  const free = lowestFree(work.session);
   if (free >= 0) sendNew(work, free, null);
 };
-
-export const isSessionLoss = (status: number): boolean =>
-  status === STATUS.BADSESSION ||
-  status === STATUS.STALE_CLIENTID ||
-  status === STATUS.CONN_NOT_BOUND;

@@ -111,17 +111,20 @@ export interface Sealed {
   readonly sent: Sent;
 }
 
-export interface Outstanding extends Sealed {
+/** A request that is retried until it is answered. */
+interface Unanswered extends Sealed {
   readonly name: string;
-  readonly sequence: number;
-  /** Null for a lone header, which is a request without further steps. */
-  readonly call: PendingCall | null;
-  /** The call was settled as `unknown`. The slot stays in use until an answer arrives. */
-  readonly abandoned: boolean;
   /** The request is withdrawn, and is posted again at `retryAt`. */
   readonly isBackingOff: boolean;
   readonly retryAt: number;
   readonly retries: number;
+}
+
+export interface Outstanding extends Unanswered, SlotAddress {
+  /** Null for a lone header, which is a request without further steps. */
+  readonly call: PendingCall | null;
+  /** The call was settled as `unknown`. The slot stays in use until an answer arrives. */
+  readonly abandoned: boolean;
   /** The peer's newest known life when the request was first sent. */
   readonly life: number;
   /** The original request, while a lone header probes in its place. */
@@ -158,20 +161,14 @@ export interface Client {
   readonly sequence: number;
 }
 
-export interface Opening extends Sealed {
+export interface Opening extends Unanswered {
   readonly step: 'exchange-id' | 'create-session' | 'destroy-session';
-  readonly name: string;
-  readonly isBackingOff: boolean;
-  readonly retryAt: number;
-  readonly retries: number;
 }
 
 export interface RequesterCounters {
   readonly ignored: number;
   readonly flagged: number;
   readonly repeats: number;
-  readonly sessionsMade: number;
-  readonly sessionsLost: number;
 }
 
 export interface RequesterState {
@@ -202,14 +199,7 @@ export interface RequesterState {
 }
 
 export type RequesterEvent =
-  | {
-      readonly kind: 'call';
-      readonly id: number;
-      readonly steps: readonly CallStep[];
-      readonly guarded: boolean;
-      readonly cacheThis: boolean;
-      readonly deadlineAt: number;
-    }
+  | ({ readonly kind: 'call' } & Omit<PendingCall, 'results' | 'notBefore' | 'mayHaveRun'>)
   | { readonly kind: 'cancel'; readonly id: number; readonly text: string }
   | ({ readonly kind: 'mail'; readonly name: string } & EnvelopeText)
   /** A post found other content under the call's name. */
@@ -242,6 +232,12 @@ export const initialRequester = (random: RequesterDraw): RequesterState => ({
   queue: [],
   queueDeadlineAt: Infinity,
   delayed: [],
-  counters: { ignored: 0, flagged: 0, repeats: 0, sessionsMade: 0, sessionsLost: 0 },
+  counters: { ignored: 0, flagged: 0, repeats: 0 },
   closed: false,
 });
+
+export const outstandingIn = ({ session }: RequesterState): Outstanding[] =>
+  session?.slots.map(({ out }) => out).filter((out) => out !== null) ?? [];
+
+export const outstandingNamed = ({ session }: RequesterState, name: string): Outstanding | null =>
+  session?.slots.find(({ out }) => out?.name === name)?.out ?? null;

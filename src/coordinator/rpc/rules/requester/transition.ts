@@ -3,6 +3,7 @@
  * and provides backoff, sealing and settling.
  */
 import { hash } from 'node:crypto';
+import { check } from '../../../../base/errors/assert.ts';
 import { ACCEPT, REJECT, STATUS, acceptName, authName, rejectName, statusName } from '../status.ts';
 import {
   PROCEDURE_STEPS,
@@ -18,13 +19,13 @@ import { NO_VERIFIER } from '../authentication.ts';
 import { successor } from '../sequence.ts';
 import type {
   CallOutcome,
-  Known,
   RequesterConfig,
   RequesterCounters,
   RequesterEffect,
   RequesterState,
   Sealed,
   PendingCall,
+  Session,
 } from './state.ts';
 
 export class Transition {
@@ -37,6 +38,12 @@ export class Transition {
     this.config = config;
     this.state = { ...state };
     this.now = now;
+  }
+
+  /** For code that runs only within a session, such as that for an outstanding request. */
+  get session(): Session {
+    check(this.state.session !== null, 'the requester has a session');
+    return this.state.session;
   }
 
   set(change: Partial<RequesterState>): void {
@@ -90,9 +97,8 @@ export class Transition {
   /** Seals a request with the next xid. */
   seal(steps: readonly CallStep[]): Sealed {
     const { xid } = this.state;
-    const sealed = sealSteps(this.config, xid, steps);
     this.state.xid = successor(xid);
-    return sealed;
+    return sealSteps(this.config, xid, steps);
   }
 }
 
@@ -103,13 +109,8 @@ export const sealSteps = (
   steps: readonly CallStep[],
 ): Sealed => {
   const { epoch, endpoint: from, peer: to, credential, principal } = config;
-  const work = {
-    program: PROGRAM,
-    version: PROGRAM_VERSION,
-    procedure: PROCEDURE_STEPS,
-    steps: [...steps],
-  };
-  const workDigest = workDigestOf(work, principal);
+  const target = { program: PROGRAM, version: PROGRAM_VERSION, procedure: PROCEDURE_STEPS };
+  const workDigest = workDigestOf({ steps: [...steps], ...target }, principal);
   const call = config.sign({
     schema: 'flockstep-call-v1',
     epoch,
@@ -117,28 +118,14 @@ export const sealSteps = (
     to,
     xid,
     rpcVersion: RPC_VERSION,
-    program: work.program,
-    version: work.version,
-    procedure: work.procedure,
+    ...target,
     credential,
     verifier: NO_VERIFIER,
-    steps: work.steps,
+    steps: [...steps],
     workDigest,
   });
   return { text: sealCall(call), sent: { xid, workDigest } };
 };
-
-export const refusedCall = (status: string, text: string): CallOutcome => ({
-  kind: 'refused',
-  status,
-  text,
-});
-
-export const unknownCall = (text: string, known: Known | null): CallOutcome => ({
-  kind: 'unknown',
-  text,
-  known,
-});
 
 /** The name of the RPC layer's refusal, or '' if it accepted the call. */
 export const rpcRefusal = (reply: OpenedReply): string => {
@@ -160,8 +147,8 @@ export const settleUnexecuted = (
   text: string,
 ): void => {
   // The call may still have been executed in an earlier session.
-  if (call.mayHaveRun) return work.settle(call, unknownCall(text, null));
-  if (call.results.length === 0) return work.settle(call, refusedCall(status, text));
+  if (call.mayHaveRun) return work.settle(call, { kind: 'unknown', text, known: null });
+  if (call.results.length === 0) return work.settle(call, { kind: 'refused', status, text });
   // Earlier steps completed before a DELAY, so report them, and DELAY for the next step.
   const next = call.steps[0];
   const rest =
