@@ -16,10 +16,18 @@ import type {
 import { layout } from '../../base/records/layout.ts';
 import { LOCK_FAILURES } from './rules/messages.ts';
 import { retryProofStep } from '../../base/async/retry-policy.ts';
-import { boundedBy, type Bounded, contain } from '../../base/async/containment.ts';
+import { boundedBy, contain, FAIR_FRACTION, type Bounded } from '../../base/async/containment.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { LOCK_TEXTS } from '../../base/records/lock-texts.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';
+import { lockRecord } from './rules/digest.ts';
+
+/**
+ * Local operations time out this long before the exchange does, so that the peers still learn of
+ * it.
+ */
+const OPERATION_MARGIN_MS_MAX = 1000;
+const OPERATION_MARGIN_FRACTION = 0.3;
 
 const CLOSE_GRACE_MS = 1000;
 /** Longest sleep between attempts to open a file that another client has just created. */
@@ -74,33 +82,32 @@ export const noFiles = (): ProvedFiles => ({ root: null, locks: new Map() });
 
 interface DescriptorSources extends Pick<ControlPorts, 'locks' | 'clock'> {
   readonly proved?: ProvedFiles;
+  /** The deadline of the proof, on the monotonic clock. */
+  readonly deadlineMs: number;
   readonly epoch: string;
   readonly view: number | string;
   readonly directory: Pick<SharedDirectory, 'listFresh'>;
 }
 
 export class ProofDescriptors {
+  /** Applies the deadline of local operations. */
+  readonly bounded: Bounded;
   readonly #sources: DescriptorSources;
   readonly #proved: ProvedFiles;
   readonly #record: Uint8Array;
   readonly #untilMs: number;
-  readonly #bounded: Bounded;
   readonly #open = new Set<Closable>();
   #isOver = false;
 
-  /**
-   * Every operation times out at `untilMs` on the monotonic clock. See `boundedBy` for `fairMs`.
-   */
-  constructor(
-    sources: DescriptorSources,
-    record: Uint8Array,
-    { untilMs, fairMs }: { readonly untilMs: number; readonly fairMs: number },
-  ) {
+  constructor(sources: DescriptorSources) {
+    const { clock, deadlineMs } = sources;
+    const budgetMs = Math.max(0, deadlineMs - clock.now());
+    const marginMs = Math.min(OPERATION_MARGIN_MS_MAX, budgetMs * OPERATION_MARGIN_FRACTION);
     this.#sources = sources;
     this.#proved = sources.proved ?? noFiles();
-    this.#record = record;
-    this.#untilMs = untilMs;
-    this.#bounded = boundedBy(sources.clock, untilMs, fairMs);
+    this.#record = lockRecord(sources.epoch);
+    this.#untilMs = deadlineMs - marginMs;
+    this.bounded = boundedBy(clock, this.#untilMs, budgetMs * FAIR_FRACTION);
   }
 
   /** Opens the state root at the start of a proof, and checks that it is the one proved before. */
@@ -133,7 +140,7 @@ export class ProofDescriptors {
 
   /** Opens a descriptor and tracks it. One that arrives after `closeAll` is closed at once. */
   async #opened<T extends Closable>(what: string, opening: () => Promise<T>): Promise<T> {
-    const opened = await this.#bounded(what, opening, (late) => late.close());
+    const opened = await this.bounded(what, opening, (late) => late.close());
     if (!this.#isOver) this.#open.add(opened);
     else opened.close().catch(ignoreFailure);
     return opened;
@@ -179,14 +186,13 @@ export class ProofDescriptors {
   }
 
   async #verified(descriptor: LockDescriptor): Promise<LockDescriptor> {
-    const content = await this.#bounded(`reading the ${LOCK_TEXTS.lockFile}`, () =>
+    const content = await this.bounded(`reading the ${LOCK_TEXTS.lockFile}`, () =>
       descriptor.read(),
     );
     if (Buffer.compare(content, this.#record) === 0) return descriptor;
     await this.close(descriptor);
-    throw new FlockstepError('E_LOCK', LOCK_FAILURES.record, {
-      details: { tooEarly: this.#isPrefixOfRecord(content) },
-    });
+    const isPrefix = Buffer.compare(content, this.#record.subarray(0, content.length)) === 0;
+    throw new FlockstepError('E_LOCK', LOCK_FAILURES.record, { details: { tooEarly: isPrefix } });
   }
 
   /**
@@ -209,14 +215,10 @@ export class ProofDescriptors {
     }
   }
 
-  #isPrefixOfRecord(content: Uint8Array): boolean {
-    return Buffer.compare(content, this.#record.subarray(0, content.length)) === 0;
-  }
-
   /** Closing a lock descriptor releases its lock, so a failed close fails the proof. */
-  async close(each: Closable | null): Promise<void> {
-    if (each === null || !this.#open.delete(each)) return;
-    await this.#bounded('closing a descriptor', () => each.close());
+  async close(each: Closable): Promise<void> {
+    if (!this.#open.delete(each)) return;
+    await this.bounded('closing a descriptor', () => each.close());
   }
 
   /**

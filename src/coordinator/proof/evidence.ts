@@ -17,6 +17,7 @@ import {
   sealEvidence,
   verifyEvidence,
   verifySeries,
+  NO_FACTS,
   type EvidenceKey,
   type EvidenceSources,
 } from './rules/evidence.ts';
@@ -47,8 +48,7 @@ export const exchangeFacts = async (
   },
 ): Promise<Map<number, HostFacts>> => {
   const { rank, identity, roundTripMs = 0, lock } = own;
-  const nowhere = { host: '', kernel: '', mount: { type: '', source: '', options: '' } };
-  const facts = { ...(identity ?? nowhere), roundTripMs, ...(lock === undefined ? {} : { lock }) };
+  const facts = { ...(identity ?? NO_FACTS), roundTripMs, ...(lock === undefined ? {} : { lock }) };
   const exchanged = await exchange('facts', factsPayload(rank, facts));
   const known = new Map<number, HostFacts>([[rank, facts]]);
   if (!exchanged.ok) return known;

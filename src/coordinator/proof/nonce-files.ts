@@ -17,11 +17,10 @@ import { layout } from '../../base/records/layout.ts';
 import { REGISTER_PAGE_BYTES, REGISTER_TAIL_MODULUS } from '../../base/records/limits.ts';
 import type { Way } from './rules/phases.ts';
 import { FlockstepError } from '../../base/errors/errors.ts';
-import type { Clock } from '../../base/ports/clock.ts';
 import type { RegisterWriter, SharedDirectory } from '../../base/ports/directory.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
 import type { Random } from '../../base/ports/random.ts';
-import { describe, mustPropagate, type Bounded } from '../../base/async/containment.ts';
+import { describe, mustPropagate } from '../../base/async/containment.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';
 
 export const NONCE_BYTES = 16;
@@ -50,38 +49,8 @@ export const nonceIn = (bytes: Uint8Array): string | null => {
   return latest?.nonce ?? null;
 };
 
-const whatIsWrongIn = (bytes: Uint8Array | null): string => {
-  if (bytes === null) return 'file is absent';
-  return nonceIn(bytes) === null ? 'content is damaged' : 'content is stale';
-};
-
 /** For each read method: '' if it returned the nonce, otherwise what was wrong. */
 export type NonceReadings = Readonly<Record<Way, string>>;
-
-/** Longer than the slowest measured delay of a new name (5 s on CephFS). */
-const NAME_VISIBLE_MS_MAX = 6_000;
-
-/**
- * Waits for a holder's file before the write, because a late name says nothing about data under a
- * lock.
- */
-export const primeWhenVisible = async (
-  by: {
-    readonly nonceFiles: NonceFiles;
-    readonly clock: Clock;
-    readonly bounded: Bounded;
-    /** A time on `clock`. */
-    readonly deadlineMs: number;
-  },
-  file: string,
-): Promise<void> => {
-  const { nonceFiles, clock, bounded } = by;
-  const untilMs = Math.min(by.deadlineMs, clock.now() + NAME_VISIBLE_MS_MAX);
-  for (let backoffMs = 1; !nonceFiles.prime(file); backoffMs = Math.min(2 * backoffMs, 50)) {
-    if (clock.now() + backoffMs > untilMs) return;
-    await bounded('waiting for a nonce file', () => clock.sleep(backoffMs));
-  }
-};
 
 export type NoncePorts = Pick<ControlPorts, 'directory' | 'random'>;
 
@@ -155,12 +124,8 @@ export class NonceFiles {
 
   /** Reads the nonce once by each method, without waiting. The caller must hold the lock. */
   read(file: string, nonce: string): NonceReadings {
-    const reopen = this.#contained(() => {
-      const bytes = this.#directory.readFresh(this.#filePath(file), NONCE_FILE_BYTES_MAX);
-      return bytes !== null && nonceIn(bytes) === nonce ? '' : whatIsWrongIn(bytes);
-    });
     return {
-      reopen,
+      reopen: this.#contained(() => this.#readByReopening(file, nonce)),
       'fresh-name': this.#contained(() => this.#readByFreshName(nonce)),
     };
   }
@@ -213,6 +178,14 @@ export class NonceFiles {
       if (this.#closed) throw new FlockstepError('E_STORE', 'the nonce files are closed');
       write();
     });
+  }
+
+  #readByReopening(file: string, nonce: string): string {
+    const bytes = this.#directory.readFresh(this.#filePath(file), NONCE_FILE_BYTES_MAX);
+    if (bytes === null) return 'file is absent';
+    const found = nonceIn(bytes);
+    if (found === null) return 'content is damaged';
+    return found === nonce ? '' : 'content is stale';
   }
 
   #readByFreshName(nonce: string): string {

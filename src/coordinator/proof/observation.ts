@@ -13,18 +13,9 @@ import {
 } from '../../base/ports/identity.ts';
 import type { RootObserver } from '../../base/ports/locks.ts';
 import { boundedText, isFlockstepError } from '../../base/errors/errors.ts';
-import {
-  bindingError,
-  isClient,
-  preconditionError,
-  raisedResult,
-  type ProofResult,
-} from './rules/result.ts';
-import type { Generation } from './rules/digest.ts';
-import type { Member } from './rules/phases.ts';
-import { describe, mustPropagate, type Bounded } from '../../base/async/containment.ts';
-import type { Clock } from '../../base/ports/clock.ts';
-import { retryProofStep } from '../../base/async/retry-policy.ts';
+import { isClient, failedResult, isCapability, type ProofResult } from './rules/result.ts';
+import { isGeneration, type Generation } from './rules/digest.ts';
+import { describe, mustPropagate } from '../../base/async/containment.ts';
 import type { LockKind } from '../../base/records/lock-kinds.ts';
 
 export const observeRoots = async (roots: readonly RootObserver[]): Promise<RootIdentity[]> => {
@@ -118,46 +109,6 @@ const isIdentity = (value: unknown): value is ClientIdentity =>
   'synthetic' in value &&
   typeof value.synthetic === 'boolean';
 
-/**
- * Why this master cannot take part in the proof, or ''. Also checks that its roots are unchanged.
- */
-export const localErrorOf = async (
-  about: {
-    readonly observation: LocalObservation;
-    readonly generation: Generation;
-    readonly epoch: string;
-    readonly roots: readonly RootObserver[];
-    readonly lock?: LockKind;
-    readonly clock: Clock;
-    readonly deadlineMs: number;
-  },
-  bounded: Bounded,
-): Promise<string> => {
-  const { observation, generation, epoch, roots, lock } = about;
-  const { capability, identity, localError } = observation;
-  const client = identity?.client;
-  const error = preconditionError({ localError, generation, client, epoch, capability, lock });
-  if (error !== '' || capability === null) return error;
-  try {
-    const observed = await retryProofStep(about, () =>
-      bounded('observing the roots', () => observeRoots(roots)),
-    );
-    return bindingError(capability.roots, observed);
-  } catch (failure) {
-    if (mustPropagate(failure)) throw failure;
-    return `the directories of the job cannot be read: ${describe(failure)}`;
-  }
-};
-
-export const memberOf = (rank: number, observation: LocalObservation): Member => {
-  const client = observation.identity?.client;
-  return {
-    rank,
-    client: isClient(client) ? client : '',
-    synthetic: observation.identity?.synthetic === true,
-  };
-};
-
 /** Turns an escaped exception into a failed result that contains no measurements. */
 export const containProof = async (
   about: { readonly generation: Generation; readonly observation: LocalObservation },
@@ -167,6 +118,10 @@ export const containProof = async (
     return await run();
   } catch (error) {
     if (mustPropagate(error)) throw error;
-    return raisedResult(about.generation, about.observation.capability, describe(error));
+    const generation = isGeneration(about.generation) ? about.generation : 0n;
+    const { capability: observed } = about.observation;
+    const capability = isCapability(observed) ? observed : null;
+    const facts = { generation, capability, phases: [], elapsedMs: 0 };
+    return failedResult(facts, { error: `cluster lock qualification raised: ${describe(error)}` });
   }
 };

@@ -31,24 +31,27 @@ import {
   unverifiedResult,
   verificationRefusal,
   verifiedResult,
+  bindingError,
+  isClient,
+  preconditionError,
   type PhaseTime,
   type ProofResult,
   type ResultFacts,
   type WriteDelay,
 } from './rules/result.ts';
-import { containProof, localErrorOf, memberOf } from './observation.ts';
+import { containProof, observeRoots } from './observation.ts';
 import type { LocalObservation } from '../../base/ports/identity.ts';
 import { ProofSteps, type ProofSources } from './steps.ts';
+import { describe, mustPropagate } from '../../base/async/containment.ts';
+import { retryProofStep } from '../../base/async/retry-policy.ts';
 
 export interface ProofInput extends ProofSources {
   /** Makes every client hold a lock, however many there are [P-87]. */
   readonly isWhole?: boolean;
   /** Ranks of the view, ascending. */
   readonly members: readonly number[];
-  /** Bound to the envelope token of this generation and view, and to `deadlineMs`. */
+  /** Bound to the envelope token of this generation and view, and to one deadline for all phases. */
   readonly exchange: Exchange;
-  /** One deadline for all phases, on the monotonic clock. */
-  readonly deadlineMs: number;
   /** The result of `observeHost`. */
   readonly observation: LocalObservation;
   /** The roots that the capability names, which the proof checks again. */
@@ -106,8 +109,9 @@ class ProofRun {
     const { rank, members, observation, generation, isWhole = false } = this.#input;
     if (!isExpectedTopology(members, rank)) return this.#failed('invalid expected master topology');
     const localStartMs = this.#input.clock.now();
-    const localError = await localErrorOf(this.#input, this.steps.bounded);
-    const message = membershipMessage(memberOf(rank, observation), localError);
+    const { client, synthetic } = observation.identity ?? {};
+    const member = { rank, client: isClient(client) ? client : '', synthetic: synthetic === true };
+    const message = membershipMessage(member, await this.#localError());
     const joined = await this.#exchange(MEMBERSHIP, message, localStartMs);
     if (!joined.ok) return this.#failed(joined.error);
     const admitted = admitMembership(members, joined.payloads, { generation, isWhole });
@@ -118,6 +122,24 @@ class ProofRun {
     if (topology.representatives.length < 2) return unverifiedResult(this.#facts(), topology);
     this.#logPassed(MEMBERSHIP, progress);
     return this.#prove(progress);
+  }
+
+  /** Why this master cannot take part in the proof, or ''. Also checks that its roots are unchanged. */
+  async #localError(): Promise<string> {
+    const { observation, generation, epoch, roots, lock } = this.#input;
+    const { capability, identity, localError } = observation;
+    const client = identity?.client;
+    const error = preconditionError({ localError, generation, client, epoch, capability, lock });
+    if (error !== '' || capability === null) return error;
+    try {
+      const observed = await retryProofStep(this.#input, () =>
+        this.steps.bounded('observing the roots', () => observeRoots(roots)),
+      );
+      return bindingError(capability.roots, observed);
+    } catch (failure) {
+      if (mustPropagate(failure)) throw failure;
+      return `the directories of the job cannot be read: ${describe(failure)}`;
+    }
   }
 
   async #prove(start: Progress): Promise<ProofResult> {

@@ -32,11 +32,11 @@ import { EvidenceStore, exchangeFacts } from './evidence.ts';
 import { makeExchange, observedExchange } from '../members/exchange.ts';
 import { prove } from './prove.ts';
 import { noFiles, type ProvedFiles } from './descriptors.ts';
-import { shutdownStep, type ViewMembership } from '../members/membership.ts';
+import { shutdownStep } from '../members/membership.ts';
 import { NonceFiles } from './nonce-files.ts';
 import { largeViewPollMsOf } from '../members/pace.ts';
 import { pollMsForViewSize } from '../members/rules/pace.ts';
-import { Renewal } from './renewal.ts';
+import { Renewal, type RenewalContext } from './renewal.ts';
 import { measureVisibility } from './visibility.ts';
 import type { RenewalMetrics } from '../../base/records/generated/renewal-metrics.ts';
 import type { Visibility } from './rules/visibility.ts';
@@ -51,11 +51,7 @@ export interface RenewalTotals {
   readonly lastFailure: string;
 }
 
-export interface ProverContext {
-  readonly membership: ViewMembership;
-  /** See RenewalContext. */
-  readonly heartbeat: () => Promise<unknown>;
-  readonly fatal: (error: unknown) => void;
+export interface ProverContext extends Pick<RenewalContext, 'membership' | 'heartbeat' | 'fatal'> {
   /** See RenewalContext. */
   readonly onTimeout?: (error: FlockstepError) => void;
   /** See RenewalContext. Default: true. */
@@ -87,18 +83,23 @@ const RENEWAL_SLEEP_FRACTION = 1 / 100;
 const DELAYS_STORE_MS = 800;
 
 export class Prover {
+  /** The result of the last completed generation, or null. */
+  latest: ProofResult | null = null;
+  /** Null when there is nothing to renew: one client, or renewal is off. */
+  renewal: Renewal | null = null;
+  /** Host descriptions by rank, of the masters that reported one. */
+  facts: ReadonlyMap<number, HostFacts> = new Map();
+  /** Null unless the measurement was requested and the lock was verified. */
+  visibility: Visibility | null = null;
+  /** True if an exchange ended because a master did not answer in time. */
+  hasTimedOut = false;
   private readonly context: ProverContext;
   private first: ProofResult | null = null;
-  private last: ProofResult | null = null;
   private nonceFiles: NonceFiles | null = null;
   private readonly proved: ProvedFiles;
-  private renewals: Renewal | null = null;
   private isReported = false;
   /** True if the first proof of a later view has failed and ends the job. */
   private hasLostFirst = false;
-  private timedOut = false;
-  private known: ReadonlyMap<number, HostFacts> = new Map();
-  private measured: Visibility | null = null;
   private evidence: EvidenceStore | null = null;
   private readonly delays: DelayStore;
 
@@ -106,26 +107,6 @@ export class Prover {
     this.context = context;
     this.proved = context.proved ?? noFiles();
     this.delays = new DelayStore(context.membership.ports.directory, context.membership.view);
-  }
-
-  /** The result of the last completed generation, or null. */
-  get latest(): ProofResult | null {
-    return this.last;
-  }
-
-  /** Null when there is nothing to renew: one client, or renewal is off. */
-  get renewal(): Renewal | null {
-    return this.renewals;
-  }
-
-  /** Host descriptions by rank, of the masters that reported one. */
-  get facts(): ReadonlyMap<number, HostFacts> {
-    return this.known;
-  }
-
-  /** Null unless the measurement was requested and the lock was verified. */
-  get visibility(): Visibility | null {
-    return this.measured;
   }
 
   /** The time limit T of one renewal [P-94], which also applies to storing its evidence. */
@@ -150,7 +131,7 @@ export class Prover {
   private neededMs(locks: number): number {
     return proofMs(
       { locks, masters: this.context.membership.view.members.length },
-      Math.max(...[...this.known.values()].map((each) => each.roundTripMs ?? 0)),
+      Math.max(...[...this.facts.values()].map((each) => each.roundTripMs ?? 0)),
     );
   }
 
@@ -176,7 +157,7 @@ export class Prover {
       ports.clock.now() + timeoutMs,
     );
     return observedExchange(exchange, (outcome) => {
-      if (!outcome.ok && outcome.silent === true) this.timedOut = true;
+      if (!outcome.ok && outcome.silent === true) this.hasTimedOut = true;
     });
   }
 
@@ -198,7 +179,7 @@ export class Prover {
       const { failedGeneration } = this;
       own.update({ failure: { failedGeneration, code: localCode, text: localError } });
     }
-    const reported = [...this.known.values()].map(({ lock = 'flock' }) => lock);
+    const reported = [...this.facts.values()].map(({ lock = 'flock' }) => lock);
     const wishes = [this.context.membership.lock.wish, ...reported];
     let attemptBeganMs: number | null = beganMs;
     const outcome = await proveSomeKind(this.context.membership, wishes, (attempt) => {
@@ -211,10 +192,10 @@ export class Prover {
     // A kind that one member insists on is decided too, so that no probation passes with another.
     const isDecided = outcome.verified || reported.some((wish) => wish !== 'auto');
     if (outcome.clean) this.context.membership.lock.adopt(lock, isDecided);
-    if (isTimeoutText(outcome.error)) this.timedOut = true;
+    if (isTimeoutText(outcome.error)) this.hasTimedOut = true;
     const result = this.withCause(outcome);
     this.first = result;
-    this.last = result;
+    this.latest = result;
     this.context.onResult?.(result);
     if (result.clean)
       control.onEvent({
@@ -227,14 +208,14 @@ export class Prover {
         elapsedMs: result.elapsedMs,
       });
     if (result.verified && this.context.measuresVisibility === true)
-      this.measured = await measureVisibility({
+      this.visibility = await measureVisibility({
         ...ports,
         epoch: view.epoch,
         rank,
         representatives: result.representatives,
         exchange: () => this.exchange(options.clusterTimeoutMs + VISIBILITY_DEADLINE_MS),
       });
-    await Promise.all([this.storeEvidence(result, this.measured), this.storeDelays(result)]);
+    await Promise.all([this.storeEvidence(result, this.visibility), this.storeDelays(result)]);
     return result;
   }
 
@@ -282,17 +263,11 @@ export class Prover {
    * cause.
    */
   private async exchangeFacts(exchange: Exchange): Promise<void> {
-    const { membership } = this.context;
-    const { rank, observation, ports, view } = membership;
+    const { rank, observation, ports, view, lock } = this.context.membership;
     try {
       const { identity } = observation;
       const roundTripMs = this.roundTripMs();
-      this.known = await exchangeFacts(exchange, {
-        rank,
-        identity,
-        roundTripMs,
-        lock: membership.lock.wish,
-      });
+      this.facts = await exchangeFacts(exchange, { rank, identity, roundTripMs, lock: lock.wish });
     } catch (error) {
       if (mustPropagate(error)) throw error;
       ports.log.warn(
@@ -304,7 +279,7 @@ export class Prover {
       epoch: view.epoch,
       view: view.view,
       writer: rank,
-      facts: this.known,
+      facts: this.facts,
     });
   }
 
@@ -350,7 +325,7 @@ export class Prover {
     const proof = this.first;
     if (proof?.verified !== true || options.renewIntervalMs === 0) return;
     this.nonceFiles = new NonceFiles(ports, view.epoch);
-    this.renewals = new Renewal(
+    this.renewal = new Renewal(
       {
         membership,
         timing: this.timing,
@@ -376,7 +351,7 @@ export class Prover {
    */
   private causeOf(text: string): string {
     const { ports, rank } = this.context.membership;
-    const facts = new Map(this.known);
+    const facts = new Map(this.facts);
     try {
       facts.set(rank, ports.identity.observe());
     } catch (error) {
@@ -396,14 +371,9 @@ export class Prover {
     return new FlockstepError(error.code, text, { details: { ...error.details }, cause: error });
   }
 
-  /** True if an exchange ended because a master did not answer in time. */
-  get hasTimedOut(): boolean {
-    return this.timedOut;
-  }
-
   /** True while work may rely on the proof [P-96]. */
   get isProofValid(): boolean {
-    return this.renewals === null || this.renewals.isProofValid();
+    return this.renewal === null || this.renewal.isProofValid();
   }
 
   /**
@@ -412,15 +382,15 @@ export class Prover {
    * [P-99].
    */
   async explain(error: FlockstepError): Promise<FlockstepError> {
-    if (this.renewals === null) return this.nameCause(error);
-    const explained = await this.renewals.explain(error);
-    this.renewals.concede(explained);
+    if (this.renewal === null) return this.nameCause(error);
+    const explained = await this.renewal.explain(error);
+    this.renewal.concede(explained);
     return this.nameCause(explained);
   }
 
   /** Counts a generation that the other masters failed without this one [P-99]. */
   concede(error: FlockstepError): void {
-    this.renewals?.concede(error);
+    this.renewal?.concede(error);
     this.hasLostFirst = this.first?.clean === false && error.code === 'E_CONTROL';
   }
 
@@ -430,7 +400,7 @@ export class Prover {
    */
   async storeConceded(error: FlockstepError): Promise<void> {
     const generation = BigInt(this.failedGeneration);
-    if (generation === 0n || this.last?.generation === generation) return;
+    if (generation === 0n || this.latest?.generation === generation) return;
     const lock = this.first?.lock;
     const facts = { generation, lock, capability: null, phases: [], elapsedMs: 0 };
     await this.storeEvidence(failedResult(facts, { error: error.message }), null);
@@ -438,7 +408,7 @@ export class Prover {
 
   /** In decimal; '0' if no generation failed. */
   get failedGeneration(): string {
-    return this.renewals?.failedGeneration ?? '0';
+    return this.renewal?.failedGeneration ?? '0';
   }
 
   /** The renewal totals of all this master's views so far; null if there was nothing to renew. */
@@ -448,13 +418,13 @@ export class Prover {
 
   /** Like `renewalTotals`, but null unless this view has renewals or has failed in their place. */
   get ownTotals(): RenewalTotals | null {
-    const { renewals, first } = this;
+    const { renewal, first } = this;
     const { metrics = null, quarantined = 0, lastFailure = '' } = this.context.before ?? {};
-    if (renewals !== null)
+    if (renewal !== null)
       return {
-        metrics: renewals.metrics(metrics),
-        quarantined: quarantined + renewals.quarantined,
-        lastFailure: boundedText(renewals.failure || lastFailure),
+        metrics: renewal.metrics(metrics),
+        quarantined: quarantined + renewal.quarantined,
+        lastFailure: boundedText(renewal.failure || lastFailure),
       };
     if (first === null || !this.hasLostFirst) return null;
     const { epoch, digest } = this.context.membership.view;
@@ -480,7 +450,7 @@ export class Prover {
   /** Waits until no generation is in flight, for at most the time limit of one. */
   settled(): Promise<void> {
     const { ports } = this.context.membership;
-    const settle = async (): Promise<void> => this.renewals?.settled();
+    const settle = async (): Promise<void> => this.renewal?.settled();
     return shutdownStep(ports, 'the renewal', settle, this.generationMs);
   }
 
@@ -492,10 +462,10 @@ export class Prover {
   private async record(outcome: ProofResult): Promise<void> {
     const result = this.withCause(outcome);
     invariant(
-      this.last !== null && result.generation > this.last.generation,
+      this.latest !== null && result.generation > this.latest.generation,
       'generations are reported once, in order',
     );
-    this.last = result;
+    this.latest = result;
     this.context.onResult?.(result);
     this.context.membership.control.onEvent({
       kind: 'renewed',

@@ -68,6 +68,9 @@ export interface RenewalContext {
 const controlError = (text: string): FlockstepError => new FlockstepError('E_CONTROL', text);
 
 export class Renewal {
+  quarantined = 0;
+  /** The cause of the failed generation, or ''. */
+  failure = '';
   private readonly context: RenewalContext;
   private readonly first: ProofResult;
   private state: RenewalState;
@@ -76,9 +79,7 @@ export class Renewal {
   private lastChecked = '';
   /** Text of the last request accepted, so that it is not counted as invalid if it reappears. */
   private lastAccepted = '';
-  private quarantinedCount = 0;
   private askedUpTo: Generation = 0n;
-  private failureText = '';
 
   /** `first` is the result of the view's first proof. */
   constructor(context: RenewalContext, first: ProofResult) {
@@ -114,15 +115,6 @@ export class Renewal {
 
   get generation(): Generation {
     return this.state.generation;
-  }
-
-  get quarantined(): number {
-    return this.quarantinedCount;
-  }
-
-  /** The cause of the failed generation, or ''. */
-  get failure(): string {
-    return this.failureText;
   }
 
   /** `before` holds the metrics of this master's previous view. */
@@ -171,7 +163,7 @@ export class Renewal {
     const error = requestRefusal(this.state, request);
     if (error === '') this.lastAccepted = text;
     else {
-      this.quarantinedCount += 1;
+      this.quarantined += 1;
       ports.log.warn({ error }, 'a malformed request to prove the lock again is ignored');
     }
     return error === '';
@@ -222,7 +214,7 @@ export class Renewal {
       return;
     }
     this.state = failed(this.state, result.elapsedMs);
-    this.failureText = refusal;
+    this.failure = refusal;
     const text = `proving the lock again failed (renewal ${generation}): ${refusal}`;
     const error = isFullDisk(refusal)
       ? new FlockstepError('E_NO_SPACE', boundedText(text))
@@ -311,7 +303,7 @@ export class Renewal {
   private countAsFailed(generation: Generation, cause: string): void {
     const before = this.state;
     this.state = conceded(before, generation);
-    if (this.state !== before) this.failureText = cause;
+    if (this.state !== before) this.failure = cause;
   }
 
   /** In decimal; '0' if no generation failed. */

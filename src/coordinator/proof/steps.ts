@@ -6,7 +6,6 @@
  * of the directory.
  */
 import { assertNever } from '../../base/errors/assert.ts';
-import type { Clock } from '../../base/ports/clock.ts';
 import {
   locksOfKind,
   type DirectoryAnchor,
@@ -25,13 +24,7 @@ import {
 } from './rules/phases.ts';
 import { failedMessage, LOCK_FAILURES, passedMessage } from './rules/messages.ts';
 import type { PayloadPhase } from '../../base/records/generated/payload-phase.ts';
-import {
-  boundedBy,
-  describe,
-  FAIR_FRACTION,
-  mustPropagate,
-  type Bounded,
-} from '../../base/async/containment.ts';
+import { describe, mustPropagate, type Bounded } from '../../base/async/containment.ts';
 import {
   callForEach,
   ProofDescriptors,
@@ -41,34 +34,16 @@ import {
 } from './descriptors.ts';
 import { retryOutcome, retryProofStep } from '../../base/async/retry-policy.ts';
 import { momentaryErrnoIn } from '../../base/errors/file-failure.ts';
-import { NonceFiles, primeWhenVisible, type NonceReadings } from './nonce-files.ts';
+import { NonceFiles, type NonceReadings } from './nonce-files.ts';
 import type { LockKind } from '../../base/records/lock-kinds.ts';
 import { LOCK_TEXTS } from '../../base/records/lock-texts.ts';
 import { lockError, ProofNames, type NameSources } from './names.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';
 
-/**
- * Local operations time out this long before the exchange does, so that the peers still learn of
- * it.
- */
-const OPERATION_MARGIN_MS_MAX = 1000;
-const OPERATION_MARGIN_FRACTION = 0.3;
-
-/**
- * The deadline of local operations, and the least time that one must get for its timeout to count
- * as a failure.
- */
-const operationBound = (
-  clock: Clock,
-  deadlineMs: number,
-): { readonly untilMs: number; readonly fairMs: number } => {
-  const budgetMs = Math.max(0, deadlineMs - clock.now());
-  const marginMs = Math.min(OPERATION_MARGIN_MS_MAX, budgetMs * OPERATION_MARGIN_FRACTION);
-  return { untilMs: deadlineMs - marginMs, fairMs: budgetMs * FAIR_FRACTION };
-};
-
 /** Poll interval while waiting for a holder's write to become visible. */
 const POLL_MS = 5;
+/** Longer than the slowest measured delay of a new name (5 s on CephFS). */
+const NAME_VISIBLE_MS_MAX = 6_000;
 
 const waysOf = (readings: NonceReadings): Way[] => WAYS.filter((way) => readings[way] === '');
 
@@ -92,7 +67,6 @@ export interface ProofSources
 export class ProofSteps {
   readonly bounded: Bounded;
   readonly #input: ProofSources;
-  readonly #record: Uint8Array;
   readonly #nonceFiles: NonceFiles;
   #oldNonceFiles: readonly string[] = [];
   readonly #descriptors: ProofDescriptors;
@@ -107,12 +81,9 @@ export class ProofSteps {
 
   constructor(input: ProofSources) {
     this.#input = input;
-    const { clock, deadlineMs } = input;
-    const bound = operationBound(clock, deadlineMs);
-    this.bounded = boundedBy(clock, bound.untilMs, bound.fairMs);
-    this.#record = lockRecord(input.epoch);
     const locks = locksOfKind(input.locks, () => input.lock ?? 'flock');
-    this.#descriptors = new ProofDescriptors({ ...input, locks }, this.#record, bound);
+    this.#descriptors = new ProofDescriptors({ ...input, locks });
+    this.bounded = this.#descriptors.bounded;
     this.#names = input.lock === 'names' ? new ProofNames(input, this.bounded) : null;
     this.#nonceFiles = input.nonceFiles ?? new NonceFiles(input, input.epoch);
   }
@@ -132,29 +103,39 @@ export class ProofSteps {
   async run(phase: Phase, progress: Progress): Promise<PayloadPhase> {
     const { rank } = this.#input;
     try {
-      const names = this.#names;
-      const step = names ? this.#stepByNames(phase, progress, names) : this.#step(phase, progress);
-      return passedMessage(rank, await step);
+      return passedMessage(rank, await this.#step(phase, progress));
     } catch (error) {
       if (mustPropagate(error)) throw error;
       return failedMessage(rank, describe(error));
     }
   }
 
-  /** Runs this master's part of a phase. Returns the additional fields of its success message. */
+  /**
+   * Runs this master's part of a phase. Returns the additional fields of its success message. A proof
+   * by names has a create-once name in place of each lock [P-105].
+   */
   async #step(phase: Phase, progress: Progress): Promise<Parameters<typeof passedMessage>[1]> {
     const { rank } = this.#input;
+    const names = this.#names;
     const own = progress.locks.find(({ holder }) => holder === rank);
     switch (phase) {
       case 'prepare':
         return this.#prepare(progress);
       case 'open':
-      case 'raced':
         return this.#open(progress);
+      case 'raced': {
+        const nonce = await opened(names).race();
+        await this.#sweep(progress);
+        return { nonce };
+      }
       case 'held':
-        return own && this.#take(own, LOCK_FAILURES.held);
-      case 'excluded':
-        return this.#contend(progress);
+        return own && (names?.take(own, 'holder') ?? this.#take(own, LOCK_FAILURES.held));
+      case 'excluded': {
+        const others = progress.locks.filter((lock) => lock !== own);
+        if (names === null) await this.#contend(others);
+        else for (const lock of others) await names.lose(lock);
+        return this.#prime(progress);
+      }
       case 'released': {
         const message = own && (await this.#release(own));
         this.#releasedMs = this.#input.clock.now();
@@ -163,51 +144,12 @@ export class ProofSteps {
       case 'reacquired':
         return this.#reacquire(progress);
       case 'namespace-identity-closed':
+        if (names !== null) await names.checkRace();
         return this.#closeNamespace(own ?? progress.locks[rank % progress.locks.length]);
       case 'attested':
         // Closing fails if the lock process has died, in which case this holder had lost its lock
         // [P-39].
-        return own && this.#descriptors.close(this.#lockOf(own)).then(() => undefined);
-      default:
-        return assertNever(phase, 'phase');
-    }
-  }
-
-  /** Like `#step`, with a create-once name in place of each lock [P-105]. */
-  async #stepByNames(
-    phase: Phase,
-    progress: Progress,
-    names: ProofNames,
-  ): Promise<Parameters<typeof passedMessage>[1]> {
-    const { rank } = this.#input;
-    const own = progress.locks.find(({ holder }) => holder === rank);
-    switch (phase) {
-      case 'prepare':
-        return this.#prepare(progress);
-      case 'open':
-      case 'raced': {
-        const nonce = await names.race();
-        await this.#sweep(progress);
-        return { nonce };
-      }
-      case 'held':
-        return own && names.take(own, 'holder');
-      case 'excluded':
-        for (const lock of progress.locks) if (lock !== own) await names.lose(lock);
-        return this.#prime(progress);
-      case 'released': {
-        const message = own && { nonce: await this.#writeNonce() };
-        this.#releasedMs = this.#input.clock.now();
-        return message;
-      }
-      case 'reacquired':
-        return this.#reacquire(progress);
-      case 'namespace-identity-closed':
-        await names.checkRace();
-        return this.#closeNamespace(undefined);
-      case 'attested':
-        // A name outlives its creator, so nothing can have released it.
-        return undefined;
+        return own && this.#unlock(own);
       default:
         return assertNever(phase, 'phase');
     }
@@ -237,7 +179,7 @@ export class ProofSteps {
     const name = layout.clusterLock(view, file);
     const found = await retryProofStep(this.#input, () =>
       this.bounded(`preparing the ${LOCK_TEXTS.lockFile}`, () =>
-        opened(this.#root).prepareLock(name, this.#record),
+        opened(this.#root).prepareLock(name, lockRecord(epoch)),
       ),
     );
     if (found !== 'different') return;
@@ -278,9 +220,7 @@ export class ProofSteps {
     if (outcome.kind !== 'acquired') throw lockError(failure(stateOf(outcome)));
   }
 
-  async #contend(progress: Progress): Promise<undefined> {
-    const { rank } = this.#input;
-    const others = progress.locks.filter(({ holder }) => holder !== rank);
+  async #contend(others: readonly ProofLock[]): Promise<void> {
     const tries = await callForEach(others, async (lock) => {
       const descriptor = this.#lockOf(lock);
       const outcome = await this.#tryExclusive(descriptor);
@@ -293,21 +233,22 @@ export class ProofSteps {
       if (outcome.kind === 'failed') throw lockError(LOCK_FAILURES.contending(stateOf(outcome)));
     }
     await this.#takeFreeLock();
-    return this.#prime(progress);
   }
 
   /**
    * Reads the holder's file before it is rewritten, because only a client that has cached it can
-   * show it stale.
+   * show it stale. Waits for the file, because a late name says nothing about data under a lock.
    */
   async #prime({ locks, nonceFiles }: Progress): Promise<undefined> {
     const { rank, clock, deadlineMs } = this.#input;
     const before = locks.find(({ successor }) => successor === rank);
-    if (before !== undefined)
-      await primeWhenVisible(
-        { nonceFiles: this.#nonceFiles, bounded: this.bounded, clock, deadlineMs },
-        nonceFiles.get(before.holder) ?? '',
-      );
+    if (before === undefined) return;
+    const file = nonceFiles.get(before.holder) ?? '';
+    const untilMs = Math.min(deadlineMs, clock.now() + NAME_VISIBLE_MS_MAX);
+    for (let pauseMs = 1; !this.#nonceFiles.prime(file); pauseMs = Math.min(2 * pauseMs, 50)) {
+      if (clock.now() + pauseMs > untilMs) return;
+      await this.bounded('waiting for a nonce file', () => clock.sleep(pauseMs));
+    }
   }
 
   /**
@@ -327,14 +268,14 @@ export class ProofSteps {
    * by itself.
    */
   async #release(lock: ProofLock): Promise<{ nonce: string }> {
-    const nonce = await this.#writeNonce();
-    // Closing the descriptor releases the lock.
-    await this.#descriptors.close(this.#lockOf(lock));
+    const nonce = await this.bounded('writing the nonce', () => this.#nonceFiles.write());
+    await this.#unlock(lock);
     return { nonce };
   }
 
-  #writeNonce(): Promise<string> {
-    return this.bounded('writing the nonce', () => this.#nonceFiles.write());
+  /** Closing the descriptor releases the lock. A name outlives its creator, so nothing releases it. */
+  async #unlock(lock: ProofLock): Promise<undefined> {
+    if (this.#names === null) await this.#descriptors.close(this.#lockOf(lock));
   }
 
   async #reacquire({ locks, nonceFiles, nonces }: Progress): Promise<{ ways: Way[] } | undefined> {
@@ -356,7 +297,7 @@ export class ProofSteps {
       readings = read();
     }
     const ways = waysOf(readings);
-    if (this.#names === null) await this.#descriptors.close(this.#lockOf(lock));
+    await this.#unlock(lock);
     if (ways.length === 0) throw lockError(LOCK_FAILURES.stale(readings));
     return { ways };
   }
@@ -366,7 +307,8 @@ export class ProofSteps {
     const root = await this.#descriptors.openRoot();
     if (!sameFile(root.identity, opened(this.#root).identity)) throw lockError(LOCK_FAILURES.root);
     // `cleanUp` closes both descriptors.
-    if (lock !== undefined) await this.#descriptors.openLock(root, lock.file, true);
+    if (lock !== undefined && this.#names === null)
+      await this.#descriptors.openLock(root, lock.file, true);
   }
 
   #tryExclusive(descriptor: LockDescriptor): Promise<LockOutcome> {

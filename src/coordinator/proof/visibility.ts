@@ -6,7 +6,7 @@
  * crash. Not guaranteed: a resolution finer than the poll interval [P-111].
  */
 import type { Clock } from '../../base/ports/clock.ts';
-import type { RegisterWriter, SharedDirectory } from '../../base/ports/directory.ts';
+import type { RegisterWriter } from '../../base/ports/directory.ts';
 import { sealRecord } from '../../base/records/envelope.ts';
 import type { Exchange } from '../../base/ports/exchange.ts';
 import type { PayloadVisibility } from '../../base/records/generated/payload-visibility.ts';
@@ -86,8 +86,11 @@ const runStep = async (
     if (step.act === 'write')
       return visibilityMessage(rank, isWriter ? { nonce: await files.write(step.kind) } : {});
     if (!isReader) return visibilityMessage(rank);
-    if (step.act === 'prime')
-      return visibilityMessage(rank, { error: await prime(context, progress) });
+    if (step.act === 'prime') {
+      const isPrimed = (await delayUntil(context.clock, () => files.prime(progress.name))) !== null;
+      const error = isPrimed ? '' : 'the files of the writer did not become visible in time';
+      return visibilityMessage(rank, { error });
+    }
     const isSeen = (): boolean => files.isSeen(step.kind, progress);
     return visibilityMessage(rank, { delayMs: await delayUntil(context.clock, isSeen) });
   } catch (error) {
@@ -110,24 +113,8 @@ const delayUntil = async (clock: Clock, isSeen: () => boolean): Promise<number |
   }
 };
 
-const prime = async (context: VisibilityContext, progress: VisibilityProgress): Promise<string> => {
-  const { directory, clock, epoch } = context;
-  const root = layout.litmus(epoch);
-  const found = await delayUntil(clock, () => {
-    directory.listFresh(root);
-    return ENDINGS_PREPARED.every(
-      (ending) => readNonce(directory, `${root}/${progress.name}.${ending}`) !== null,
-    );
-  });
-  return found === null ? 'the files of the writer did not become visible in time' : '';
-};
-
+type Ending = 'file' | 'replaced' | 'fresh';
 const ENDINGS_PREPARED = ['replaced', 'file'] as const;
-
-const readNonce = (directory: SharedDirectory, path: string): string | null => {
-  const bytes = directory.readFresh(path, NONCE_FILE_BYTES_MAX);
-  return bytes === null ? null : nonceIn(bytes);
-};
 
 /** Writes this master's test files, and reads those of other writers. */
 class VisibilityFiles {
@@ -170,15 +157,19 @@ class VisibilityFiles {
     return nonce;
   }
 
+  /** Loads a writer's files into this client's caches. Returns false while they are not visible. */
+  prime(name: string): boolean {
+    this.#context.directory.listFresh(this.#root);
+    return ENDINGS_PREPARED.every((ending) => this.#nonceAt(name, ending) !== null);
+  }
+
   isSeen(kind: VisibilityKind, { name, nonce }: VisibilityProgress): boolean {
     const { directory } = this.#context;
-    if (kind === 'replaced-file')
-      return readNonce(directory, this.#path(name, 'replaced')) === nonce;
-    if (kind === 'in-place-rewrite')
-      return readNonce(directory, this.#path(name, 'file')) === nonce;
+    if (kind === 'replaced-file') return this.#nonceAt(name, 'replaced') === nonce;
+    if (kind === 'in-place-rewrite') return this.#nonceAt(name, 'file') === nonce;
     // List first, because a client may cache a name as absent if it is looked up too early [P-2].
     if (directory.listFresh(this.#root)?.includes(`${nonce}.fresh`) !== true) return false;
-    return readNonce(directory, this.#path(nonce, 'fresh')) === nonce;
+    return this.#nonceAt(nonce, 'fresh') === nonce;
   }
 
   /** Ignores errors, because the measurements are complete. */
@@ -192,6 +183,11 @@ class VisibilityFiles {
     for (const path of paths) await directory.remove(path).catch(contain);
   }
 
+  #nonceAt(name: string, ending: Ending): string | null {
+    const bytes = this.#context.directory.readFresh(this.#path(name, ending), NONCE_FILE_BYTES_MAX);
+    return bytes === null ? null : nonceIn(bytes);
+  }
+
   #rewrite(nonce: string): void {
     this.#sequence += 1;
     this.#made?.register.write(nonceLine(nonce, this.#sequence), this.#sequence);
@@ -202,6 +198,5 @@ class VisibilityFiles {
     return sealRecord({ schema: NONCE.schema, nonce, sequence: this.#sequence });
   }
 
-  #path = (name: string, ending: 'file' | 'replaced' | 'fresh'): string =>
-    `${this.#root}/${name}.${ending}`;
+  #path = (name: string, ending: Ending): string => `${this.#root}/${name}.${ending}`;
 }

@@ -33,7 +33,7 @@ import { verifyVisibility, type Visibility } from './visibility.ts';
 import type { HostFacts } from '../../../base/mounts/mount-diagnoses.ts';
 import { legacyProofPlan } from '../../../base/records/legacy/evidence.ts';
 
-const NO_FACTS: HostFacts = {
+export const NO_FACTS: HostFacts = {
   host: '',
   kernel: '',
   mount: { type: '', source: '', options: '' },
@@ -156,33 +156,27 @@ const listed = (values: readonly unknown[]): string => `[${values.join(', ')}]`;
 const topologyFindings = (record: Evidence, topology: Topology): string[] => {
   const { members, representatives } = record;
   const found: string[] = [];
-  const say = (holds: boolean, text: string): void => {
-    if (!holds) found.push(text);
-  };
   const ascending = members.every(
     ({ rank }, index) => index === 0 || rank > (members[index - 1]?.rank ?? rank),
   );
-  say(ascending, `members are not in strictly ascending rank order`);
-  say(
-    isDeepStrictEqual(representatives, topology.representatives),
-    `representatives are ${listed(representatives)}, ` +
-      `the lowest rank of each client is ${listed(topology.representatives)}`,
-  );
-  say(
-    record.clients === topology.representatives.length,
-    `clients is ${record.clients}, the members name ${topology.representatives.length}`,
-  );
+  if (!ascending) found.push(`members are not in strictly ascending rank order`);
+  if (!isDeepStrictEqual(representatives, topology.representatives))
+    found.push(
+      `representatives are ${listed(representatives)}, ` +
+        `the lowest rank of each client is ${listed(topology.representatives)}`,
+    );
+  if (record.clients !== topology.representatives.length)
+    found.push(`clients is ${record.clients}, the members name ${topology.representatives.length}`);
   const synthetic = topology.members.some((member) => member.synthetic);
-  say(
-    record.syntheticTopology === synthetic,
-    `syntheticTopology is ${record.syntheticTopology}, the members say ${synthetic}`,
-  );
+  if (record.syntheticTopology !== synthetic)
+    found.push(`syntheticTopology is ${record.syntheticTopology}, the members say ${synthetic}`);
   const kernels = new Map<string, string>();
   for (const { rank, client, kernel, synthetic: injected } of members) {
     // A real client is one boot of one kernel; an injected identity may span kernels.
     if (injected || client === '' || kernel === '') continue;
     const known = kernels.get(client) ?? kernel;
-    say(known === kernel, `member ${rank} has kernel ${kernel}, its client has ${known}`);
+    if (known !== kernel)
+      found.push(`member ${rank} has kernel ${kernel}, its client has ${known}`);
     kernels.set(client, known);
   }
   return found;
@@ -230,27 +224,20 @@ const countFindings = (record: Evidence, expected: Counts): string[] =>
 const verifiedFindings = (record: Evidence, topology: Topology): string[] => {
   const { holders, counts, phases } = completeOf(record, topology);
   const found = countFindings(record, counts);
-  const say = (holds: boolean, text: string): void => {
-    if (!holds) found.push(text);
-  };
-  say(record.clean, 'verified, but not clean');
-  say(record.scope === 'cross-client-files-v1', `verified with scope ${record.scope}`);
-  say(topology.representatives.length >= 2, 'verified with fewer than two clients');
-  say(
-    areHoldersOf(holders, topology.representatives, BigInt(record.generation)),
-    `holders are ${listed(holders)}, neither all clients nor the part whose turn it was`,
-  );
-  say(
-    record.members.every(({ client }) => isClient(client)),
-    'verified with a member that has no client',
-  );
-  say(
-    record.ways.length > 0 && new Set(record.ways).size === record.ways.length,
-    `verified with ways ${listed(record.ways)}`,
-  );
+  if (!record.clean) found.push('verified, but not clean');
+  if (record.scope !== 'cross-client-files-v1') found.push(`verified with scope ${record.scope}`);
+  if (topology.representatives.length < 2) found.push('verified with fewer than two clients');
+  if (!areHoldersOf(holders, topology.representatives, BigInt(record.generation)))
+    found.push(
+      `holders are ${listed(holders)}, neither all clients nor the part whose turn it was`,
+    );
+  if (!record.members.every(({ client }) => isClient(client)))
+    found.push('verified with a member that has no client');
+  if (record.ways.length === 0 || new Set(record.ways).size !== record.ways.length)
+    found.push(`verified with ways ${listed(record.ways)}`);
   const missing = operationsFor(record.lock).filter((name) => !record.operations.includes(name));
-  say(missing.length === 0, `verified without the local probes ${listed(missing)}`);
-  say(record.error === '', 'verified with an error');
+  if (missing.length > 0) found.push(`verified without the local probes ${listed(missing)}`);
+  if (record.error !== '') found.push('verified with an error');
   found.push(...phaseFindings(record, phases));
   if (record.members.length === 0 || BigInt(record.generation) > GENERATION_MAX) return found;
   const transcript = proofTranscript({
@@ -261,10 +248,8 @@ const verifiedFindings = (record: Evidence, topology: Topology): string[] => {
     ...record.counts,
     lock: record.lock,
   });
-  say(
-    record.transcript === transcript,
-    `transcript is ${record.transcript || 'empty'}, the record yields ${transcript}`,
-  );
+  if (record.transcript !== transcript)
+    found.push(`transcript is ${record.transcript || 'empty'}, the record yields ${transcript}`);
   return found;
 };
 

@@ -34,7 +34,7 @@ export const isClient = (value: unknown): value is string =>
   (value.length <= CLIENT_CHARACTERS_MAX || Array.from(value).length <= CLIENT_CHARACTERS_MAX) &&
   !value.includes('\0');
 
-const isCapability = (value: unknown): value is Capability =>
+export const isCapability = (value: unknown): value is Capability =>
   typeof value === 'object' &&
   value !== null &&
   'operations' in value &&
@@ -241,6 +241,8 @@ export const verifiedResult = (
   return result;
 };
 
+const UNPROVED = { clean: false, verified: false, scope: 'none', transcript: '' } as const;
+
 export const unverifiedResult = (facts: ResultFacts, topology: Topology): ProofResult => {
   check(topology.representatives.length === 1, 'only one client goes unverified and clean');
   return {
@@ -249,10 +251,9 @@ export const unverifiedResult = (facts: ResultFacts, topology: Topology): ProofR
     ...NO_COUNTS,
     holders: [],
     ways: [],
+    ...UNPROVED,
     clean: true,
-    verified: false,
     scope: 'same-client-v1',
-    transcript: '',
     error: '',
   };
 };
@@ -274,10 +275,7 @@ export const failedResult = (
   ...(failure.counts ?? NO_COUNTS),
   holders: failure.holders ?? [],
   ways: failure.ways ?? [],
-  clean: false,
-  verified: false,
-  scope: 'none',
-  transcript: '',
+  ...UNPROVED,
   error: bounded(failure.error === '' ? 'qualification failed' : failure.error),
 });
 
@@ -286,25 +284,6 @@ export const failedResult = (
  */
 export const rejectedResult = (result: ProofResult, error: string): ProofResult => ({
   ...result,
-  clean: false,
-  verified: false,
-  scope: 'none',
-  transcript: '',
+  ...UNPROVED,
   error: bounded(result.error || error || 'qualification rejected'),
 });
-
-/** The result of a proof that an exception ended. It contains no measurements. */
-export const raisedResult = (
-  generation: unknown,
-  capability: unknown,
-  detail: string,
-): ProofResult =>
-  failedResult(
-    {
-      generation: isGeneration(generation) ? generation : 0n,
-      capability: isCapability(capability) ? capability : null,
-      phases: [],
-      elapsedMs: 0,
-    },
-    { error: `cluster lock qualification raised: ${detail}` },
-  );

@@ -83,23 +83,8 @@ export const beginVisibility = (representatives: readonly number[]): VisibilityP
   measurements: [],
 });
 
-const messagesIn = (payloads: readonly unknown[]): readonly PayloadVisibility[] | null =>
-  payloads.every(
-    (payload, rank): payload is PayloadVisibility =>
-      isPayloadVisibility(payload) && payload.rank === rank,
-  )
-    ? payloads
-    : null;
-
-const errorsOf = (
-  known: ReadonlyMap<number, string>,
-  messages: readonly PayloadVisibility[],
-): ReadonlyMap<number, string> => {
-  const errors = new Map(known);
-  for (const { rank, error } of messages)
-    if (error !== '' && !errors.has(rank)) errors.set(rank, error);
-  return errors;
-};
+const isMessageOf = (payload: unknown, rank: number): payload is PayloadVisibility =>
+  isPayloadVisibility(payload) && payload.rank === rank;
 
 /** Applies the messages of a step, given in rank order. */
 export const admitVisibility = (
@@ -107,12 +92,13 @@ export const admitVisibility = (
   step: VisibilityStep,
   payloads: readonly unknown[],
 ): Admission<{ readonly progress: VisibilityProgress }> => {
-  const messages = messagesIn(payloads);
+  const messages = payloads.every(isMessageOf) ? payloads : null;
   const writerMessage = messages?.[step.writer];
   if (messages === null || writerMessage === undefined)
     return { ok: false, error: `malformed messages in phase ${step.phase}` };
-  const prior = step.act === 'prepare' ? new Map<number, string>() : progress.errors;
-  const errors = errorsOf(prior, messages);
+  const errors = new Map(step.act === 'prepare' ? [] : progress.errors);
+  for (const { rank, error } of messages)
+    if (error !== '' && !errors.has(rank)) errors.set(rank, error);
   const next = { ...progress, errors };
   if (step.act === 'prepare') return { ok: true, progress: { ...next, name: writerMessage.name } };
   if (step.act === 'prime') return { ok: true, progress: next };
