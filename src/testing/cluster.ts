@@ -65,63 +65,60 @@ const simulatedHost = (
 });
 
 const startInMemory = async (options: ClusterOptions): Promise<TestCluster> => {
-  const { masters, clients = 1, seed = 'testing', faults, memberOf = () => ({}) } = options;
+  const { masters, clients = 1, seed = 'testing', faults = {}, memberOf = () => ({}) } = options;
   const finished = deferred();
   const started = deferred<TestCluster>();
-  const running = simulate(
-    { seed, clients, ...(faults === undefined ? {} : { faults }) },
-    async (world) => {
-      for (const [name, content] of Object.entries(options.inputs ?? {}))
-        world.files.put(`input/${name}`, Buffer.from(content));
-      const watch = new DeadlockWatch(world, optionsOf(options, 0));
-      const channels: { end(why: string): void }[] = [];
-      // A test may kill all members, and add new ones that resume their work.
-      let mayRestart = false;
-      const start = async (rank: number): Promise<TestMember> => {
-        const kind = world.files.pristineNames('input')?.length === 0 ? 'none' : 'directory';
-        const master = world.createMaster({ client: rank % clients, inputs: { kind } });
-        const onKilled = (): void => {
-          mayRestart = options.join === true;
-          channel.end('killed');
-        };
-        const host = { ...simulatedHost(world, master, onKilled), watcher: watch.watch(rank) };
-        const { channel, entered } = enterCluster(host, optionsOf(options, rank), memberOf(rank));
-        channels.push(channel);
-        return Object.assign(await entered, {
-          kill: () => {
-            master.kill();
-            onKilled();
-          },
-          pause: (durationMs: number) => master.pause(durationMs),
-        });
+  const running = simulate({ seed, clients, faults }, async (world) => {
+    for (const [name, content] of Object.entries(options.inputs ?? {}))
+      world.files.put(`input/${name}`, Buffer.from(content));
+    const watch = new DeadlockWatch(world, optionsOf(options, 0));
+    const channels: { end(why: string): void }[] = [];
+    // A test may kill all members, and add new ones that resume their work.
+    let mayRestart = false;
+    const start = async (rank: number): Promise<TestMember> => {
+      const kind = world.files.pristineNames('input')?.length === 0 ? 'none' : 'directory';
+      const master = world.createMaster({ client: rank % clients, inputs: { kind } });
+      const onKilled = (): void => {
+        mayRestart = options.join === true;
+        channel.end('killed');
       };
-      const members = await Promise.all(Array.from({ length: masters }, (_, rank) => start(rank)));
-      let isOver = false;
-      started.resolve({
-        members,
-        add: () => addMember(options, members, start),
-        world,
-        get now() {
-          return world.now;
+      const host = { ...simulatedHost(world, master, onKilled), watcher: watch.watch(rank) };
+      const { channel, entered } = enterCluster(host, optionsOf(options, rank), memberOf(rank));
+      channels.push(channel);
+      return Object.assign(await entered, {
+        kill: () => {
+          master.kill();
+          onKilled();
         },
-        sleep: (ms) => (isOver ? Promise.resolve() : world.sleep(ms)),
-        close: async () => {
-          finished.resolve();
-          await running;
-        },
+        pause: (durationMs: number) => master.pause(durationMs),
       });
-      const endChannels = (why: string): void => channels.forEach((channel) => channel.end(why));
-      // The world ends before it has delivered the exit of the last agent.
-      const ended = allEnded(members).then(() =>
-        mayRestart ? finished.promise : endChannels('all members have ended'),
-      );
-      const deadlock = await Promise.race([finished.promise, ended, watch.found()]);
-      isOver = true;
-      if (deadlock === undefined) return;
-      endChannels(deadlock);
-      throw new FlockstepError('E_INVARIANT', deadlock);
-    },
-  );
+    };
+    const members = await Promise.all(Array.from({ length: masters }, (_, rank) => start(rank)));
+    let isOver = false;
+    started.resolve({
+      members,
+      add: () => addMember(options, members, start),
+      world,
+      get now() {
+        return world.now;
+      },
+      sleep: (ms) => (isOver ? Promise.resolve() : world.sleep(ms)),
+      close: async () => {
+        finished.resolve();
+        await running;
+      },
+    });
+    const endChannels = (why: string): void => channels.forEach((channel) => channel.end(why));
+    // The world ends before it has delivered the exit of the last agent.
+    const ended = allEnded(members).then(() =>
+      mayRestart ? finished.promise : endChannels('all members have ended'),
+    );
+    const deadlock = await Promise.race([finished.promise, ended, watch.found()]);
+    isOver = true;
+    if (deadlock === undefined) return;
+    endChannels(deadlock);
+    throw new FlockstepError('E_INVARIANT', deadlock);
+  });
   // A failure of the world rejects either this promise or, later, `close`.
   return Promise.race([started.promise, running.then(() => started.promise)]);
 };

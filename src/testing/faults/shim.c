@@ -427,8 +427,8 @@ ssize_t writev(int fd, const struct iovec *vectors, int count) {
   ANSWER(verdict, real(fd, vectors, count));
 }
 
-static int openBy(const char *symbol, const char *path, int flags, mode_t mode) {
-  REAL(int, symbol, const char *, int, ...);
+static int openBy(const char *path, int flags, mode_t mode) {
+  REAL(int, "open", const char *, int, ...);
   struct verdict verdict = judge(flags & O_CREAT ? "create" : "open", path, NULL);
   long result;
   if (settled(verdict, &result)) return (int)result;
@@ -448,12 +448,6 @@ int open(const char *path, int flags, ...) {
   va_start(list, flags);
   mode_t mode = modeOf(flags, list);
   va_end(list);
-  return openBy("open", path, flags, mode);
+  return openBy(path, flags, mode);
 }
-int open64(const char *path, int flags, ...) {
-  va_list list;
-  va_start(list, flags);
-  mode_t mode = modeOf(flags, list);
-  va_end(list);
-  return openBy("open", path, flags, mode);
-}
+int open64(const char *path, int flags, ...) __attribute__((alias("open")));

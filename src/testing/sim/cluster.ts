@@ -215,7 +215,10 @@ export class SimulatedWorld {
     const random = this.random.fork(`process ${this.masters.length} ${name}`);
     const { scheduler, files, faults } = this;
     const owner = scheduler.createOwner(name);
-    const kill = (): void => this.killMaster(master);
+    const kill = (): void => {
+      this.stopMaster(master);
+      this.locks.releaseProcess(name);
+    };
     const context = new ProcessContext({
       name,
       client: plan.client,
@@ -227,7 +230,7 @@ export class SimulatedWorld {
       kill,
     });
     const logLines: SimulatedLogLine[] = [];
-    const ports = this.createPorts({ plan, context, client, random, logLines });
+    const ports = this.createPorts(plan, context, client, random, logLines);
     const master: SimulatedMaster = new SimulatedMaster({
       context,
       ports,
@@ -265,11 +268,6 @@ export class SimulatedWorld {
     ].join('\n');
   }
 
-  private killMaster(master: SimulatedMaster): void {
-    this.stopMaster(master);
-    this.locks.releaseProcess(master.name);
-  }
-
   private stopMaster(master: SimulatedMaster): void {
     const context = this.owners.get(master);
     if (context === undefined) return;
@@ -277,14 +275,13 @@ export class SimulatedWorld {
     master.noteKilled();
   }
 
-  private createPorts(parts: {
-    plan: MasterPlan;
-    context: ProcessContext;
-    client: SimulatedClient;
-    random: SeededRandom;
-    logLines: SimulatedLogLine[];
-  }): SimulatedPorts {
-    const { plan, context, client, random, logLines } = parts;
+  private createPorts(
+    plan: MasterPlan,
+    context: ProcessContext,
+    client: SimulatedClient,
+    random: SeededRandom,
+    logLines: SimulatedLogLine[],
+  ): SimulatedPorts {
     const clock = new SimulatedClock(this.scheduler, context.owner, this.skewOf(plan, random));
     const wakeup = new SimulatedWakeup(context, clock);
     this.wakeups.push({ client: plan.client, wakeup });

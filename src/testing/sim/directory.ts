@@ -25,14 +25,21 @@ import { isFaultInjected } from '../../base/errors/fault-points.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import type { ProcessContext } from './context.ts';
 import { joinPath, memoize, splitPath, type FileNode, type Node } from './files.ts';
-import { decodeLineOnce } from './line-memory.ts';
 import { tornRead } from './torn-read.ts';
+import { decodeLine } from '../../coordinator/members/rules/register.ts';
+import { baseName, parentOf } from '../../base/strings/paths.ts';
 
 /** The default size of Node's thread pool. */
 const READS_AT_ONCE = 4;
 
 const NEWLINE = 0x0a;
 const SPACE = 0x20;
+
+/**
+ * Lets all masters share one decoding of a register line. Keying by buffer and offset is safe because
+ * the bytes written to a simulated file are never modified, and a torn read gets its own buffer.
+ */
+const decodedLines = new WeakMap<ArrayBufferLike, Map<number, LineReading>>();
 
 /** A register before its first write: both lines are allocated, and neither holds a frame. */
 const blankRegister = (capacity: number): Uint8Array => {
@@ -79,31 +86,17 @@ export class SimulatedDirectory implements SharedDirectory {
   }
 
   readFresh(path: string, maxBytes: number): Uint8Array | null {
-    const { client, files } = this.context;
     return this.context.performNow('read', path, () => {
-      const node = files.lookup(client, this.full(path));
-      if (node === null) return null;
-      if (node.kind !== 'file') throw recordError(path, 'is not a regular file');
-      if (this.isStaleHandle(node, path)) return null;
-      const bytes = this.readNode(node, path);
-      if (bytes.length > maxBytes)
-        throw recordError(path, `has ${bytes.length} bytes, more than ${maxBytes}`);
-      return bytes;
+      const reading = this.readFile(path, maxBytes);
+      if (reading.kind === 'odd') throw recordError(path, `is ${reading.reason}`);
+      if (reading.kind === 'too-large')
+        throw recordError(path, `has ${reading.bytes} bytes, more than ${maxBytes}`);
+      return reading.kind === 'bytes' ? reading.bytes : null;
     });
   }
 
   examine(path: string, maxBytes: number): FileReading {
-    const { client, files } = this.context;
-    return this.context.performNow('read', path, () => {
-      const node = files.lookup(client, this.full(path));
-      if (node === null || (node.kind === 'file' && this.isStaleHandle(node, path)))
-        return { kind: 'absent' };
-      if (node.kind !== 'file') return { kind: 'odd', reason: 'not a regular file' };
-      const bytes = this.readNode(node, path);
-      return bytes.length > maxBytes
-        ? { kind: 'too-large', bytes: bytes.length }
-        : { kind: 'bytes', bytes };
-    });
+    return this.context.performNow('read', path, () => this.readFile(path, maxBytes));
   }
 
   async readTogether(
@@ -111,18 +104,13 @@ export class SimulatedDirectory implements SharedDirectory {
     maxBytes: number,
   ): Promise<ReadonlyMap<string, Uint8Array>> {
     const found = new Map<string, Uint8Array>();
-    const waiting = [...files];
+    const waiting = [...files].values();
     const lane = async (): Promise<void> => {
-      for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
-        const { path } = next;
-        const { client, files: all } = this.context;
+      for (const { path } of waiting)
         await this.context.perform('read', path, () => {
-          const node = all.lookup(client, this.full(path));
-          if (node?.kind !== 'file' || this.isStaleHandle(node, path)) return;
-          const bytes = this.readNode(node, path);
-          if (bytes.length > 0 && bytes.length <= maxBytes) found.set(path, bytes);
+          const reading = this.readFile(path, maxBytes);
+          if (reading.kind === 'bytes' && reading.bytes.length > 0) found.set(path, reading.bytes);
         });
-      }
     };
     await Promise.all(Array.from({ length: READS_AT_ONCE }, () => lane().catch(ignoreFailure)));
     return found;
@@ -140,7 +128,11 @@ export class SimulatedDirectory implements SharedDirectory {
   }
 
   decodeLine(line: Uint8Array): LineReading {
-    return decodeLineOnce(line);
+    let lines = decodedLines.get(line.buffer);
+    if (lines === undefined) decodedLines.set(line.buffer, (lines = new Map()));
+    let reading = lines.get(line.byteOffset);
+    if (reading === undefined) lines.set(line.byteOffset, (reading = decodeLine(line)));
+    return reading;
   }
 
   listFresh(path: string): string[] | null {
@@ -379,10 +371,18 @@ export class SimulatedDirectory implements SharedDirectory {
    */
   private requireParent(path: string, operation: string): void {
     const { client, files } = this.context;
-    const parts = splitPath(this.full(path));
-    const node = files.lookup(client, parts.slice(0, -1).join('/'));
+    const node = files.lookup(client, parentOf(this.full(path)));
     if (node === null) throw this.context.storeFailure('ENOENT', operation, path);
     if (node.kind !== 'directory') throw this.context.storeFailure('ENOTDIR', operation, path);
+  }
+
+  private readFile(path: string, maxBytes: number): FileReading {
+    const node = this.context.files.lookup(this.context.client, this.full(path));
+    if (node?.kind === 'directory') return { kind: 'odd', reason: 'not a regular file' };
+    if (node === null || this.isStaleHandle(node, path)) return { kind: 'absent' };
+    const bytes = this.readNode(node, path);
+    if (bytes.length > maxBytes) return { kind: 'too-large', bytes: bytes.length };
+    return { kind: 'bytes', bytes };
   }
 
   private readNode(node: FileNode, path: string): Uint8Array {
@@ -409,10 +409,9 @@ export class SimulatedDirectory implements SharedDirectory {
     const { client, files, random, faults } = this.context;
     const full = this.full(path);
     if (files.truth(full) !== null || node.content.count === 0) return false;
-    const parts = splitPath(full);
-    const directory = files.truth(parts.slice(0, -1).join('/'));
+    const directory = files.truth(parentOf(full));
     if (directory?.kind !== 'directory' || random.chance(0.5)) return false;
-    files.askServer(client, directory, parts[parts.length - 1] as string);
+    files.askServer(client, directory, baseName(full));
     faults.note('stale handle', path);
     return true;
   }
@@ -432,8 +431,7 @@ export class SimulatedDirectory implements SharedDirectory {
       if (directory?.kind !== 'directory')
         throw this.context.storeFailure('ENOTDIR', 'write', layout.temporary);
       const node = files.newFile(client, content, { durable: false, path });
-      const leaf = splitPath(temporaryPath).pop() as string;
-      files.linkIn(client, directory, leaf, node, { durable: false });
+      files.linkIn(client, directory, baseName(temporaryPath), node, { durable: false });
       return { node, path: temporaryPath };
     });
   }

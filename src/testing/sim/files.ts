@@ -257,10 +257,7 @@ export class SimulatedFiles {
   }
 
   makeDirectory(client: number, path: string, options: { durable: boolean }): void {
-    const { parent, name } = parentOf(path);
-    const directory = client < 0 ? this.truth(parent) : this.lookup(client, parent);
-    invariant(directory?.kind === 'directory', `${parent} is a directory that ${client} sees`);
-    this.linkIn(client, directory, name, this.newDirectory(), options);
+    this.link(client, path, this.newDirectory(), options);
   }
 
   /** Refreshes the client's view of one name, as any request to the server about that name does. */

@@ -13,13 +13,12 @@ import { livesIn, segmentsIn } from '../../base/records/journal-names.ts';
 
 const EMPTY = new Uint8Array(0);
 
+/** A journal's directory: `path` is relative to the shared root, `full` to that of the simulated files. */
+type Place = Readonly<Record<'path' | 'full', string>>;
+
 class SimulatedSegment implements SegmentHandle {
   private readonly context: ProcessContext;
-  /**
-   * The journal's directory: `path` is relative to the shared root, `full` to the root of the
-   * simulated files.
-   */
-  private readonly place: { readonly path: string; readonly full: string };
+  private readonly place: Place;
   private readonly node: FileNode;
   private leaf: string;
   private isNamed = false;
@@ -27,15 +26,11 @@ class SimulatedSegment implements SegmentHandle {
   private backing: Uint8Array = new Uint8Array(1024);
   private length = 0;
 
-  constructor(
-    context: ProcessContext,
-    place: { path: string; full: string },
-    parts: { node: FileNode; leaf: string },
-  ) {
+  constructor(context: ProcessContext, place: Place, node: FileNode, leaf: string) {
     this.context = context;
     this.place = place;
-    this.node = parts.node;
-    this.leaf = parts.leaf;
+    this.node = node;
+    this.leaf = leaf;
   }
 
   async append(bytes: Uint8Array): Promise<void> {
@@ -151,7 +146,7 @@ export class SimulatedJournalFiles implements JournalFiles {
       files.link(client, joinPath(this.full, leaf), made, { durable: false });
       return made;
     });
-    return new SimulatedSegment(this.context, { path: this.path, full: this.full }, { node, leaf });
+    return new SimulatedSegment(this.context, { path: this.path, full: this.full }, node, leaf);
   }
 
   async syncNames(): Promise<void> {

@@ -200,15 +200,8 @@ export class SimulatedLocks implements LockPort {
     if (node === null) throw this.context.storeFailure('ENOENT', 'open', path);
     if (node.kind !== 'file')
       throw new FlockstepError('E_RECORD', `${path} is not a regular file`, { details: { path } });
-    const identity = this.identityOf(node.inode);
-    const { kind = 'flock' } = options;
-    return new SimulatedLockDescriptor(this.context, {
-      table: this.table,
-      node,
-      path,
-      identity,
-      kind,
-    });
+    const lock = { table: this.table, node, path, kind: options.kind ?? 'flock' };
+    return new SimulatedLockDescriptor(this.context, this.identityOf(node.inode), lock);
   }
 
   private async prepare(
@@ -243,69 +236,64 @@ export class SimulatedLocks implements LockPort {
   }
 }
 
+interface OpenLock {
+  readonly table: LockTable;
+  readonly node: FileNode;
+  readonly path: string;
+  readonly kind: LockKind;
+}
+
 class SimulatedLockDescriptor implements LockDescriptor {
   readonly identity: FileIdentity;
   private readonly context: ProcessContext;
-  private readonly table: LockTable;
-  private readonly node: FileNode;
-  private readonly path: string;
-  private readonly kind: LockKind;
+  private readonly lock: OpenLock;
   private closed = false;
 
-  constructor(
-    context: ProcessContext,
-    parts: {
-      table: LockTable;
-      node: FileNode;
-      path: string;
-      identity: FileIdentity;
-      kind: LockKind;
-    },
-  ) {
+  constructor(context: ProcessContext, identity: FileIdentity, lock: OpenLock) {
     this.context = context;
-    this.table = parts.table;
-    this.node = parts.node;
-    this.path = parts.path;
-    this.kind = parts.kind;
-    this.identity = parts.identity;
+    this.identity = identity;
+    this.lock = lock;
   }
 
   async tryExclusive(): Promise<LockOutcome> {
     const { client, faults, name: process } = this.context;
+    const { table, node, path, kind } = this.lock;
     this.assertOpen();
-    await this.context.pass(`${this.kind} ${this.path}`);
-    const mode = faults.lockMode(client, this.path, this.kind);
+    await this.context.pass(`${kind} ${path}`);
+    const mode = faults.lockMode(client, path, kind);
     if (mode === 'hang') {
-      faults.note('lock hangs', `${process} ${this.path}`);
+      faults.note('lock hangs', `${process} ${path}`);
       return new Promise<LockOutcome>(() => undefined);
     }
     if (typeof mode === 'object') {
-      faults.note('lock errno', `${mode.errno} ${process} ${this.path}`);
-      return failed(mode.errno, this.kind);
+      faults.note('lock errno', `${mode.errno} ${process} ${path}`);
+      const text = `${lockCallFailed(kind, mode.errno)}: simulated lock failure`;
+      return { kind: 'failed', errno: mode.errno, text };
     }
     const holder = { description: this, client, process };
-    if (!this.table.attempt(this.node.inode, holder, mode)) return { kind: 'contended' };
-    if (faults.plan.lockRefresh) this.node.content.reveal(client);
+    if (!table.attempt(node.inode, holder, mode)) return { kind: 'contended' };
+    if (faults.plan.lockRefresh) node.content.reveal(client);
     return { kind: 'acquired' };
   }
 
   async read(): Promise<Uint8Array> {
+    const { table, node, path, kind } = this.lock;
     this.assertOpen();
-    await this.context.pass(`read ${this.path}`);
+    await this.context.pass(`read ${path}`);
     const { client, faults, scheduler } = this.context;
-    const isMandatory = faults.lockMode(client, this.path, this.kind) === 'mandatory';
-    if (isMandatory && this.table.isHeldByOther(this.node.inode, this)) {
-      faults.note('read refused by a lock', `${this.context.name} ${this.path}`);
-      throw this.context.storeFailure('EACCES', 'read', this.path);
+    const isMandatory = faults.lockMode(client, path, kind) === 'mandatory';
+    if (isMandatory && table.isHeldByOther(node.inode, this)) {
+      faults.note('read refused by a lock', `${this.context.name} ${path}`);
+      throw this.context.storeFailure('EACCES', 'read', path);
     }
-    const seen = this.node.content.view(client, scheduler.now)?.value ?? new Uint8Array(0);
+    const seen = node.content.view(client, scheduler.now)?.value ?? new Uint8Array(0);
     return Uint8Array.from(seen.subarray(0, READ_BYTES_MAX));
   }
 
   /** Writes the record into an empty lock file. Used only by `prepareLock`. */
   fill(record: Uint8Array): void {
     if (!this.context.owner.alive) throw new SimulatedCrash(this.context.name);
-    this.context.files.write(this.context.client, this.node, Uint8Array.from(record), {
+    this.context.files.write(this.context.client, this.lock.node, Uint8Array.from(record), {
       durable: true,
     });
   }
@@ -313,17 +301,11 @@ class SimulatedLockDescriptor implements LockDescriptor {
   async close(): Promise<void> {
     if (this.closed) return;
     this.closed = true;
-    await this.context.pass(`close ${this.path}`);
-    this.table.release(this.node.inode, this);
+    await this.context.pass(`close ${this.lock.path}`);
+    this.lock.table.release(this.lock.node.inode, this);
   }
 
   private assertOpen(): void {
-    invariant(!this.closed, `lock descriptor of ${this.path} is open`);
+    invariant(!this.closed, `lock descriptor of ${this.lock.path} is open`);
   }
 }
-
-const failed = (errno: string, kind: LockKind): LockOutcome => ({
-  kind: 'failed',
-  errno,
-  text: `${lockCallFailed(kind, errno)}: simulated lock failure`,
-});

@@ -49,6 +49,8 @@ export interface HostFiles {
 }
 
 interface Worker {
+  /** Workers are numbered from 1. */
+  readonly index: number;
   state: 'down' | 'ready' | 'busy' | 'stopped';
   assignment: Assignment | null;
   startedMs: number;
@@ -91,7 +93,8 @@ export class SimulatedWorkers implements WorkerPool {
     this.size = options.size;
     this.command = options.command;
     this.host = options.host;
-    this.workers = Array.from({ length: options.size }, () => ({
+    this.workers = Array.from({ length: options.size }, (_, position) => ({
+      index: position + 1,
       state: 'down',
       assignment: null,
       startedMs: 0,
@@ -103,12 +106,13 @@ export class SimulatedWorkers implements WorkerPool {
     invariant(this.events === null, 'a worker pool starts once');
     this.events = events;
     await this.context.pass('start workers');
-    for (const worker of this.numbers()) this.after(0, 'worker up', () => this.becomeReady(worker));
+    for (const worker of this.workers) this.after(0, 'worker up', () => this.becomeReady(worker));
     await this.context.pass('workers started');
   }
 
   assign(index: number, assignment: Assignment): void {
-    const worker = this.workerAt(index);
+    const worker = this.workers[index - 1];
+    invariant(worker !== undefined, `worker ${index} of ${this.size}`);
     invariant(this.dead || worker.state === 'ready', `worker ${index} is ready for an assignment`);
     if (this.dead) return;
     const { faults, scheduler } = this.context;
@@ -121,7 +125,7 @@ export class SimulatedWorkers implements WorkerPool {
       return;
     }
     if (faults.strikes('workerHangs', faults.plan.workers.hangs, detail)) return;
-    this.execute(index, worker, assignment);
+    this.execute(worker, assignment);
   }
 
   kill({ item, token }: Pick<Assignment, 'item' | 'token'>): void {
@@ -133,14 +137,12 @@ export class SimulatedWorkers implements WorkerPool {
   }
 
   private killSome(isMeant: (assignment: Assignment) => boolean): void {
-    for (const index of this.numbers()) {
-      const worker = this.workerAt(index);
-      if (worker.state !== 'busy' || worker.assignment === null) continue;
-      const { assignment } = worker;
-      if (!isMeant(assignment)) continue;
+    for (const worker of this.workers) {
+      const { index, state, assignment } = worker;
+      if (state !== 'busy' || assignment === null || !isMeant(assignment)) continue;
       worker.ending?.cancel();
       worker.ending = this.after(KILL_MS, `killed worker ${index}`, () =>
-        this.finish(index, assignment, { signal: 'SIGTERM' }),
+        this.finish(worker, assignment, { signal: 'SIGTERM' }),
       );
     }
   }
@@ -148,17 +150,14 @@ export class SimulatedWorkers implements WorkerPool {
   async shutdown(options: { seed: string; graceMs: number }): Promise<ShutdownOutcome> {
     const { scheduler, faults, owner } = this.context;
     const startedMs = scheduler.now;
-    const deaf = new Set<number>();
-    for (const index of this.numbers())
-      if (faults.strikes('workerDeafStops', faults.plan.workers.deafStops, `worker ${index}`))
-        deaf.add(index);
+    const listening = this.workers.filter(
+      ({ index }) =>
+        !faults.strikes('workerDeafStops', faults.plan.workers.deafStops, `worker ${index}`),
+    );
     for (;;) {
       await scheduler.delay(owner, ACKNOWLEDGE_MS, `stop ${options.seed.slice(0, 8)}`);
-      for (const index of this.numbers()) {
-        const worker = this.workerAt(index);
-        if (this.dead || deaf.has(index) || worker.state === 'busy') continue;
-        worker.state = 'stopped';
-      }
+      for (const worker of listening)
+        if (!this.dead && worker.state !== 'busy') worker.state = 'stopped';
       const elapsedMs = scheduler.now - startedMs;
       const outcome = this.outcome(elapsedMs);
       if (!outcome.clean && elapsedMs < options.graceMs) continue;
@@ -167,13 +166,13 @@ export class SimulatedWorkers implements WorkerPool {
     }
   }
 
-  private execute(index: number, worker: Worker, assignment: Assignment): void {
+  private execute(worker: Worker, assignment: Assignment): void {
     const { FLOCKSTEP_INPUT: inputPath, FLOCKSTEP_OUT: outPath } = assignment.environment;
     const input = inputPath === undefined ? null : this.host.read(inputPath);
     if (inputPath !== undefined && input === null) {
       const execution = { exitStatus: 66, stderr: `${inputPath}: no such file\n` };
-      worker.ending = this.after(1, `worker ${index} failed`, () =>
-        this.finish(index, assignment, execution),
+      worker.ending = this.after(1, `worker ${worker.index} failed`, () =>
+        this.finish(worker, assignment, execution),
       );
       return;
     }
@@ -183,33 +182,32 @@ export class SimulatedWorkers implements WorkerPool {
     if (!timedOut && durationMs === Number.POSITIVE_INFINITY) return;
     worker.ending = this.after(
       timedOut ? assignment.timeoutMs + KILL_MS : durationMs,
-      `worker ${index} ended`,
+      `worker ${worker.index} ended`,
       () => {
         if (!timedOut && outPath !== undefined)
           for (const [name, content] of Object.entries(execution.files ?? {}))
             this.host.write(`${outPath}/${name}`, toBytes(content));
         const ended = timedOut ? { ...execution, signal: 'SIGKILL' } : execution;
-        this.finish(index, assignment, ended, timedOut);
+        this.finish(worker, assignment, ended, timedOut);
       },
     );
   }
 
   private finish(
-    index: number,
+    worker: Worker,
     assignment: Assignment,
     execution: SimulatedExecution,
     timedOut = false,
   ): void {
-    const worker = this.workerAt(index);
     if (this.dead || worker.assignment !== assignment) return;
     const { faults, random } = this.context;
-    const result = this.resultOf(index, assignment, execution, timedOut);
+    const result = this.resultOf(worker, assignment, execution, timedOut);
     worker.assignment = null;
     worker.ending = null;
     worker.state = 'down';
     this.events?.result(result);
-    this.after(0.1, `worker ${index} ready`, () => this.becomeReady(index));
-    const detail = `worker ${index} item ${assignment.item.slice(0, 8)}`;
+    this.after(0.1, `worker ${worker.index} ready`, () => this.becomeReady(worker));
+    const detail = `worker ${worker.index} item ${assignment.item.slice(0, 8)}`;
     if (faults.strikes('workerLateResults', faults.plan.workers.lateResults, detail))
       this.after(random.between(LATE_RESULT_MS), 'result again', () => {
         if (!this.dead) this.events?.result(result);
@@ -217,7 +215,7 @@ export class SimulatedWorkers implements WorkerPool {
   }
 
   private resultOf(
-    index: number,
+    worker: Worker,
     assignment: Assignment,
     execution: SimulatedExecution,
     timedOut: boolean,
@@ -228,7 +226,7 @@ export class SimulatedWorkers implements WorkerPool {
       !timedOut && (execution.memoryBytes ?? 0) > (assignment.memoryBytes ?? Infinity);
     const signal = isStarted ? (isAbove ? 'SIGKILL' : (execution.signal ?? null)) : null;
     return {
-      worker: index,
+      worker: worker.index,
       item: assignment.item,
       token: assignment.token,
       exitStatus: isStarted && signal === null ? (execution.exitStatus ?? 0) : null,
@@ -237,7 +235,7 @@ export class SimulatedWorkers implements WorkerPool {
       ...(isAbove && { exceededMemory: true }),
       ...(execution.lackedMemory && { lackedMemory: true }),
       startError: execution.startError ?? null,
-      durationMs: Math.round(this.context.scheduler.now - this.workerAt(index).startedMs),
+      durationMs: Math.round(this.context.scheduler.now - worker.startedMs),
       stdout: digestOf(stdout),
       stderr: digestOf(stderr),
       stdoutBase64: keptOf(stdout),
@@ -247,11 +245,10 @@ export class SimulatedWorkers implements WorkerPool {
     };
   }
 
-  private becomeReady(index: number): void {
-    const worker = this.workerAt(index);
+  private becomeReady(worker: Worker): void {
     if (this.dead || worker.state !== 'down') return;
     worker.state = 'ready';
-    this.events?.ready(index);
+    this.events?.ready(worker.index);
   }
 
   private die(reason: string): void {
@@ -266,15 +263,11 @@ export class SimulatedWorkers implements WorkerPool {
     for (const worker of this.workers) worker.ending?.cancel();
   }
 
-  private numbers(): number[] {
-    return this.workers.map((_, index) => index + 1);
-  }
-
   private outcome(elapsedMs: number): ShutdownOutcome {
     const acknowledged: number[] = [];
     const pending: number[] = [];
-    for (const index of this.numbers())
-      (this.workerAt(index).state === 'stopped' ? acknowledged : pending).push(index);
+    for (const { index, state } of this.workers)
+      (state === 'stopped' ? acknowledged : pending).push(index);
     return {
       clean: pending.length === 0,
       acknowledged,
@@ -287,12 +280,5 @@ export class SimulatedWorkers implements WorkerPool {
 
   private after(delayMs: number, label: string, action: () => void): Timer {
     return this.context.scheduler.schedule(this.context.owner, delayMs, label, action);
-  }
-
-  /** Workers are numbered from 1. */
-  private workerAt(index: number): Worker {
-    const worker = this.workers[index - 1];
-    invariant(worker !== undefined, `worker ${index} of ${this.size}`);
-    return worker;
   }
 }
