@@ -22,7 +22,7 @@ import { within } from '../base/async/waiting.ts';
 const ENDING_MS_MAX = 60_000;
 
 const cannot = (what: string): never => {
-  refuseUsage(`members in a directory share this process: none is ${what}`);
+  refuseUsage(`members in a directory share this process, so they cannot be ${what}`);
 };
 
 const writeInputs = async (input: string, { inputs = {} }: ClusterOptions): Promise<void> => {

@@ -37,7 +37,7 @@ const probe = (ports: ProbePorts, kind: LockKind): Promise<LocalObservation> => 
       momentaryErrnoIn,
     );
   const run = async (): Promise<string> =>
-    isOffered ? probes() : `the lock port of this program lacks the kind ${kind}`;
+    isOffered ? probes() : `the lock port of this program does not support ${kind}`;
   const capability = { probe: run, roots: ports.roots, kind };
   return observeHost({ localError: '', capability, identity: ports.identity });
 };

@@ -243,9 +243,7 @@ export class Renewal {
 
   private async expire(): Promise<void> {
     const next = this.state.generation + 1n;
-    const error = controlError(
-      `the lock's proof has run out: renewal ${next} did not begin in time`,
-    );
+    const error = controlError(`the lock's proof expired: renewal ${next} did not begin in time`);
     const fault = await this.faultBehind(error);
     if (fault !== null) this.countAsFailed(next, fault.message);
     this.end(error, fault);
@@ -318,7 +316,7 @@ export class Renewal {
 
   /** The generation that would begin next, or why this master cannot request one. */
   next(): { readonly generation: Generation } | { readonly refusal: string } {
-    if (this.context.membership.rank !== 0) return { refusal: 'master 0 begins renewals: ask it' };
+    if (this.context.membership.rank !== 0) return { refusal: 'only master 0 can start a renewal' };
     if (this.state.failures > 0) return { refusal: 'a renewal has failed' };
     if (!this.hasTime)
       return { refusal: 'the time limit of master 0 leaves no time for a renewal' };

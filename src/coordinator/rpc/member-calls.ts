@@ -142,7 +142,7 @@ export class MemberCallService {
     // This also passes the frames that the main loop has read on to the waits for mail.
     if (!this.mail.hasIncomingCall() || this.replying !== null) return;
     this.replying = this.reply().catch((error: unknown) => {
-      this.context.ports.log.error({ error: messageOf(error) }, 'calls are not answered any more');
+      this.context.ports.log.error({ error: messageOf(error) }, 'no longer answering calls');
     });
   }
 

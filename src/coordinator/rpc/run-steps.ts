@@ -60,7 +60,7 @@ const outcomeOf = (
   const reason = outcome.ok ? procedure.checkResult(outcome.result) : '';
   return reason === ''
     ? { kind: 'outcome', outcome, effect }
-    : { kind: 'fault', text: `${procedure.name} gave a result that does not fit: ${reason}` };
+    : { kind: 'fault', text: `${procedure.name} returned an invalid result: ${reason}` };
 };
 
 const withDeadline = async <T>(
@@ -85,7 +85,8 @@ const withDeadline = async <T>(
 const begin = (work: StepContext, run: Run, step: StepToRun): Outcome | Promise<Outcome> => {
   const { life, procedures } = work;
   const procedure = procedures.get(step.procedure);
-  if (procedure === undefined) return { kind: 'fault', text: `${step.procedure} is not there` };
+  if (procedure === undefined)
+    return { kind: 'fault', text: `${step.procedure} is not registered` };
   const context = { from: run.from, mark: step.mark, signal: life.stopSignal };
   switch (procedure.effect) {
     case 'journal': {

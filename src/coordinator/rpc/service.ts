@@ -27,7 +27,7 @@ import { hasEnded } from '../members/rules/register.ts';
 
 /** How long a leaving master waits for its last answers to be received. */
 export const DELIVERY_MS = 1_000;
-const TOO_BIG = `a reply may have ${REPLIER_SETTINGS.replyBytesMax / 1024} KiB`;
+const TOO_BIG = `a reply is limited to ${REPLIER_SETTINGS.replyBytesMax / 1024} KiB`;
 /** An outbox is compacted above this size. */
 const OUTBOX_BYTES_MAX = 1024 * 1024;
 
@@ -200,7 +200,7 @@ export class CallService implements Calls {
     if (!this.mail.hasIncomingCall() || this.replying !== null) return;
     this.replying = this.reply().catch((error: unknown) => {
       // The master keeps running. Its callers get no answer, and end `unknown`.
-      this.context.ports.log.error({ error: messageOf(error) }, 'calls are not answered any more');
+      this.context.ports.log.error({ error: messageOf(error) }, 'no longer answering calls');
     });
   }
 

@@ -85,7 +85,7 @@ export const lyingFileSystemMissing = (): string | false => {
   if (process.platform !== 'linux') return 'the lying file system needs Linux';
   if (!existsSync('/dev/fuse')) return 'FUSE is not available (/dev/fuse)';
   if (process.geteuid?.() !== 0 && spawnSync('fusermount3', ['--version']).status !== 0)
-    return 'mounting by FUSE needs root or fusermount3 (Debian package fuse3)';
+    return 'FUSE mounts require root or fusermount3 (Debian package fuse3)';
   if (!hasCompiler()) return 'the lying file system needs a C compiler named cc (or CC)';
   if (flagsOfFuse() === null)
     return 'libfuse is missing for the compiler (Debian packages libfuse3-dev, pkg-config)';

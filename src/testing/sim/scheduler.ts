@@ -171,7 +171,7 @@ export class Scheduler {
 
   /** Runs the world until `body` settles, and returns its outcome. */
   run<T>(body: () => Promise<T>): Promise<T> {
-    if (this.running) throw new FlockstepError('E_INVARIANT', 'this world runs already');
+    if (this.running) throw new FlockstepError('E_INVARIANT', 'this world is already running');
     this.running = true;
     return new Promise<T>((resolve, reject) => {
       let settled: (() => void) | null = null;
@@ -195,7 +195,8 @@ export class Scheduler {
         if (settled !== null) return finish(settled);
         try {
           rounds = immediatesPending() ? rounds + 1 : 0;
-          if (rounds > STUCK_EVENTS_MAX) throw this.stuck('setImmediate is called again and again');
+          if (rounds > STUCK_EVENTS_MAX)
+            throw this.stuck('setImmediate is called in an endless loop');
           if (rounds === 0) this.runNextEvent();
         } catch (error) {
           return finish(() => reject(error as Error));

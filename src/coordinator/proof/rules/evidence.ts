@@ -166,10 +166,14 @@ const topologyFindings = (record: Evidence, topology: Topology): string[] => {
         `the lowest rank of each client is ${listed(topology.representatives)}`,
     );
   if (record.clients !== topology.representatives.length)
-    found.push(`clients is ${record.clients}, the members name ${topology.representatives.length}`);
+    found.push(
+      `clients is ${record.clients}, but the members imply ${topology.representatives.length}`,
+    );
   const synthetic = topology.members.some((member) => member.synthetic);
   if (record.syntheticTopology !== synthetic)
-    found.push(`syntheticTopology is ${record.syntheticTopology}, the members say ${synthetic}`);
+    found.push(
+      `syntheticTopology is ${record.syntheticTopology}, but the members imply ${synthetic}`,
+    );
   const kernels = new Map<string, string>();
   for (const { rank, client, kernel, synthetic: injected } of members) {
     // A real client is one boot of one kernel; an injected identity may span kernels.
@@ -286,7 +290,7 @@ export const verifyEvidence = (record: Evidence): string[] => {
   if (BigInt(record.generation) > GENERATION_MAX)
     found.push(`generation ${record.generation} exceeds 63 bits`);
   if (record.members.length > 0 && !record.members.some(({ rank }) => rank === record.writer))
-    found.push(`the writer ${record.writer} is no member`);
+    found.push(`the writer ${record.writer} is not a member`);
   if (record.ways.some((way) => !WAYS.includes(way))) found.push('a way of reading is unknown');
   const kind = record.verified
     ? verifiedFindings

@@ -89,7 +89,7 @@ const suspectOfTwo = (facts: ProbationFacts, error: string): string => {
   if (isLocalByOption(facts, EXAMINER)) return `the mount of ${root} is at fault: ${remedy}`;
   if (mayBeRootsFault(facts, error) && facts.failedClients > 1)
     return `${facts.failedClients} clients have failed against ${root}: unless all are mounted alike, ${remedy}`;
-  return 'either mount may be at fault, as the masters at work use only one';
+  return 'either mount may be at fault, as the running masters use only one';
 };
 
 const refusalText = (facts: ProbationFacts, error: string, detail: string): string => {
@@ -97,7 +97,7 @@ const refusalText = (facts: ProbationFacts, error: string, detail: string): stri
   const parts =
     facts.clients > 1
       ? [
-          `${refused}: its lock fails against the masters at work, whose locks are proved (${detail})`,
+          `${refused}: its lock fails against the running masters, whose locks are proved (${detail})`,
           suspicionText(suspicionBy(facts, [CANDIDATE], error), onHost),
         ]
       : [

@@ -161,6 +161,7 @@ export const verifyVisibility = (
       );
   const measured = { ...beginVisibility(representatives), measurements };
   const due = visibilityOf(measured, error).verdict;
-  if (verdict !== due) found.push(`visibility is called ${verdict}, its measurements say ${due}`);
+  if (verdict !== due)
+    found.push(`the visibility verdict is ${verdict}, but its measurements imply ${due}`);
   return found;
 };

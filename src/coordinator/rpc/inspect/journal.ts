@@ -84,7 +84,7 @@ const keepState = (_procedure: string, state: unknown): unknown => state ?? null
 
 const linesFacts = (lines: readonly string[], isCut: boolean): OptionalFact[] => [
   fact('lines', `${isCut ? lines.length - 1 : lines.length}`),
-  isCut && fact('last line', 'not whole: it was not committed'),
+  isCut && fact('last line', 'incomplete: it was not committed'),
 ];
 
 export const describeJournal = (bytes: Uint8Array): Description => {
@@ -119,7 +119,7 @@ export const describeOutbox = (bytes: Uint8Array, context: InspectContext): Desc
         recovered.reason === ''
           ? []
           : [
-              `a requester would restart from scratch and not learn what became of its calls: ${recovered.reason}`,
+              `a requester would restart from scratch and lose the outcomes of its calls: ${recovered.reason}`,
             ],
     };
   const { record, out } = recovered;

@@ -52,10 +52,10 @@ const headerOf = (call: Call): StepSequence | null => {
 /** Descriptions of the control steps. Other steps are shown by name alone. */
 const STEP_DESCRIPTIONS: Readonly<Record<string, string>> = {
   sequence: 'header: session, slot and sequence number',
-  'exchange-id': 'makes a client known',
-  'create-session': 'makes a session',
-  'destroy-session': 'ends a session',
-  'destroy-client': 'ends a client',
+  'exchange-id': 'registers a client',
+  'create-session': 'creates a session',
+  'destroy-session': 'destroys a session',
+  'destroy-client': 'removes a client',
 };
 
 const stepFact = (step: CallStep, index: number): Fact => {
@@ -80,16 +80,16 @@ const workFindings = (call: Call): string[] => {
   if (!named.ok) return [];
   return workDigestOf(call, named.principal) === call.workDigest
     ? []
-    : ['the work digest does not fit steps and principal: a replier answers GARBAGE_ARGS'];
+    : ['the work digest does not match the steps and principal: a replier answers GARBAGE_ARGS'];
 };
 
 const verifierFact = ({ verifier }: Call | Reply, { clusterKey }: InspectContext): Fact => {
   if (verifier.flavor === VERIFIER.NONE) return fact('verifier', 'none');
   const name =
-    verifier.flavor === VERIFIER.HMAC ? 'HMAC-SHA256' : `of flavor ${verifier.flavor}, not ours`;
+    verifier.flavor === VERIFIER.HMAC ? 'HMAC-SHA256' : `of flavor ${verifier.flavor}, unsupported`;
   return fact(
     'verifier',
-    clusterKey === null ? `${name}, not checked: that takes --cluster-key` : `${name}, checked`,
+    clusterKey === null ? `${name}, not checked: requires --cluster-key` : `${name}, checked`,
   );
 };
 
@@ -97,7 +97,7 @@ const verifierFact = ({ verifier }: Call | Reply, { clusterKey }: InspectContext
 const verifierFindings = (envelope: Call | Reply, { clusterKey }: InspectContext): string[] =>
   clusterKey === null || isVerified(envelope, clusterKey)
     ? []
-    : ['its verifier is not the one that this cluster key makes'];
+    : ['its verifier does not match this cluster key'];
 
 const requestText = (call: Call): string => {
   const names = call.steps.map(({ step }) => step).filter((step) => step !== 'sequence');
@@ -110,7 +110,7 @@ const programFact = ({ rpcVersion, program, version, procedure }: Call): Fact =>
   const what = procedure === PROCEDURE_STEPS ? 'steps' : procedure === PROCEDURE_NULL ? 'null' : '';
   return fact(
     'program',
-    `${isOurs ? 'flockstep calls' : `0x${program.toString(16)}, none that is known`}, version ${version}, ` +
+    `${isOurs ? 'flockstep calls' : `0x${program.toString(16)}, unknown`}, version ${version}, ` +
       `procedure ${procedure}${what === '' ? '' : ` (${what})`}, rpc version ${rpcVersion}`,
   );
 };
@@ -242,7 +242,7 @@ const announcedBy = (
 
 /** Describes one piece of mail that a register frame announces or carries. */
 const announcementFact = (announced: Announcement | null, context: InspectContext): Fact => {
-  if (announced === null) return fact('rings', 'nobody: the bell is malformed');
+  if (announced === null) return fact('rings', 'nobody: the announcement is malformed');
   const { peer, kind, name, text } = announced;
   const head = `${peer}: ${kind} ${name}`;
   if (text === null) return fact('rings', `${head}, in a file`);
@@ -273,6 +273,6 @@ export const announcementFacts = (
     ...pairs.slice(0, ENTRIES_SHOWN).map(([from, to]) => fact('names', `rank ${from} calls ${to}`)),
     moreFact(pairs.length, ENTRIES_SHOWN, 'callers'),
     ...announced.slice(0, ENTRIES_SHOWN).map((each) => announcementFact(each, context)),
-    moreFact(announced.length, ENTRIES_SHOWN, 'bells'),
+    moreFact(announced.length, ENTRIES_SHOWN, 'announcements'),
   ];
 };
