@@ -6,7 +6,8 @@ from collections.abc import Callable
 from typing import Any
 
 from .constants import ERR_KEYVAL, KEYVAL_INVALID
-from .errors import MpiError, Refusing
+from .errors import MpiError
+from .handle import Handle
 
 _Callback = Callable[[Any, int, Any], Any]
 # The lower numbers are the predefined keys of communicators and windows.
@@ -15,7 +16,7 @@ _numbers = itertools.count(12)
 _callbacks: dict[int, tuple[_Callback | bool | None, _Callback | None]] = {}
 
 
-class Attributes(Refusing):
+class Attributes(Handle):
     def _attributes(self) -> dict[int, Any]:
         """The values that all handles of the object share. It raises for a null handle."""
         raise NotImplementedError

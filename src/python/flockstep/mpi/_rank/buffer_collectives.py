@@ -7,7 +7,7 @@ from typing import Any
 
 from . import buffer_steps as steps
 from .buffers import blocks_of, typed_vector_of, vector_of
-from .handle import Handle
+from .context import CommHandle
 from .persistent import collective
 from .requests import Request, request_for
 from .rounds import Steps, run
@@ -17,13 +17,13 @@ from .world import world
 def methods_for(
     name: str, steps_of: Callable[..., Steps[None]]
 ) -> tuple[Callable[..., None], Callable[..., Request], Callable[..., Request]]:
-    def blocking(self: Handle, *arguments: Any, **named: Any) -> None:
+    def blocking(self: CommHandle, *arguments: Any, **named: Any) -> None:
         run(steps_of(self._context, *arguments, **named))
 
-    def nonblocking(self: Handle, *arguments: Any, **named: Any) -> Request:
+    def nonblocking(self: CommHandle, *arguments: Any, **named: Any) -> Request:
         return request_for(world.engine().start(steps_of(self._context, *arguments, **named)))
 
-    def persistent(self: Handle, *arguments: Any, **named: Any) -> Request:
+    def persistent(self: CommHandle, *arguments: Any, **named: Any) -> Request:
         return collective(self._context, steps_of, arguments, named)
 
     names = (name, f"I{name.lower()}", f"{name}_init")
@@ -34,7 +34,7 @@ def methods_for(
     return blocking, nonblocking, persistent
 
 
-class BufferCollectives(Handle):
+class BufferCollectives(CommHandle):
     Barrier, Ibarrier, Barrier_init = methods_for("Barrier", steps.barrier)
     Bcast, Ibcast, Bcast_init = methods_for("Bcast", steps.bcast)
     Gather, Igather, Gather_init = methods_for("Gather", partial(steps.gather, blocks_of))

@@ -14,7 +14,7 @@ from .buffers import Buffer, blocks_of, buffer_of, check_same_datatype, is_in_pl
 from .constants import ERR_COUNT
 from .context import Context
 from .datatypes import Datatype, code_of
-from .errors import MpiError
+from .errors import MpiError, expect
 from .integers import integers_of
 from .operations import SUM, Op
 from .rounds import Fold, Round, Steps
@@ -88,9 +88,7 @@ def _reduction(
     context: Context, kind: str, op: Op, datatype: Datatype, root: int = 0
 ) -> tuple[Round, Fold]:
     """Ranks that differ in the operation or the datatype never match."""
-    if not isinstance(op, Op):
-        raise TypeError(f"expecting an Op, got {type(op).__name__}")
-    fold = op.fold_for(datatype)
+    fold = expect(Op, op).fold_for(datatype)
     return Round(context, kind, root, f"{op!r} of the type code {code_of(datatype)}"), fold
 
 

@@ -7,7 +7,7 @@ from typing import Any
 
 from .._frames import Bytes
 from .constants import ERR_TRUNCATE
-from .datatypes import BY_CODE, BYTE, Datatype, code_of, definition_of, handle_of
+from .datatypes import BY_CODE, BYTE, Datatype, code_of, definition_of
 from .errors import MpiError
 from .exporters import BOTTOM, IN_PLACE, bytes_of, flattened, view_of
 from .integers import integer_of, integers_of
@@ -42,7 +42,7 @@ class Buffer:
 
     @property
     def datatype(self) -> Datatype:
-        return handle_of(self._definition)
+        return Datatype._for(self._definition)
 
     def location(self) -> tuple[memoryview, Layout, int]:
         """Where the elements lie: the memory, their layout and its origin."""

@@ -31,7 +31,7 @@ from .buffers import Buffer, buffer_of
 from .communicators import Cartcomm, Comm, Intracomm, Topocomm
 from .constants import ANY_TAG, PROC_NULL
 from .context import Context
-from .datatypes import BYTE, Datatype, code_of, definition_of, handle_of
+from .datatypes import BYTE, Datatype, code_of, definition_of
 from .definitions import Definition, Derived
 from .engine import Engine, Task
 from .errors import MpiError
@@ -163,7 +163,7 @@ def _require_commit(datatype: Datatype) -> None:
 def _pattern_of(definition: Definition) -> list[_Run]:
     """The type signature is a repetition of these runs."""
     if not isinstance(definition, Derived):
-        name, codes = definition.symbol, code_of(handle_of(definition))
+        name, codes = definition.symbol, code_of(Datatype._for(definition))
         if name in ("BYTE", "PACKED"):
             return [(name, "", 1)]
         return [(name, code, Datatype.fromcode(code).size) for code in codes]

@@ -17,7 +17,7 @@ from .constants import (
     UNDEFINED,
 )
 from .context import SELF_CONTEXT, TAG_MAX, WORLD_CONTEXT, Context
-from .errors import MpiError, Unsupported
+from .errors import MpiError, Unsupported, expect
 from .groups import Group, group_of, members_of
 from .integers import integer_of, integers_of
 from .matching import Operation
@@ -35,23 +35,10 @@ from .world import world
 class Comm(Messages, PersistentMessages, ObjectCollectives, BufferCollectives, Attributes):
     def __new__(cls, comm: Comm | None = None, *_: Any, **__: Any) -> Comm:
         """As in mpi4py, a subclass gets its communicator without calling `__init__`."""
-        if not isinstance(comm, (Comm, type(None))):
-            raise TypeError(f"expecting a Comm, got {type(comm).__name__}")
-        self = super().__new__(cls)
-        self._shared = None if comm is None else comm._shared
-        return self
+        return cls._for(None if comm is None else expect(Comm, comm)._shared)
 
     def __init__(self, comm: Comm | None = None) -> None:
         pass
-
-    def __bool__(self) -> bool:
-        return self._shared is not None
-
-    def __eq__(self, other: object) -> bool:
-        return isinstance(other, Comm) and self._shared is other._shared
-
-    def __hash__(self) -> int:
-        return hash(self._shared)
 
     def __reduce__(self) -> tuple[Any, ...]:
         for name, predefined in PREDEFINED.items():
@@ -60,10 +47,10 @@ class Comm(Messages, PersistentMessages, ObjectCollectives, BufferCollectives, A
         raise ValueError("cannot serialize a communicator that is not predefined")
 
     def __copy__(self) -> Comm:
-        return self._like(self._shared)
+        return self._for(self._shared)
 
     def __deepcopy__(self, _memo: object) -> Comm:
-        return self._like(self._shared)
+        return self._for(self._shared)
 
     def Get_rank(self) -> int:
         return self._context.rank
@@ -90,9 +77,9 @@ class Comm(Messages, PersistentMessages, ObjectCollectives, BufferCollectives, A
         return UNDEFINED if self._context.grid is None else constants.CART
 
     def Get_info(self) -> Any:
-        from .info import info_of
+        from .info import Info
 
-        return info_of(self._context.hints)
+        return Info.Create(self._context.hints)
 
     def Set_info(self, info: object) -> None:
         from .info import hints_of
@@ -142,7 +129,8 @@ class Comm(Messages, PersistentMessages, ObjectCollectives, BufferCollectives, A
         os._exit(status)
 
     def Dup(self, info: object = None) -> Comm:
-        duplicate = self._like(self._context.duplicate())
+        """As in mpi4py, only a duplicate keeps the class that a program has derived."""
+        duplicate = self._for(self._context.duplicate())
         if info:
             Comm.Set_info(duplicate, info)
         self._copy_attributes(duplicate)
@@ -155,12 +143,12 @@ class Comm(Messages, PersistentMessages, ObjectCollectives, BufferCollectives, A
     Idup_with_info = Idup
 
     def Create(self, group: Group) -> Comm:
-        return _plain(self._context.derive(None, self._checked(group)))
+        return Intracomm._for(self._context.derive(None, self._checked(group)))
 
     def Create_group(self, group: Group, tag: int = 0) -> Comm:
         """Only the group's members call it, so it is counted apart from the other derivations."""
         members = self._checked(group)
-        return _plain(self._context.derive((integer_of(tag), members), members))
+        return Intracomm._for(self._context.derive((integer_of(tag), members), members))
 
     def Split(self, color: int = 0, key: int = 0) -> Comm:
         color = integer_of(color)
@@ -189,18 +177,13 @@ class Comm(Messages, PersistentMessages, ObjectCollectives, BufferCollectives, A
         given = [json.loads(bytes(each)) for each in run(Round(context, "Split").allgather(own))]
         ranks = [rank for rank, each in enumerate(given) if color is not None and each[0] == color]
         ranks.sort(key=lambda rank: int(given[rank][1]))
-        return _plain(context.derive(None, tuple(context.members[rank] for rank in ranks)))
+        return Intracomm._for(context.derive(None, tuple(context.members[rank] for rank in ranks)))
 
     def _checked(self, group: Group) -> tuple[int, ...]:
         members = members_of(group)
         if not set(members) <= set(self._context.members):
             raise MpiError(ERR_GROUP, "the group has ranks that are not in the communicator")
         return members
-
-    def _like(self, context: Context | None) -> Comm:
-        comm = Comm.__new__(type(self))
-        comm._shared = context
-        return comm
 
 
 class Intracomm(Comm):
@@ -277,12 +260,7 @@ def _cartesian(parent: Context, members: tuple[int, ...], grid: Grid) -> Comm:
     context = parent.derive(None, members)
     if context is not None:
         context.grid = grid
-    return Cartcomm()._like(context)
-
-
-def _plain(context: Context | None) -> Comm:
-    """As in mpi4py, only a duplicate keeps the class that a program has derived."""
-    return Intracomm()._like(context)
+    return Cartcomm._for(context)
 
 
 def _predefined(name: str) -> Comm:
@@ -290,6 +268,8 @@ def _predefined(name: str) -> Comm:
 
 
 COMM_NULL = Comm()
-COMM_SELF = _plain(Context(SELF_CONTEXT, (world.rank,), "MPI_COMM_SELF"))
-COMM_WORLD = _plain(Context(WORLD_CONTEXT, tuple(range(world.blocks.ranks)), "MPI_COMM_WORLD"))
+COMM_SELF = Intracomm._for(Context(SELF_CONTEXT, (world.rank,), "MPI_COMM_SELF"))
+COMM_WORLD = Intracomm._for(
+    Context(WORLD_CONTEXT, tuple(range(world.blocks.ranks)), "MPI_COMM_WORLD")
+)
 PREDEFINED = {"COMM_NULL": COMM_NULL, "COMM_SELF": COMM_SELF, "COMM_WORLD": COMM_WORLD}

@@ -9,8 +9,9 @@ from typing import Any
 
 from .._frames import Bytes
 from .cartesian import Grid
-from .constants import ANY_SOURCE, ANY_TAG, ERR_RANK, ERR_ROOT, ERR_TAG, PROC_NULL
+from .constants import ANY_SOURCE, ANY_TAG, ERR_COMM, ERR_RANK, ERR_ROOT, ERR_TAG, PROC_NULL
 from .errors import MpiError
+from .handle import Handle
 from .integers import integer_of
 from .matching import Message, Operation, Receive
 from .world import world
@@ -91,6 +92,17 @@ class Context:
         if not 0 <= rank < self.size and rank not in special:
             raise MpiError(error_class, f"invalid rank {rank} for a group of size {self.size}")
         return rank
+
+
+class CommHandle(Handle):
+    """The base of the classes that make up `MPI.Comm`."""
+
+    _NULL_ERROR = ERR_COMM, "the communicator is COMM_NULL, or was freed"
+
+    @property
+    def _context(self) -> Context:
+        context: Context = self._require()
+        return context
 
 
 def posted(receive: Receive) -> Receive:

@@ -15,7 +15,7 @@ from .constants import (
 )
 from .datatype_decoding import _rebuilt, character_of, numbers_of, string_of
 from .definitions import Definition, Derived, Predefined
-from .errors import MpiError
+from .errors import MpiError, expect
 from .integers import integer_of, integers_of
 from .layouts import Layout, joined
 from .packing import pack, unpack
@@ -56,25 +56,14 @@ _SAME_CODES = str.maketrans("lL", "qQ" if struct.calcsize("l") == 8 else "lL")
 
 
 class Datatype(Attributes):
-    _definition: Definition | None = None
+    _NULL_ERROR = ERR_TYPE, "the datatype is DATATYPE_NULL, or was freed"
 
     def __new__(cls, datatype: Datatype | None = None, *_: Any, **__: Any) -> Datatype:
         """As in mpi4py, a subclass gets its datatype without calling `__init__`."""
-        self = super().__new__(cls)
-        self._definition = None if datatype is None else _checked(datatype)._definition
-        return self
+        return cls._for(None if datatype is None else expect(Datatype, datatype)._shared)
 
     def __init__(self, datatype: Datatype | None = None) -> None:
         pass
-
-    def __bool__(self) -> bool:
-        return self._definition is not None
-
-    def __eq__(self, other: object) -> bool:
-        return isinstance(other, Datatype) and self._definition is other._definition
-
-    def __hash__(self) -> int:
-        return hash(self._definition)
 
     def __repr__(self) -> str:
         symbol = definition_of(self).symbol if self else "DATATYPE_NULL"
@@ -89,7 +78,7 @@ class Datatype(Attributes):
         if definition_of(self).symbol:
             raise MpiError(ERR_TYPE, "a predefined datatype cannot be freed")
         self._delete_attributes()
-        self._definition = None
+        self._shared = None
 
     def free(self) -> None:
         if not self.is_predefined:
@@ -163,7 +152,7 @@ class Datatype(Attributes):
         members = list(zip(counts, definitions))
         layout = joined(zip(shifts, (each.layout().repeated(count) for count, each in members)))
         arguments = {"blocklengths": counts, "displacements": shifts}
-        return handle_of(Derived("STRUCT", arguments, layout, members), cls)
+        return cls._for(Derived("STRUCT", arguments, layout, members))
 
     def Create_resized(self, lb: int, extent: int) -> Datatype:
         lb, extent = integer_of(lb), integer_of(extent)
@@ -229,9 +218,9 @@ class Datatype(Attributes):
         return (_named, (symbol,)) if self is original else (Datatype, (original,))
 
     def tocode(self) -> str:
-        if character_of(self._definition) in ("", "V"):
+        if character_of(self._shared) in ("", "V"):
             raise ValueError(f"cannot map {self!r} to a type code")
-        return character_of(self._definition)
+        return character_of(self._shared)
 
     @staticmethod
     def fromcode(code: str) -> Datatype:
@@ -248,8 +237,8 @@ class Datatype(Attributes):
 
     envelope, contents = property(Get_envelope), property(Get_contents)
     combiner = property(lambda self: self.envelope[-1])
-    typechar = property(lambda self: character_of(self._definition))
-    typestr = property(lambda self: string_of(self._definition))
+    typechar = property(lambda self: character_of(self._shared))
+    typestr = property(lambda self: string_of(self._shared))
 
     def Pack(self, inbuf: object, outbuf: object, position: int, comm: object) -> int:
         return pack(layout_of(self), inbuf, outbuf, integer_of(position))
@@ -264,23 +253,9 @@ class Datatype(Attributes):
         return definition_of(self).attributes
 
 
-def _checked(datatype: object) -> Datatype:
-    if not isinstance(datatype, Datatype):
-        raise TypeError(f"expecting a Datatype, got {type(datatype).__name__}")
-    return datatype
-
-
 def definition_of(datatype: Datatype) -> Definition:
-    definition = _checked(datatype)._definition
-    if definition is None:
-        raise MpiError(ERR_TYPE, "the datatype is DATATYPE_NULL, or was freed")
+    definition: Definition = expect(Datatype, datatype)._require()
     return definition
-
-
-def handle_of(definition: Definition, kind: type[Datatype] = Datatype) -> Datatype:
-    datatype = Datatype.__new__(kind)
-    datatype._definition = definition
-    return datatype
 
 
 def layout_of(datatype: Datatype) -> Layout:
@@ -301,7 +276,7 @@ def code_of(datatype: Datatype) -> str:
 def _derive(old: Datatype, combiner: str, layout: Layout, **arguments: Any) -> Datatype:
     member = definition_of(old)
     count = layout.size // member.size if member.size else 0
-    return handle_of(Derived(combiner, arguments, layout, [(count, member)]), type(old))
+    return old._for(Derived(combiner, arguments, layout, [(count, member)]))
 
 
 def _vector(
@@ -345,7 +320,8 @@ def _own_handle(member: Definition) -> Datatype:
     """The program frees a derived member, which must not delete the original's attributes."""
     if not isinstance(member, Derived):
         return DATATYPES[member.symbol]
-    return handle_of(Derived(member.combiner, member.arguments, member.layout(), member.members))
+    own = Derived(member.combiner, member.arguments, member.layout(), member.members)
+    return Datatype._for(own)
 
 
 def _named(name: str) -> Datatype:
@@ -358,7 +334,7 @@ DATATYPES = dict.fromkeys(_NULL_NAMES.split(), Datatype())
 BY_CODE: dict[str, Datatype] = {}
 for _code, _names in _NAMES_BY_CODE.items():
     for _aliases in (each.split("=") for each in _names.split()):
-        DATATYPES.update(dict.fromkeys(_aliases, handle_of(Predefined(_aliases[0], _code))))
+        DATATYPES.update(dict.fromkeys(_aliases, Datatype._for(Predefined(_aliases[0], _code))))
         BY_CODE.setdefault(_code, DATATYPES[_aliases[0]])
 BYTE = DATATYPES["BYTE"]
 

@@ -1,11 +1,12 @@
 """`MPI.Exception`, and the refusal of what is outside the subset."""
 from __future__ import annotations
 
-from typing import Any
+from typing import Any, TypeVar
 
 from . import constants
 from .constants import ERR_UNKNOWN, ERR_UNSUPPORTED_OPERATION, SUCCESS
 
+_T = TypeVar("_T")
 _NAMES = {number: name for name, number in vars(constants).items() if name.startswith("ERR_")}
 
 
@@ -53,6 +54,13 @@ class MpiError(RuntimeError):
 
 MpiError.__name__ = MpiError.__qualname__ = "Exception"
 MpiError.__module__ = "mpi4py.MPI"
+
+
+def expect(kind: type[_T], given: object) -> _T:
+    if not isinstance(given, kind):
+        article = "an" if kind.__name__[0] in "AEIOU" else "a"
+        raise TypeError(f"expecting {article} {kind.__name__}, got {type(given).__name__}")
+    return given
 
 
 def refusal_text(feature: str, advice: str = "") -> str:

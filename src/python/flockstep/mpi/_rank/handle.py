@@ -1,20 +1,39 @@
-"""The base of the classes that make up `MPI.Comm`."""
+"""The base class of communicators, datatypes, infos, windows and files."""
 from __future__ import annotations
 
-from .constants import ERR_COMM
-from .context import Context
+from typing import Any, TypeVar
+
 from .errors import MpiError, Refusing
+
+_H = TypeVar("_H", bound="Handle")
 
 
 class Handle(Refusing):
-    # None for COMM_NULL.
-    _shared: Context | None = None
+    """Refers to a state that its copies share, or to None if it is a null handle."""
 
-    @property
-    def _context(self) -> Context:
-        return self._require()
+    # What a null handle raises. It also tells the kinds of handles apart.
+    _NULL_ERROR: tuple[int, str]
+    _shared: Any = None
 
-    def _require(self) -> Context:
+    @classmethod
+    def _for(cls: type[_H], shared: object) -> _H:
+        """Bypasses the constructor, which a program's subclass may have replaced."""
+        handle = object.__new__(cls)
+        handle._shared = shared
+        return handle
+
+    def __bool__(self) -> bool:
+        return self._shared is not None
+
+    def __eq__(self, other: object) -> bool:
+        if not isinstance(other, Handle):
+            return False
+        return other._NULL_ERROR == self._NULL_ERROR and other._shared is self._shared
+
+    def __hash__(self) -> int:
+        return hash(self._shared)
+
+    def _require(self) -> Any:
         if self._shared is None:
-            raise MpiError(ERR_COMM, "the communicator is COMM_NULL, or was freed")
+            raise MpiError(*self._NULL_ERROR)
         return self._shared

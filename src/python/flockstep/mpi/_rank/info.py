@@ -3,40 +3,34 @@ from __future__ import annotations
 
 import os
 import sys
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from typing import Any
 
 from .constants import ERR_ARG, ERR_INFO, ERR_INFO_KEY, ERR_INFO_NOKEY
-from .errors import MpiError, Refusing
+from .errors import MpiError, expect
+from .handle import Handle
 from .world import world
 
 
-class Info(Refusing):
+class Info(Handle):
     """As a mapping, INFO_NULL is empty and cannot be changed."""
 
-    _hints: dict[str, str] | None
+    _NULL_ERROR = ERR_INFO, "the info is INFO_NULL, or was freed"
+    _require: Callable[[], dict[str, str]]
+    __hash__ = None  # type: ignore[assignment]
 
     def __new__(cls, info: Info | None = None) -> Info:
-        self = super().__new__(cls)
-        self._hints = None if info is None else _checked(info)._hints
-        return self
-
-    def __bool__(self) -> bool:
-        return self._hints is not None
-
-    def __eq__(self, other: object) -> bool:
-        return isinstance(other, Info) and self._hints is other._hints
+        return cls._for(None if info is None else expect(Info, info)._shared)
 
     def __reduce__(self) -> str | tuple[Any, ...]:
         for name, predefined in (("INFO_NULL", INFO_NULL), ("INFO_ENV", INFO_ENV)):
             if self == predefined:
                 return name if self is predefined else (type(self), (predefined,))
-        return type(self).Create, (self._hints,)
+        return type(self).Create, (self._shared,)
 
     @classmethod
     def Create(cls, items: Any = None) -> Info:
-        info = Info.__new__(cls)
-        info._hints = {}
+        info = cls._for({})
         info.update(() if items is None else items)
         return info
 
@@ -56,11 +50,11 @@ class Info(Refusing):
         self._require()
         if self is INFO_ENV:
             raise MpiError(ERR_INFO, "INFO_ENV cannot be freed")
-        self._hints = None
+        self._shared = None
 
     def free(self) -> None:
         if self is not INFO_ENV:
-            self._hints = None
+            self._shared = None
 
     def Dup(self) -> Info:
         return self.Create(self._require())
@@ -131,26 +125,11 @@ class Info(Refusing):
         self._mapping().clear()
 
     def _mapping(self) -> dict[str, str]:
-        return self._hints or {}
-
-    def _require(self) -> dict[str, str]:
-        if self._hints is None:
-            raise MpiError(ERR_INFO, "the info is INFO_NULL, or was freed")
-        return self._hints
-
-
-def info_of(hints: Mapping[str, str]) -> Info:
-    return Info.Create(hints)
+        return self._shared or {}
 
 
 def hints_of(info: object) -> dict[str, str]:
-    return {} if info is None else dict(_checked(info).items())
-
-
-def _checked(info: object) -> Info:
-    if not isinstance(info, Info):
-        raise TypeError(f"expecting an Info, got {type(info).__name__}")
-    return info
+    return {} if info is None else dict(expect(Info, info).items())
 
 
 def _text_of(given: object) -> str:

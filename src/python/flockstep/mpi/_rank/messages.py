@@ -8,9 +8,8 @@ from typing import Any
 
 from .buffers import Buffer, buffer_of
 from .constants import ANY_SOURCE, ANY_TAG, ERR_REQUEST, PROC_NULL
-from .context import NO_MESSAGE, Context, posted
+from .context import NO_MESSAGE, CommHandle, Context, posted
 from .errors import MpiError, Refusing
-from .handle import Handle
 from .matching import Message as Arrived
 from .matching import Receive
 from .pickling import dumped, loaded
@@ -102,7 +101,7 @@ MESSAGE_NULL = Message()
 MESSAGE_NO_PROC = _message_for(NO_MESSAGE)
 
 
-class Messages(Handle):
+class Messages(CommHandle):
     """Its public methods never call each other through `self`: a subclass may replace one."""
 
     def Send(self, buf: object, dest: int, tag: int = 0) -> None:

@@ -9,8 +9,7 @@ from .._frames import Bytes
 from .buffer_collectives import methods_for
 from .buffer_steps import Parts, into_each
 from .buffers import blocks_of, buffer_of, typed_vector_of, vector_of
-from .context import Context, posted
-from .handle import Handle
+from .context import CommHandle, Context, posted
 from .matching import Receive
 from .pickling import dumped, loaded
 from .rounds import Steps, run
@@ -49,7 +48,7 @@ def _alltoall(parts_of: Parts, context: Context, sendbuf: object, recvbuf: objec
     return into_each(targets, _exchange(context, [source.read() for source in sources]))
 
 
-class NeighborCollectives(Handle):
+class NeighborCollectives(CommHandle):
     inedges = outedges = property(lambda self: _neighbors(self._context))
     indegree = outdegree = property(lambda self: len(self.inedges))
     inoutedges = property(lambda self: (self.inedges, self.outedges))

@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterable, Sequence
 from typing import Any
 
 from .._frames import Bytes
-from .handle import Handle
+from .context import CommHandle
 from .operations import SUM
 from .pickling import dumped, loaded
 from .rounds import Fold, Round, run
@@ -21,7 +21,7 @@ def _fold_with(op: _Reducer) -> Fold:
     return fold
 
 
-class ObjectCollectives(Handle):
+class ObjectCollectives(CommHandle):
     def barrier(self) -> None:
         run(Round(self._context, "barrier").barrier())
 

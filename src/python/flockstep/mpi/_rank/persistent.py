@@ -5,10 +5,9 @@ from collections.abc import Callable, Iterable, Sequence
 from typing import Any
 
 from .constants import ANY_SOURCE, ANY_TAG, ERR_REQUEST
-from .context import Context, posted
+from .context import CommHandle, Context, posted
 from .datatypes import Datatype
 from .errors import MpiError
-from .handle import Handle
 from .matching import Operation
 from .messages import buffer_for, wanted_into
 from .operations import Op
@@ -31,7 +30,7 @@ class Prequest(Request):
             Prequest.Start(request)
 
 
-class PersistentMessages(Handle):
+class PersistentMessages(CommHandle):
     def Send_init(self, buf: object, dest: int, tag: int = 0) -> Request:
         return _sending(self._context, buf, dest, tag, is_synchronous=False)
 

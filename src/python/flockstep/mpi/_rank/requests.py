@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator, Sequence
 from typing import Any, Optional
 
 from .constants import ERR_REQUEST, UNDEFINED
-from .errors import MpiError, Refusing
+from .errors import MpiError, Refusing, expect
 from .matching import Operation, Receive
 from .pickling import loaded
 from .status import Status, describe
@@ -31,10 +31,8 @@ class Request(Refusing):
     _start: Callable[[], Operation] | None = None
 
     def __new__(cls, request: Request | None = None) -> Request:
-        if not isinstance(request, (Request, type(None))):
-            raise TypeError(f"expecting a Request, got {type(request).__name__}")
         self = super().__new__(cls)
-        vars(self).update({} if request is None else vars(request))
+        vars(self).update({} if request is None else vars(expect(Request, request)))
         return self
 
     def __bool__(self) -> bool:

@@ -5,9 +5,10 @@ from typing import Any, Generic, TypeVar
 
 from .communicators import COMM_SELF, Comm
 from .context import Context
-from .errors import MpiError, Refusing
+from .errors import MpiError
 from .groups import Group, group_of
-from .info import Info, hints_of, info_of
+from .handle import Handle
+from .info import Info, hints_of
 from .refused import Errhandler
 from .rounds import Round, run
 
@@ -16,9 +17,7 @@ def private_context(comm: Comm) -> Context:
     """A context with the communicator's ranks, whose messages the program cannot receive."""
     if not isinstance(comm, Comm):
         raise TypeError(f"expecting an Intracomm, got {type(comm).__name__}")
-    context = comm._context.derive(None, comm._context.members)
-    assert context is not None
-    return context
+    return comm._context.duplicate()
 
 
 class Resource:
@@ -33,9 +32,8 @@ _R = TypeVar("_R", bound=Resource)
 _H = TypeVar("_H", bound="ResourceHandle[Any]")
 
 
-class ResourceHandle(Refusing, Generic[_R]):
-    _NULL_ERROR: tuple[int, str]
-    _shared: _R | None = None
+class ResourceHandle(Handle, Generic[_R]):
+    _shared: _R | None
 
     def __new__(cls: type[_H], handle: _H | None = None, *_: Any, **__: Any) -> _H:
         """As in mpi4py, a subclass gets its resource without calling `__init__`."""
@@ -46,23 +44,6 @@ class ResourceHandle(Refusing, Generic[_R]):
             self._shared = handle._shared
         return self
 
-    @classmethod
-    def _for(cls: type[_H], resource: Resource | None) -> _H:
-        handle = ResourceHandle.__new__(cls)
-        handle._shared = resource
-        return handle
-
-    def __bool__(self) -> bool:
-        return self._shared is not None
-
-    def __eq__(self, other: object) -> bool:
-        if not isinstance(other, ResourceHandle):
-            return False
-        return other._NULL_ERROR == self._NULL_ERROR and other._shared is self._shared
-
-    def __hash__(self) -> int:
-        return hash(self._shared)
-
     def __reduce__(self) -> tuple[Any, ...]:
         if self:
             raise ValueError(f"cannot serialize a {type(self).__name__}")
@@ -72,7 +53,7 @@ class ResourceHandle(Refusing, Generic[_R]):
         return group_of(self._require().context.members)
 
     def Get_info(self) -> Info:
-        return info_of(self._require().hints)
+        return Info.Create(self._require().hints)
 
     def Set_info(self, info: Info) -> None:
         """Hints are kept, and have no effect."""

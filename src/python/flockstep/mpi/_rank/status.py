@@ -3,19 +3,17 @@ from __future__ import annotations
 
 from .constants import ANY_SOURCE, ANY_TAG, SUCCESS, UNDEFINED
 from .datatypes import BYTE, Datatype, definition_of
-from .errors import Refusing
+from .errors import Refusing, expect
 from .matching import Operation
 
 
 class Status(Refusing):
     def __init__(self, status: Status | None = None) -> None:
-        if not isinstance(status, (Status, type(None))):
-            raise TypeError(f"expecting a Status, got {type(status).__name__}")
         self.source, self.tag, self.error = ANY_SOURCE, ANY_TAG, SUCCESS
         # In bytes.
         self.count = 0
         self.cancelled = False
-        vars(self).update({} if status is None else vars(status))
+        vars(self).update({} if status is None else vars(expect(Status, status)))
 
     def __eq__(self, other: object) -> bool:
         return isinstance(other, Status) and vars(self) == vars(other)
