@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 from ..._flockstep_error import FlockstepError
 from ..._member.task_limits import with_task_limit
-from .._rank.handover import die_with_master
+from .._rank.handover import kill_on_close
 from .._rank.variables import Assignment
 
 # What a rank reads before the first frame.
@@ -141,5 +141,5 @@ def _detach(inherited: Pipes) -> Pipes:
     )
     for descriptor in inherited:
         os.close(descriptor)
-    die_with_master(lifeline)
+    kill_on_close(lifeline, -os.getpgrp())
     return Pipes(from_rank, 1, 2, to_rank, lifeline)

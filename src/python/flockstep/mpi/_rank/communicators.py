@@ -13,7 +13,7 @@ from .attributes import Attributes
 from .buffer_collectives import BufferCollectives
 from .cartesian import Grid, grid_for
 from .constants import (
-    COMM_TYPE_SHARED, CONGRUENT, ERR_ARG, ERR_COMM, ERR_DIMS, ERR_GROUP, ERR_RANK, IDENT, PROC_NULL,
+    COMM_TYPE_SHARED, CONGRUENT, ERR_ARG, ERR_COMM, ERR_DIMS, ERR_GROUP, IDENT, PROC_NULL,
     UNDEFINED,
 )
 from .context import SELF_CONTEXT, TAG_MAX, WORLD_CONTEXT, Context
@@ -235,7 +235,7 @@ class Cartcomm(Topocomm):
         return rank
 
     def Get_coords(self, rank: int) -> list[int]:
-        return self._grid.coordinates_of(self._context.checked_rank(rank, ERR_RANK))
+        return self._grid.coordinates_of(self._context.checked_rank(rank))
 
     def Shift(self, direction: int, disp: int) -> tuple[int, int]:
         grid, rank = self._grid, self._context.rank

@@ -87,7 +87,7 @@ class Context:
     def checked_root(self, root: int) -> int:
         return self.checked_rank(root, ERR_ROOT)
 
-    def checked_rank(self, given: int, error_class: int, *special: int) -> int:
+    def checked_rank(self, given: int, error_class: int = ERR_RANK, *special: int) -> int:
         rank = integer_of(given)
         if not 0 <= rank < self.size and rank not in special:
             raise MpiError(error_class, f"invalid rank {rank} for a group of size {self.size}")

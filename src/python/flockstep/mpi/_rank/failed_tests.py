@@ -12,6 +12,8 @@ import types
 from collections.abc import Iterator
 from typing import Any
 
+from ..._flockstep_error import without_middle
+
 # The latest failures are the likely cause of a hang.
 _FAILURES_MAX = 3
 _CHARACTERS_MAX = 8000
@@ -30,7 +32,7 @@ def recent_failures() -> list[str]:
     if isinstance(error, AssertionError):
         failures.append(_text_of(error))
     latest = list(dict.fromkeys(failures))[-_FAILURES_MAX:]
-    return [_shortened(text.rstrip()) for text in latest]
+    return [without_middle(text.rstrip(), _CHARACTERS_MAX) for text in latest]
 
 
 def _known_in(frame: types.FrameType) -> Iterator[str]:
@@ -65,8 +67,3 @@ def _exception_in_flight(thread: int) -> object:
 
 def _text_of(error: BaseException) -> str:
     return "".join(traceback.format_exception(type(error), error, error.__traceback__))
-
-
-def _shortened(text: str) -> str:
-    half = _CHARACTERS_MAX // 2
-    return text if len(text) <= _CHARACTERS_MAX else f"{text[:half]}\n[...]\n{text[-half:]}"

@@ -43,13 +43,13 @@ def take() -> Pipe | None:
     # A wrapper such as `timeout` leaves the process group that the master ends.
     if os.getpgrp() != leader:
         with contextlib.suppress(OSError):
-            die_with_master(os.open(f"/proc/self/fd/{lifeline}", os.O_RDONLY))
+            kill_on_close(os.open(f"/proc/self/fd/{lifeline}", os.O_RDONLY), -os.getpgrp())
     return Pipe(incoming, outgoing)
 
 
-def die_with_master(lifeline: int) -> None:
-    """When the master's end of this pipe closes, the kernel kills this process group."""
-    fcntl.fcntl(lifeline, fcntl.F_SETOWN, -os.getpgrp())
+def kill_on_close(lifeline: int, pid: int) -> None:
+    """When the other end of this pipe closes, the kernel kills `pid`, or the group `-pid`."""
+    fcntl.fcntl(lifeline, fcntl.F_SETOWN, pid)
     fcntl.fcntl(lifeline, _F_SETSIG, signal.SIGKILL)
     fcntl.fcntl(lifeline, fcntl.F_SETFL, os.O_ASYNC)
 

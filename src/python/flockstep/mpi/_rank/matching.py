@@ -97,13 +97,14 @@ class Receive(Operation):
         self._target = memoryview(bytearray())
 
     def _complete(self, message: Message) -> None:
-        try:
-            if self._target is not None:
-                _check_room(self._target, message.size)
-            elif self.unpack is not None:
+        if self._target is not None and message.size > len(self._target):
+            text = f"received {message.size} bytes for a buffer of {len(self._target)}"
+            self.error = MpiError(ERR_TRUNCATE, text)
+        elif self._target is None and self.unpack is not None:
+            try:
                 self.unpack(message.data)
-        except MpiError as error:
-            self.error = error
+            except MpiError as error:
+                self.error = error
         self._target = self.unpack = None
         # This comes last, because another thread may see it without the engine's lock.
         self.is_done = True
@@ -120,19 +121,8 @@ def is_collective(context: int) -> bool:
     return context % 2 == 1
 
 
-def fill(target: memoryview, data: memoryview | bytes) -> None:
-    """Short data leave the rest untouched."""
-    _copy_what_fits(target, data)
-    _check_room(target, len(data))
-
-
-def _copy_what_fits(target: memoryview, data: memoryview | bytes) -> None:
+def _copy_what_fits(target: memoryview, data: memoryview) -> None:
     target[:len(data)] = data[:len(target)]
-
-
-def _check_room(target: memoryview, size: int) -> None:
-    if size > len(target):
-        raise MpiError(ERR_TRUNCATE, f"received {size} bytes for a buffer of {len(target)}")
 
 
 class Matcher:

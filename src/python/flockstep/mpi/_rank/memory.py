@@ -5,8 +5,7 @@ import ctypes
 from ctypes import c_char_p, c_int, c_ssize_t, c_uint, c_void_p, py_object
 from typing import Any
 
-from .addresses import address_of as address_of
-from .addresses import memory_at
+from .addresses import address_of, memory_at
 from .exporters import bytes_of
 from .integers import integer_of
 

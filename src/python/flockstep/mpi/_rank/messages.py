@@ -82,8 +82,7 @@ class Message(Refusing):
         arrived = self._arrived
         if arrived is None:
             raise MpiError(ERR_REQUEST, "the message is MESSAGE_NULL")
-        if self is not MESSAGE_NO_PROC:
-            self._arrived = None
+        Message.free(self)
         view, unpack = (None, None) if target is None else (target.view, target.write)
         receive = Receive(arrived.context, arrived.source, arrived.tag, arrived.origin, view)
         receive.unpack = unpack

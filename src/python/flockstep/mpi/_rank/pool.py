@@ -10,6 +10,7 @@ from concurrent.futures import BrokenExecutor, Future
 from dataclasses import dataclass, field
 from typing import Any
 
+from ..._errors import RemoteTraceback
 from .pickling import dumped, loaded
 from .pool_channels import Channel
 from .pool_worker import Task
@@ -41,10 +42,6 @@ class _Call:
     @property
     def pickled_bytes(self) -> int:
         return len(self.task) if isinstance(self.task, bytes) else 0
-
-
-class _RemoteTraceback(Exception):
-    """The cause of an exception that a worker has raised."""
 
 
 class Pool:
@@ -271,7 +268,7 @@ def _outcome_of(answer: bytes) -> tuple[Any, BaseException | None]:
         value, remote_traceback = loaded(answer)
         if remote_traceback is None:
             return value, None
-        value.__cause__ = _RemoteTraceback(f"\n{remote_traceback}")
+        value.__cause__ = RemoteTraceback(f"\n{remote_traceback}")
         return None, value
     except Exception as error:
         return None, error

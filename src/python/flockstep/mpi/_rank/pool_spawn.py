@@ -6,10 +6,8 @@ MPI's Spawn. Each has a socket to the executor.
 from __future__ import annotations
 
 import contextlib
-import fcntl
 import importlib
 import os
-import signal
 import socket
 import subprocess
 import sys
@@ -21,11 +19,10 @@ from typing import Any
 
 from .._shell import MPIEXEC
 from .communicators import COMM_WORLD
+from .handover import kill_on_close
 from .pool_channels import Channel
 from .pool_worker import Main, Worker
 
-# Python names it only from 3.11 on.
-_F_SETSIG = 10
 # How long the workers' master may take to report why one of them has ended.
 _REPORT_SECONDS = 3
 
@@ -127,9 +124,7 @@ def _own_main() -> Main:
 def work(greetings: int, lifeline: int) -> None:
     """The program of each worker."""
     # When the executor's end of this pipe closes, the kernel kills the master, and so its ranks.
-    fcntl.fcntl(lifeline, fcntl.F_SETOWN, os.getppid())
-    fcntl.fcntl(lifeline, _F_SETSIG, signal.SIGKILL)
-    fcntl.fcntl(lifeline, fcntl.F_SETFL, os.O_ASYNC)
+    kill_on_close(lifeline, os.getppid())
     os.close(lifeline)
     importlib.import_module("mpi4py.MPI")
     # A socket that was inherited would stay open in the master when this worker ends.

@@ -15,7 +15,7 @@ from typing import Any, Optional, TypeVar
 
 from .._frames import PIECE_BYTES, Bytes
 from .context import WORLD_CONTEXT, Context
-from .matching import Receive, fill
+from .matching import Receive
 from .world import world
 
 _T = TypeVar("_T")
@@ -59,7 +59,7 @@ def _secured(own: Bytes, target: memoryview | None) -> Bytes:
     """A program may send from memory that the part of another rank is about to overwrite."""
     if target is None or len(own) > len(target):
         return bytes(own)
-    fill(target, memoryview(own))
+    target[:len(own)] = own
     return target[:len(own)]
 
 

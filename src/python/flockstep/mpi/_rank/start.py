@@ -59,7 +59,7 @@ def run_rank(parts: Sequence[Part], blocks: Blocks, pipes: Pipes) -> int:
     streams.reopen()
     handover.offer(pipes.to_rank, pipes.from_rank, pipes.lifeline)
     world.rank, world.blocks = assignment.rank, blocks
-    world.connect(Pipe(pipes.to_rank, pipes.from_rank))
+    world.to_master = Pipe(pipes.to_rank, pipes.from_rank)
     if launch.executable is None:
         join()
     else:

@@ -17,10 +17,10 @@ import importlib
 import signal
 import sys
 import types
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from typing import Any
 
-from .finalizers import finalizers_of, objects_with_finalizers
+from .errors import Refusing
 
 # The packages that this one imports within functions, or names in its pickles.
 _NEEDED_PACKAGES = ("array", "builtins", "copyreg", "ctypes", "flockstep", "mpi4py", "numpy")
@@ -37,7 +37,7 @@ def after_exit_handlers(action: Callable[[], None]) -> None:
 def after_finalizers(action: Callable[[], None]) -> None:
     """Until then, this package stays usable. Call it just before step 2."""
     actions = [action]
-    if finalizers_of(gc.get_objects()) or f"{__package__}.windows.server" in sys.modules:
+    if _finalizers_of(gc.get_objects()) or f"{__package__}.windows.server" in sys.modules:
         # Python may be built without ctypes.
         with contextlib.suppress(ImportError):
             for name in _DEFERRED:
@@ -73,10 +73,46 @@ def _finalize_survivors() -> None:
     finalize = ctypes.PYFUNCTYPE(None, ctypes.py_object)(
         ("PyObject_CallFinalizer", ctypes.pythonapi)
     )
-    for each in objects_with_finalizers():
+    for each in _objects_with_finalizers():
         finalize(each)
 
 
 def _trigger_for(action: Callable[[], None]) -> object:
     """An object that calls `action` when it is released."""
     return type("Trigger", (), {"__del__": staticmethod(action)})()
+
+
+def _objects_with_finalizers() -> list[object]:
+    """Those that hold an object of MPI, or whose `__del__` has one among its globals.
+
+    It runs no code of the program, such as the `__getattr__` of a proxy.
+    """
+    objects = gc.get_objects()
+    sees_mpi = {key: _has_mpi([each.__globals__]) for key, each in _finalizers_of(objects).items()}
+    found = (each for each in objects if id(type(each)) in sees_mpi)
+    return [each for each in found if sees_mpi[id(type(each))] or _has_mpi(gc.get_referents(each))]
+
+
+def _finalizers_of(objects: Iterable[object]) -> dict[int, types.FunctionType]:
+    kinds = {id(type(each)): type(each) for each in objects}
+    return {key: found for key, kind in kinds.items() if (found := _finalizer_of(kind))}
+
+
+def _finalizer_of(kind: type) -> types.FunctionType | None:
+    methods = (vars(base).get("__del__") for base in kind.__mro__)
+    return next((each for each in methods if _is_a(each, types.FunctionType)), None)
+
+
+def _has_mpi(referents: Iterable[Any]) -> bool:
+    """An object refers to its attributes either directly or through a dictionary."""
+    modules = [sys.modules[name] for name in ("mpi4py", "mpi4py.MPI") if name in sys.modules]
+    for referent in referents:
+        for value in list(dict.values(referent)) if _is_a(referent, dict) else [referent]:
+            if _is_a(value, Refusing) or any(value is module for module in modules):
+                return True
+    return False
+
+
+def _is_a(value: object, kind: type) -> bool:
+    """`isinstance` would ask a proxy for its `__class__`."""
+    return issubclass(type(value), kind)

@@ -37,7 +37,8 @@ class World:
         # Set by `mpi4py.run.set_abort_status`.
         self.abort_status = 0
         self._engine: Engine | None = None
-        self._to_master: Pipe | None = None
+        # Once it is set, the master learns of a failure, even if the program never calls `Init`.
+        self.to_master: Pipe | None = None
 
     @property
     def is_rank(self) -> bool:
@@ -45,14 +46,10 @@ class World:
 
     @property
     def has_master(self) -> bool:
-        return self._to_master is not None
-
-    def connect(self, pipe: Pipe) -> None:
-        """From now on the master learns of a failure, even if the program never calls `Init`."""
-        self._to_master = pipe
+        return self.to_master is not None
 
     def begin(self, pipe: Pipe) -> None:
-        self.connect(pipe)
+        self.to_master = pipe
         start = pipe.attach()
         if start is None:
             os._exit(1)
@@ -76,16 +73,16 @@ class World:
         """Ends all ranks. `what` continues the name of this rank."""
         self.has_failed = True
         streams.flush()
-        if self._to_master is not None:
-            self._to_master.tell(Fails(status, what, details))
+        if self.to_master is not None:
+            self.to_master.tell(Fails(status, what, details))
         elif self.is_rank:
             print(f"{details}flockstep: rank 0 {what}", file=sys.stderr, flush=True)
 
     def report_exit(self, status: int, details: str) -> None:
         """The other ranks may go on."""
         streams.flush()
-        if self._to_master is not None:
-            self._to_master.tell(Exits(status, f"exited with status {status}", details))
+        if self.to_master is not None:
+            self.to_master.tell(Exits(status, f"exited with status {status}", details))
 
     def prepare_end(self) -> None:
         """The program's `__del__` methods have yet to run, and may communicate."""
@@ -111,14 +108,14 @@ class World:
         self._report_collectives()
 
     def _report_collectives(self) -> None:
-        if self._to_master is not None:
-            self._to_master.tell(Collectives(self.collectives))
+        if self.to_master is not None:
+            self.to_master.tell(Collectives(self.collectives))
 
     def leave_to_parent(self) -> None:
         """After a fork. The child of a process without a master is a world of one too."""
         self.is_fork_of_rank |= self.has_master
         was_alone = self.is_rank and not self.has_master
-        self._engine = self._to_master = self.window_server = None
+        self._engine = self.to_master = self.window_server = None
         if was_alone:
             self.begin_alone()
 

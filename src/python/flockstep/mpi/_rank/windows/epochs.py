@@ -133,7 +133,7 @@ class Epochs(WindowHandle):
         window.origin.flush(ranks)
 
     def _only(self, rank: int) -> list[int]:
-        return [] if rank == PROC_NULL else [self._require().checked_rank(rank)]
+        return [] if rank == PROC_NULL else [self._require().context.checked_rank(rank)]
 
     def _ranks_of(self, group: Group) -> list[int]:
         members = self._require().context.members

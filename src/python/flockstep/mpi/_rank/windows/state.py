@@ -4,10 +4,8 @@ from __future__ import annotations
 from typing import Any
 
 from ..agreement import on_all
-from ..constants import ERR_RANK, ERR_WIN
+from ..constants import ERR_WIN
 from ..context import Context
-from ..errors import MpiError
-from ..integers import integer_of
 from ..matching import Receive
 from ..resources import Resource, ResourceHandle
 from .origin import Origin
@@ -44,12 +42,6 @@ class Window(Resource):
         if context.size > 1:
             server.add(self.target)
         self.sizes, self.units = zip(*on_all(context, "Win", lambda: (len(memory), unit)))
-
-    def checked_rank(self, given: int) -> int:
-        rank = integer_of(given)
-        if rank not in self.ranks:
-            raise MpiError(ERR_RANK, f"invalid rank {rank} for a group of size {len(self.ranks)}")
-        return rank
 
     def free(self) -> None:
         self.origin.flush(self.ranks)

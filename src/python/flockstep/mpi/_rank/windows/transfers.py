@@ -109,7 +109,7 @@ class _Access:
     """The checked target of one call."""
 
     def __init__(self, window: Window, rank: int, target: object, default: Buffer) -> None:
-        self._window, self._rank = window, window.checked_rank(rank)
+        self._window, self._rank = window, window.context.checked_rank(rank)
         displacement, count, self._datatype = _parse_target(target, default)
         layout = layout_of(self._datatype).repeated(count)
         self._region = Region(displacement * window.units[self._rank], layout)

@@ -78,7 +78,7 @@ class Win(Epochs, Transfers, Attributes, Exporter):  # type: ignore[misc]
         window = self._require_flavor(WIN_FLAVOR_SHARED, "Allocate_shared")
         if rank == PROC_NULL:
             rank = next((each for each in window.ranks if window.sizes[each] > 0), 0)
-        rank = window.checked_rank(rank)
+        rank = window.context.checked_rank(rank)
         return buffer(window.segments[rank]), window.units[rank]
 
     def Free(self) -> None:
