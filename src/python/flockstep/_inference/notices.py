@@ -13,10 +13,14 @@ CAUSES_SHOWN = 3
 QUIET_SECONDS = 3
 
 
+def printable(text: str) -> str:
+    """Shows control characters as Python writes them, so that a terminal does not obey them."""
+    return "".join(each if each.isprintable() else repr(each)[1:-1] for each in text)
+
+
 def print_notice(text: str) -> None:
-    shown = "".join(each if each.isprintable() else ascii(each)[1:-1] for each in text)
     with contextlib.suppress(OSError, ValueError):
-        print(f"flockstep: {shown}", file=sys.stderr, flush=True)
+        print(f"flockstep: {printable(text)}", file=sys.stderr, flush=True)
 
 
 class Notices:

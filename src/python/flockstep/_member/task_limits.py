@@ -25,7 +25,7 @@ class _TaskLimit(NamedTuple):
         return f"only {self.free} of {self.most} processes and threads are left here ({self.name})"
 
 
-def _kernel_text(path: str) -> str:
+def text_or_empty(path: str) -> str:
     try:
         with open(path, errors="surrogateescape") as file:
             return file.read()
@@ -39,27 +39,33 @@ def _field(name: str, text: str) -> str:
 
 
 def _user_limits() -> Iterator[_TaskLimit]:
-    most = _field("Max processes", _kernel_text("/proc/self/limits"))
-    rights = int(_field("CapEff:", _kernel_text("/proc/self/status")), 16)
+    most = _field("Max processes", text_or_empty("/proc/self/limits"))
+    rights = int(_field("CapEff:", text_or_empty("/proc/self/status")), 16)
     # The root of a user namespace, as in a rootless container, is not exempt.
-    is_outermost = _kernel_text("/proc/self/uid_map").split() in ([], ["0", "0", "4294967295"])
+    is_outermost = text_or_empty("/proc/self/uid_map").split() in ([], ["0", "0", "4294967295"])
     is_exempt = is_outermost and (os.getuid() == 0 or rights & _EXEMPT)
     if most.isdigit() and 0 < int(most) < _TASKS_PLENTY and not is_exempt:
-        states = map(_kernel_text, glob.glob("/proc/[0-9]*/status"))
+        states = map(text_or_empty, glob.glob("/proc/[0-9]*/status"))
         ours = (state for state in states if int(_field("Uid:", state)) == os.getuid())
         used = sum(int(_field("Threads:", state)) for state in ours)
         yield _TaskLimit(max(0, int(most) - used), int(most), "ulimit -u")
 
 
+def control_groups(controller: str) -> Iterator[tuple[int, str]]:
+    """The cgroup version and the directory of this process's group, and of each ancestor."""
+    for kind, path in re.findall(r"(?m)^\d+:([\w,]*):(/.*)", text_or_empty("/proc/self/cgroup")):
+        if not kind or controller in kind.split(","):
+            names = os.path.normpath(f"/sys/fs/cgroup/{kind}{path}").split("/")
+            for end in range(4, len(names) + 1):
+                yield 1 if kind else 2, "/".join(names[:end])
+
+
 def _group_limits() -> Iterator[_TaskLimit]:
-    """Those of the control group and its ancestors, in version 1 and 2."""
-    for kind, path in re.findall(r"(?m)^\d+:(pids|):(/.*)", _kernel_text("/proc/self/cgroup")):
-        names = os.path.normpath(f"/sys/fs/cgroup/{kind}{path}").split("/")
-        for group in ("/".join(names[:end]) for end in range(4, len(names) + 1)):
-            most = _kernel_text(f"{group}/pids.max").strip()
-            if most.isdigit():
-                free = max(0, int(most) - int(_kernel_text(f"{group}/pids.current") or 0))
-                yield _TaskLimit(free, int(most), f"{group}/pids.max, which systemd calls TasksMax")
+    for _, group in control_groups("pids"):
+        most = text_or_empty(f"{group}/pids.max").strip()
+        if most.isdigit():
+            free = max(0, int(most) - int(text_or_empty(f"{group}/pids.current") or 0))
+            yield _TaskLimit(free, int(most), f"{group}/pids.max, which systemd calls TasksMax")
 
 
 def _tightest_limit() -> _TaskLimit | None:

@@ -158,9 +158,16 @@ class Store:
 
 
 def _is_in_memory(directory: str) -> bool:
+    return mount_of(directory)[0] in ("tmpfs", "ramfs", "rootfs")
+
+
+def mount_of(file: str | int) -> tuple[str, str]:
+    """The type and options of the mount of a path or descriptor. Both are empty if unknown."""
     with contextlib.suppress(OSError), open("/proc/self/mountinfo", "rb") as mounts:
-        device = os.stat(directory).st_dev
-        for fields in map(bytes.split, mounts):
-            if fields[2] == b"%d:%d" % (os.major(device), os.minor(device)):
-                return fields[fields.index(b"-") + 1] in (b"tmpfs", b"ramfs", b"rootfs")
-    return False
+        device = os.stat(file).st_dev
+        for line in mounts:
+            fields = os.fsdecode(line).rstrip("\n").split(" ")
+            if fields[2] == f"{os.major(device)}:{os.minor(device)}":
+                kind, _, options = fields[fields.index("-") + 1:][:3]
+                return kind, options
+    return "", ""

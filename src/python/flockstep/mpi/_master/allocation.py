@@ -5,6 +5,8 @@ import collections
 import os
 import re
 
+from ..._member.task_limits import text_or_empty
+
 
 def count_in(variable: str) -> int | None:
     value = os.environ.get(variable, "")
@@ -13,14 +15,6 @@ def count_in(variable: str) -> int | None:
 
 def short_name(host: str) -> str:
     return host.lower().partition(".")[0]
-
-
-def text_or_empty(path: str) -> str:
-    try:
-        with open(path, errors="replace") as file:
-            return file.read()
-    except OSError:
-        return ""
 
 
 def slots_by_host() -> dict[str, int]:

@@ -16,7 +16,6 @@ from .._rank.variables import Assignment
 
 # What a rank reads before the first frame.
 ASSIGNMENT = struct.Struct(f"{len(Assignment._fields)}I")
-WARNING_SIGNALS = (signal.SIGUSR1, signal.SIGUSR2)
 
 # No host has nearly as many processors, so a larger number is a mistake.
 _RANKS_HERE_MAX = 8192

@@ -5,9 +5,9 @@ import math
 import os
 import time
 
+from ..._inference.notices import printable
 from .._notices import ENDED, IN_VAIN_SECONDS, RUNNING, Waiting
 from .children import Child
-from .waits import printable
 from .wrapped import Wrapped
 
 

@@ -11,8 +11,8 @@ import threading
 import time
 from typing import Callable, TypeVar
 
+from ..._inference.notices import printable
 from ..._member.file_calls import FileCall, calls_in_progress
-from .waits import printable
 
 _TTL_DEFAULT = "30"
 _UNIT_SECONDS = {"s": 1, "m": 60, "h": 3600, "d": 86400}

@@ -105,7 +105,7 @@ def count_of(flag: str, value: str) -> int:
 def parse(arguments: Sequence[str]) -> Options | str:
     """A text is the whole answer. The options end at the program."""
     words = list(arguments)
-    values: dict[str, int | str] = {}
+    options = Options(words)
     while words and words[0].startswith("-") and words[0] not in ("-m", "-c"):
         flag, equals, value = words.pop(0).partition("=")
         if flag == "--":
@@ -120,7 +120,7 @@ def parse(arguments: Sequence[str]) -> Options | str:
         if flag == "--check":
             if equals:
                 raise usage_error("--check takes no value")
-            values["checks"] = True
+            options.checks = True
             continue
         if flag not in _COUNTS and flag not in _TEXTS:
             hint = suggestion_for(flag, (*_COUNTS, *_TEXTS, "--check", "--env")) or (
@@ -132,9 +132,7 @@ def parse(arguments: Sequence[str]) -> Options | str:
         if not value:
             raise usage_error(f"{flag} needs a value")
         if flag in _TEXTS:
-            values[_TEXTS[flag]] = value
+            setattr(options, _TEXTS[flag], value)
         else:
-            values[_COUNTS[flag]] = count_of(flag, value)
-    options = Options(words)
-    vars(options).update(values)
+            setattr(options, _COUNTS[flag], count_of(flag, value))
     return options

@@ -6,13 +6,13 @@ from __future__ import annotations
 
 import math
 import os
-import re
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
+from ..._member.task_limits import control_groups, text_or_empty
 from .._blocks import Blocks
 from .._rank.variables import PROCESSORS_VARIABLE, Assignment
-from .allocation import count_in, short_name, slots_by_host, text_or_empty
+from .allocation import count_in, short_name, slots_by_host
 
 
 class Site(NamedTuple):
@@ -77,12 +77,8 @@ def _allocated_here() -> int | None:
 
 
 def _quotas() -> Iterator[int]:
-    """Those of the control group and its ancestors, in version 1 and 2."""
-    membership = text_or_empty("/proc/self/cgroup")
-    for kind, path in re.findall(r"(?m)^\d+:([\w,]*\bcpu\b[\w,]*|):(/.*)", membership):
-        names = os.path.normpath(f"/sys/fs/cgroup/{kind}{path}").split("/")
-        files = ("cpu.cfs_quota_us", "cpu.cfs_period_us") if kind else ("cpu.max",)
-        for group in ("/".join(names[:end]) for end in range(4, len(names) + 1)):
-            numbers = " ".join(text_or_empty(f"{group}/{name}") for name in files).split()
-            if len(numbers) == 2 and numbers[0].isdecimal():
-                yield math.ceil(int(numbers[0]) / int(numbers[1]))
+    for version, group in control_groups("cpu"):
+        files = ("cpu.cfs_quota_us", "cpu.cfs_period_us") if version == 1 else ("cpu.max",)
+        numbers = " ".join(text_or_empty(f"{group}/{name}") for name in files).split()
+        if len(numbers) == 2 and numbers[0].isdecimal():
+            yield math.ceil(int(numbers[0]) / int(numbers[1]))

@@ -83,8 +83,7 @@ class Router:
         delivery = self._deliveries[endpoint.rank]
         delivery.restart()
         delivery.put(START_MARK)
-        start = Start(endpoint.rank, *self._blocks)
-        self.tell(endpoint, start._replace(program=endpoint.program))
+        self.tell(endpoint, Start(endpoint.rank, *self._blocks, endpoint.program))
 
     def tell(self, endpoint: Endpoint, notice: ToRank) -> None:
         delivery = self._deliveries[endpoint.rank]

@@ -9,12 +9,24 @@ from __future__ import annotations
 import collections
 import contextlib
 import math
+import signal
 import subprocess
 import sys
 import time
+from collections.abc import Iterable
+from typing import Any
 
+STOP_SIGNALS = (signal.SIGHUP, signal.SIGINT, signal.SIGTERM)
+WARNING_SIGNALS = (signal.SIGUSR1, signal.SIGUSR2)
+PASSED_SIGNALS = (*STOP_SIGNALS, *WARNING_SIGNALS)
 # A sender that signals every process is taken to do so within this time.
 _SPREAD_SECONDS = 0.25
+
+
+def handle_unless_ignored(numbers: Iterable[int], handler: Any) -> None:
+    for number in numbers:
+        if signal.getsignal(number) != signal.SIG_IGN:
+            signal.signal(number, handler)
 
 
 class PendingSignals:

@@ -16,18 +16,17 @@ import shutil
 import signal
 import subprocess
 import sys
-import threading
 import uuid
 from collections.abc import Sequence
 
 from ..._flockstep_error import FlockstepError
+from ..._member.lines import in_background
 from .._shell import MPIEXEC
 from .allocation import short_name, slurm_slots
-from .children import WARNING_SIGNALS
 from .mpiexec_options import COLON_UNDER_SRUN
 from .options import Options, usage_error
 from .placement import is_part_of_other_work
-from .supervisor import STOP_SIGNALS
+from .signals import PASSED_SIGNALS, STOP_SIGNALS, handle_unless_ignored
 
 # It tells `mpiexec` that it is a task of this step.
 _STEP_VARIABLE = "FLOCKSTEP_MPI_STEP"
@@ -131,16 +130,16 @@ class _Step:
             finally:
                 os._exit(0)
         # Slurm's own signals are passed on too, because `scancel --full` reaches only this node.
-        for number in (*STOP_SIGNALS, *WARNING_SIGNALS):
-            if signal.getsignal(number) != signal.SIG_IGN:
-                signal.signal(number, lambda received, _: os.write(signals_out, bytes([received])))
+        handle_unless_ignored(
+            PASSED_SIGNALS, lambda number, _: os.write(signals_out, bytes([number]))
+        )
         os.close(status_out)
         os.wait()
         return (os.read(status_in, 1) or b"\1")[0]
 
     def _supervise(self, command: list[str], signals: int) -> int:
         srun = subprocess.Popen(command)
-        threading.Thread(target=self._pass_signals_on, args=(srun, signals), daemon=True).start()
+        in_background(self._pass_signals_on, srun, signals)
         status = srun.wait()
         if self._stopped_by:
             return 128 + self._stopped_by

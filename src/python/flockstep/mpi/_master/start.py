@@ -2,7 +2,6 @@
 from __future__ import annotations
 
 import os
-import signal
 import sys
 from collections.abc import Sequence
 
@@ -11,7 +10,7 @@ from .._blocks import Blocks
 from .._rank.start import Part, import_for_forks, run_rank
 from .._rank.variables import CHECK_VARIABLE, restore_inherited
 from .allocation import host_count, slurm_slots
-from .children import WARNING_SIGNALS, Child, Pipes, fork_ranks
+from .children import Child, Pipes, fork_ranks
 from .command import launch_of
 from .endpoint import Endpoint
 from .meeting import AgentEnded, Meeting
@@ -19,8 +18,9 @@ from .mpiexec_options import parse_mpiexec
 from .options import Options, in_own_terms, parse, usage_error
 from .placement import Placement, is_part_of_other_work, placement_of
 from .processors import own_site, assignments_of, processors_here
+from .signals import STOP_SIGNALS, WARNING_SIGNALS, handle_unless_ignored
 from .slurm_step import needs_step, run_step, take_step
-from .supervisor import STOP_SIGNALS, Supervisor, stopped_by
+from .supervisor import Supervisor, stopped_by
 
 # As in docs/reference/errors.md.
 _STATUS_OF_CODE = {"E_USAGE": 2, "E_COMMAND": 2, "E_LIMIT": 78}
@@ -34,9 +34,7 @@ class _Stopped(BaseException):
 def main(arguments: Sequence[str], is_mpiexec: bool = False) -> int:
     """In a rank, it returns or raises as the program does."""
     # A warning of the batch system must not end a run that has not begun.
-    for number in WARNING_SIGNALS:
-        if signal.getsignal(number) != signal.SIG_IGN:
-            signal.signal(number, lambda *_: None)
+    handle_unless_ignored(WARNING_SIGNALS, lambda *_: None)
     try:
         options = parse_mpiexec(arguments) if is_mpiexec else parse(arguments)
         if isinstance(options, str):
@@ -105,9 +103,7 @@ def _note_unused_hosts(options: Options, placement: Placement) -> None:
 def _run_master(
     options: Options, placement: Placement, blocks: Blocks, children: list[Child]
 ) -> int:
-    for number in STOP_SIGNALS:
-        if signal.getsignal(number) != signal.SIG_IGN:
-            signal.signal(number, _stop)
+    handle_unless_ignored(STOP_SIGNALS, _stop)
     try:
         meeting = Meeting(options, placement, blocks) if blocks.masters > 1 else None
         status = Supervisor(blocks, _assign_ranks(blocks, children, meeting), meeting).run()

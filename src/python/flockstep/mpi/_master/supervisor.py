@@ -11,6 +11,7 @@ import time
 from collections.abc import Sequence
 
 from ..._flockstep_error import FlockstepError
+from ..._inference.notices import printable
 from .._blocks import Blocks
 from .._frames import NOTICE, Frame
 from .._notices import (
@@ -20,19 +21,18 @@ from .._notices import (
 )
 from .._rank.variables import RANK_VARIABLE
 from .._store import STORE_FAILED_STATUS, Store
-from .children import WARNING_SIGNALS
 from .decisions import Decisions
 from .endpoint import Endpoint
 from .link import Link
 from .meeting import Meeting
 from .options import in_own_terms
-from .real_mpi import has_real_mpi4py
 from .router import Router
-from .signals import PendingSignals
-from .waits import activity_lines, printable, ranks_text
+from .signals import (
+    PASSED_SIGNALS, STOP_SIGNALS, WARNING_SIGNALS, PendingSignals, handle_unless_ignored,
+)
+from .waits import activity_lines, ranks_text
+from .wrapped import has_real_mpi4py
 
-STOP_SIGNALS = (signal.SIGHUP, signal.SIGINT, signal.SIGTERM)
-_PASSED_SIGNALS = (*STOP_SIGNALS, *WARNING_SIGNALS)
 # How long a rank of a failed run may take for its own end, or for handling a stop signal.
 _GRACE_SECONDS = 3
 # How long a master that has failed waits for the word of master 0, and for its killed ranks.
@@ -75,9 +75,7 @@ class Supervisor:
     def run(self) -> int:
         """Returns the exit status."""
         signal.set_wakeup_fd(self._wake, warn_on_full_buffer=False)
-        for number in (signal.SIGCHLD, *_PASSED_SIGNALS):
-            if signal.getsignal(number) != signal.SIG_IGN:
-                signal.signal(number, lambda *_: None)
+        handle_unless_ignored((signal.SIGCHLD, *PASSED_SIGNALS), lambda *_: None)
         for endpoint in self._endpoints:
             self._router.start(endpoint)
         self._check_children()
@@ -266,7 +264,7 @@ class Supervisor:
                 continue
             self._router.drain(endpoint)
             # A signal that kills a shell leaves its program alive, if that handles it.
-            if -status in _PASSED_SIGNALS and endpoint.wrapped and endpoint.wrapped.is_alive():
+            if -status in PASSED_SIGNALS and endpoint.wrapped and endpoint.wrapped.is_alive():
                 continue
             self._router.drain(endpoint)
             self._router.close(endpoint)
@@ -285,7 +283,7 @@ class Supervisor:
         if passed is not None:
             failure = Failure(failure.status, passed.summary, signal=passed.signal)
         # The program has ended in order, and the signal has hit its wrapper or its last moment.
-        is_late_signal = -status in _PASSED_SIGNALS and endpoint.collectives is not None
+        is_late_signal = -status in PASSED_SIGNALS and endpoint.collectives is not None
         if is_late_signal or (status > 0 and not endpoint.is_in_program):
             self._note_exit(endpoint, failure)
         else:
@@ -322,16 +320,13 @@ class Supervisor:
             self._take_of_master(0, report)
 
     def _take_of_master(self, master: int, notice: Notice) -> None:
-        if self._number == 0:
-            decision = self._decisions.take(master, notice)
-            if decision is None:
-                return
+        if self._number != 0:
+            self._follow(notice)
+        elif (decision := self._decisions.take(master, notice)) is not None:
             # A launcher ends all tasks when one has failed, so the cause is printed first.
             self._follow(decision)
             if self._link is not None:
                 self._link.tell(range(1, self._blocks.masters), decision)
-        else:
-            self._follow(notice)
 
     def _follow(self, decision: Notice) -> None:
         if isinstance(decision, Failure):

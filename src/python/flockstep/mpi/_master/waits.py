@@ -7,11 +7,6 @@ _LINES_MAX = 20
 _RUNS_MAX = 8
 
 
-def printable(text: str) -> str:
-    """Shows control characters as Python writes them, so that a terminal does not obey them."""
-    return "".join(each if each.isprintable() else repr(each)[1:-1] for each in text)
-
-
 def ranks_text(ranks: Sequence[int]) -> str:
     """For example "ranks 0 and 2 to 63". The ranks must be in ascending order."""
     runs: list[list[int]] = []

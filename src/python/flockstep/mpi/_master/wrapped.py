@@ -5,6 +5,8 @@ import contextlib
 import os
 from typing import NamedTuple
 
+from ..._member.task_limits import text_or_empty
+
 
 class Wrapped(NamedTuple):
     pid: int
@@ -31,6 +33,21 @@ class Wrapped(NamedTuple):
         with contextlib.suppress(OSError):
             if self.is_alive() and os.getpgid(self.pid) != self.wrapper:
                 os.kill(self.pid, number)
+
+
+def has_real_mpi4py(leader: int) -> bool:
+    """A real launcher within the rank gives its own ranks other process groups."""
+    pids = [leader]
+    while pids:
+        pid = pids.pop()
+        with contextlib.suppress(OSError):
+            if os.getpgid(pid) != leader:
+                continue
+            if "/mpi4py/MPI." in text_or_empty(f"/proc/{pid}/maps"):
+                return True
+            for thread in os.listdir(f"/proc/{pid}/task"):
+                pids += map(int, text_or_empty(f"/proc/{pid}/task/{thread}/children").split())
+    return False
 
 
 def _status(pid: int, field: bytes) -> bytes:

@@ -12,7 +12,8 @@ from typing import NamedTuple, NoReturn
 
 from ..._standard_first import restore_path
 from .._blocks import Blocks
-from .._master.children import ASSIGNMENT, WARNING_SIGNALS, Pipes
+from .._master.children import ASSIGNMENT, Pipes
+from .._master.signals import WARNING_SIGNALS, handle_unless_ignored
 from .._shell import PROVIDED
 from . import failures, handover, streams
 from . import program as programs
@@ -46,9 +47,7 @@ def run_rank(parts: Sequence[Part], blocks: Blocks, pipes: Pipes) -> int:
     launch, _, exports, directory = parts[appnum]
     if directory is not None:
         os.chdir(directory)
-    for number in WARNING_SIGNALS:
-        if signal.getsignal(number) != signal.SIG_IGN:
-            signal.signal(number, signal.SIG_DFL)
+    handle_unless_ignored(WARNING_SIGNALS, signal.SIG_DFL)
     os.environ.update({**exports, APPNUM_VARIABLE: str(appnum)})
     os.environ.update(rank_variables(assignment, os.environ))
     # Nothing else makes a Fortran library write its lines before the rank is killed.

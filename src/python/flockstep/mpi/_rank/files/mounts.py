@@ -3,32 +3,18 @@ from __future__ import annotations
 
 import os
 
+from ..._store import mount_of
+
 _ALWAYS = ("btrfs", "ceph", "ext3", "ext4", "gpfs", "overlay", "tmpfs", "xfs", "zfs")
 _WITH_OPTION = {"lustre": "flock", "nfs": "local_lock=none", "nfs4": "local_lock=none"}
 
 
 def has_global_locks(descriptor: int) -> bool:
     """False if that is unknown, as with any FUSE mount."""
-    kind, options = _mount_of(descriptor)
+    kind, options = mount_of(descriptor)
     return kind in _ALWAYS or _WITH_OPTION.get(kind) in options.split(",")
 
 
 def nfs_file_id(descriptor: int) -> int | None:
     """All NFS clients show the server's inode number. Other mounts may invent their own."""
-    return os.fstat(descriptor).st_ino if _mount_of(descriptor)[0] in ("nfs", "nfs4") else None
-
-
-def _mount_of(descriptor: int) -> tuple[str, str]:
-    """Its type and options, which are empty if they are unknown."""
-    device = os.fstat(descriptor).st_dev
-    try:
-        with open("/proc/self/mountinfo", errors="replace") as table:
-            lines = table.read().splitlines()
-    except OSError:
-        return "", ""
-    for line in lines:
-        fields = line.split(" ")
-        if fields[2] == f"{os.major(device)}:{os.minor(device)}":
-            kind, _, options = fields[fields.index("-") + 1:][:3]
-            return kind, options
-    return "", ""
+    return os.fstat(descriptor).st_ino if mount_of(descriptor)[0] in ("nfs", "nfs4") else None
