@@ -22,17 +22,24 @@ from ._pickling import (
 PROTOCOL = 5
 
 
-class MainVariables:
+class Reduced:
+    """Is pickled as the given result of `__reduce__`: a function, its arguments and any state."""
+
+    def __init__(self, *reduction: object) -> None:
+        self._reduction = reduction
+
     def __reduce__(self) -> Any:
-        return main_variables, ()
+        return self._reduction
 
 
 class Pickler(cloudpickle.CloudPickler):  # type: ignore[misc]
-    def __init__(self, file: io.BytesIO, scope: MainVariables | dict[str, Any]) -> None:
+    def __init__(self, file: io.BytesIO, scope: dict[str, Any] | None) -> None:
+        """Without `scope`, it copies the script's definitions into the reader's `__main__`."""
         super().__init__(file, PROTOCOL)
-        self.copies_main = isinstance(scope, MainVariables)
+        self.copies_main = scope is None
         # The copied functions of `__main__` get what this is unpickled to as their globals.
-        self.globals_ref[id(main_variables())] = scope
+        variables = Reduced(main_variables, ()) if scope is None else scope
+        self.globals_ref[id(main_variables())] = variables
 
     def reducer_override(self, value: Any) -> Any:
         if isinstance(value, METHODS) and random_module_of(value) is not None:

@@ -17,7 +17,7 @@ from .._inference.fingerprint import names_in
 from .._inference.module_variables import KeyPath, value_at
 from .._inference.notices import print_notice
 from .._inference.value_parts import PartFingerprint
-from .._pickler import PROTOCOL, MainVariables, Pickler, dumps
+from .._pickler import PROTOCOL, Pickler, dumps
 from .._pickling import exporter_of, has_identity, look_up
 from .._store import Store
 from .._user_code import file_of, is_installed, is_own_module
@@ -53,7 +53,7 @@ class InputPickler(Pickler):
     def __init__(
         self,
         file: io.BytesIO,
-        scope: MainVariables | dict[str, Any],
+        scope: dict[str, Any] | None,
         store: Store,
         paths: Mapping[int, KeyPath],
     ) -> None:
@@ -134,7 +134,7 @@ class InputUnpickler(pickle.Unpickler):
 def dump_function(value: object, store: Store, paths: Mapping[int, KeyPath]) -> bytes:
     """Copies the definitions of the script. `paths` has the objects of modules, by their ids."""
     file = io.BytesIO()
-    InputPickler(file, MainVariables(), store, paths).dump(value)
+    InputPickler(file, None, store, paths).dump(value)
     return file.getvalue()
 
 
@@ -144,7 +144,3 @@ def dump_with_scope(value: object, store: Store, paths: Mapping[int, KeyPath]) -
     scope: dict[str, Any] = {}
     InputPickler(file, scope, store, paths).dump((value, scope))
     return file.getvalue()
-
-
-def load_input(content: bytes, store: Store) -> Any:
-    return InputUnpickler(content, store).load()

@@ -25,7 +25,7 @@ from .._inference.sources import find, source_digests
 from .._inference.used_files import INITIALIZER, Reach, UsedFiles
 from .._pickling import DEFINITIONS
 from .._store import Store
-from .inputs import load_input
+from .inputs import InputUnpickler
 
 FUNCTIONS_KEPT = 8
 
@@ -55,7 +55,7 @@ class Loaded:
         self.main = sys.modules["__main__"] = types.ModuleType("__main__")
         for module in record.get("modules", ()):
             importlib.import_module(module)
-        self.function, definitions, *changes = load_input(record["pickle"], store)
+        self.function, definitions, *changes = InputUnpickler(record["pickle"], store).load()
         self._assigned: dict[KeyPath, object] = changes[0] if changes else {}
         self._settings: dict[str, object] = changes[1] if changes else {}
         specs = filter(None, map(find, record["sources"]))
@@ -151,7 +151,7 @@ class Loader:
         self._store = store
         self._untimed = untimed
         self._cached = functools.lru_cache(FUNCTIONS_KEPT)(self._load)
-        self._active: tuple[str, Loaded] | None = None
+        self._active: Loaded | None = None
         self._directory = ""
         self._premises: dict[object, object] = {}
         self._initializer: str | None = None
@@ -164,21 +164,21 @@ class Loader:
 
     def activate(self, name: str) -> Loaded:
         if self._active is not None:
-            if self._active[0] == name:
-                return self._active[1]
-            self._active[1].suspend()
+            if self._active.reach.record == name:
+                return self._active
+            self._active.suspend()
             self._active = None
         with self._untimed():
             loaded = self._cached(name)
             self._enter(loaded.directory)
             self._take_argv(loaded.argv)
             loaded.activate()
-        self._active = (name, loaded)
+        self._active = loaded
         return loaded
 
     def adopt(self, content: bytes) -> Any:
         """Loads a pickle of `dump_with_scope`."""
-        value, scope = load_input(content, self._store)
+        value, scope = InputUnpickler(content, self._store).load()
         if scope and isinstance(self._initialized, Initialized):
             variables = self._initialized.replacing([(None, name, scope[name]) for name in scope])
             scope.update({name: it for owner, name, it in variables if owner is None})

@@ -15,7 +15,7 @@ import traceback
 from typing import Any
 
 from .._errors import CallFailed, RemoteTraceback
-from .._pickler import dumps
+from .._pickler import Reduced, dumps
 from .._store import PLAIN_VALUES_MAX, Store, plain_json
 from .calls import brief
 
@@ -60,16 +60,6 @@ def of_error(store: Store, error: BaseException, trace: str) -> dict[str, object
     return {"error": summary[:SUMMARY_CHARACTERS_MAX], "pickle": packed}
 
 
-class Unconstructed:
-    """Pickles an exception whose constructor takes other arguments than its `args`."""
-
-    def __init__(self, error: BaseException) -> None:
-        self.error = error
-
-    def __reduce__(self) -> Any:
-        return new_error, (type(self.error), self.error.args), vars(self.error)
-
-
 def new_error(kind: type[BaseException], args: tuple[Any, ...]) -> BaseException:
     error = kind.__new__(kind)
     error.args = args
@@ -79,7 +69,8 @@ def new_error(kind: type[BaseException], args: tuple[Any, ...]) -> BaseException
 def pickle_of(error: BaseException) -> bytes:
     """Prefers the form that keeps the message. Empty if the exception cannot be pickled."""
     usable = b""
-    for form in (error, Unconstructed(error)):
+    # The second form suits an exception whose constructor takes other arguments than its `args`.
+    for form in (error, Reduced(new_error, (type(error), error.args), vars(error))):
         with contextlib.suppress(Exception):
             content = dumps(form)
             if str(pickle.loads(content)) == str(error):

@@ -10,20 +10,12 @@ import os
 import pickle
 import runpy
 import sys
-from collections.abc import Callable
 from typing import Any
 
+from .._pickler import Reduced
 from .._runtime_command import WORKER
 from .._store import Store
 from .loading import Loaded
-
-
-class CalledWhenLoaded:
-    def __init__(self, function: Callable[..., object], *args: object) -> None:
-        self._call = function, args
-
-    def __reduce__(self) -> Any:
-        return self._call
 
 
 def load_in_child(output: str, record: str, path: list[str], argv: list[str], cwd: str) -> None:
@@ -45,8 +37,8 @@ def pass_on_definitions(output: str) -> None:
             place = data["sys_path"], data["sys_argv"], data["dir"]
             data["flockstep"] = [
                 # This only imports the package, which the new process need not find in its path.
-                CalledWhenLoaded(runpy.run_path, WORKER, None, "__mp_main__"),
-                CalledWhenLoaded(load_in_child, output, Loaded.active_record, *place),
+                Reduced(runpy.run_path, (WORKER, None, "__mp_main__")),
+                Reduced(load_in_child, (output, Loaded.active_record, *place)),
             ]
         return data
 

@@ -17,6 +17,7 @@ import subprocess
 import sys
 import tempfile
 import time
+import traceback
 import types
 from collections.abc import Collection, Iterator
 from typing import Any, NamedTuple
@@ -109,11 +110,9 @@ def stored_by(code: types.CodeType, instruction: str) -> frozenset[str]:
 
 
 def running_script() -> Iterator[types.CodeType]:
-    frame: types.FrameType | None = sys._getframe()
-    while frame is not None:
+    for frame, _ in traceback.walk_stack(sys._getframe()):
         if not is_library(frame.f_code.co_filename):
             yield frame.f_code
-        frame = frame.f_back
 
 
 def is_assigned_by_name(path: KeyPath) -> bool:

@@ -14,13 +14,13 @@ def codes_in(code: types.CodeType) -> Iterator[types.CodeType]:
             yield from codes_in(constant)
 
 
-def _instructions(code: types.CodeType) -> list[dis.Instruction]:
+def instructions_of(code: types.CodeType) -> list[dis.Instruction]:
     return [each for each in dis.get_instructions(code) if each.opname != "EXTENDED_ARG"]
 
 
 def without_docstring(code: types.CodeType) -> tuple[object, ...]:
     """A docstring shifts the indexes of the constants, so each index is replaced by its value."""
-    steps = _instructions(code)
+    steps = instructions_of(code)
     described = []
     for step, following in zip(steps, [*steps[1:], steps[-1]]):
         operand = code.co_consts[step.arg or 0] if step.opcode in dis.hasconst else step.arg
@@ -44,7 +44,7 @@ def loads_in(code: types.CodeType) -> Iterator[tuple[str, str | None]]:
 
     `a["b"]` and `a.get("b")` yield `("a", "b")`, and any other use of `a` yields `("a", None)`.
     """
-    steps = _instructions(code)
+    steps = instructions_of(code)
     steps += steps[-1:] * 3
     for at, step in enumerate(steps):
         if "LOAD_" not in step.opname or step.opname == "LOAD_CLOSURE":

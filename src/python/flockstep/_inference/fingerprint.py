@@ -13,7 +13,6 @@ from __future__ import annotations
 
 import collections
 import contextlib
-import dis
 import enum
 import functools
 import hashlib
@@ -27,6 +26,7 @@ from typing import Any, Iterable, NamedTuple
 from .._pickling import DEFINITIONS, METHODS, CachedFunction, exporter_of, global_generator_of
 from .._pickling import is_own_generator, module_of, random_module_of
 from .._user_code import absolute
+from .byte_code import codes_in, instructions_of
 
 ENVIRONMENT_NAMES = frozenset({"environ", "getenv"})
 ATOMS = frozenset({type(None), bool, float, complex})
@@ -54,7 +54,7 @@ def names_in(code: types.CodeType) -> tuple[frozenset[str], frozenset[str]]:
     """The globals that the code or its nested functions use, and the modules that they import."""
     variables: set[str] = set()
     modules: set[str] = set()
-    steps = [each for each in dis.get_instructions(code) if each.opname != "EXTENDED_ARG"]
+    steps = [step for each in codes_in(code) for step in instructions_of(each)]
     for at, step in enumerate(steps):
         if step.opname in ("LOAD_GLOBAL", "LOAD_NAME", "STORE_GLOBAL"):
             variables.add(step.argval)
@@ -62,10 +62,6 @@ def names_in(code: types.CodeType) -> tuple[frozenset[str], frozenset[str]]:
             level, members = steps[at - 2].argval, steps[at - 1].argval
             prefix = "." * level + (f"{step.argval}." if step.argval else "")
             modules.update(prefix + member for member in members or ["*"])
-    for constant in code.co_consts:
-        if isinstance(constant, types.CodeType):
-            variables.update(names_in(constant)[0])
-            modules.update(names_in(constant)[1])
     return frozenset(variables), frozenset(modules)
 
 
@@ -288,13 +284,11 @@ class Fingerprint:
 
     def _add_submodules(self, package: str, code: types.CodeType) -> None:
         """After `import a.b`, a function that calls `a.b.f` has only `a` among its globals."""
-        for name in code.co_names:
-            if f"{package}.{name}" in sys.modules:
-                self.modules.add(f"{package}.{name}")
-                self._add_submodules(f"{package}.{name}", code)
-        for constant in code.co_consts:
-            if isinstance(constant, types.CodeType):
-                self._add_submodules(package, constant)
+        for each in codes_in(code):
+            for name in each.co_names:
+                if f"{package}.{name}" in sys.modules:
+                    self.modules.add(f"{package}.{name}")
+                    self._add_submodules(f"{package}.{name}", each)
 
 
 def captured(function: types.FunctionType) -> object:

@@ -8,7 +8,6 @@ import re
 from typing import Any, Callable, Iterator, NamedTuple
 
 from .._flockstep_error import REASON_CHARACTERS_MAX, FlockstepError, without_middle
-from .lines import Lines
 from .messages import Membership
 from .pack import Json
 from .reduction import arrives_unchanged, reducer_digest
@@ -49,8 +48,8 @@ class Group(NamedTuple):
 
 
 class Collectives:
-    def __init__(self, lines: Lines, transfer: Transfer) -> None:
-        self._lines, self._transfer = lines, transfer
+    def __init__(self, transfer: Transfer) -> None:
+        self._lines, self._transfer = transfer.lines, transfer
         # After an interrupt the agent may have counted a round whose result the program lacks.
         self._was_interrupted = False
         # Identifies the last recovery.

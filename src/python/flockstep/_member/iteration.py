@@ -8,7 +8,6 @@ from typing import Any, Callable
 from .._flockstep_error import REASON_CHARACTERS_MAX, FlockstepError, without_middle
 from .._inference.notices import Notices
 from .collectives import Collectives
-from .lines import Lines
 from .messages import Membership
 from .pack import Json, Parts
 from .program import describe_program
@@ -41,8 +40,8 @@ class IterationError(Exception):
 
 
 class Iterations:
-    def __init__(self, lines: Lines, transfer: Transfer, collectives: Collectives) -> None:
-        self._lines, self._transfer, self._collectives = lines, transfer, collectives
+    def __init__(self, transfer: Transfer, collectives: Collectives) -> None:
+        self._lines, self._transfer, self._collectives = transfer.lines, transfer, collectives
         # The members of the round whose step is running.
         self.round: Membership | None = None
         self._notices = Notices()
@@ -56,7 +55,7 @@ class Iterations:
         if not isinstance(store_interval, (int, float)) or not 0 <= store_interval < 1e9:
             raise FlockstepError("E_USAGE", "iterate: `store_interval` must be a number of seconds")
         if not isinstance(compare_code, bool):
-            raise FlockstepError("E_USAGE", "iterate: `compare_code` is True or False")
+            raise FlockstepError("E_USAGE", "iterate: `compare_code` must be True or False")
         try:
             packed = b"".join(self._encode(first).packed())
             report = describe_program(first, step, version)

@@ -179,8 +179,8 @@ class Master(Messages):
         words = [*(command or [find_command()]), "agent", *flags]
         self._lines = lines = Lines(words, self._take, self._announce)
         Messages.__init__(self, Transfer(lines), None, None)
-        self._collectives = Collectives(lines, self._transfer)
-        self._iterations = Iterations(lines, self._transfer, self._collectives)
+        self._collectives = Collectives(self._transfer)
+        self._iterations = Iterations(self._transfer, self._collectives)
         _watch_program()
         lines.listen()
         _open_masters.add(self)
@@ -680,7 +680,7 @@ class RelayMaster(Master):
 
     def communicator(self) -> RelayCommunicator:
         place = self._read_members()
-        return RelayCommunicator(self._lines, self._transfer, place, self._collectives.recovery)
+        return RelayCommunicator(self._transfer, place, self._collectives.recovery)
 
 
 _open_masters: set[Master] = set()

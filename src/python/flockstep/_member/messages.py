@@ -5,7 +5,6 @@ import base64
 from typing import Any, Iterator, NamedTuple
 
 from .._flockstep_error import FlockstepError
-from .lines import Lines
 from .pack import Json
 from .transfer import Transfer
 
@@ -142,13 +141,9 @@ class Communicator(Messages):
 class RelayCommunicator(Communicator):
     """The communicator of a member that takes every message, in a thread of its own."""
 
-    def __init__(self, lines: Lines, transfer: Transfer, place: Membership, recovery: int) -> None:
-        super().__init__(transfer, place, recovery)
-        self._lines = lines
-
     def receive_several(self, count: int) -> Iterator[Message]:
         """Gives up to `count` messages as they arrive, for one request to the agent."""
-        answers = self._lines.ask_for_several(
+        answers = self._transfer.lines.ask_for_several(
             type="receive", count=count, view=self._view, recovery=self._recovery
         )
         return map(self._message_in, answers)

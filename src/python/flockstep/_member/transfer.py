@@ -26,7 +26,7 @@ class Transfer:
     def __init__(self, lines: Lines) -> None:
         # The agent names it in `open`.
         self.prefix = ""
-        self._lines, self._numbers = lines, itertools.count(1)
+        self.lines, self._numbers = lines, itertools.count(1)
 
     def fields(
         self, name: str, value: object, bytes_max: int = _INLINE_BYTES_MAX,
@@ -39,7 +39,7 @@ class Transfer:
         self, name: str, parts: Parts, bytes_max: int = _INLINE_BYTES_MAX,
         copies: Copies | None = None, with_sha256: bool = False,
     ) -> Json:
-        self._lines.check_process()
+        self.lines.check_process()
         needs_object = name in ("arguments", "result")
         if parts.is_exact_json(bytes_max) and (isinstance(parts.json, dict) or not needs_object):
             return {name: parts.json}
@@ -71,7 +71,7 @@ class Transfer:
     def ask(self, deadline: float | None, **request: Any) -> Json:
         """Removes the request's files if it is invalid. Otherwise they belong to the agent."""
         try:
-            return self._lines.ask(deadline, **request)
+            return self.lines.ask(deadline, **request)
         except FlockstepError as error:
             if error.code == "E_USAGE":
                 _remove_files([request, *request.get("shares", ())])
@@ -102,7 +102,7 @@ class Transfer:
             yield receipt
         finally:
             if "receipt" in answer:
-                self._lines.say(None, type="read", receipt=answer["receipt"], **receipt)
+                self.lines.say(None, type="read", receipt=answer["receipt"], **receipt)
 
     def _write(
         self, chunks: Sequence[bytes | memoryview], copies: Copies | None, checksums: Checksums
