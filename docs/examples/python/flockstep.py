@@ -336,6 +336,24 @@ def _check_size(size: int) -> None:
         )
 
 
+# --- Records the file calls in progress, so that a master of `flockstep.mpi` can find a hung one.
+
+calls_in_progress: set[FileCall] = set()
+
+
+class FileCall:
+    """A block that makes one call on `path`, or that reads or writes `size` bytes there."""
+
+    def __init__(self, name: str, path: str, size: int = 0) -> None:
+        self.name, self.path, self.size = name, path, size
+
+    def __enter__(self) -> None:
+        calls_in_progress.add(self)
+
+    def __exit__(self, *_: object) -> None:
+        calls_in_progress.discard(self)
+
+
 # --- The limits on processes and threads, which Node does not name when it cannot start a thread.
 
 # With a limit this high, counting the user's threads is not worth the time.
@@ -355,7 +373,7 @@ class _TaskLimit(NamedTuple):
         return f"only {self.free} of {self.most} processes and threads are left here ({self.name})"
 
 
-def _kernel_text(path: str) -> str:
+def text_or_empty(path: str) -> str:
     try:
         with open(path, errors="surrogateescape") as file:
             return file.read()
@@ -369,27 +387,33 @@ def _field(name: str, text: str) -> str:
 
 
 def _user_limits() -> Iterator[_TaskLimit]:
-    most = _field("Max processes", _kernel_text("/proc/self/limits"))
-    rights = int(_field("CapEff:", _kernel_text("/proc/self/status")), 16)
+    most = _field("Max processes", text_or_empty("/proc/self/limits"))
+    rights = int(_field("CapEff:", text_or_empty("/proc/self/status")), 16)
     # The root of a user namespace, as in a rootless container, is not exempt.
-    is_outermost = _kernel_text("/proc/self/uid_map").split() in ([], ["0", "0", "4294967295"])
+    is_outermost = text_or_empty("/proc/self/uid_map").split() in ([], ["0", "0", "4294967295"])
     is_exempt = is_outermost and (os.getuid() == 0 or rights & _EXEMPT)
     if most.isdigit() and 0 < int(most) < _TASKS_PLENTY and not is_exempt:
-        states = map(_kernel_text, glob.glob("/proc/[0-9]*/status"))
+        states = map(text_or_empty, glob.glob("/proc/[0-9]*/status"))
         ours = (state for state in states if int(_field("Uid:", state)) == os.getuid())
         used = sum(int(_field("Threads:", state)) for state in ours)
         yield _TaskLimit(max(0, int(most) - used), int(most), "ulimit -u")
 
 
+def control_groups(controller: str) -> Iterator[tuple[int, str]]:
+    """The cgroup version and the directory of this process's group, and of each ancestor."""
+    for kind, path in re.findall(r"(?m)^\d+:([\w,]*):(/.*)", text_or_empty("/proc/self/cgroup")):
+        if not kind or controller in kind.split(","):
+            names = os.path.normpath(f"/sys/fs/cgroup/{kind}{path}").split("/")
+            for end in range(4, len(names) + 1):
+                yield 1 if kind else 2, "/".join(names[:end])
+
+
 def _group_limits() -> Iterator[_TaskLimit]:
-    """Those of the control group and its ancestors, in version 1 and 2."""
-    for kind, path in re.findall(r"(?m)^\d+:(pids|):(/.*)", _kernel_text("/proc/self/cgroup")):
-        names = os.path.normpath(f"/sys/fs/cgroup/{kind}{path}").split("/")
-        for group in ("/".join(names[:end]) for end in range(4, len(names) + 1)):
-            most = _kernel_text(f"{group}/pids.max").strip()
-            if most.isdigit():
-                free = max(0, int(most) - int(_kernel_text(f"{group}/pids.current") or 0))
-                yield _TaskLimit(free, int(most), f"{group}/pids.max, which systemd calls TasksMax")
+    for _, group in control_groups("pids"):
+        most = text_or_empty(f"{group}/pids.max").strip()
+        if most.isdigit():
+            free = max(0, int(most) - int(text_or_empty(f"{group}/pids.current") or 0))
+            yield _TaskLimit(free, int(most), f"{group}/pids.max, which systemd calls TasksMax")
 
 
 def _tightest_limit() -> _TaskLimit | None:
@@ -587,24 +611,6 @@ def _line_of(request: Json) -> bytes:
         return text.encode() + b"\n"
     except (TypeError, ValueError) as error:
         raise FlockstepError("E_USAGE", f"{request['type']}: {error}") from None
-
-
-# --- Records the file calls in progress, so that a master of `flockstep.mpi` can find a hung one.
-
-calls_in_progress: set[FileCall] = set()
-
-
-class FileCall:
-    """A block that makes one call on `path`, or that reads or writes `size` bytes there."""
-
-    def __init__(self, name: str, path: str, size: int = 0) -> None:
-        self.name, self.path, self.size = name, path, size
-
-    def __enter__(self) -> None:
-        calls_in_progress.add(self)
-
-    def __exit__(self, *_: object) -> None:
-        calls_in_progress.discard(self)
 
 
 # --- Rebuilds a value from its packed form. Each array is read into the memory that it keeps.
@@ -814,7 +820,7 @@ class Transfer:
     def __init__(self, lines: Lines) -> None:
         # The agent names it in `open`.
         self.prefix = ""
-        self._lines, self._numbers = lines, itertools.count(1)
+        self.lines, self._numbers = lines, itertools.count(1)
 
     def fields(
         self, name: str, value: object, bytes_max: int = _INLINE_BYTES_MAX,
@@ -827,7 +833,7 @@ class Transfer:
         self, name: str, parts: Parts, bytes_max: int = _INLINE_BYTES_MAX,
         copies: Copies | None = None, with_sha256: bool = False,
     ) -> Json:
-        self._lines.check_process()
+        self.lines.check_process()
         needs_object = name in ("arguments", "result")
         if parts.is_exact_json(bytes_max) and (isinstance(parts.json, dict) or not needs_object):
             return {name: parts.json}
@@ -859,7 +865,7 @@ class Transfer:
     def ask(self, deadline: float | None, **request: Any) -> Json:
         """Removes the request's files if it is invalid. Otherwise they belong to the agent."""
         try:
-            return self._lines.ask(deadline, **request)
+            return self.lines.ask(deadline, **request)
         except FlockstepError as error:
             if error.code == "E_USAGE":
                 _remove_files([request, *request.get("shares", ())])
@@ -890,7 +896,7 @@ class Transfer:
             yield receipt
         finally:
             if "receipt" in answer:
-                self._lines.say(None, type="read", receipt=answer["receipt"], **receipt)
+                self.lines.say(None, type="read", receipt=answer["receipt"], **receipt)
 
     def _write(
         self, chunks: Sequence[bytes | memoryview], copies: Copies | None, checksums: Checksums
@@ -1079,13 +1085,9 @@ class Communicator(Messages):
 class RelayCommunicator(Communicator):
     """The communicator of a member that takes every message, in a thread of its own."""
 
-    def __init__(self, lines: Lines, transfer: Transfer, place: Membership, recovery: int) -> None:
-        super().__init__(transfer, place, recovery)
-        self._lines = lines
-
     def receive_several(self, count: int) -> Iterator[Message]:
         """Gives up to `count` messages as they arrive, for one request to the agent."""
-        answers = self._lines.ask_for_several(
+        answers = self._transfer.lines.ask_for_several(
             type="receive", count=count, view=self._view, recovery=self._recovery
         )
         return map(self._message_in, answers)
@@ -1101,13 +1103,13 @@ def codes_in(code: types.CodeType) -> Iterator[types.CodeType]:
             yield from codes_in(constant)
 
 
-def _instructions(code: types.CodeType) -> list[dis.Instruction]:
+def instructions_of(code: types.CodeType) -> list[dis.Instruction]:
     return [each for each in dis.get_instructions(code) if each.opname != "EXTENDED_ARG"]
 
 
 def without_docstring(code: types.CodeType) -> tuple[object, ...]:
     """A docstring shifts the indexes of the constants, so each index is replaced by its value."""
-    steps = _instructions(code)
+    steps = instructions_of(code)
     described = []
     for step, following in zip(steps, [*steps[1:], steps[-1]]):
         operand = code.co_consts[step.arg or 0] if step.opcode in dis.hasconst else step.arg
@@ -1131,7 +1133,7 @@ def loads_in(code: types.CodeType) -> Iterator[tuple[str, str | None]]:
 
     `a["b"]` and `a.get("b")` yield `("a", "b")`, and any other use of `a` yields `("a", None)`.
     """
-    steps = _instructions(code)
+    steps = instructions_of(code)
     steps += steps[-1:] * 3
     for at, step in enumerate(steps):
         if "LOAD_" not in step.opname or step.opname == "LOAD_CLOSURE":
@@ -1274,8 +1276,8 @@ class Group(NamedTuple):
 
 
 class Collectives:
-    def __init__(self, lines: Lines, transfer: Transfer) -> None:
-        self._lines, self._transfer = lines, transfer
+    def __init__(self, transfer: Transfer) -> None:
+        self._lines, self._transfer = transfer.lines, transfer
         # After an interrupt the agent may have counted a round whose result the program lacks.
         self._was_interrupted = False
         # Identifies the last recovery.
@@ -1543,10 +1545,14 @@ CAUSES_SHOWN = 3
 QUIET_SECONDS = 3
 
 
+def printable(text: str) -> str:
+    """Shows control characters as Python writes them, so that a terminal does not obey them."""
+    return "".join(each if each.isprintable() else repr(each)[1:-1] for each in text)
+
+
 def print_notice(text: str) -> None:
-    shown = "".join(each if each.isprintable() else ascii(each)[1:-1] for each in text)
     with contextlib.suppress(OSError, ValueError):
-        print(f"flockstep: {shown}", file=sys.stderr, flush=True)
+        print(f"flockstep: {printable(text)}", file=sys.stderr, flush=True)
 
 
 class Notices:
@@ -1764,7 +1770,7 @@ def names_in(code: types.CodeType) -> tuple[frozenset[str], frozenset[str]]:
     """The globals that the code or its nested functions use, and the modules that they import."""
     variables: set[str] = set()
     modules: set[str] = set()
-    steps = [each for each in dis.get_instructions(code) if each.opname != "EXTENDED_ARG"]
+    steps = [step for each in codes_in(code) for step in instructions_of(each)]
     for at, step in enumerate(steps):
         if step.opname in ("LOAD_GLOBAL", "LOAD_NAME", "STORE_GLOBAL"):
             variables.add(step.argval)
@@ -1772,10 +1778,6 @@ def names_in(code: types.CodeType) -> tuple[frozenset[str], frozenset[str]]:
             level, members = steps[at - 2].argval, steps[at - 1].argval
             prefix = "." * level + (f"{step.argval}." if step.argval else "")
             modules.update(prefix + member for member in members or ["*"])
-    for constant in code.co_consts:
-        if isinstance(constant, types.CodeType):
-            variables.update(names_in(constant)[0])
-            modules.update(names_in(constant)[1])
     return frozenset(variables), frozenset(modules)
 
 
@@ -1998,13 +2000,11 @@ class Fingerprint:
 
     def _add_submodules(self, package: str, code: types.CodeType) -> None:
         """After `import a.b`, a function that calls `a.b.f` has only `a` among its globals."""
-        for name in code.co_names:
-            if f"{package}.{name}" in sys.modules:
-                self.modules.add(f"{package}.{name}")
-                self._add_submodules(f"{package}.{name}", code)
-        for constant in code.co_consts:
-            if isinstance(constant, types.CodeType):
-                self._add_submodules(package, constant)
+        for each in codes_in(code):
+            for name in each.co_names:
+                if f"{package}.{name}" in sys.modules:
+                    self.modules.add(f"{package}.{name}")
+                    self._add_submodules(f"{package}.{name}", each)
 
 
 def captured(function: types.FunctionType) -> object:
@@ -2887,8 +2887,8 @@ class IterationError(Exception):
 
 
 class Iterations:
-    def __init__(self, lines: Lines, transfer: Transfer, collectives: Collectives) -> None:
-        self._lines, self._transfer, self._collectives = lines, transfer, collectives
+    def __init__(self, transfer: Transfer, collectives: Collectives) -> None:
+        self._lines, self._transfer, self._collectives = transfer.lines, transfer, collectives
         # The members of the round whose step is running.
         self.round: Membership | None = None
         self._notices = Notices()
@@ -2902,7 +2902,7 @@ class Iterations:
         if not isinstance(store_interval, (int, float)) or not 0 <= store_interval < 1e9:
             raise FlockstepError("E_USAGE", "iterate: `store_interval` must be a number of seconds")
         if not isinstance(compare_code, bool):
-            raise FlockstepError("E_USAGE", "iterate: `compare_code` is True or False")
+            raise FlockstepError("E_USAGE", "iterate: `compare_code` must be True or False")
         try:
             packed = b"".join(self._encode(first).packed())
             report = describe_program(first, step, version)
@@ -3239,8 +3239,8 @@ class Master(Messages):
         words = [*(command or [find_command()]), "agent", *flags]
         self._lines = lines = Lines(words, self._take, self._announce)
         Messages.__init__(self, Transfer(lines), None, None)
-        self._collectives = Collectives(lines, self._transfer)
-        self._iterations = Iterations(lines, self._transfer, self._collectives)
+        self._collectives = Collectives(self._transfer)
+        self._iterations = Iterations(self._transfer, self._collectives)
         _watch_program()
         lines.listen()
         _open_masters.add(self)
@@ -3740,7 +3740,7 @@ class RelayMaster(Master):
 
     def communicator(self) -> RelayCommunicator:
         place = self._read_members()
-        return RelayCommunicator(self._lines, self._transfer, place, self._collectives.recovery)
+        return RelayCommunicator(self._transfer, place, self._collectives.recovery)
 
 
 _open_masters: set[Master] = set()

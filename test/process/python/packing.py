@@ -130,10 +130,10 @@ class Plain(Case):
     def test_a_missing_file_is_an_error_that_the_agent_hears_of(self):
         answer = {**self.transfer.fields("data", bytes(40000)), "receipt": 7}
         self.assertEqual(self.transfer.value(answer, "data"), bytes(40000))
-        self.transfer._lines.say.assert_called_with(None, type="read", receipt=7, ok=True)
+        self.transfer.lines.say.assert_called_with(None, type="read", receipt=7, ok=True)
         os.remove(answer["packed"]["path"])
         self.assert_raises("E_RECORD", "cannot read", self.transfer.value, answer, "data")
-        self.transfer._lines.say.assert_called_with(None, type="read", receipt=7, ok=False)
+        self.transfer.lines.say.assert_called_with(None, type="read", receipt=7, ok=False)
 
     def test_a_value_that_is_not_sent_leaves_no_file(self):
         self.assert_raises("E_USAGE", "a set", self.transfer.shares, [bytes(40000), set()], 0, {})
