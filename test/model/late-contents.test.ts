@@ -92,6 +92,6 @@ test('a content that is gone fails its item in the end, and only that one', () =
     );
     const failures = failuresOf(masters);
     assert.equal(failures.length, 1);
-    assert.match(failures[0] ?? '', /does not exist, or does not show here in 2\d s/);
+    assert.match(failures[0] ?? '', /does not exist, or is not visible on this host after 2\d s/);
     assert.equal(ends[0]?.summary?.failed, 1);
   }));

@@ -10,13 +10,12 @@ export const appearedText = (
   { first, count, declaration }: AppearedFiles,
   { placeholder }: Pick<CommandSource, 'placeholder'>,
 ): string => {
-  const [files, them] =
-    count === 1 ? [`${first} has`, 'it'] : [`${first} and ${count - 1} more have`, 'them'];
+  const [files, them] = count === 1 ? [first, 'it'] : [`${first} and ${count - 1} more`, 'them'];
   // With -I, braces have no meaning.
   const value = declaration === null || placeholder !== undefined ? [] : [declaration];
   return printable(
     escapeRawBytes(
-      `${files} appeared among the inputs during this run, and the next run takes ${them} as input; ` +
+      `${files} appeared among the inputs during this run, and the next run will treat ${them} as input; ` +
         `if the command writes ${them}, add ${shellWords(['--makes', ...value])} to the command line`,
     ),
   );

@@ -137,8 +137,8 @@ export class DependencyRecorder {
       if ((first?.sha256 ?? sha256) === sha256 || this.reportedPrograms.has(name)) continue;
       this.reportedPrograms.add(name);
       this.context.warn?.(
-        `${name} has changed since the run began, so the results are of different versions; ` +
-          'afterwards, --rerun changed runs the items again that did not run the latest',
+        `${name} changed during the run, so the results come from different versions; ` +
+          'afterwards, --rerun changed reruns the items that used an older one',
       );
     }
     return others;
@@ -148,10 +148,10 @@ export class DependencyRecorder {
     this.changedInputs += 1;
     if (this.changedInputs > INPUTS_NAMED_MAX) return;
     const more =
-      this.changedInputs === INPUTS_NAMED_MAX ? ' (further such inputs are not named)' : '';
+      this.changedInputs === INPUTS_NAMED_MAX ? ' (further such warnings are suppressed)' : '';
     this.context.warn?.(
-      `${name ?? item} changed while its command ran, so its result may be of either content; ` +
-        `the next run takes the new content${more}`,
+      `${name ?? item} changed while its command ran, so its result may reflect either version; ` +
+        `the next run uses the new content${more}`,
     );
   }
 }

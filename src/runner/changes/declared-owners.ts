@@ -104,22 +104,22 @@ export class DeclaredOwners {
           return {
             wasAttempted,
             notice: printable(
-              `${made} (--makes) is overwritten; it was made for other values of ${name}`,
+              `${made} (--makes) is overwritten; it was created for other values of ${name}`,
             ),
           };
         if (!isNumbered && holding === 'set-aside' && mayBeSameRow(item, owner))
           return {
             wasAttempted,
             notice: printable(
-              `${made} (--makes) is overwritten; it was made for ${name}, which the inputs no longer include`,
+              `${made} (--makes) is overwritten; it was created for ${name}, which the inputs no longer include`,
             ),
           };
         return {
           refusal: printable(
             `--makes ${template}: ${made} is the output of ${name}; ` +
               (tidy(name) === tidy(item.name ?? '')
-                ? 'spell the value as before, because another spelling is another item'
-                : 'give each item its own path, or move that one away'),
+                ? 'spell the value as before, because a different spelling creates a new item'
+                : 'give each item its own path, or move the existing output'),
           ),
         };
       }

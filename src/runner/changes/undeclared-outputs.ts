@@ -108,7 +108,7 @@ export const restoredText = async (
   const first = firstOf(names);
   return (
     first &&
-    `${first} has an earlier content again and keeps that result, but what its command writes outside {out} ` +
-      'is of the later content; to remake that, declare it with --makes and pass --rerun changed'
+    `${first} reverted to earlier content and keeps that result, but its output outside {out} ` +
+      'comes from the later content; to remake it, declare it with --makes and pass --rerun changed'
   );
 };

@@ -216,7 +216,7 @@ export class CommitPath {
     const { corpus, ledger, awaitValidProof } = this.#context;
     const { item, token } = lease;
     const why = (decision: Decision): string | null =>
-      decision.ok ? null : 'it changed meanwhile';
+      decision.ok ? null : 'it changed in the meantime';
     if (earlier === null)
       return why(await ledger.accept(lease, { kind: 'complete', item, token, result: summary }));
     const sealed = sealChecked({ ...partsOfResult(earlier), lease, attempt: summary }, true);

@@ -89,7 +89,7 @@ const contentOf = async (
   const name = nameOf(entry);
   const path = pathOfFile(attempt.out, name);
   if (Buffer.byteLength(files.hostPath('')) + 1 + Buffer.byteLength(path) > HOST_PATH_BYTES_MAX)
-    return `has a path of more than ${HOST_PATH_BYTES_MAX} bytes, the limit of the system`;
+    return `has a path of more than ${HOST_PATH_BYTES_MAX} bytes, the system limit`;
   if (name.name.length > NAME_CHARACTERS_MAX) return 'has too long a name';
   if (entry.kind === 'closed') return `is a directory that cannot be listed: ${entry.errno}`;
   if (entry.kind === 'other') return 'is not a regular file';
@@ -126,7 +126,7 @@ export const takeInventory = async (
     // This call is repeated if `keepUnlisted` fails, possibly after its move.
     if (await files.isDirectory(outputLayout.unlisted(attempt.item, attempt)))
       return keepUnlisted(files, attempt, tooMany);
-    return { refused: 'the {out} directory is gone, or no directory any more' };
+    return { refused: 'the {out} directory was removed or replaced' };
   }
   const directories: OutputDirectory[] = [];
   const entries = await files.walk(out, entriesMax, (entry, attributes) => {

@@ -171,7 +171,7 @@ export class ResultStore implements ResultPort {
     const opened = openUnlessBuilt(record, value);
     if (!opened.ok) throw this.#damaged(sealed, opened.reason);
     if (contentDigest(record) !== recordSha256)
-      throw this.#damaged(sealed, 'it is not the result that the ledger has decided for');
+      throw this.#damaged(sealed, 'it does not match the result committed in the ledger');
     await this.#records.removeEarlier('failures', item, token);
     const outcome = await this.#put('results', opened.value, record);
     if (outcome === 'published') this.#options.onPublished?.(recordSha256, opened.value);

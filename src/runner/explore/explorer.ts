@@ -370,7 +370,9 @@ export class Explorer {
       }
       const sound = before - findings();
       if (source === 'former-finding' && sound > 0)
-        warn(`findings that this build runs well join the corpus: ${sound} of ${files.length}`);
+        warn(
+          `findings that no longer fail with this build join the corpus: ${sound} of ${files.length}`,
+        );
       return true;
     } finally {
       await children.remove(name);

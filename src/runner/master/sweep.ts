@@ -71,10 +71,7 @@ export class Sweep {
     this.running = this.pass(now)
       .catch((error: unknown) => {
         if (isProgrammingError(error)) return this.context.fatal(error);
-        log.warn(
-          { error: messageOf(error) },
-          'files of masters that are gone could not be removed yet',
-        );
+        log.warn({ error: messageOf(error) }, 'cannot remove the files of departed masters yet');
       })
       .finally(() => (this.running = null));
   }
@@ -98,7 +95,7 @@ export class Sweep {
     await this.sweepStages(now);
     if (isRoot) await this.sweepTemporary(now);
     const removed = SWEEP_NAMES_MAX - this.removalsLeft;
-    if (removed > 0) log.info({ removed }, 'removed files of masters that are gone');
+    if (removed > 0) log.info({ removed }, 'removed files of departed masters');
   }
 
   private async remove(removal: () => Promise<void>): Promise<void> {

@@ -125,7 +125,7 @@ export class AttemptOutcome {
       return this.stopForSpace(
         lease,
         result,
-        `wrote output that found no room: ${result.spoolErrno}`,
+        `ran out of space for its output: ${result.spoolErrno}`,
       );
     if (reason !== null) {
       if (reason !== STOPPED) {
@@ -211,7 +211,7 @@ export class AttemptOutcome {
     if (full !== '') return this.stopForSpace(lease, result, `failed (${reason}) and ${full}`);
     const line = this.parts.needsOut ? await fullDiskLineOf(result, this.context.corpus) : null;
     if (line === null) return;
-    const advice = 'if no space helps this item, `flockstep cancel` it';
+    const advice = 'if freeing space does not help this item, `flockstep cancel` it';
     return this.stopForSpace(lease, result, `failed (${reason}): ${line}; ${advice}`);
   }
 

@@ -54,7 +54,7 @@ export class Interruptions {
     if (maxInterruptions === 0 || overruns + 1 < maxInterruptions) return null;
     return (
       `longer than an allocation: the time limit ended it ${plural(overruns + 1, 'time')}, last after ` +
-      `${timeText(1000 * Math.round(durationMs / 1000))}. Give more time or, if it resumes from ` +
+      `${timeText(1000 * Math.round(durationMs / 1000))}. Allow more time or, if it resumes from ` +
       'checkpoints, raise --max-interruptions; then add --retry-failed'
     );
   }

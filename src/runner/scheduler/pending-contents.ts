@@ -90,7 +90,7 @@ export class PendingContents {
         const waitedMs = clock.now() - sinceMs;
         if (waitedMs >= timeoutMs)
           return {
-            lost: `${opened.unseen} does not exist, or does not show here in ${seconds(waitedMs)}`,
+            lost: `${opened.unseen} does not exist, or is not visible on this host after ${seconds(waitedMs)}`,
           };
       }
     } finally {

@@ -109,7 +109,8 @@ export class RewrittenInputs {
   private warnOf({ name, item }: NewItem): void {
     if (this.named.has(name) || this.named.size === FILES_NAMED_MAX) return;
     this.named.add(name);
-    const more = this.named.size === FILES_NAMED_MAX ? ' (further such inputs are not named)' : '';
+    const more =
+      this.named.size === FILES_NAMED_MAX ? ' (further such warnings are suppressed)' : '';
     this.context.warn?.(
       `${name ?? item} changes whenever its command runs, so its latest content does not run; ` +
         `under --watch, a command should not write to its input${more}`,

@@ -391,7 +391,7 @@ export class Work {
     if (this.hasWarnedOfHold || delayed === 0 || delayed === pending) return;
     this.hasWarnedOfHold = true;
     context.warn?.(
-      'so many items in a row have failed that --max-failures may stop the job: new items wait for their retries',
+      '--max-failures may stop the job after these consecutive failures: new items wait until the retries finish',
     );
   }
 

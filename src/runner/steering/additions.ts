@@ -85,7 +85,7 @@ export const readList = async (
   const path = layout.addition(epoch, digest);
   const record = await readRecord(ports, path, ADDITION, BOUND);
   if (record.digest !== digest || record.epoch !== epoch)
-    throw damagedRecord(ports.directory, path, 'it is another list than its name says');
+    throw damagedRecord(ports.directory, path, 'its content does not match its name');
   if (!fitsLedger(record))
     throw damagedRecord(ports.directory, path, `malformed: ${TRANSACTION.why()}`);
   return { items: record.items as unknown as NewItem[], kept: record.kept };

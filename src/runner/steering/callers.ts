@@ -17,7 +17,8 @@ export const keyFor = (directory: SharedDirectory, view: View, given: ClusterKey
   const clusterKey = rosterOf(directory, view)?.clusterKey;
   if (clusterKey === '') return null;
   if (clusterKey === undefined || clusterKey === keyFingerprint(given)) return given;
-  const why = given === null ? 'pass it with --cluster-key' : '--cluster-key names another one';
+  const why =
+    given === null ? 'pass it with --cluster-key' : '--cluster-key specifies a different one';
   refuseUsage(`the masters of this job have a cluster key: ${why}`);
 };
 

@@ -54,7 +54,7 @@ test('a tree that cannot be stored fails its item with the reason, and its stage
   for (const name of ['deep', 'leaf'])
     assert.match(reasons.get(name) ?? '', /^"d+….* in \{out\} has a path of more than 4095 bytes/);
   assert.match(reasons.get('pipe') ?? '', /"pipe" in \{out\} is not a regular file/);
-  for (const name of ['file', 'link']) assert.match(reasons.get(name) ?? '', /no directory/);
+  for (const name of ['file', 'link']) assert.match(reasons.get(name) ?? '', /removed or replaced/);
   assert.deepEqual(stagesIn(fixture), []);
 });
 

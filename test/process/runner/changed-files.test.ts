@@ -38,7 +38,7 @@ test('--rerun changed finds exactly the items that ran another version of a prog
       ...['--', './work.sh', ':::', '1', '2', '3', '4', '5'],
     );
   const { stderr } = await run();
-  assert.equal(stderr.match(/\.\/work\.sh has changed since the run began/g)?.length, 1, stderr);
+  assert.equal(stderr.match(/\.\/work\.sh changed during the run/g)?.length, 1, stderr);
   assert.doesNotMatch(stderr, /finished item/);
 
   write('work.sh', version('edited'));

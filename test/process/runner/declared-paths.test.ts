@@ -132,8 +132,7 @@ test('a run names the files that its commands write among the inputs, and a decl
   shell.write('dock.sh', 'echo "$1" >>ran; cp "$1" "${1%.pdbqt}_out.pdbqt"');
   const line = 'run --input ligands --include *.pdbqt --rerun changed --quiet';
   const { stderr } = await shell.expect(0, line, 'sh dock.sh {}');
-  const [, remedy] =
-    /a_out.pdbqt and 1 more have appeared .* add --makes '(.*)' to/.exec(stderr) ?? [];
+  const [, remedy] = /a_out.pdbqt and 1 more appeared .* add --makes '(.*)' to/.exec(stderr) ?? [];
   assert.equal(remedy, '{.}_out.pdbqt', stderr);
   assert.deepEqual(await ranBy(shell, `${line} --makes ${remedy}`, 'sh dock.sh {}'), []);
   shell.write('ligands/c.pdbqt', 'c');
@@ -166,9 +165,9 @@ test('a path stays with its item in later runs, and only a corrected row takes i
     return shell.expect(0, rows + more, 'echo {rate} >fits/{sample}');
   };
   await fit(1);
-  assert.match((await fit(2)).stderr, /fits\/ann \(--makes\) is overwritten; it was made for /);
+  assert.match((await fit(2)).stderr, /fits\/ann \(--makes\) is overwritten; it was created for /);
   await fit(3, ' --name {sample}');
-  assert.match((await fit(4, ' --name {sample}')).stderr, /made for other values of ann/);
+  assert.match((await fit(4, ' --name {sample}')).stderr, /created for other values of ann/);
 });
 
 test('--clean removes neither the input nor the output of another item', async (context) => {
@@ -238,7 +237,7 @@ test('without --makes, a run names the outputs that are gone or of another conte
   shell.write('in/restored', 'first');
   shell.remove('made/deleted');
   const { stderr } = await shell.expect(0, line, script);
-  assert.match(stderr, /restored has an earlier content again.*--makes/);
+  assert.match(stderr, /restored reverted to earlier content.*--makes/);
   assert.match(stderr, /made\/deleted.* is missing.*--makes/);
   assert.deepEqual(await ranBy(shell, `${line} --makes made/{/}`, script), ['deleted', 'restored']);
   assert.equal(treeOf(shell, 'made')['restored'], 'first');

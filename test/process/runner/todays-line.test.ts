@@ -8,7 +8,7 @@ import { Shell } from '../pipeline-helpers.ts';
 test('after --accept-exit is narrowed, a run, its dry run and all readers call a result outdated', async (context) => {
   const shell = new Shell(context);
   const work = ['echo {} >>ran; exit {}', ':::', '3', '10'] as const;
-  const why = /--accept-exit no longer takes its exit status 3/;
+  const why = /--accept-exit no longer includes its exit status 3/;
   await shell.expect(0, 'run --accept-exit any', ...work);
   const narrowed = 'run --accept-exit 10 --max-attempts 1';
   assert.match(

@@ -37,10 +37,10 @@ const ROWS: Readonly<Record<string, Row>> = {
     { exitStatus: 3 },
     'exit status 3',
     { acceptExit: [3] },
-    /now takes/,
+    /now includes/,
   ],
   'a missing output': [{}, 'did not make x (--makes)', {}, null],
-  'a time above a lowered limit': [{}, undefined, { timeout: 400 }, /more than the limit/],
+  'a time above a lowered limit': [{}, undefined, { timeout: 400 }, /exceeded the time limit/],
   'a time above its own limit': [
     { resources: { timeoutMs: 400 } },
     undefined,
@@ -56,7 +56,7 @@ const ROWS: Readonly<Record<string, Row>> = {
     TIMED_OUT,
     'exceeded',
     { timeout: 1000, acceptExit: ['timeout'] },
-    /now takes/,
+    /now includes/,
   ],
   'an accepted timeout without its output': [
     TIMED_OUT,
@@ -88,7 +88,7 @@ const ROWS: Readonly<Record<string, Row>> = {
     LARGE,
     undefined,
     { memory: MIB },
-    /more than the memory limit/,
+    /exceeded the memory limit/,
   ],
   'a peak that this limit has let pass': [
     { ...LARGE, startedAt: 15 },

@@ -49,19 +49,19 @@ const misfitAtLimit = (
   // At an accepted limit, an item can still fail for its declared paths.
   if (accepts(today.acceptExit, name) === isDone || reason?.startsWith('exceeded') === false)
     return null;
-  return `--accept-exit ${isDone ? 'no longer' : 'now'} takes ${name}`;
+  return `--accept-exit ${isDone ? 'no longer' : 'now'} includes ${name}`;
 };
 
 const misfitOfDone = (result: AttemptResult, today: LineLimits, sinceMs: number): string | null => {
   const { exitStatus, durationMs, usage, startedAt = 0 } = result;
   if (exitStatus !== null && !accepts(today.acceptExit, exitStatus))
-    return `--accept-exit no longer takes its exit status ${exitStatus}`;
+    return `--accept-exit no longer includes its exit status ${exitStatus}`;
   const { timeout, memory } = today;
   // A command may outlast its own limit by a moment, and may exceed its memory between two samples.
   if (timeout && durationMs > timeout && timeout < (limitOf(result, 'timeout') ?? Infinity))
-    return `it took more than the limit of ${timeText(timeout)}`;
+    return `it exceeded the time limit of ${timeText(timeout)}`;
   if (memory && (usage?.peakMemoryBytes ?? 0) > memory && startedAt < sinceMs)
-    return `it took more than the memory limit of ${sizeText(memory)}`;
+    return `it exceeded the memory limit of ${sizeText(memory)}`;
   return null;
 };
 
@@ -74,6 +74,6 @@ export const misfitOf = (ended: Ended, today: LineLimits, sinceMs: number): stri
   const { exitStatus } = result;
   const isAccepted = exitStatus !== null && accepts(today.acceptExit, exitStatus);
   return isAccepted && reason.startsWith('exit status')
-    ? `--accept-exit now takes its exit status ${exitStatus}`
+    ? `--accept-exit now includes its exit status ${exitStatus}`
     : null;
 };

@@ -8,7 +8,7 @@ import type { ItemState } from '../../../base/records/items/item.ts';
 import { isEarlierResult } from './selection.ts';
 
 const checkItem = (state: ShardState, id: string, item: ItemState): string | null => {
-  if (shardOf(id, state.shards) !== state.shard) return `${id} stands in the wrong shard`;
+  if (shardOf(id, state.shards) !== state.shard) return `${id} is in the wrong shard`;
   if (item.attempts > item.grants) return `${id} has more attempts than grants`;
   const owned = item.phase !== 'pending';
   // A done item does not keep its owner.

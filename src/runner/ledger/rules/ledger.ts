@@ -368,12 +368,12 @@ export const applyTransaction = (
   const [first, ...others] = transaction.operations;
   const opensView = transaction.view > state.view;
   if (opensView !== (first?.kind === 'view'))
-    return invalid('a view operation stands first exactly when the view is new');
+    return invalid('it must start with a view operation if and only if the view is new');
   if (others.some((operation) => operation.kind === 'view'))
-    return invalid('a view operation stands elsewhere than first');
+    return invalid('a view operation is not the first operation');
   const last = transaction.operations.at(-1);
   if (transaction.operations.slice(0, -1).some((operation) => operation.kind === 'roll'))
-    return invalid('a roll operation stands elsewhere than last');
+    return invalid('a roll operation is not the last operation');
   if (last?.kind === 'roll' && segmentStart(last.segment) !== transaction.number + 1)
     return invalid('a roll operation names a segment that does not follow');
   const isPrepared = prepared?.base === state;

@@ -204,7 +204,7 @@ export function* decodeSnapshot(
   if (state.items.notDone !== kept) return refuse('it names a packed item twice');
   if (state.items.done.count !== doneRows) return refuse('it names a done item twice');
   if (kept !== header.kept || doneRows !== header.done)
-    return refuse('it does not hold as many items as it says');
+    return refuse('its item count does not match its header');
   return { ok: true, state, header };
 }
 

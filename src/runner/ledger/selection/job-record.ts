@@ -93,7 +93,7 @@ export const ensureJobRecord = async (
   const opened = openRecord(outcome.outcome === 'created' ? bytes : outcome.bytes, JOB);
   if (!opened.ok) throw damagedRecord(directory, path, opened.reason);
   const job = opened.value;
-  if (job.epoch !== epoch) throw damagedRecord(directory, path, `it says epoch ${job.epoch}`);
+  if (job.epoch !== epoch) throw damagedRecord(directory, path, `it belongs to epoch ${job.epoch}`);
   if (shards !== null && job.shards !== shards)
     throw new FlockstepError(
       'E_RENDEZVOUS',

@@ -368,7 +368,7 @@ export class Selector {
   private async selectAllProduced(missing: string): Promise<void> {
     this.ledger.log.warn(
       { error: `item ${missing}` },
-      'a result is missing from the output directory, so all open files that commands have left are ' +
+      'a result is missing from the output directory, so all unfinished items that commands created are ' +
         'selected, whichever input they descend from',
     );
     const items = this.states.flatMap(({ setAside, items: table }) =>

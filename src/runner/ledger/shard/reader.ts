@@ -24,11 +24,11 @@ import { highestNumber, TRANSACTION_NAME } from '../../../base/records/segment.t
 import { doublingPauses } from '../../../base/async/waiting.ts';
 import { listNames, PURGE_REMEDY, withRemedy } from '../../../base/async/record-reader.ts';
 
-const MISSING_TRANSACTION = 'it does not exist, though a later transaction or a peer says so';
+const MISSING_TRANSACTION = 'it is missing, although a later transaction or a peer refers to it';
 /** A transaction has no second copy, so the message tells the user how to recover. */
 const RESTORE_REMEDY =
-  'restore the correct file from a backup (the last of a shard may be moved away instead: ' +
-  'what it says is then done again)';
+  'restore the correct file from a backup (the last transaction of a shard can be moved away instead: ' +
+  'the work that it recorded is then repeated)';
 
 const READ_PAUSE_MS_MAX = 100;
 /** The most transactions that are read in parallel. */

@@ -85,7 +85,7 @@ export class Snapshots {
       const expected = { epoch, shard: this.#shard, shards };
       const restored = await this.inSlices(decodeSnapshot(bytes, expected));
       if (restored.ok && restored.header.number === snapshotNumber(name)) return restored.state;
-      reason = restored.ok ? 'it says another number than its name' : restored.reason;
+      reason = restored.ok ? 'its number does not match its name' : restored.reason;
     } catch (error) {
       if (!isFlockstepError(error) || error.code !== 'E_RECORD') throw error;
       reason = error.message;
