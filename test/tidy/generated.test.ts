@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { format, resolveConfig } from 'prettier';
-import { cliMarkdown, errorsMarkdown, manPage } from '../../src/frontends/cli/help/reference.ts';
+import { cliMarkdown, errorsMarkdown, manPage } from '../tools/docs/cli-reference.ts';
 import { performanceBlocks, withBlocks, readmeBlocks, type BenchRecord } from '../../bench/page.ts';
 import { fileSystemBlocks } from '../tools/docs/file-system-table.ts';
 import { missingPrograms } from '../process/targets/support.ts';

@@ -7,7 +7,7 @@ import {
   cliMarkdown,
   errorsMarkdown,
   manPage,
-} from '../../../dist/src/frontends/cli/help/reference.js';
+} from '../../../dist/test/tools/docs/cli-reference.js';
 import { singlePythonFile } from '../../../dist/test/tools/pack/python-file.js';
 import { pythonApiPage } from '../../../dist/test/tools/docs/python-reference/page.js';
 import { performanceBlocks, readmeBlocks, withBlocks } from '../../../dist/bench/page.js';
