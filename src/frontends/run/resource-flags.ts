@@ -13,7 +13,6 @@ import { allowedProcessors, tasksetHere, type PinOptions } from '../../host/work
 import { WORKERS_MAX, type FlagValues } from '../../library/options/flags.ts';
 import { isColumn, plainValue } from '../../library/options/values.ts';
 import { itemNeedsOf, type HostCapacity } from '../../library/options/item-needs.ts';
-import { memoryOptionsOf } from '../../library/options/limit-options.ts';
 import { jobEndHere } from '../../jobs/site/job-end.ts';
 import type { Launched } from '../../jobs/site/launcher.ts';
 import { memoryHere } from '../../jobs/site/memory.ts';
@@ -30,7 +29,7 @@ const refuse = (message: string): never => {
  * no command fits.
  */
 export const workersThatFit = (
-  values: Pick<FlagValues, 'cpus-per-item' | 'memory-per-item' | 'gpus-per-item'>,
+  values: FlagValues,
   workers: number,
   capacity: HostCapacity,
 ): { readonly workers: number; readonly notice: string } => {
@@ -140,9 +139,12 @@ export const withResources = (
   };
   const perCommand = values['cpus-per-item'] ?? (values.pin === true ? 1 : undefined);
   const cpus = plainValue(perCommand);
-  const needed = cpus === undefined ? values : { ...values, 'cpus-per-item': cpus };
   const wanted = workersWanted(values, master.workers, capacity);
-  const { workers, notice } = workersThatFit(needed, wanted, capacity);
+  const { workers, notice } = workersThatFit(
+    { ...values, 'cpus-per-item': cpus },
+    wanted,
+    capacity,
+  );
   // A master that `run` has started gets its number of workers from `run`, but not its share.
   const siblings = settings.parent === null ? 1 : master.size;
   const needs = itemNeedsOf(values, capacity, { allProcessors: place.processors, siblings });
@@ -160,7 +162,10 @@ export const withResources = (
     ...(all === null ? {} : { devices: { ...devices, all } }),
   };
   const maxTime = maxTimeOf(values['max-time'], process.env);
-  const memory = memoryOptionsOf(master, capacity.memory / capacity.masters / siblings);
+  // With one value, the number of workers keeps the commands within the master's share.
+  const memory = (master.memoryPerItemBytes?.length ?? 0) > 1 && {
+    memoryCapacityBytes: capacity.memory / capacity.masters / siblings,
+  };
   return {
     settings: {
       ...settings,

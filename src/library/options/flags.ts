@@ -29,6 +29,7 @@ import {
   runId,
   seconds,
   text,
+  YEAR_SECONDS,
   type ValueKind,
 } from './values.ts';
 import { causes, delays } from './value-lists.ts';
@@ -83,7 +84,6 @@ const toggle = (help: string, options?: OptionsOfFlag<boolean>): FlagSpec<boolea
   ...options,
 });
 
-const YEAR_SECONDS = 31_536_000;
 const HEADER_LINE_MAX = 1_000_000;
 const RENEWALS_MAX = 100_000;
 export const WORKERS_MAX = 1024;
@@ -137,60 +137,49 @@ const INPUTS = {
 };
 
 const PARAMETERS = {
-  'each-line': flag(path('FILE|-'), 'each line is an item, and {} is its text', { notForAgent }),
+  'each-line': flag(path('FILE|-'), 'each line is an item, and {} is its text'),
   table: flag(
     path('FILE|-'),
     'each row of a table (CSV, TSV, JSON Lines or .xlsx) is an item, and {column} is its value',
-    { notForAgent },
   ),
   header: flag(
     { ...choice(':', [':']), accepts: 'a colon: write --header :, or for a table --header-line' },
     'the first value after each ::: is the name of its column, as in GNU parallel',
-    { notForAgent, notFromEnvironment: true },
+    { notFromEnvironment: true },
   ),
-  'no-header': toggle('the table has no column names: its values are {1}, {2} and so on', {
-    notForAgent,
-  }),
+  'no-header': toggle('the table has no column names: its values are {1}, {2} and so on'),
   'header-line': flag(
     integer('N', 1, HEADER_LINE_MAX),
     'the line of the table that has the column names; the lines above it are skipped',
-    { notForAgent },
   ),
-  sheet: flag(text('NAME|N'), 'the sheet of an .xlsx table, by name or by number from 1', {
-    notForAgent,
-  }),
-  'skip-hidden-rows': toggle('skip the rows of an .xlsx table that are hidden or filtered out', {
-    notForAgent,
-  }),
+  sheet: flag(text('NAME|N'), 'the sheet of an .xlsx table, by name or by number from 1'),
+  'skip-hidden-rows': toggle('skip the rows of an .xlsx table that are hidden or filtered out'),
   placeholder: flag(
     text('STRING'),
     'STRING stands for {} in CMD, as in xargs, and all braces are left unchanged',
-    { option: 'placeholder', short: 'I', notForAgent },
+    { option: 'placeholder', short: 'I' },
   ),
   workdir: flag(
     path('DIR'),
     'start each command in DIR, which is created if missing and may contain placeholders such as {}, {out} or ' +
       '{scratch}; the program and placeholder paths are still resolved from the current directory',
-    { option: 'workdir', notForAgent, notFromEnvironment: true },
+    { option: 'workdir', notFromEnvironment: true },
   ),
   makes: flag(
     path('PATH'),
     'declare a file or directory that the command writes, such as thumbs/{rel.}.jpg; its parent is created, ' +
       'an attempt that does not write it fails, and --rerun changed remakes it if removed or edited; may be repeated',
-    { many: true, notForAgent, notFromEnvironment: true },
+    { many: true, notFromEnvironment: true },
   ),
   clean: toggle(
     "clear an item's --makes paths before each attempt; your files are kept as NAME.yours",
-    {
-      notForAgent,
-      notFromEnvironment: true,
-    },
+    { notFromEnvironment: true },
   ),
   'dry-run': toggle(
     'run nothing; print the first commands that would run and why, which paths are compared, and ' +
       'which items have already finished ' +
       '(--verbose prints all; --json prints a flockstep-dry-run-v1 object)',
-    { notForAgent, notForwarded },
+    { notForwarded },
   ),
 };
 
@@ -200,28 +189,23 @@ const PIPELINES = {
     'each done item of the job with this output directory is an item, and {} is a directory with ' +
       'its stdout and its files; follows a job that is running or queued; if repeated, items are ' +
       'paired by name; with :::, --table or --each-line, each item runs once for each row',
-    { many: true, notForAgent },
+    { many: true },
   ),
   with: flag(
     path('[NAME=]PATH', PATH_NAME),
     'every item reads this file, this directory or the results of this job, as {NAME} if it has one; ' +
       'when it changes, the items run again; may be repeated',
-    { many: true, notForAgent, notFromEnvironment: true },
+    { many: true, notFromEnvironment: true },
   ),
   name: flag(text('TEMPLATE'), 'name the items after their columns, as in {sample}-{lane}', {
-    notForAgent,
     notFromEnvironment: true,
   }),
   gather: toggle(
     'with --from: combine all items into one once the earlier job is complete; {} has a subdirectory for each',
-    { notForAgent },
   ),
-  'group-by': flag(text('COLUMN'), 'like --gather, with one item for each value of this column', {
-    notForAgent,
-  }),
+  'group-by': flag(text('COLUMN'), 'like --gather, with one item for each value of this column'),
   'allow-failed': toggle(
     'run a group without the items that failed in an earlier step; the exit status is still 1',
-    { notForAgent },
   ),
 };
 
@@ -230,75 +214,58 @@ const EXPLORATION = {
     choice('NAME', ['symcc', 'command']),
     'how CMD produces new inputs (children): symcc if it is built with SymCC, command if it writes ' +
       'them to {out} (default: command if CMD has {out}, else symcc)',
-    { notForAgent },
   ),
   coverage: flag(
     path('BINARY'),
     'the target built with AFL++, which measures the coverage of children; the value may include ' +
       'arguments, as in "./app-afl -x {}" (default: the arguments of a SymCC target)',
-    { notForAgent },
   ),
   'sanitizer-build': flag(
     path('BINARY'),
     'the target built with a sanitizer, which runs each kept input and each crash; the value ' +
       'may include arguments (default: those of --coverage)',
-    { notForAgent },
   ),
-  stdin: toggle('CMD and the --coverage build read the input from standard input', { notForAgent }),
+  stdin: toggle('CMD and the --coverage build read the input from standard input'),
   extension: flag(
     fileExtension,
     'CMD, the --coverage build and the fuzzers get each input under a name that ends in .EXT',
-    { notForAgent },
   ),
   keep: flag(
     choice('WHICH', ['new', 'all']),
     'which children run: those with new coverage, or all',
-    {
-      fallback: 'new',
-      notForAgent,
-    },
+    { fallback: 'new' },
   ),
   reserve: flag(
     integer('N', 0, 1_000_000),
     'while fewer than N items wait, also keep children that only combine known edges in a new way ' +
       '(default: 2 for each worker, at least 64)',
-    { notForAgent },
   ),
-  prune: toggle('SymCC skips branches that the same worker has tried', { notForAgent }),
+  prune: toggle('SymCC skips branches that the same worker has tried'),
   'hang-timeout': flag(
     seconds(0.02, 3600),
     'a child counts as a hang if the --coverage build runs longer on it',
-    {
-      fallback: '1',
-      notForAgent,
-    },
+    { fallback: '1' },
   ),
   'memory-limit': flag(
     memoryLimit(),
     'kill the executor or the --coverage build if it exceeds this resident memory, or none; outside an ' +
       'exploration, see --memory-per-item ' +
       '(default: 2G for the --coverage build, none for the executor)',
-    { notForAgent },
   ),
   plateau: flag(
     seconds(1, YEAR_SECONDS),
     'stop with exit status 75 (resumable) after this long without new coverage',
-    { notForAgent },
   ),
-  'stop-on-finding': toggle('stop with exit status 77 at a new crash or hang', { notForAgent }),
+  'stop-on-finding': toggle('stop with exit status 77 at a new crash or hang'),
   'afl-sync': flag(
     path('DIR'),
     'exchange inputs with the AFL++ instances in DIR until stopped (default with --fuzzers: afl/ in the output)',
-    { notForAgent },
   ),
   fuzzers: flag(
     integer('N', 0, 1024),
     'run N afl-fuzz instances of the --coverage build on each host',
-    { notForAgent },
   ),
-  'fuzzer-options': flag(text('OPTIONS'), 'extra options for afl-fuzz, such as "-x words.dict"', {
-    notForAgent,
-  }),
+  'fuzzer-options': flag(text('OPTIONS'), 'extra options for afl-fuzz, such as "-x words.dict"'),
 };
 
 /** A job explores if any of these is given. */
@@ -790,6 +757,13 @@ const JOB_FLAG_GROUPS: readonly FlagGroup[] = [
 /** Only `run` has --touch. */
 export const JOB_FLAGS: readonly FlagName[] = JOB_FLAG_GROUPS.flatMap(({ flags }) => flags).filter(
   (name) => name !== 'touch',
+);
+
+/** An agent runs no commands, so it takes none of these groups. */
+const OF_COMMANDS = { ...PARAMETERS, ...PIPELINES, ...EXPLORATION };
+
+export const AGENT_FLAGS = JOB_FLAGS.filter(
+  (name) => !(name in OF_COMMANDS) && FLAGS[name].notForAgent !== true,
 );
 
 /** Sorts flags into their groups for help, without hidden flags and empty groups. */

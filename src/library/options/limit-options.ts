@@ -27,10 +27,3 @@ export const limitOptionsOf = (
     ...(memoryPerItemBytes.length > 0 && { memoryPerItemBytes }),
   };
 };
-
-/** With one value, the number of workers keeps the commands within the master's share. */
-export const memoryOptionsOf = (
-  { memoryPerItemBytes = [] }: MasterOptions,
-  shareBytes: number,
-): Pick<MasterOptions, 'memoryCapacityBytes'> =>
-  memoryPerItemBytes.length > 1 ? { memoryCapacityBytes: shareBytes } : {};

@@ -2,10 +2,10 @@
 import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import type { Environment } from '../../base/records/environment.ts';
-import { refuseUsage } from '../../base/errors/errors.ts';
+import { FlockstepError, refuseUsage } from '../../base/errors/errors.ts';
 import { FLAGS, environmentName, type FlagName, type FlagSpec, type FlagValues } from './flags.ts';
 import { COMMANDS, type CommandSpec } from './table.ts';
-import { readSwitch, refuseValue } from './values.ts';
+import { readSwitch } from './values.ts';
 import { requireUtf8 } from '../../host/process/raw-bytes.ts';
 import { invariant } from '../../base/errors/assert.ts';
 import { splitLine, type HelpOrVersion } from './arguments.ts';
@@ -64,7 +64,10 @@ const readValue = (name: FlagName, source: string, raw: string): unknown => {
   if (value !== undefined) return value;
   const accepts = spec.value?.accepts ?? 'one of 1, 0, yes, no';
   const hint = hintForValue(name, raw);
-  throw refuseValue(source, raw, hint === null ? accepts : `${accepts}; ${hint}`, name);
+  const problem = `${source} ${JSON.stringify(raw.slice(0, 80))} is not ${accepts}`;
+  // An invalid epoch has its own exit status.
+  const code = name === 'epoch' ? 'E_EPOCH' : 'E_USAGE';
+  throw new FlockstepError(code, hint === null ? problem : `${problem}; ${hint}`);
 };
 
 /**

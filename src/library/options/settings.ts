@@ -282,11 +282,9 @@ export const workersPerMaster = (processors: number, mastersOnHost: number): num
 /** Only options that depend on several flags or on the host are named here. */
 const masterOptionsOf = (
   parsed: Parsed,
-  {
-    words,
-    membership,
-    host,
-  }: { words: readonly string[]; membership: Membership; host: HostFacts },
+  words: readonly string[],
+  membership: Membership,
+  host: HostFacts,
 ): MasterOptions => {
   const { values, command } = parsed;
   const isAgent = command.name === 'agent';
@@ -368,7 +366,7 @@ export const settingsOf = (parsed: Parsed, launched: Launched, host: HostFacts):
     !isAgent && inputs.length === 0 && (items.values ?? step) === undefined;
   if (continuesSelection) checkNoInputs(values, host.holdsJob?.(dir) ?? false);
   const master = {
-    ...masterOptionsOf(parsed, { words: items.command, membership, host }),
+    ...masterOptionsOf(parsed, items.command, membership, host),
     ...pathOptionsOf(parsed, {
       inputs,
       hasValues: items.values !== null,
@@ -436,8 +434,6 @@ export const masterArguments = (
     parent: child.parent,
     ...settings.passedOn,
   };
-  return [
-    'master',
-    ...toArguments({ flags, operands: [...master.command, ...settings.combinations] }),
-  ];
+  const operands = [...master.command, ...settings.combinations];
+  return ['master', ...toArguments({ flags, operands })];
 };

@@ -5,11 +5,10 @@ import { isUnnamed, nameOfPath } from '../../base/records/shared-names.ts';
 import type { Parsed } from './parse.ts';
 import { isExploring } from './unused.ts';
 import { NAME_CHARACTERS_MAX } from '../../base/template/item-names.ts';
+import { PATH_NAME } from './values.ts';
 
 /** The limits of the schema. */
 const JOBS_MAX = 64;
-import { PATH_NAME } from './values.ts';
-
 const PATH_CHARACTERS_MAX = 4096;
 const COLUMN_CHARACTERS_MAX = 256;
 

@@ -3,7 +3,7 @@
  * generated from it and from the flag table, so they cannot disagree.
  */
 import { COLUMNS_HELP } from '../../display/text/result-columns.ts';
-import { FLAGS, JOB_FLAGS, type FlagName } from './flags.ts';
+import { AGENT_FLAGS, JOB_FLAGS, type FlagName } from './flags.ts';
 import { ANY_SUBMIT_PROGRAM, ANY_SYSTEM } from '../../jobs/batch/systems/enclosing.ts';
 
 /** A text that several commands share. Help prints it with each; the reference prints it once. */
@@ -467,13 +467,7 @@ export const COMMANDS: readonly CommandSpec[] = [
 
       When standard input ends, the agent returns its unfinished items to the job and exits with
       the status that \`master\` would have.`),
-    flags: [
-      'size',
-      'rank',
-      'join',
-      'create',
-      ...JOB_FLAGS.filter((name) => FLAGS[name].notForAgent !== true),
-    ],
+    flags: ['size', 'rank', 'join', 'create', ...AGENT_FLAGS],
     meanings: {
       input: 'initial inputs: a directory or a list of paths (default: none)',
       workers: 'items that the program may have claimed or asked for at once (default: 64)',

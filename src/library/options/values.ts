@@ -5,7 +5,6 @@
  * Whether a path exists is checked when the master opens its directories.
  */
 import { ACCEPTED_WORDS, type AcceptedEnds } from '../../base/records/items/accepted-ends.ts';
-import { FlockstepError } from '../../base/errors/errors.ts';
 import type { MaxFailures } from '../../base/records/failure-limit.ts';
 import { isRunId, isToken } from '../../base/records/ids.ts';
 
@@ -45,26 +44,23 @@ export const path = (placeholder: string, beforePath = /^/): ValueKind<string> =
 /** The `NAME=` of `--with`. */
 export const PATH_NAME = /^([A-Za-z_]\w{0,127})=/;
 
+const inRange = (number: number, min: number, max: number): number | undefined =>
+  number >= min && number <= max ? number : undefined;
+
 export const integer = (placeholder: string, min: number, max: number): ValueKind<number> => ({
   placeholder,
   accepts: `a whole number from ${min} to ${max}`,
   range: `${min} to ${max}`,
-  read: (value) => {
-    if (!/^(0|[1-9][0-9]{0,15})$/.test(value)) return undefined;
-    const number = Number(value);
-    return number >= min && number <= max ? number : undefined;
-  },
+  read: (value) =>
+    /^(0|[1-9][0-9]{0,15})$/.test(value) ? inRange(Number(value), min, max) : undefined,
 });
 
 export const fraction = (min: number, max: number): ValueKind<number> => ({
   placeholder: 'F',
   accepts: `a number from ${min} to ${max}`,
   range: `${min} to ${max}`,
-  read: (value) => {
-    if (!/^[0-9](\.[0-9]{1,6})?$/.test(value)) return undefined;
-    const number = Number(value);
-    return number >= min && number <= max ? number : undefined;
-  },
+  read: (value) =>
+    /^[0-9](\.[0-9]{1,6})?$/.test(value) ? inRange(Number(value), min, max) : undefined,
 });
 
 const SECONDS_OF: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3600, d: 86_400 };
@@ -93,13 +89,10 @@ export const seconds = (min: number, max: number): ValueKind<number> => ({
   placeholder: 'S',
   accepts: `seconds from ${min} to ${max}, also as 30s, 10m, 2h, 1d or 1:30:00`,
   range: `${min} to ${max}`,
-  read: (value) => {
-    const milliseconds = Math.round((secondsIn(value) ?? NaN) * 1000);
-    return milliseconds >= min * 1000 && milliseconds <= max * 1000 ? milliseconds : undefined;
-  },
+  read: (value) => inRange(Math.round((secondsIn(value) ?? NaN) * 1000), min * 1000, max * 1000),
 });
 
-const YEAR_SECONDS = 365 * 86_400;
+export const YEAR_SECONDS = 365 * 86_400;
 
 /**
  * The time limit of an allocation, in milliseconds. "90" is refused, because Slurm reads it as
@@ -129,7 +122,7 @@ export const bytes = (): ValueKind<number> => ({
   read: (value) => {
     const [, whole, number = whole, unit = ''] = SIZE.exec(value) ?? [];
     const count = Math.ceil(Number(number) * (UNITS[unit.toLowerCase()] ?? 1));
-    return count >= 1 && count <= BYTES_MAX ? count : undefined;
+    return inRange(count, 1, BYTES_MAX);
   },
 });
 
@@ -153,11 +146,8 @@ const MEMORY_BYTES_MIN = 2 ** 24;
 export const memoryLimit = (): ValueKind<number | 'none'> => ({
   placeholder: 'SIZE',
   accepts: 'a size from 16M to 1T, such as 500M or 4G, or none',
-  read: (value) => {
-    if (value === 'none') return value;
-    const count = bytes().read(value);
-    return count !== undefined && count >= MEMORY_BYTES_MIN ? count : undefined;
-  },
+  read: (value) =>
+    value === 'none' ? value : inRange(bytes().read(value) ?? NaN, MEMORY_BYTES_MIN, BYTES_MAX),
 });
 
 export interface Column {
@@ -246,15 +236,3 @@ export const readSwitch = (value: string): boolean | undefined => {
   if (/^(1|true|yes|on)$/i.test(value)) return true;
   return /^(0|false|no|off|)$/i.test(value) ? false : undefined;
 };
-
-/** The error for an invalid value. An invalid epoch has its own exit status. */
-export const refuseValue = (
-  source: string,
-  value: string,
-  accepts: string,
-  flag: string,
-): FlockstepError =>
-  new FlockstepError(
-    flag === 'epoch' ? 'E_EPOCH' : 'E_USAGE',
-    `${source} ${JSON.stringify(value.slice(0, 80))} is not ${accepts}`,
-  );

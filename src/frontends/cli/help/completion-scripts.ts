@@ -47,21 +47,27 @@ const quoted = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`;
 const names = COMMANDS.map(({ name }) => name);
 const allFlags = [...new Set(COMMANDS.flatMap(visibleFlags))];
 
-const BASH: Readonly<Record<string, string>> = {
-  files: 'compgen -f -- "$word"',
-  directories: 'compgen -d -- "$word"',
-  nothing: ':',
+const ACTIONS = {
+  files: { bash: 'compgen -f -- "$word"', zsh: '_files', fish: '-r -F' },
+  directories: {
+    bash: 'compgen -d -- "$word"',
+    zsh: '_files -/',
+    fish: "-x -a '(__fish_complete_directories)'",
+  },
+  nothing: { bash: ':', zsh: ' ', fish: '-x' },
 };
 
-const bashAction = (completions: Completions): string =>
-  typeof completions === 'string'
-    ? (BASH[completions] ?? ':')
-    : `compgen -W "${completions.join(' ')}" -- "$word"`;
+/** How each shell offers these completions. */
+const actionOf = (completions: Completions): Record<'bash' | 'zsh' | 'fish', string> => {
+  if (typeof completions === 'string') return ACTIONS[completions];
+  const words = completions.join(' ');
+  return { bash: `compgen -W "${words}" -- "$word"`, zsh: `(${words})`, fish: `-x -a '${words}'` };
+};
 
 const bash = (): string => {
   const valued = allFlags.flatMap((name) => {
     const completions = flagCompletions(name);
-    return completions === null ? [] : [`    --${name}) ${bashAction(completions)}; return ;;`];
+    return completions === null ? [] : [`    --${name}) ${actionOf(completions).bash}; return ;;`];
   });
   const branches = COMMANDS.flatMap((command) => {
     const { first, others } = operandCompletions(command);
@@ -69,8 +75,8 @@ const bash = (): string => {
     return [
       `    ${command.name})`,
       `      if [[ "$word" == -* ]]; then compgen -W "${flags}" -- "$word"`,
-      `      elif ((COMP_CWORD == 2)); then ${bashAction(first)}`,
-      `      else ${bashAction(others)}; fi ;;`,
+      `      elif ((COMP_CWORD == 2)); then ${actionOf(first).bash}`,
+      `      else ${actionOf(others).bash}; fi ;;`,
     ];
   });
   return [
@@ -104,27 +110,18 @@ const bash = (): string => {
   ].join('\n');
 };
 
-const ZSH: Readonly<Record<string, string>> = {
-  files: '_files',
-  directories: '_files -/',
-  nothing: ' ',
-};
-
-const zshAction = (completions: Completions): string =>
-  typeof completions === 'string' ? (ZSH[completions] ?? ' ') : `(${completions.join(' ')})`;
-
 const zshFlag = (name: FlagName): string => {
   const spec: FlagSpec = FLAGS[name];
   const completions = flagCompletions(name);
   const about = `[${brief(spec.help).replaceAll(/[[\]\\]/g, '\\$&')}]`;
-  const value = completions === null ? about : `=${about}:value:${zshAction(completions)}`;
+  const value = completions === null ? about : `=${about}:value:${actionOf(completions).zsh}`;
   return quoted(`${spec.many === true ? '*' : ''}--${name}${value}`);
 };
 
 const zshOperand = (place: string, completions: Completions): string[] =>
   completions === 'nothing'
     ? []
-    : [`      ${quoted(`${place}:word:${zshAction(completions)}`)} \\`];
+    : [`      ${quoted(`${place}:word:${actionOf(completions).zsh}`)} \\`];
 
 const zsh = (): string => {
   const branches = COMMANDS.flatMap((command) => {
@@ -170,22 +167,11 @@ const zsh = (): string => {
   ].join('\n');
 };
 
-const FISH: Readonly<Record<string, string>> = {
-  files: '-r -F',
-  directories: "-x -a '(__fish_complete_directories)'",
-  nothing: '-x',
-};
-
-const fishAction = (completions: Completions): string =>
-  typeof completions === 'string'
-    ? (FISH[completions] ?? '-x')
-    : `-x -a '${completions.join(' ')}'`;
-
 const fishText = (text: string): string => `'${text.replaceAll(/['\\]/g, '\\$&')}'`;
 
 const fishOperands = (condition: string, completions: Completions): string[] => {
   if (completions === 'nothing') return [];
-  const what = completions === 'files' ? '-F' : fishAction(completions).replace('-x ', '');
+  const what = completions === 'files' ? '-F' : actionOf(completions).fish.replace('-x ', '');
   return [`complete -c flockstep -n ${fishText(condition)} ${what}`];
 };
 
@@ -197,7 +183,7 @@ const fish = (): string => {
     return [
       ...visibleFlags(command).map((name) => {
         const completions = flagCompletions(name);
-        const value = completions === null ? '' : ` ${fishAction(completions)}`;
+        const value = completions === null ? '' : ` ${actionOf(completions).fish}`;
         const about = fishText(brief((FLAGS[name] as FlagSpec).help));
         return `complete -c flockstep -n '${at}' -l ${name}${value} -d ${about}`;
       }),

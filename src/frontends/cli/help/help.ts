@@ -56,19 +56,6 @@ export const flagHelp = ({ help, alias, notFromEnvironment }: FlagSpec): string 
     ...(notFromEnvironment === true ? ['not read from the environment'] : []),
   ].join('; ');
 
-/** What a flag means to this command, and its default as typed. */
-export const flagMeaning = (
-  command: CommandSpec,
-  name: FlagName,
-): { readonly help: string; readonly fallback?: string } => {
-  const own = command.meanings?.[name];
-  const spec: FlagSpec = FLAGS[name];
-  if (own !== undefined) return { help: own };
-  return name === 'json' && command.schema !== undefined
-    ? { help: `${spec.help} (schema ${command.schema})` }
-    : { ...spec, help: flagHelp(spec) };
-};
-
 /** Two columns; the second one is wrapped. */
 const rows = (pairs: readonly (readonly [string, string])[], width: number): string[] => {
   const column = Math.max(0, ...pairs.map(([left]) => left.length)) + 2;
@@ -80,22 +67,18 @@ const rows = (pairs: readonly (readonly [string, string])[], width: number): str
 };
 
 const flagRow = (command: CommandSpec, name: FlagName): readonly [string, string] => {
-  const { help, fallback } = flagMeaning(command, name);
-  return [flagUsage(name), fallback === undefined ? help : `${help} (default: ${fallback})`];
+  const own = command.meanings?.[name];
+  if (own !== undefined) return [flagUsage(name), own];
+  const spec: FlagSpec = FLAGS[name];
+  const schema = name === 'json' && command.schema ? ` (schema ${command.schema})` : '';
+  const fallback = spec.fallback === undefined ? '' : ` (default: ${spec.fallback})`;
+  return [flagUsage(name), flagHelp(spec) + schema + fallback];
 };
 
 const basicRows = (command: CommandSpec): (readonly [string, string])[] =>
   command.basics === undefined
     ? visibleFlags(command).map((name) => flagRow(command, name))
-    : (Object.keys(command.basics) as FlagName[]).map((name) => [
-        flagUsage(name),
-        command.basics?.[name] ?? '',
-      ]);
-
-const examplesOf = ({ examples }: CommandSpec): string[] => [
-  'Examples:',
-  ...examples.flatMap(({ line, what }) => [`  # ${what}`, `  ${line}`]),
-];
+    : Object.entries(command.basics).map(([name, text]) => [flagUsage(name as FlagName), text]);
 
 const EXAMPLES_SHOWN = 3;
 
@@ -188,7 +171,8 @@ export const fullHelp = (command: CommandSpec, width = COLUMNS): string => {
     ...[...command.description, ...topics].flatMap((paragraph) => [...wrap(paragraph, width), '']),
     ...groups.flatMap((group) => groupLines(command, group, width)),
     ...environmentLines(command, width),
-    ...examplesOf(command),
+    'Examples:',
+    ...command.examples.flatMap(({ line, what }) => [`  # ${what}`, `  ${line}`]),
     '',
   ].join('\n');
 };
