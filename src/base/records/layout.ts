@@ -82,8 +82,6 @@ export const layout = {
   additions: (epoch: string): SharedPath => `epochs/${epoch}/additions`,
   addition: (epoch: string, digest: string): SharedPath =>
     `epochs/${epoch}/additions/${digest}.json`,
-  /** Format 4: an empty directory that exists while the job is paused. */
-  paused: (epoch: string): SharedPath => `epochs/${epoch}/paused`,
   listing: (epoch: string): SharedPath => `epochs/${epoch}/derived/listing`,
   /** See jobs/store/content-index.ts. */
   contentIndex: (epoch: string): SharedPath => `epochs/${epoch}/derived/contents-2`,

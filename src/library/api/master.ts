@@ -98,30 +98,18 @@ export const corpusOptions = async (
   };
 };
 
-const childrenPort = (
+const explorationPorts = async (
   { maxItemBytes: bytesMax = ITEM_BYTES_MAX_DEFAULT, log = silentLog }: HostOptions,
-  { explore, command }: MasterOptions,
-): Pick<MasterPorts, 'children'> =>
-  explore === undefined
-    ? {}
-    : {
-        children: () =>
-          new LocalChildren({
-            explore,
-            words: command.length,
-            bytesMax,
-            warn: (text) => log.warn({}, text),
-          }),
-      };
-
-const hybridPort = async ({
-  explore,
-  memberTtlMs,
-}: MasterOptions): Promise<Pick<MasterPorts, 'hybrid'>> => {
-  if (explore?.hybrid === undefined) return {};
+  { explore, command, memberTtlMs }: MasterOptions,
+): Promise<Pick<MasterPorts, 'children' | 'hybrid'>> => {
+  if (explore === undefined) return {};
+  const warn = (text: string): void => log.warn({}, text);
+  const children = (): LocalChildren =>
+    new LocalChildren({ explore, words: command.length, bytesMax, warn });
+  if (explore.hybrid === undefined) return { children };
   const settings = { ...explore.hybrid, coverage: explore.coverage, memberTtlMs };
   await openSyncDirectory(settings.sync);
-  return { hybrid: (context) => new Hybrid(settings, context) };
+  return { children, hybrid: (context) => new Hybrid(settings, context) };
 };
 
 /**
@@ -152,8 +140,7 @@ export const openHost = async (
     ...(await (pool === null
       ? openCommandPorts(host, options, corpus)
       : openPorts(host, options, corpus, pool))),
-    ...childrenPort(host, options),
-    ...(await hybridPort(options)),
+    ...(await explorationPorts(host, options)),
   };
 };
 

@@ -13,7 +13,7 @@ import { GNU_PARALLEL, mayLeaveGroups, splitOperands } from '../options/groups.t
 import type { Parsed } from '../options/parse.ts';
 import { coordinationPathOf } from '../options/settings.ts';
 import { workingDirectory } from '../../host/process/raw-bytes.ts';
-import { ignoreFailure, isExpectedFailure } from '../../base/errors/expected-failures.ts';
+import { isExpectedFailure, onFailure } from '../../base/errors/expected-failures.ts';
 
 const SCRIPT_BYTES_MAX = 64 * 1024;
 
@@ -39,15 +39,10 @@ const hasRunWhole = async ({ operands, values }: Parsed, given?: string): Promis
 
 /** Whether the word is the path of a script that gives its arguments to GNU parallel. */
 const wrapsParallel = async (word: string): Promise<boolean> => {
-  try {
-    const status = await stat(word);
-    if (!status.isFile() || status.size > SCRIPT_BYTES_MAX) return false;
-    const code = (await readFile(word, 'utf8')).replaceAll(/^\s*#.*/gm, '');
-    return GNU_PARALLEL.test(code) && /\$\{?[@*]/.test(code);
-  } catch (error) {
-    ignoreFailure(error);
-    return false;
-  }
+  const status = await stat(word);
+  if (!status.isFile() || status.size > SCRIPT_BYTES_MAX) return false;
+  const code = (await readFile(word, 'utf8')).replaceAll(/^\s*#.*/gm, '');
+  return GNU_PARALLEL.test(code) && /\$\{?[@*]/.test(code);
 };
 
 /** `dir` is the job's coordination directory, if the line was not typed here. */
@@ -62,7 +57,7 @@ export const withMeaningOfGroups = async (
     return { parsed: { ...parsed, leavesGroups: true }, warnings: [AS_BEFORE] };
   // The script is the program, or follows its interpreter.
   for (const word of command.slice(0, 2))
-    if (await wrapsParallel(word)) {
+    if (await wrapsParallel(word).catch(onFailure(false))) {
       const text = `${word} seems to start GNU parallel, but runs once for each value after :::`;
       return { parsed, warnings: [`${text}; ${HOW_TO_PASS}`] };
     }

@@ -177,9 +177,9 @@ const firstPending = (states: readonly ShardState[], count: number): Pending[] =
 };
 
 const describePending = async (
-  states: readonly ShardState[],
-  { corpus, reasons, owners }: { corpus: RealCorpus; reasons: RunReasons; owners: DeclaredOwners },
-  { inputs: { output, step, outputs }, options }: Omit<PreviewedRun, 'setup'>,
+  { states, owners }: JudgedJob,
+  { corpus, reasons }: { corpus: RealCorpus; reasons: RunReasons },
+  { inputs: { output, step, outputs }, options }: PreviewedRun,
   count: number,
 ): Promise<Pick<RunPreview, 'first' | 'planned'>> => {
   const first: RunPreview['first'][number][] = [];
@@ -239,24 +239,28 @@ const selectRequested = async (
 interface PreviewedRun {
   readonly inputs: PreviewOptions;
   readonly options: MasterOptions;
-  readonly setup: string | undefined;
+  readonly host: HostOptions;
 }
 
-/** What is outdated or lost for the line of the preview. */
-export const findChanges = async (
-  ports: LedgerPorts,
-  epoch: string,
-  states: readonly ShardState[],
-  {
-    inputs,
-    options,
-    setup,
-  }: Omit<PreviewedRun, 'inputs'> & { inputs: Pick<PreviewOptions, 'output'> },
-): Promise<Judgement> => {
+/** A job whose results have been compared with the present command line. */
+export interface JudgedJob {
+  readonly ports: LedgerPorts;
+  readonly epoch: string;
+  readonly states: readonly ShardState[];
+  readonly judgement: Judgement;
+  readonly owners: DeclaredOwners;
+}
+
+/** Finds the results that are outdated or lost. */
+export const judgeJob = async (
+  { ports, epoch, states }: Omit<JudgedJob, 'judgement' | 'owners'>,
+  host: HostOptions,
+  options: MasterOptions,
+): Promise<JudgedJob> => {
   const { command, rerun = null } = options;
   const programs = [
     ...(await programsOf(command, options.workdir)),
-    ...textsAsPrograms(command, setup),
+    ...textsAsPrograms(command, host.equipment?.setup),
   ];
   const request = revisionRequest(
     commandIdentity(options),
@@ -264,47 +268,22 @@ export const findChanges = async (
     rerun,
     declarationsOf(options),
   );
-  return judgeResults(ports, states, {
+  const judgement = await judgeResults(ports, states, {
     epoch,
     revisions: (await previewRevision(ports, epoch, request)).revisions,
     files: new PathComparison().port,
-    store: realStore(ports, inputs.output, { streamBytesMax: options.outputBytesMax }),
+    store: realStore(ports, resolve(host.output), { streamBytesMax: options.outputBytesMax }),
     faultOfMade,
     limits: lineLimitsOf(options),
   });
+  const context = { ports, revisions: judgement.revisions, faultOfMade, absolute: resolve };
+  const owners = new DeclaredOwners({ ...context, readStates: async () => states });
+  return { ports, epoch, states, judgement, owners };
 };
 
-const ownersIn = (
-  ports: LedgerPorts,
-  states: readonly ShardState[],
-  { revisions }: Judgement,
-): DeclaredOwners =>
-  new DeclaredOwners({
-    ports,
-    revisions,
-    faultOfMade,
-    absolute: resolve,
-    readStates: async () => states,
-  });
-
-/** What the run would say of the results that it keeps. */
-const noticesOf = (
-  ports: LedgerPorts,
-  states: readonly ShardState[],
-  judgement: Judgement,
-): Pick<NonNullable<RunPreview['job']>, 'changes' | 'doubts' | 'paths' | 'losses'> => {
-  const { verdicts, losses, paths } = judgement;
-  const [changes, doubts] = [changesIn(states, judgement), doubtsIn(states, verdicts)];
-  return { changes, doubts, paths, losses: lossNotices(ports, states, losses) };
-};
-
-const warnOfAbandonedRerun = async (
-  ports: LedgerPorts,
-  epoch: string,
-  states: readonly ShardState[],
-  { revisions }: Judgement,
-): Promise<void> => {
-  const revision = await abandonedRevision(ports, epoch, revisions);
+const warnOfAbandonedRerun = async (job: JudgedJob): Promise<void> => {
+  const { ports, epoch, states, judgement } = job;
+  const revision = await abandonedRevision(ports, epoch, judgement.revisions);
   const text = revision === null ? null : keptResults(states, revision).text;
   if (text !== null) ports.log.warn({}, text);
 };
@@ -338,7 +317,8 @@ const previewInJob = async (
   const selection = last?.selection ?? next;
   const { rerun = null, retryFailed = false, feedback } = options;
   const restoresResults = last === null && restoreRetained(states).size > 0;
-  const judgement = await findChanges(ports, epoch, states, line);
+  const judged = await judgeJob({ ports, epoch, states }, line.host, options);
+  const { judgement } = judged;
   const rule = {
     outdated: judgement.outdated,
     verdicts: rerun === 'changed' ? rerunVerdicts(judgement) : undefined,
@@ -362,27 +342,26 @@ const previewInJob = async (
   const reasons = new RunReasons(selector, judgement);
   const { refused, oldest, ...named } = await selectInputs(corpus, selector, count, reasons);
   if (last !== null && retryFailed) await selector.retryFailed();
-  if (last === null) await warnOfAbandonedRerun(ports, epoch, states, judgement);
+  if (last === null) await warnOfAbandonedRerun(judged);
   if (onOpen !== undefined) reportOpen(states, onOpen);
   const items = selectedIn(states);
   const hasRefused = (await readRefusal(ports.directory, epoch)) !== null;
   const refusesAlike = last !== null || hasRefused === refused.length > 0;
-  const owners = ownersIn(ports, states, judgement);
+  const hasSameItems = oldest >= before.selection && items === before.items;
   return {
     items,
-    ...(await describePending(states, { corpus, reasons, owners }, line, count)),
+    ...(await describePending(judged, { corpus, reasons }, line, count)),
     refused,
     job: {
       counts: countsOf(states),
-      isSameSelection:
-        !before.isIncomplete &&
-        oldest >= before.selection &&
-        items === before.items &&
-        refusesAlike,
+      isSameSelection: !before.isIncomplete && hasSameItems && refusesAlike,
       restoresResults,
       ...named,
       timeMarks,
-      ...noticesOf(ports, states, judgement),
+      changes: changesIn(states, judgement),
+      doubts: doubtsIn(states, judgement.verdicts),
+      paths: judgement.paths,
+      losses: lossNotices(ports, states, judgement.losses),
       view,
       request: end.position,
     },
@@ -409,7 +388,7 @@ export const previewHost = async (
   const stored = await storedJob(inputs.directory, host.log ?? silentLog);
   const found = await (stored === null
     ? preview(inputs, count, onOpen)
-    : previewInJob(stored, { inputs, options, setup: host.equipment?.setup }, count, onOpen));
+    : previewInJob(stored, { inputs, options, host }, count, onOpen));
   const step = await inputs.step?.previewed();
   return step === undefined ? found : { ...found, earlierProblems: step.problems };
 };

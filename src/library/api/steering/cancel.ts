@@ -27,8 +27,6 @@ import {
   type Steerable,
 } from './request.ts';
 import { sha256OfFile } from '../../../host/fs/content.ts';
-import type { Confirmation } from '../../../runner/steering/confirm.ts';
-import type { StoredRequest } from '../../../base/records/record-kinds.ts';
 
 const BEGUN = 'a master started in the meantime, and may have missed it: cancel the items again';
 
@@ -108,17 +106,18 @@ const checkUnique = (names: ReadonlySet<string>, results: Iterable<ItemResult>):
   }
 };
 
-/**
- * `cancel` for a job whose masters have not listed the inputs yet. `found` are the items to cancel,
- * among all `results` of the queued job.
- */
+type Cancellation = Pick<Outcome, 'record' | 'confirmation'> & { readonly found: ItemResult[] };
+
+/** `cancel` for a job whose masters have not listed the inputs yet. */
 const cancelInQueue = async (
-  { steerable, queued }: { readonly steerable: Steerable; readonly queued: QueuedJob },
-  {
-    found,
-    results,
-  }: { readonly found: readonly ItemResult[]; readonly results: Iterable<ItemResult> },
-): Promise<{ record: StoredRequest; confirmation: Confirmation }> => {
+  steerable: Steerable,
+  queued: QueuedJob,
+  queries: readonly string[],
+): Promise<Cancellation> => {
+  const { dir, output } = steerable.dirs;
+  const options = { output: output ?? dir, dir, lastLines: false, unfinished: true };
+  const results = await queued.results(options);
+  const found = await itemsOf((some) => Promise.resolve(rowsFitting(results, some)), queries);
   const open = found.filter(({ status }) => status === 'waiting' || status === 'running');
   const names = new Set(open.flatMap(({ name, current }) => (current ? (name ?? []) : [])));
   checkUnique(names, results);
@@ -132,36 +131,16 @@ const cancelInQueue = async (
   // A master reads these requests once, when it begins to list.
   const hasBegun = (await QueuedJob.open(steerable.directory)) === null;
   const confirmation = await confirm(steerable, record);
-  const outcomes = found.map(outcomeOf);
   const trouble = hasBegun ? BEGUN : confirmation.trouble;
-  return {
-    record,
-    confirmation: { ...confirmation, trouble, outcomes: trouble === '' ? outcomes : [] },
-  };
+  const outcomes = trouble === '' ? found.map(outcomeOf) : [];
+  return { record, confirmation: { ...confirmation, trouble, outcomes }, found };
 };
 
-const store = async (
+const cancelInJob = async (
   steerable: Steerable,
   queries: readonly string[],
-): Promise<
-  Pick<Outcome, 'record' | 'confirmation'> & { found: ItemResult[]; isQueued: boolean }
-> => {
-  const { job, ports, dirs, directory } = steerable;
-  const options = {
-    output: dirs.output ?? dirs.dir,
-    dir: dirs.dir,
-    lastLines: false,
-    unfinished: true,
-  };
-  const maySteer = job?.hasLedger() === true || (await queuedJob(directory)) !== null;
-  const queued = maySteer ? await QueuedJob.open(directory) : null;
-  await checkRelease(steerable);
-  if (queued !== null) {
-    const results = await queued.results(options);
-    const found = await itemsOf((some) => Promise.resolve(rowsFitting(results, some)), queries);
-    const stored = await cancelInQueue({ steerable, queued }, { found, results });
-    return { ...stored, found, isQueued: true };
-  }
+): Promise<Cancellation> => {
+  const { job, ports } = steerable;
   if (job?.hasLedger() !== true) throw tooEarly(steerable);
   const { epoch } = job.view;
   const logs = new StoredLogs();
@@ -169,15 +148,21 @@ const store = async (
   const found = await itemsOf((some) => rowsForQueries(ports, { epoch, states }, some), queries);
   const keys = found.map(({ item }) => item);
   const { record } = await storeCancel(ports, epoch, keys, applied);
-  return { record, confirmation: await confirm(steerable, record, logs), found, isQueued: false };
+  return { record, confirmation: await confirm(steerable, record, logs), found };
 };
 
 export const cancelItems = async (
   steerable: Steerable,
   queries: readonly string[],
 ): Promise<Answer> => {
-  const { record, confirmation, found, isQueued } = await store(steerable, queries);
-  const nobody = `${isQueued ? NOT_BEGUN : NO_MASTER}; this applies to the stored job`;
+  const { job, directory } = steerable;
+  const maySteer = job?.hasLedger() === true || (await queuedJob(directory)) !== null;
+  const queued = maySteer ? await QueuedJob.open(directory) : null;
+  await checkRelease(steerable);
+  const { record, confirmation, found } = await (queued === null
+    ? cancelInJob(steerable, queries)
+    : cancelInQueue(steerable, queued, queries));
+  const nobody = `${queued === null ? NO_MASTER : NOT_BEGUN}; this applies to the stored job`;
   const { isLive, outcomes, trouble } = confirmation;
   const rows = found.map(({ item, name }, at) => {
     const reported = outcomes?.[at] ?? ('requested' as const);

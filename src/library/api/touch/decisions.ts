@@ -1,31 +1,19 @@
 /** Decides what `--touch` does with each item. It changes nothing, so a dry run gets the same answers. */
-import { resolve } from 'node:path';
 import type { ListedValues } from '../../../base/ports/inputs.ts';
 import type { AttemptResult, ItemState, MadePath } from '../../../base/records/items/item.ts';
 import type { Result } from '../../../base/records/result.ts';
 import { escapeRawBytes } from '../../../base/strings/bytes.ts';
 import { declaredPathsOf, type DeclaredPaths } from '../../../base/template/declared-paths.ts';
-import { faultOfMade, presentMade } from '../../../host/inputs/paths/made-paths.ts';
-import type { OutputRecords } from '../../../host/inputs/paths/output-records.ts';
+import { presentMade } from '../../../host/inputs/paths/made-paths.ts';
+import { OutputRecords } from '../../../host/inputs/paths/output-records.ts';
 import { Losses } from '../../../jobs/store/lost-results.ts';
 import { ResultRecords } from '../../../jobs/store/records.ts';
-import { DeclaredOwners } from '../../../runner/changes/declared-owners.ts';
-import type { Judgement } from '../../../runner/changes/judgement.ts';
 import { finishedState, whyOutdated } from '../../../runner/changes/rules/finished.ts';
 import { visitEndings } from '../../../runner/changes/verdicts.ts';
-import type { ShardState } from '../../../runner/ledger/rules/ledger.ts';
 import { hasResult } from '../../../runner/ledger/rules/selection.ts';
-import type { LedgerPorts } from '../../../runner/ledger/types.ts';
 import type { MasterOptions } from '../../../runner/master/options.ts';
-
-/** A job whose results have been compared with the present command line. */
-export interface JudgedJob {
-  readonly ports: LedgerPorts;
-  readonly epoch: string;
-  readonly states: readonly ShardState[];
-  readonly judgement: Judgement;
-  readonly records: OutputRecords;
-}
+import type { JudgedJob } from '../preview.ts';
+import type { OwnDirectories } from '../../../jobs/pipelines/step.ts';
 
 export interface Taken {
   readonly action: 'accept' | 'accept-edit' | 'adopt';
@@ -47,23 +35,23 @@ const leave = (reason: string): Left => ({ action: 'leave', reason });
 export class TouchDecisions {
   private readonly job: JudgedJob | null;
   private readonly pathsOf: DeclaredPaths;
-  private readonly owners: DeclaredOwners | null;
+  private readonly records: OutputRecords | null;
   private readonly output: string;
   private results: ResultRecords | undefined;
   private readonly losses: Losses;
   private attempts: Promise<Map<string, AttemptResult>> | undefined;
 
   /** `job` is null if the output directory holds none yet. */
-  constructor(job: JudgedJob | null, options: MasterOptions, output: string) {
+  constructor(
+    job: JudgedJob | null,
+    options: MasterOptions,
+    { directory, output }: OwnDirectories,
+  ) {
     this.job = job;
     this.pathsOf = declaredPathsOf(options, process.cwd());
     this.output = output;
     this.losses = new Losses(output);
-    const revisions = job?.judgement.revisions ?? [];
-    const context = { revisions, faultOfMade, absolute: resolve };
-    this.owners =
-      job &&
-      new DeclaredOwners({ ...context, ports: job.ports, readStates: async () => job.states });
+    this.records = job && new OutputRecords(directory, job.epoch);
   }
 
   /** Null if the item is up to date. */
@@ -80,11 +68,11 @@ export class TouchDecisions {
     const made = await this.findMade(values, true);
     if ('reason' in made) return made;
     if (made.length === 0) return leave('it has not run, and has no path of --makes');
-    const conflictOf = this.owners?.conflictsOf({ ...values, item });
+    const conflictOf = this.job?.owners.conflictsOf({ ...values, item });
     for (const { template, name: path } of made) {
       const conflict = await conflictOf?.({ template, path });
       if (conflict && 'refusal' in conflict) return leave(conflict.refusal);
-      if (conflict?.wasAttempted === true || (await this.job?.records.read(path)) !== undefined)
+      if (conflict?.wasAttempted === true || (await this.records?.read(path)) !== undefined)
         return leave(`${escapeRawBytes(path)} is from another version of the input, or a failure`);
     }
     return { action: 'adopt', reason: 'its output exists', values, made };
@@ -123,7 +111,7 @@ export class TouchDecisions {
     if ('reason' in made) return made;
     for (const { name } of made) {
       // Only the record knows of a killed attempt, and only the ledger of one without `--makes`.
-      const writers = [(await job.records.read(name))?.item, await this.owners?.lastItemAt(name)];
+      const writers = [(await this.records?.read(name))?.item, await job.owners.lastItemAt(name)];
       if (writers.some((writer) => writer !== undefined && writer !== item))
         return leave(`${escapeRawBytes(name)} was written for another version of the input`);
     }

@@ -12,7 +12,8 @@ import { DependencyRecorder } from '../../../runner/changes/attempt-dependencies
 import { markDependencies } from '../../../runner/changes/verdicts.ts';
 import type { NewItem } from '../../../runner/ledger/rules/requests.ts';
 import type { ListedJob } from '../../../runner/master/membership.ts';
-import type { JudgedJob, Taken } from './decisions.ts';
+import type { Taken } from './decisions.ts';
+import type { JudgedJob } from '../preview.ts';
 
 /** Resolves to why the item could not be stored, or null. */
 export type Store = (item: NewItem, state: ItemState, taken: Taken) => Promise<string | null>;

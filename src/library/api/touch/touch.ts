@@ -7,13 +7,11 @@ import type { FoundInput, InputPort } from '../../../base/ports/inputs.ts';
 import type { MasterPorts } from '../../../base/ports/master.ts';
 import type { WorkerPool } from '../../../base/ports/workers.ts';
 import type { TouchedItem } from '../../../base/records/generated/touch.ts';
-import { OutputRecords } from '../../../host/inputs/paths/output-records.ts';
 import { previewCorpus, scanInputs } from '../../../host/inputs/preview.ts';
 import { ledgerCopy } from '../../../runner/ledger/copy.ts';
-import { emptyShard, type ShardState } from '../../../runner/ledger/rules/ledger.ts';
+import { emptyShard } from '../../../runner/ledger/rules/ledger.ts';
 import { restoreRetained } from '../../../runner/ledger/rules/retained.ts';
 import { Selector } from '../../../runner/ledger/selection/selector.ts';
-import type { LedgerPorts } from '../../../runner/ledger/types.ts';
 import type { MasterControl } from '../../../runner/master/membership.ts';
 import type { MasterOptions } from '../../../runner/master/options.ts';
 import { enteredJob, knownTo, newItemOf } from '../../../runner/scheduler/input-import.ts';
@@ -22,8 +20,8 @@ import { silentLog } from '../../../base/ports/log.ts';
 import type { HostOptions } from '../../options/host-options.ts';
 import { directoriesOf } from '../host.ts';
 import { corpusOptions } from '../master.ts';
-import { findChanges, storedJob, copyJob } from '../preview.ts';
-import { TouchDecisions, type JudgedJob } from './decisions.ts';
+import { copyJob, judgeJob, storedJob, type JudgedJob } from '../preview.ts';
+import { TouchDecisions } from './decisions.ts';
 import { storeIn, type Store } from './store.ts';
 
 /** Items that are stored together share transactions. */
@@ -77,7 +75,11 @@ export class Touch {
       },
       apply: async (listed) => {
         const { epoch, selector, corpus } = listed;
-        const job = await this.judge(ports, epoch, selector.states);
+        const job = await judgeJob(
+          { ports, epoch, states: selector.states },
+          this.host,
+          this.options,
+        );
         await this.touchAll(job, selector, corpus, storeIn(job, ports, listed), control.drain);
       },
     };
@@ -97,7 +99,7 @@ export class Touch {
       ? await copyJob(stored, inputs)
       : { states: [emptyShard(epoch, 0, 1)], corpus: previewCorpus({ ...inputs, epoch }), next: 1 };
     restoreRetained(states);
-    const job = stored && (await this.judge(stored.ports, epoch, states));
+    const job = stored && (await judgeJob({ ports: stored.ports, epoch, states }, host, options));
     const run = { view: next, selection: next, outdated: new Set<number>() };
     const selector = new Selector(run, ledgerCopy(states, run, silentLog));
     selector.identity = stored
@@ -110,18 +112,6 @@ export class Touch {
     await this.touchAll(job, selector, corpus, async () => null);
   }
 
-  private async judge(
-    ports: LedgerPorts,
-    epoch: string,
-    states: readonly ShardState[],
-  ): Promise<JudgedJob> {
-    const { host, options } = this;
-    const { directory, output } = directoriesOf(host);
-    const line = { inputs: { output }, options, setup: host.equipment?.setup };
-    const judgement = await findChanges(ports, epoch, states, line);
-    return { ports, epoch, states, judgement, records: new OutputRecords(directory, epoch) };
-  }
-
   private async touchAll(
     job: JudgedJob | null,
     selector: Selector,
@@ -129,7 +119,7 @@ export class Touch {
     store: Store,
     signal?: AbortSignal,
   ): Promise<void> {
-    const decisions = new TouchDecisions(job, this.options, directoriesOf(this.host).output);
+    const decisions = new TouchDecisions(job, this.options, directoriesOf(this.host));
     const { seen } = this;
     const decided: (TouchedItem | undefined)[] = [];
     await forEachConcurrently(this.inputs.entries(), ITEMS_AT_ONCE, async ([at, input]) => {
