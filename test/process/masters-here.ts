@@ -3,10 +3,9 @@ import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { parse } from '../../src/library/options/parse.ts';
 import { errorLine } from '../../src/frontends/terminal/output.ts';
-import { failedOutcome, hostOptions } from '../../src/frontends/run/run.ts';
+import { failedOutcome } from '../../src/frontends/run/run.ts';
 import { settingsOf } from '../../src/library/options/settings.ts';
 import { openHost } from '../../src/library/api/master.ts';
-import { silentLog } from '../../src/base/ports/log.ts';
 import { runMaster } from '../../src/runner/master/master.ts';
 import { reportOf } from '../../src/jobs/reader/report-record.ts';
 import { FlockstepError } from '../../src/base/errors/errors.ts';
@@ -31,7 +30,7 @@ export const masterHere = async (
   );
   const stop = new AbortController();
   const control = { drain: stop.signal, now: stop.signal, onEvent: () => undefined };
-  const running = openHost(hostOptions(settings, silentLog), settings.master)
+  const running = openHost(settings, settings.master)
     .then((ports) => runMaster(settings.master, ports, control))
     .catch(failedOutcome);
   context.after(async () => {

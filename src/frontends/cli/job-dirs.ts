@@ -1,5 +1,5 @@
 /** The job that a command line names. */
-import type { NamedDirs } from '../../jobs/reader/locate.ts';
+import { locateJob, type JobDirs, type NamedDirs } from '../../jobs/reader/locate.ts';
 import type { Parsed } from '../../library/options/parse.ts';
 import { printWarning } from '../terminal/output.ts';
 
@@ -15,6 +15,10 @@ export const namedDirs = ({ values, given, typed }: Parsed): NamedDirs => ({
   inherited: DIR_FLAGS.filter((name) => given.has(name) && !typed.has(name)),
   warn: printWarning,
 });
+
+/** For a command whose only operand is the job's directory. */
+export const jobDirsOf = (parsed: Parsed): JobDirs =>
+  locateJob(parsed.operands[0], namedDirs(parsed));
 
 /** The flags that name the job, as the user typed them. */
 export const dirOptionsOf = ({ values, typed }: Parsed): string[] =>

@@ -1,6 +1,5 @@
 /** `--dry-run`: the commands that would run, and the items that would not. */
 import { lstatSync } from 'node:fs';
-import type { HostOptions } from '../../library/options/host-options.ts';
 import { eventLine } from '../../display/text/progress.ts';
 import { outsideLines } from '../../display/text/selection-text.ts';
 import { plural, printable } from '../../base/strings/words.ts';
@@ -12,7 +11,7 @@ import { namesFile } from '../../host/inputs/named-files.ts';
 import { assertValid } from '../../base/records/envelope.ts';
 import { DRY_RUN, type DryRun } from '../../base/records/generated/dry-run.ts';
 import { problemOf } from '../../host/fs/open.ts';
-import { printData, printJson, printMessage, printWarning } from '../terminal/output.ts';
+import { printData, printJson, printNotice, printWarning } from '../terminal/output.ts';
 import type { Settings } from '../../library/options/settings.ts';
 import { withLossRemedy } from '../../runner/changes/lost-items.ts';
 import { NEVER_RUN } from '../../library/api/preview-reasons.ts';
@@ -94,16 +93,16 @@ const recordOf = (
 };
 
 /** Returns 1 if inputs or their commands are refused, as the run would. */
-export const dryRun = async (settings: Settings, host: HostOptions): Promise<number> => {
+export const dryRun = async (settings: Settings): Promise<number> => {
   const { master, quiet, json } = settings;
-  const say = (text: string): Promise<void> => printMessage(`flockstep: ${printable(text)}\n`);
+  const say = (text: string): Promise<void> => printNotice(printable(text));
   const log: Log = {
     ...silentLog,
     info: (_, text) => void (quiet || say(text)),
     warn: (_, text) => void say(text),
   };
   const shown = settings.isVerbose ? Infinity : SHOWN;
-  const found = await previewHost({ ...host, log }, master, shown);
+  const found = await previewHost({ ...settings, log }, master, shown);
   for (const text of found.earlierProblems ?? []) await say(text);
   if (!quiet) for (const path of [settings.output, settings.dir]) warnOfDirectory(path);
   const expand = commandExpander(master, namesFile);
@@ -126,7 +125,7 @@ export const dryRun = async (settings: Settings, host: HostOptions): Promise<num
   for (const { name, refusal } of found.planned.refused) await refuse(name, NOT_RUN + refusal);
   for (const { name, text } of found.refused) await refuse(name, text, 'input refused: ');
   const paths = await classifiedPathsIn(found, settings);
-  const hasSetup = host.equipment?.setup !== undefined;
+  const hasSetup = settings.equipment?.setup !== undefined;
   for (const line of quiet ? [] : pathLines(paths, found, shown, hasSetup)) await say(line);
   for (const line of actionLines(found, shown)) await say(line);
   for (const text of await outputWarnings(found, settings)) printWarning(text);

@@ -2,7 +2,7 @@
 import { join, resolve } from 'node:path';
 import { plural, printable } from '../../base/strings/words.ts';
 import type { ItemResult } from '../../jobs/reader/results/item-result.ts';
-import { printMessage, printWarning } from '../terminal/output.ts';
+import { printNotice, printWarning } from '../terminal/output.ts';
 import { leftoverText } from '../../jobs/export/leftovers.ts';
 import { Export, type ExportSource } from '../../jobs/export/export.ts';
 
@@ -44,7 +44,7 @@ export const exportResults = async (
       `${plural(cut, 'output')} had been cut (a run with --rerun changed and a higher --max-output keeps more)`,
   ];
   if (source.isQuiet !== true || mended + missing + cut > 0)
-    await printMessage(`flockstep: ${parts.filter(Boolean).join('; ')}\n`);
+    await printNotice(parts.filter(Boolean).join('; '));
   warnOf('files that you changed were left as they are', typed, [...guard.kept]);
   for (const [kind, folders] of run.leftovers()) {
     const text = await leftoverText(kind, await run.losses.job(), { output: source.output, typed });
@@ -56,7 +56,6 @@ export const exportResults = async (
       `this replaced ${plural(overwritten, 'result')} that another job had exported to ` +
         `${printable(typed)}; give each job its own directory`,
     );
-  for (const text of [...refused, ...(await run.losses.conclude())])
-    await printMessage(`flockstep: ${text}\n`);
+  for (const text of [...refused, ...(await run.losses.conclude())]) await printNotice(text);
   return omitted === 0 ? 0 : 1;
 };

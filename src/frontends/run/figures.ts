@@ -47,19 +47,19 @@ export class FiguresPublisher {
     this.figures = { ...NO_FIGURES, masters: 1, workers };
   }
 
-  onRan(durationMs: number): void {
-    this.update({ commandMs: this.figures.commandMs + Math.round(durationMs) });
-  }
-
-  onTimeUp(): void {
-    if (!this.isTimeUp) this.publish({ schema: SCHEMA, kind: 'time-up' });
-    this.isTimeUp = true;
-  }
-
-  onCounters(read: () => MasterCounters): void {
-    const before = this.counted();
-    this.counted = () => continued(before, read());
-  }
+  /** For the control of the master. */
+  readonly callbacks = {
+    onRan: (durationMs: number): void =>
+      this.update({ commandMs: this.figures.commandMs + Math.round(durationMs) }),
+    onTimeUp: (): void => {
+      if (!this.isTimeUp) this.publish({ schema: SCHEMA, kind: 'time-up' });
+      this.isTimeUp = true;
+    },
+    onCounters: (read: () => MasterCounters): void => {
+      const before = this.counted();
+      this.counted = () => continued(before, read());
+    },
+  };
 
   onEvent(event: MasterEvent): void {
     switch (event.kind) {

@@ -20,14 +20,14 @@ import { exactEnvironment } from '../../host/process/raw-bytes.ts';
 import { poolVariables } from '../../host/process/thread-pool.ts';
 import { printable } from '../../base/strings/words.ts';
 import { stoppedEarly } from '../../coordinator/members/events.ts';
-import { CLEAR_LINE, type ProgressMode } from '../../display/text/progress.ts';
+import { CLEAR_LINE } from '../../display/text/progress.ts';
 import type { Outputs } from './outputs.ts';
 import { masterArguments, type Settings } from '../../library/options/settings.ts';
 import type { StopSignal } from '../terminal/stop-signals.ts';
 import { onStopSignals } from '../terminal/stop-requests.ts';
 import { aroundSuspension } from './suspension.ts';
 import { mostSevere } from '../terminal/exit-statuses.ts';
-import type { SharedTerminal } from './terminal.ts';
+import { modeOf, type SharedTerminal } from './terminal.ts';
 import { LineSplitter } from '../../base/strings/lines.ts';
 import { parseJson } from '../../base/strings/json.ts';
 
@@ -126,22 +126,14 @@ class LocalMaster {
   readonly rank: number;
   readonly ended: Promise<MasterEnd>;
   readonly #child: Child;
-  readonly #listeners: Listeners;
   #stdout = '';
   #asked: StopSignal | null = null;
 
-  constructor(
-    rank: number,
-    {
-      words,
-      env,
-      input,
-      live,
-    }: { words: string[]; env: NodeJS.ProcessEnv; input: readonly Descriptor[]; live: boolean },
-    listeners: Listeners,
-  ) {
+  constructor(rank: number, settings: Settings, env: NodeJS.ProcessEnv, listeners: Listeners) {
+    const progress = modeOf(settings);
+    const words = masterArguments(settings, { rank, parent: process.pid, progress });
+    const input = inputDescriptors(settings, rank);
     this.rank = rank;
-    this.#listeners = listeners;
     this.#child = spawnSelf(words, {
       // A separate process group, so that the terminal's signals arrive only through this process.
       detached: true,
@@ -149,7 +141,7 @@ class LocalMaster {
       stdio: [input[0] ?? 'ignore', 'pipe', 'pipe', ...input.slice(3)],
       pipeWaitMs: () => STREAM_GRACE_MS,
     });
-    this.#relay(live);
+    this.#relay(listeners, progress === 'live');
     this.ended = this.#watch();
   }
 
@@ -167,9 +159,8 @@ class LocalMaster {
     this.#child.process.kill('SIGCONT');
   }
 
-  #relay(live: boolean): void {
+  #relay({ consumers, terminal, onJoined }: Listeners, live: boolean): void {
     const { stdout, stderr } = this.#child.process;
-    const { consumers, terminal, onJoined } = this.#listeners;
     const lines = new LineSplitter((line) => {
       const message = line === null ? null : messageIn(line);
       if (message?.kind === 'joined') onJoined(message.epoch);
@@ -217,7 +208,6 @@ const forwardSignals = (masters: readonly LocalMaster[], hasGrace: boolean): (()
 
 export const runLocalMasters = async (
   settings: Settings,
-  progress: ProgressMode,
   listeners: Listeners,
 ): Promise<LocalRun> => {
   const masters: LocalMaster[] = [];
@@ -225,13 +215,8 @@ export const runLocalMasters = async (
   const remove = forwardSignals(masters, settings.master.killGraceMs !== undefined);
   const endSuspensions = aroundSuspension(() => masters.forEach((master) => master.suspend()));
   try {
-    for (let rank = 0; rank < settings.localMasters; rank += 1) {
-      const words = masterArguments(settings, { rank, parent: process.pid, progress });
-      const input = inputDescriptors(settings, rank);
-      masters.push(
-        new LocalMaster(rank, { words, env, input, live: progress === 'live' }, listeners),
-      );
-    }
+    for (let rank = 0; rank < settings.localMasters; rank += 1)
+      masters.push(new LocalMaster(rank, settings, env, listeners));
     const ends = await Promise.all(
       masters.map(async (master) => {
         const end = await master.ended;

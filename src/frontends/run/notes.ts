@@ -26,7 +26,8 @@ const CLOSE_MS = 500;
 
 const KINDS = { view: 'view', resting: 'rests', draining: 'asked' } as const;
 
-const textOf = (fields: Record<string, unknown>, message: string): string =>
+/** The message of a log entry, with its path and cause. */
+export const entryText = (fields: Record<string, unknown>, message: string): string =>
   [message, fields['path'], fields['error']]
     .filter((word) => typeof word === 'string' && word !== '')
     .join(': ');
@@ -40,7 +41,6 @@ export class Notes {
   private readonly settings: Pick<Settings, 'dir' | 'watch' | 'master'>;
   private writer: LogWriter | null = null;
   private count = 0;
-  private epoch = '';
   private incarnation = '';
 
   constructor(settings: Pick<Settings, 'dir' | 'watch' | 'master'>) {
@@ -52,7 +52,7 @@ export class Notes {
     const noted =
       (level: 'info' | 'warn' | 'error') =>
       (fields: LogSwitches, message: string): void => {
-        if (fields.isForPeople !== true) this.add(kindOf(fields), textOf(fields, message));
+        if (fields.isForPeople !== true) this.add(kindOf(fields), entryText(fields, message));
         log[level](fields, message);
       };
     return { ...log, info: noted('info'), warn: noted('warn'), error: noted('error') };
@@ -73,9 +73,8 @@ export class Notes {
   }
 
   private begin({ epoch, rank }: Extract<MasterEvent, { kind: 'joined' }>): void {
-    this.epoch = epoch;
     const { dir, watch, master } = this.settings;
-    const path = join(dir, layout.notes(this.epoch, this.incarnation));
+    const path = join(dir, layout.notes(epoch, this.incarnation));
     this.writer?.close().catch(ignoreFailure);
     this.count = 0;
     // Write errors are ignored: the master meets the same error in its other files.

@@ -56,22 +56,14 @@ export const requestedOutput = (values: FlagValues, isOnePlace: boolean): Output
   return print || joblog !== null ? { print, keepOrder, tag, joblog } : null;
 };
 
-type Context = Pick<
-  Settings,
-  'output' | 'outputAsTyped' | 'dir' | 'localMasters' | 'master' | 'quiet'
-> & { readonly terminal: SharedTerminal };
+type Context = Settings & { readonly terminal: SharedTerminal };
 
 /** Whether this process starts all masters of the run, and so prints for all of them. */
-export const hasAllMasters = ({
-  master,
-  localMasters,
-}: Pick<Settings, 'master' | 'localMasters'>): boolean =>
+export const hasAllMasters = ({ master, localMasters }: Settings): boolean =>
   master.size === localMasters && !master.join;
 
-type Dirs = Pick<Settings, 'output' | 'outputAsTyped' | 'dir'>;
-
 /** The line that prints what a run of all present inputs would print, quoted for a shell. */
-const printLine = ({ output, outputAsTyped, dir }: Dirs, tag: boolean): string =>
+const printLine = ({ output, outputAsTyped, dir }: Settings, tag: boolean): string =>
   shellWords([
     'flockstep',
     'results',
@@ -134,21 +126,16 @@ export class Outputs {
 
   onMessage(message: MasterMessage, master = 0): void {
     if (message.kind === 'open') this.order?.setFirstOpen(master, message.place ?? Infinity);
-    else if (message.kind === 'lock') this.useLock(message.lock);
+    else if (message.kind === 'lock') this.lock = message.lock;
     else if (message.kind === 'began') this.begin(message);
     else if (message.kind === 'complete') this.complete.push(message);
     else if (message.kind === 'ended') this.add(message);
+    this.beginJoblog();
   }
 
   private begin({ epoch, incarnation }: MasterId): void {
     this.own.add(incarnation);
     if (this.own.size === 1) this.epochOfJoblog = epoch;
-    this.beginJoblog();
-  }
-
-  private useLock(lock: LockKind): void {
-    this.lock = lock;
-    this.beginJoblog();
   }
 
   /** Needs both the job and its kind of lock, which a master reports in either order. */

@@ -16,7 +16,6 @@ import {
 import type { MasterMessage } from '../../base/records/generated/master-message.ts';
 import { stoppedEarly, type MasterOutcome } from '../../coordinator/members/events.ts';
 import { openHost } from '../../library/api/master.ts';
-import type { HostOptions } from '../../library/options/host-options.ts';
 import { runMaster } from '../../runner/master/master.ts';
 import { silentLog, type Log, type LogSwitches } from '../../base/ports/log.ts';
 import { Progress } from '../../display/text/progress.ts';
@@ -45,7 +44,7 @@ import { isCoordination } from '../../jobs/reader/locate.ts';
 import { failureMessages } from '../../jobs/reader/logs/last-lines.ts';
 import { placementOf } from '../../jobs/site/launcher.ts';
 import { combinedReport, nothingReported, remarks, runLocalMasters } from './local-masters.ts';
-import { Notes } from './notes.ts';
+import { entryText, Notes } from './notes.ts';
 import { wantsMetricsOrNotify, MetricsAndNotify, type MayNotify } from './metrics-and-notify.ts';
 import { countLimitEnds } from './limit-ends.ts';
 import { hasAllMasters, Outputs, requestedOutput } from './outputs.ts';
@@ -53,9 +52,10 @@ import {
   errorText,
   printJsonOrNoteFailure,
   printMessage,
+  printNotice,
+  printWarning,
   terminalColumns,
   withWriteFailures,
-  printWarning,
 } from '../terminal/output.ts';
 import type { Parsed } from '../../library/options/parse.ts';
 import { undoDefaultBinding } from '../../jobs/site/binding.ts';
@@ -66,7 +66,7 @@ import { guardEventLoop } from './guard.ts';
 import { stopRequests, type StopRequests } from '../terminal/stop-requests.ts';
 import { EndedItems, type OutputWishes } from '../../display/monitoring/ended-items.ts';
 import { suspendWithCommands } from './suspension.ts';
-import { SharedTerminal, hasColour, modeOf, progressOn } from './terminal.ts';
+import { SharedTerminal, hasColour, progressOn } from './terminal.ts';
 import { workingDirectory } from '../../host/process/raw-bytes.ts';
 import { handOverToLaterSteps, withEarlierSteps } from './step.ts';
 import { storeCommandLine } from '../../library/api/status/command-line.ts';
@@ -74,14 +74,8 @@ import { layout } from '../../base/records/layout.ts';
 import type { MasterHooks } from './hooks.ts';
 
 /** The message with its path and cause; with --verbose, with all fields. */
-const lineOf = (fields: Record<string, unknown>, message: string, isVerbose: boolean): string => {
-  if (isVerbose) return `${message} ${jsonText(fields)}`;
-  const known = ['path', 'error'].flatMap((key) => {
-    const text = fields[key];
-    return typeof text === 'string' && text !== '' ? [text] : [];
-  });
-  return printable([message, ...known].join(': '));
-};
+const lineOf = (fields: Record<string, unknown>, message: string, isVerbose: boolean): string =>
+  isVerbose ? `${message} ${jsonText(fields)}` : printable(entryText(fields, message));
 
 /** Prints warnings, errors and the notices that are marked for users. Other entries are dropped. */
 const logTo = (
@@ -101,8 +95,6 @@ const logTo = (
     progress.print([lineOf(fields, message, isVerbose), ...trace.map(printable)].join('\n  ')),
 });
 
-export const hostOptions = (settings: Settings, log: Log): HostOptions => ({ ...settings, log });
-
 /** The outcome for an error that ended a master or a proof before it could return one. */
 export const failedOutcome = (error: unknown): MasterOutcome & { readonly summary: null } => {
   const code: ErrorCode = isFlockstepError(error) ? error.code : 'E_INVARIANT';
@@ -114,10 +106,8 @@ const contextOf = (settings: Settings, report: Report): TextContext => {
   const { epoch, failedItems } = report;
   const items = failedItems.map(({ item }) => item);
   return {
+    ...plainContext(settings),
     colour: hasColour(),
-    output: settings.outputAsTyped,
-    logsOptions: [settings.outputAsTyped],
-    commandName: settings.commandName,
     isVerbose: settings.isVerbose,
     suggestsExport:
       settings.exportTo === null &&
@@ -227,13 +217,6 @@ const monitoringOf = (
     ? new MetricsAndNotify(flags, settings, (line) => terminal.write(line), mayNotify)
     : null;
 
-/** Without `monitoring`, the figures go on standard output to the `run` that has started this master. */
-const figuresFor = (monitoring: MetricsAndNotify | null, { master }: Settings): FiguresPublisher =>
-  new FiguresPublisher(master.workers, (message) => {
-    if (monitoring === null) void printJsonOrNoteFailure(message);
-    else monitoring.onMessage(message);
-  });
-
 const CTRL_C_HINT = 'a second Ctrl-C terminates the running commands immediately';
 
 /** If `run` has started several masters, only the first prints the hint. */
@@ -243,7 +226,7 @@ const awaitsSecondCtrlC = ({ quiet, parent, master }: Settings, stop: StopReques
   !quiet &&
   (parent === null || master.rank === 0);
 
-const partToPrint = (settings: Settings, outcome: MasterOutcome): 'whole' | 'failure' | 'line' => {
+const partToPrint = (settings: Settings, outcome: MasterOutcome): Part => {
   // A master that never joined a view reports as the root, unless it was given another rank.
   const rank = outcome.rank ?? settings.master.rank ?? 0;
   // A root that left or was dropped does not print the report; the root at the end of the job does.
@@ -251,25 +234,6 @@ const partToPrint = (settings: Settings, outcome: MasterOutcome): 'whole' | 'fai
   // A joined master has its own batch job, whose log would otherwise stay empty.
   const others = settings.master.join === undefined ? 'failure' : 'line';
   return isLastRoot ? 'whole' : others;
-};
-
-const concludeOne = async (
-  settings: Settings,
-  outcome: MasterOutcome,
-  run: {
-    readonly startedMs: number;
-    readonly monitoring: MetricsAndNotify | null;
-    readonly hooks: MasterHooks;
-    readonly outputs: Outputs | null;
-  },
-): Promise<number> => {
-  const elapsedMs = performance.now() - run.startedMs;
-  const report = reportOf(outcome, { run: settings.master.run, elapsedMs });
-  const part = partToPrint(settings, outcome);
-  if (part === 'whole') run.outputs?.reportUnprinted(report);
-  const failure = part === 'whole' ? await finishJob(settings, report) : null;
-  if (failure !== null) run.hooks.onOutcome?.({ ...outcome, ...failure });
-  return conclude(settings, { ...report, ...failure }, { part, monitoring: run.monitoring });
 };
 
 /** Starts the batch jobs of the steps that wait for this job. Resolves to the messages for the user. */
@@ -282,44 +246,60 @@ const handOver = async (
   return flags.allocation === undefined ? handOverToLaterSteps(dir) : [];
 };
 
-const runOne = async (
+/** What serves --print, --joblog, --metrics and --notify for the master of this process. */
+const reportersOf = (
   settings: Settings,
-  { outputs: requested, flags, onJoined }: RequestedOutput,
+  { outputs: requested, flags }: RequestedOutput,
   hooks: MasterHooks,
-): Promise<number> => {
-  const startedMs = performance.now();
+) => {
   const terminal = new SharedTerminal();
   const printsHere = requested !== null && settings.parent === null;
   const outputs = printsHere ? new Outputs(requested, { ...settings, terminal }) : null;
-  // Without outputs of its own, a master reports on standard output to the `run` that started it.
-  const receiver = outputs ?? {
-    onMessage: (message: MasterMessage): void => void printJsonOrNoteFailure(message),
-  };
-  const endedItems = requested === null ? undefined : new EndedItems(requested, settings, receiver);
   const monitoring = monitoringOf(flags, settings, terminal, hooks.mayNotify);
-  const figures = wantsMetricsOrNotify(flags) ? figuresFor(monitoring, settings) : null;
-  const stop = stopRequests(settings.parent, settings.master.killGraceMs !== undefined);
-  const progress = progressOn(terminal, {
-    ...settings,
-    mayLead: (settings.master.rank ?? 0) === 0,
-  });
+  // A master that `run` has started reports to it on standard output, and has neither consumer.
+  const onMessage = (message: MasterMessage): void => {
+    if (settings.parent !== null) void printJsonOrNoteFailure(message);
+    outputs?.onMessage(message);
+    monitoring?.onMessage(message);
+  };
+  const endedItems =
+    requested === null ? undefined : new EndedItems(requested, settings, { onMessage });
+  const figures = wantsMetricsOrNotify(flags)
+    ? new FiguresPublisher(settings.master.workers, onMessage)
+    : null;
+  return { terminal, outputs, monitoring, endedItems, figures };
+};
+
+const runOne = async (
+  settings: Settings,
+  wanted: RequestedOutput,
+  hooks: MasterHooks,
+): Promise<number> => {
+  const startedMs = performance.now();
+  const { master } = settings;
+  const { flags, onJoined } = wanted;
+  const { terminal, outputs, monitoring, endedItems, figures } = reportersOf(
+    settings,
+    wanted,
+    hooks,
+  );
+  const stop = stopRequests(settings.parent, master.killGraceMs !== undefined);
+  const progress = progressOn(terminal, { ...settings, mayLead: (master.rank ?? 0) === 0 });
   const releaseEventLoop = guardEventLoop();
   const endSuspensions = suspendWithCommands(settings.parent);
   const notes = new Notes(settings);
   let outcome: MasterOutcome;
   try {
-    const host = hostOptions(settings, notes.wrap(logTo(progress, settings)));
-    const ports = await unlessStopped(openHost(host, settings.master), stop.drain);
+    const host = { ...settings, log: notes.wrap(logTo(progress, settings)) };
+    const ports = await unlessStopped(openHost(host, master), stop.drain);
     const run = leavingWhenIdle(hooks.around?.(runMaster) ?? runMaster, flags);
     const scope = stopScope(settings, stop.drain);
-    outcome = await run(settings.master, notes.follow(ports), {
+    outcome = await run(master, notes.follow(ports), {
       drain: scope.drain,
       leave: scope.leave,
       now: stop.now,
       attempts: endedItems,
-      onRan: (durationMs) => figures?.onRan(durationMs),
-      onTimeUp: () => figures?.onTimeUp(),
-      onCounters: (read) => figures?.onCounters(read),
+      ...figures?.callbacks,
       onEvent: (event) => {
         scope.onEvent(event);
         progress.onEvent(event);
@@ -331,7 +311,7 @@ const runOne = async (
         figures?.onEvent(event);
       },
     });
-    outcome = await withEarlierSteps(outcome, settings.dir, settings.master.memberTtlMs);
+    outcome = await withEarlierSteps(outcome, settings.dir, master.memberTtlMs);
   } catch (error) {
     outcome = failedOutcome(error);
   }
@@ -351,7 +331,12 @@ const runOne = async (
     progress.finish();
   }
   for (const message of handedOver) await printMessage(message);
-  return concludeOne(settings, outcome, { startedMs, monitoring, hooks, outputs });
+  const report = reportOf(outcome, { run: master.run, elapsedMs: performance.now() - startedMs });
+  const part = partToPrint(settings, outcome);
+  if (part === 'whole') outputs?.reportUnprinted(report);
+  const failure = part === 'whole' ? await finishJob(settings, report) : null;
+  if (failure !== null) hooks.onOutcome?.({ ...outcome, ...failure });
+  return conclude(settings, { ...report, ...failure }, { part, monitoring });
 };
 
 const runMany = async (
@@ -366,7 +351,7 @@ const runMany = async (
   try {
     // Opens the host once here, so that a wrong directory or command gives one error and not one
     // for each master.
-    const opening = openHost(hostOptions(settings, silentLog), settings.master);
+    const opening = openHost(settings, settings.master);
     (await unlessStopped(opening, stop.drain)).wakeup.close();
     stop.dispose();
     const outputs = requested === null ? null : new Outputs(requested, { ...settings, terminal });
@@ -375,7 +360,7 @@ const runMany = async (
       terminal,
       onJoined,
     };
-    const run = await runLocalMasters(settings, modeOf(settings), listeners);
+    const run = await runLocalMasters(settings, listeners);
     await outputs?.end(run.exitCode);
     report = combinedReport(run);
     for (const line of remarks(run, report)) await printMessage(`${line}\n`);
@@ -429,15 +414,15 @@ export const runOrMaster = async (line: Parsed, hooks: MasterHooks = {}): Promis
   if (binding !== '' && isFirst) printWarning(binding);
   for (const text of isFirst ? await warningsOfHiddenBuilds(settings.master.explore?.coverage) : [])
     printWarning(text);
-  if (bareMemory !== null) await printMessage(`flockstep: ${bareMemory}\n`);
+  if (bareMemory !== null) await printNotice(bareMemory);
   // `submit` has made this check, and a batch job that starts late may meet a running export.
   if (settings.exportTo !== null && parsed.values.allocation === undefined)
     checkExport(settings.exportTo, settings);
   if (parsed.values['dry-run'] === true)
-    return touches ? touchJob(settings, null) : dryRun(settings, hostOptions(settings, silentLog));
-  if (notice !== '' && isFirst && !settings.quiet) await printMessage(`flockstep: ${notice}\n`);
+    return touches ? touchJob(settings, null) : dryRun(settings);
+  if (notice !== '' && isFirst && !settings.quiet) await printNotice(notice);
   if (settings.master.continuesSelection === true && isFirst && !settings.quiet)
-    await printMessage('flockstep: no inputs specified: continuing with those of the last run\n');
+    await printNotice('no inputs specified: continuing with those of the last run');
   // The parent `run` has already checked the limits for all its masters.
   if (settings.parent === null)
     checkResources({ masters: settings.localMasters, workers: settings.master.workers });

@@ -1,6 +1,5 @@
 /** `run --touch`: refuses what it cannot do, and reports what it has accepted and adopted. */
 import { FlockstepError, refuseUsage } from '../../base/errors/errors.ts';
-import { silentLog } from '../../base/ports/log.ts';
 import { assertValid } from '../../base/records/envelope.ts';
 import { TOUCH, type TouchedItem, type TouchReport } from '../../base/records/generated/touch.ts';
 import { ABSENT_PROGRAM, FROM_SETUP } from '../../base/records/items/item.ts';
@@ -20,7 +19,7 @@ import type { Settings } from '../../library/options/settings.ts';
 import { isExploring } from '../../library/options/unused.ts';
 import { searchEnded } from '../../runner/ledger/ended-items.ts';
 import { isFromSetup } from '../../runner/ledger/rules/programs.ts';
-import { printJson, printMessage } from '../terminal/output.ts';
+import { printJson, printNotice } from '../terminal/output.ts';
 import type { MasterHooks } from './hooks.ts';
 
 /** The usual command line may have these, but they concern only commands that run. */
@@ -163,7 +162,7 @@ export const touchJob = async (
   runOne: ((settings: Settings, hooks: MasterHooks) => Promise<unknown>) | null,
 ): Promise<number> => {
   await checkJob(settings);
-  const touch = new Touch({ ...settings, log: silentLog }, settings.master);
+  const touch = new Touch(settings, settings.master);
   let outcome: MasterOutcome | undefined;
   if (runOne === null) await touch.preview();
   else
@@ -186,7 +185,7 @@ export const touchJob = async (
     ...refusals,
     ...(settings.quiet ? [] : linesOf(report, runOne === null, settings.isVerbose)),
   ])
-    await printMessage(`flockstep: ${printable(line)}\n`);
+    await printNotice(printable(line));
   if (settings.json) await printJson(report);
   return report.exitCode;
 };

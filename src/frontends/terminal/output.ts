@@ -150,9 +150,11 @@ export const beginOutput = (given: Streams): void => {
 export const terminalColumns = (stream: 'stdout' | 'stderr'): number | undefined =>
   (streams[stream].isTTY && streams[stream].columns) || undefined;
 
+/** Prints one line on standard error, after the name of the program. */
+export const printNotice = (text: string): Promise<void> => printMessage(`flockstep: ${text}\n`);
+
 /** For what a user should know about a command that goes on. */
-export const printWarning = (text: string): void =>
-  void printMessage(`flockstep: warning: ${printable(text)}\n`);
+export const printWarning = (text: string): void => void printNotice(`warning: ${printable(text)}`);
 
 /** One line: what happened, what to do, and the code to look up. `command` is as for `remedyOf`. */
 export const errorLine = (error: FlockstepError, command?: string): string => {

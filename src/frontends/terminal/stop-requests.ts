@@ -105,21 +105,16 @@ export const stopRequests = (parent: number | null, hasGrace = false): StopReque
   };
   const remove = onStopSignals(request, hasGrace);
   // An orphaned process gets a new parent, so polling the parent's pid detects its death.
-  const watch =
-    parent === null
-      ? null
-      : setInterval(() => {
-          if (process.ppid === parent) return;
-          if (watch !== null) clearInterval(watch);
-          if (!drain.signal.aborted) drain.abort('the starting process is gone');
-        }, PARENT_POLL_MS);
-  watch?.unref();
+  const checkParent = (): void => {
+    if (process.ppid !== parent) drain.abort('the starting process is gone');
+  };
+  const watch = parent === null ? undefined : setInterval(checkParent, PARENT_POLL_MS).unref();
   return {
     drain: drain.signal,
     now: now.signal,
     dispose: () => {
       remove();
-      if (watch !== null) clearInterval(watch);
+      clearInterval(watch);
     },
   };
 };

@@ -54,19 +54,16 @@ export const receivedSignals = (): ReadonlySet<StopSignal> => received;
 
 export const listen = (onSignal: (signal: StopSignal) => void): (() => void) => {
   const signals = SIGNALS.filter((signal) => signal !== 'SIGHUP' || !isHangupIgnored);
-  const handlers = signals.map((signal) => {
-    const handler = (): void => {
-      received.add(signal);
-      onSignal(signal);
-    };
-    process.on(signal, handler);
-    return { signal, handler };
-  });
+  const handler = (signal: StopSignal): void => {
+    received.add(signal);
+    onSignal(signal);
+  };
+  for (const signal of signals) process.on(signal, handler);
   const onContinued = (): void => void (continuedAtMs = performance.now());
   process.on('SIGCONT', onContinued);
   return () => {
     process.off('SIGCONT', onContinued);
-    for (const { signal, handler } of handlers) process.off(signal, handler);
+    for (const signal of signals) process.off(signal, handler);
   };
 };
 

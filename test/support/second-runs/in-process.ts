@@ -14,12 +14,10 @@ import { listingOf } from '../../../src/jobs/reader/results/listing.ts';
 import { mostSevere } from '../../../src/frontends/terminal/exit-statuses.ts';
 import { parse } from '../../../src/library/options/parse.ts';
 import { placementOf } from '../../../src/jobs/site/launcher.ts';
-import { hostOptions } from '../../../src/frontends/run/run.ts';
 import { settingsOf, type Settings } from '../../../src/library/options/settings.ts';
 import { FileLocks } from '../../../src/host/fs/locks/locks.ts';
 import { openHost, runMaster } from '../../../src/library/api/master.ts';
 import { previewHost } from '../../../src/library/api/preview.ts';
-import { silentLog } from '../../../src/base/ports/log.ts';
 import type {
   Assignment,
   ShutdownOutcome,
@@ -139,7 +137,7 @@ class Run {
     const { run } = this.invocation;
     const options = { ...settings.master, rank };
     const pool = new FunctionPool(options.workers, (argv) => this.execute(argv));
-    const host = await openHost(hostOptions(settings, silentLog), options, pool);
+    const host = await openHost(settings, options, pool);
     const ports = {
       ...host,
       locks: new FileLocks(settings.dir),
@@ -204,11 +202,7 @@ export const inProcess = (): Product => {
     dryRun: (invocation) =>
       withSettings(invocation, async (settings) => {
         const { master } = settings;
-        const { first, job } = await previewHost(
-          hostOptions(settings, silentLog),
-          master,
-          Infinity,
-        );
+        const { first, job } = await previewHost(settings, master, Infinity);
         const commands = first
           .map(commandExpander(master))
           .map((each) => ('argv' in each ? each.argv : []));

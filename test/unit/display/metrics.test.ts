@@ -171,9 +171,9 @@ test('the counters of a master that joins again do not decrease', () => {
     if (reported.kind === 'figures') published.push(reported.renewals, reported.calls);
   });
   publisher.onEvent({ kind: 'joined', rank: 0, size: 2, view: 1, epoch: '', resumed: false });
-  publisher.onCounters(() => ({ renewals: RENEWALS, calls: CALLS }));
+  publisher.callbacks.onCounters(() => ({ renewals: RENEWALS, calls: CALLS }));
   const again = { ...RENEWALS, generation: 1, attempts: 1, successes: 1, failures: 0 };
-  publisher.onCounters(() => ({ renewals: { ...again, lastFailure: '' }, calls: CALLS }));
+  publisher.callbacks.onCounters(() => ({ renewals: { ...again, lastFailure: '' }, calls: CALLS }));
   publisher.end();
   assert.deepEqual(published, [
     { ...RENEWALS, generation: 1, attempts: 6, successes: 5, totalSeconds: 6 },

@@ -62,12 +62,7 @@ const INFORMATIONAL: ReadonlySet<AgentMessage['type']> = new Set(['progress', 'n
 /** Writes messages, and drops informational events while the reader is behind. */
 class Output {
   private readonly stream = process.stdout;
-  onDrain = (): void => {};
   onFailure = (): void => {};
-
-  constructor() {
-    this.stream.on('drain', () => this.onDrain());
-  }
 
   get isBehind(): boolean {
     return this.stream.writableLength > BACKLOG_BYTES_MAX;
@@ -145,7 +140,7 @@ const readLines = (
     if (agent.hasRoom && !output.isBehind) stdin.resume();
   };
   agent.room = resume;
-  output.onDrain = resume;
+  process.stdout.on('drain', resume);
   stdin.once('data', () => program.watch(died));
   stdin.on('data', (chunk: Buffer) => {
     lines.push(chunk);
@@ -175,8 +170,7 @@ const openAndRun = (
     const outcome = await runPlainMaster(settings.master, notes.follow(ports), {
       ...control,
       attempts,
-      onRan: (durationMs) => figures?.onRan(durationMs),
-      onCounters: (read) => figures?.onCounters(read),
+      ...figures?.callbacks,
       onEvent: (event) => {
         notes.onEvent(event);
         figures?.onEvent(event);

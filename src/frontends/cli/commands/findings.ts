@@ -30,7 +30,7 @@ import { hintOf } from '../../../host/fuzzing/crashes/hints.ts';
 import { invocationOf, reproducingCommand } from '../../../host/fuzzing/crashes/invocation.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
 import { namedDirs, typedDirs } from '../job-dirs.ts';
-import { printData, printMessage, printRecord, printWarning } from '../../terminal/output.ts';
+import { printData, printNotice, printRecord, printWarning } from '../../terminal/output.ts';
 import { NOT_BEGUN } from '../../../library/api/steering/queued.ts';
 import { minimizeEach, type Minimization } from './findings-minimize.ts';
 import { openExploration } from './results-findings.ts';
@@ -150,7 +150,7 @@ export const findings = async (parsed: Parsed): Promise<number> => {
     discardedFindings,
     unexamined,
   };
-  if (job === null) await printMessage(`flockstep: ${NOT_BEGUN}\n`);
+  if (job === null) await printNotice(NOT_BEGUN);
   return printRecord(record, parsed.values, ({ bugs: [first] }) => {
     if (minimize === true) return wanted.length === 0 ? 'there is no open bug to minimise\n' : '';
     return id === undefined || first === undefined

@@ -7,7 +7,7 @@ import { collectGarbage, type CollectionOptions } from '../../../jobs/gc/collect
 import type { CollectionPorts } from '../../../jobs/gc/plan.ts';
 import { makeRoom } from '../../../jobs/gc/room.ts';
 import { StoreCollection } from '../../../jobs/gc/store-collection.ts';
-import { changeableDirs, locateJob } from '../../../jobs/reader/locate.ts';
+import { changeableDirs } from '../../../jobs/reader/locate.ts';
 import { portsOf } from '../../../jobs/reader/open.ts';
 import { refusePurged } from '../../../jobs/store/purge.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
@@ -15,15 +15,14 @@ import { silentLog, type Log, type LogSwitches } from '../../../base/ports/log.t
 import { FlockstepError, isFlockstepError, refuseUsage } from '../../../base/errors/errors.ts';
 import type { Collection } from '../../../base/records/generated/collection.ts';
 import { layout } from '../../../base/records/layout.ts';
-import { printMessage, printRecord, printWarning } from '../../terminal/output.ts';
+import { printNotice, printRecord, printWarning } from '../../terminal/output.ts';
 import { collectionText } from '../../../display/text/collection.ts';
-import { namedDirs } from '../job-dirs.ts';
+import { jobDirsOf } from '../job-dirs.ts';
 import { openForWriting } from '../steering/requester.ts';
 
 const log: Log = {
   ...silentLog,
-  info: ({ isForPeople }: LogSwitches, text) =>
-    void (isForPeople === true && printMessage(`flockstep: ${text}\n`)),
+  info: ({ isForPeople }: LogSwitches, text) => void (isForPeople === true && printNotice(text)),
 };
 
 const lacksSpace = (error: unknown): boolean =>
@@ -50,9 +49,9 @@ const collectWithoutRoom = async (
 };
 
 export const gc = async (parsed: Parsed): Promise<number> => {
-  const { values, given, operands } = parsed;
+  const { values, given } = parsed;
   const { replaced = false, files = false, retire = false } = values;
-  const dirs = changeableDirs(locateJob(operands[0], namedDirs(parsed)));
+  const dirs = changeableDirs(jobDirsOf(parsed));
   const isDry = values.yes !== true;
   // A coordination directory that was named directly may be a copy, which need not match the output.
   const isOutputNamed = !dirs.isDirNamed && dirs.output !== null;

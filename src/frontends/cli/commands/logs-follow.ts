@@ -14,7 +14,7 @@ import { ERRORS } from '../../../base/errors/errors.ts';
 import type { ItemState } from '../../../base/records/items/item.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { printable } from '../../../base/strings/words.ts';
-import { DATA, printMessage } from '../../terminal/output.ts';
+import { DATA, printNotice } from '../../terminal/output.ts';
 import { StatusFollower } from '../../../library/api/status/follower.ts';
 
 const POLL_MS = 500;
@@ -155,7 +155,7 @@ export class ItemFollower {
   }
 
   private async sayOnce(text: string): Promise<void> {
-    if (!this.said.has(text)) await printMessage(`flockstep: ${text}\n`);
+    if (!this.said.has(text)) await printNotice(text);
     this.said.add(text);
   }
 }

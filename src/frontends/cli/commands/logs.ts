@@ -38,13 +38,13 @@ import {
 } from '../../../jobs/reader/results/item-query.ts';
 import { QueuedJob } from '../../../jobs/batch/queued-job.ts';
 import { NOT_BEGUN } from '../../../library/api/steering/queued.ts';
-import { openJob, portsOf, readJobLedger, type JobLedger } from '../../../jobs/reader/open.ts';
+import { openJob, portsOf, readJobLedger } from '../../../jobs/reader/open.ts';
 import { withLongOutput } from '../../../jobs/reader/logs/long-output.ts';
 import { findStarted } from '../../../jobs/reader/logs/started-item.ts';
 import { locateAmong, type JobDirs } from '../../../jobs/reader/locate.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
 import { namedDirs } from '../job-dirs.ts';
-import { printData, printMessage } from '../../terminal/output.ts';
+import { printData, printNotice } from '../../terminal/output.ts';
 import type { FollowedEntry } from '../../../jobs/reader/logs/attempt-follower.ts';
 import { BUFFERING, ItemFollower } from './logs-follow.ts';
 import { readListing } from '../../../jobs/reader/results/results.ts';
@@ -213,16 +213,13 @@ const printAsJson = async (epoch: string, entries: AsyncIterable<Entry>): Promis
 };
 
 /** Undefined if the item has none, or if it cannot be read. */
-const lastEndingOf = (
-  dir: string,
-  states: readonly ShardState[],
-  item: string,
-): Ending | undefined => {
+const lastEndingOf = ({ directory, states }: Job, item: string): Ending | undefined => {
+  if (states === null) return undefined;
   const shard = states[shardOf(item, states.length)] as ShardState;
   const query = { mentioning: [item], isWanted: (each: Ending) => each.item === item };
   let last: Ending | undefined;
   try {
-    for (const found of searchEnded(openCoordinationForReading(dir), shard, query)) {
+    for (const found of searchEnded(openCoordinationForReading(directory), shard, query)) {
       if (found.state !== null) return found.ending;
       if (found.ending.token >= (last?.token ?? 0)) last = found.ending;
     }
@@ -236,20 +233,15 @@ const lastEndingOf = (
  * The log notes neither killed leftovers nor a cause. The ledger has both for an item's last attempt,
  * and the log's index has the leftovers.
  */
-function* withLeftovers(
-  entries: Iterable<LogEntry>,
-  ledger: JobLedger | null,
-  { logs, directory }: Pick<Job, 'logs' | 'directory'>,
-): Iterable<Entry> {
+function* withLeftovers(entries: Iterable<LogEntry>, job: Job): Iterable<Entry> {
   const endings = new Map<string, Ending | undefined>();
   let known: Pick<End, 'leftoversKilled' | 'cause'> = {};
   for (const entry of entries) {
     if (entry.kind === 'execution') {
-      if (ledger !== null && !endings.has(entry.item))
-        endings.set(entry.item, lastEndingOf(directory, ledger.states, entry.item));
+      if (!endings.has(entry.item)) endings.set(entry.item, lastEndingOf(job, entry.item));
       const latest = endings.get(entry.item);
       const result = latest?.token === entry.token ? latest.result : undefined;
-      const isKilled = logs.hadLeftovers(entry) || result?.leftoversKilled === true;
+      const isKilled = job.logs.hadLeftovers(entry) || result?.leftoversKilled === true;
       known = {
         ...(isKilled && { leftoversKilled: true }),
         ...(result?.cause === 'memory' && { cause: result.cause }),
@@ -260,9 +252,9 @@ function* withLeftovers(
 }
 
 /** Null if the ledger cannot be read. That is no error, because the logs are useful without it. */
-const ledgerIfReadable = async (dir: string, epoch: string): Promise<JobLedger | null> => {
+const statesIfReadable = async ({ directory, epoch }: Job): Promise<Job['states']> => {
   try {
-    return await readJobLedger(portsOf(openCoordinationForReading(dir)), epoch);
+    return (await readJobLedger(portsOf(openCoordinationForReading(directory)), epoch)).states;
   } catch (error) {
     if (!isExpectedFailure(error)) throw error;
     return null;
@@ -272,11 +264,17 @@ const ledgerIfReadable = async (dir: string, epoch: string): Promise<JobLedger |
 interface Job {
   readonly directory: string;
   readonly epoch: string;
-  readonly states: readonly ShardState[] | null;
+  /** Null until a query needs the ledger, or if it cannot be read. */
+  states: readonly ShardState[] | null;
   readonly logs: IndexedLogs;
   /** Null if the output directory is unknown. */
   readonly output: string | null;
 }
+
+const jobAt = ({ dir: directory, output }: JobDirs, epoch: string): Job => {
+  const logs = new IndexedLogs(directory, epoch);
+  return { directory, epoch, states: null, logs, output };
+};
 
 interface LogQuery {
   readonly entries: Iterable<LogEntry>;
@@ -373,10 +371,7 @@ const queryItem = async (job: Job, query: string): Promise<LogQuery> => {
 };
 
 /** Reads the ledger only if the indexes of the logs cannot tell which item is meant. */
-const queryJob = async (
-  job: Omit<Job, 'states'>,
-  query: string | undefined,
-): Promise<LogQuery & { readonly ledger: JobLedger | null }> => {
+const queryJob = async (job: Job, query: string | undefined): Promise<LogQuery> => {
   const { directory, epoch, logs } = job;
   if (query !== undefined) {
     const store = { directory: openCoordinationForReading(directory), epoch };
@@ -386,27 +381,22 @@ const queryJob = async (
     });
     const item = started && (await findStarted(store, started, query));
     const nothing = `the logs have lost the output of ${JSON.stringify(printable(query))}`;
-    if (item !== null)
-      return { entries: logs.entriesOf(item), item, nothing, remark: '', ledger: null };
+    if (item !== null) return { entries: logs.entriesOf(item), item, nothing, remark: '' };
   }
-  const ledger = await ledgerIfReadable(directory, epoch);
-  const whole = { ...job, states: ledger?.states ?? null };
-  return {
-    ...(query === undefined ? queryFailures(whole) : await queryItem(whole, query)),
-    ledger,
-  };
+  job.states = await statesIfReadable(job);
+  return query === undefined ? queryFailures(job) : queryItem(job, query);
 };
 
 /** Null unless the job is queued, and the query means items that only its submission knows. */
 const queryQueued = async (
   { dir, output }: JobDirs,
   query: string | undefined,
-): Promise<(LogQuery & { readonly ledger: null; readonly epoch: string }) | null> => {
+): Promise<(LogQuery & { readonly epoch: string }) | null> => {
   // The logs stay useful if the job's records are damaged.
   const queued = await QueuedJob.open(openCoordinationForReading(dir)).catch(onFailure(null));
   if (queued === null) return null;
   const { epoch } = queued.end.state;
-  const empty = { entries: [], remark: '', ledger: null, epoch };
+  const empty = { entries: [], remark: '', epoch };
   if (query === undefined)
     return queued.job === null
       ? { ...empty, nothing: `${NOT_BEGUN}, so no command has failed` }
@@ -424,15 +414,14 @@ const queryQueued = async (
 const follow = async (dirs: JobDirs, query: string): Promise<number | null> => {
   const { dir: directory, output } = dirs;
   const follower = new ItemFollower(dirs, query);
-  const found = await follower.find(async (epoch) => {
-    const job = { directory, epoch, logs: new IndexedLogs(directory, epoch), output };
-    return (await queryJob(job, query)).item;
-  });
+  const found = await follower.find(
+    async (epoch) => (await queryJob(jobAt(dirs, epoch), query)).item,
+  );
   if (found === null) return null;
   await printAsText(
     withLongOutput(follower.entries(found), { directory, epoch: found.epoch, output }),
   );
-  if (follower.remark !== '') await printMessage(`flockstep: ${follower.remark}\n`);
+  if (follower.remark !== '') await printNotice(follower.remark);
   return follower.exitCode;
 };
 
@@ -451,12 +440,11 @@ export const logs = async (parsed: Parsed): Promise<number> => {
     refuseUsage('--follow cannot be used with --failed, --json or --epoch');
   const followed = values.follow === true ? await follow(dirs, query ?? '') : null;
   if (followed !== null) return followed;
-  const directory = dirs.dir;
   const waiting = values.epoch === undefined ? await queryQueued(dirs, query) : null;
-  const epoch = waiting?.epoch ?? (await epochOf(directory, values.epoch));
-  const job = { directory, epoch, logs: new IndexedLogs(directory, epoch), output: dirs.output };
+  const epoch = waiting?.epoch ?? (await epochOf(dirs.dir, values.epoch));
+  const job = jobAt(dirs, epoch);
   const search = waiting ?? (await queryJob(job, query));
-  const entries = withLongOutput(withLeftovers(search.entries, search.ledger, job), job);
+  const entries = withLongOutput(withLeftovers(search.entries, job), job);
   const print = values.json === true ? printAsJson(epoch, entries) : printAsText(entries);
   const { items, damaged, incomplete = 0 } = await print;
   const remarks = [
@@ -466,6 +454,6 @@ export const logs = async (parsed: Parsed): Promise<number> => {
       : '',
     items.size === 0 ? search.nothing : search.remark,
   ];
-  for (const remark of remarks) if (remark !== '') await printMessage(`flockstep: ${remark}\n`);
+  for (const remark of remarks) if (remark !== '') await printNotice(remark);
   return items.size > 0 ? 0 : 1;
 };

@@ -4,7 +4,7 @@
  */
 import { resolve } from 'node:path';
 import { refuseUsage } from '../../../base/errors/errors.ts';
-import { openQualificationHost } from '../../../library/api/host.ts';
+import { openQualificationHost, type QualificationHostOptions } from '../../../library/api/host.ts';
 import { qualificationOf, qualificationText } from '../../../display/text/qualification.ts';
 import type { ControlPorts } from '../../../base/ports/master.ts';
 import {
@@ -21,46 +21,26 @@ import { stopRequests } from '../../terminal/stop-requests.ts';
 import { workingDirectory } from '../../../host/process/raw-bytes.ts';
 import { failedOutcome } from '../../run/run.ts';
 import { hasColour, progressOn, SharedTerminal } from '../../run/terminal.ts';
+import { qualificationOptionsOf } from '../../../library/api/defaults.ts';
+import { optionsOfFlags } from '../../../library/options/flags.ts';
 
-interface QualifySettings {
-  readonly dir: string;
-  readonly output: string | null;
-  readonly create: boolean;
-  readonly options: QualificationOptions;
-}
-
-const needed = <T>(value: T | undefined, what: string): T => {
-  if (value === undefined) refuseUsage(what);
-  return value;
-};
-
-const settingsOf = (
-  { values, given }: Parsed,
-  launched: Launched,
-  current: string,
-): QualifySettings => {
-  const dir = needed(values.dir, 'which directory? Pass --dir, on the shared file system');
-  const { run, size, rank } = membershipOfMaster(values, launched);
-  // The defaults of these two flags are meant for commands that run a job.
-  const output = given.has('output') ? values.output : undefined;
-  const lock = given.has('lock') ? values.lock : undefined;
+const hostOf = ({ values, given }: Parsed, current: string): QualificationHostOptions => {
+  const { dir, output, create = false } = values;
+  if (dir === undefined) refuseUsage('which directory? Pass --dir, on the shared file system');
+  // The defaults of --output and --lock are meant for commands that run a job.
+  const hasOutput = given.has('output') && output !== undefined;
   return {
     dir: resolve(current, dir),
-    output: output === undefined ? null : resolve(current, output),
-    create: values.create ?? false,
-    options: {
-      run,
-      size,
-      rank,
-      epoch: values.epoch ?? null,
-      joinTimeoutMs: needed(values['join-timeout'], '--join-timeout is missing'),
-      lock: lock ?? 'flock',
-      carrier: needed(values.carrier, '--carrier is missing'),
-      memberTtlMs: needed(values['member-ttl'], '--member-ttl is missing'),
-      clusterTimeoutMs: needed(values['cluster-timeout'], '--cluster-timeout is missing'),
-      renewals: values.renew ?? 0,
-    },
+    output: hasOutput ? resolve(current, output) : null,
+    create,
   };
+};
+
+const optionsOf = ({ values, given }: Parsed, launched: Launched): QualificationOptions => {
+  const { run, size, rank } = membershipOfMaster(values, launched);
+  const lock = given.has('lock') ? values.lock : undefined;
+  const { renew: renewals } = values;
+  return qualificationOptionsOf({ ...optionsOfFlags(values), run, size, rank, lock, renewals });
 };
 
 /** `alter` may replace ports. Tests use it to give a master a different identity. */
@@ -71,8 +51,8 @@ export const qualify = async (
   const startedMs = performance.now();
   const launched = placementOf(process.env);
   const { values } = parsed;
-  const settings = settingsOf(parsed, launched, workingDirectory());
-  const { options } = settings;
+  const host = hostOf(parsed, workingDirectory());
+  const options = optionsOf(parsed, launched);
   const colour = hasColour();
   const quiet = values.quiet ?? false;
   const stop = stopRequests(null);
@@ -81,7 +61,7 @@ export const qualify = async (
   const releaseEventLoop = guardEventLoop();
   let outcome: QualificationOutcome;
   try {
-    const ports = alter(await openQualificationHost(settings, options));
+    const ports = alter(await openQualificationHost(host, options));
     const { drain, now } = stop;
     const onEvent = progress.onEvent.bind(progress);
     outcome = await runQualification(options, ports, { drain, now, onEvent });

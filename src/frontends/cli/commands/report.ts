@@ -23,7 +23,7 @@ import type { ItemResult } from '../../../jobs/reader/results/item-result.ts';
 import { withProgress } from '../../../base/async/reading-progress.ts';
 import { recordsOf } from '../../../jobs/reader/records.ts';
 import { readState, type JobState } from '../../../jobs/reader/state.ts';
-import { printData, printMessage } from '../../terminal/output.ts';
+import { printData, printNotice } from '../../terminal/output.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
 import { namedDirs } from '../job-dirs.ts';
 import { readHead } from '../../../host/fs/tail.ts';
@@ -79,14 +79,12 @@ const readFacts = async (options: ListOptions): Promise<Facts> => {
     },
   };
   const { attempts, losses } = history;
-  const messageOf = messageReader(options.output);
+  const common = { results, attempts, messageOf: messageReader(options.output) };
   const waits = queued?.submission.isClosed === false ? 'queued' : null;
   if (job === null || state === null)
     return {
-      results,
-      messageOf,
+      ...common,
       state: waits ?? (queued === null ? 'unknown' : 'stopped'),
-      attempts,
       events: () => [],
       commands: [],
       machines: [],
@@ -96,10 +94,8 @@ const readFacts = async (options: ListOptions): Promise<Facts> => {
   const { campaign } = state;
   const found = campaign && { campaign, bugs: (await bugsOf(job)).bugs };
   return {
-    results,
-    messageOf,
+    ...common,
     state: waits ?? STATES[state.phase],
-    attempts,
     events: (endedAt) => eventsOf({ ...records, losses }, endedAt),
     commands,
     machines: machinesOf(records.views, records.evidence),
@@ -165,6 +161,6 @@ export const report = async (parsed: Parsed): Promise<number> => {
   const { earlier } = statusCounts(data.items.status);
   const apart = earlier === 0 ? '' : ` and ${plural(earlier, 'earlier result')}`;
   const what = `${plural(data.items.names.length - earlier, 'item')}${apart}, ${size}`;
-  await printMessage(`flockstep: report written to ${printable(typed)} (${what})\n`);
+  await printNotice(`report written to ${printable(typed)} (${what})`);
   return 0;
 };

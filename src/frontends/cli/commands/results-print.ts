@@ -19,7 +19,7 @@ import type { FlagValues } from '../../../library/options/flags.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
 import { lastSelection } from '../../../runner/ledger/selection/selections.ts';
 import { printStream, type ItemOutput } from '../../terminal/item-output.ts';
-import { DATA, printMessage, printWarning } from '../../terminal/output.ts';
+import { DATA, printNotice, printWarning } from '../../terminal/output.ts';
 
 const OTHER_FORMS = [
   'csv',
@@ -141,7 +141,7 @@ class StoredOutputs {
       lines.push(
         `${plural(unread, 'result')} could not be read${await losses.adviceForUnread('print')}`,
       );
-    for (const line of lines) await printMessage(`flockstep: ${printable(line)}\n`);
+    for (const line of lines) await printNotice(printable(line));
     return lines.length === 0;
   }
 }

@@ -24,7 +24,7 @@ import { locateResults } from '../../../jobs/reader/locate.ts';
 import {
   DATA,
   printData,
-  printMessage,
+  printNotice,
   printWarning,
   terminalColumns,
 } from '../../terminal/output.ts';
@@ -89,9 +89,9 @@ const countOf = ({ rows, samples }: Chosen, counts: (row: ItemResult) => boolean
 const noteOutside = async (chosen: Chosen): Promise<void> => {
   const count = countOf(chosen, ({ current }) => !current);
   if (count > 0)
-    await printMessage(
-      `flockstep: ${count} of these ${count === 1 ? 'is' : 'are'} not among the inputs of the last run ` +
-        `(column current); --current leaves them out\n`,
+    await printNotice(
+      `${count} of these ${count === 1 ? 'is' : 'are'} not among the inputs of the last run ` +
+        `(column current); --current leaves them out`,
     );
 };
 
@@ -134,7 +134,7 @@ const noteState = async (
   const mayTouch =
     chosen.samples.filter(hasState).every(isAcceptedByTouch) && callOf(first) === null;
   const touch = mayTouch ? `, and --touch accepts ${them}` : '';
-  await printMessage(`flockstep: ${which} ${example}; ${run} remakes ${them}${touch}\n`);
+  await printNotice(`${which} ${example}; ${run} remakes ${them}${touch}`);
 };
 
 /** Warns of what cannot be known without the ledger. Returns true if results are known to be missing. */
@@ -167,7 +167,7 @@ const noteUnfinished = async (listing: Listing, job: JobReader | null): Promise<
     left === 0
       ? 'it has not listed all its inputs'
       : `${isIncomplete ? 'at least ' : ''}${plural(left, 'item')} left, which results --all lists`;
-  await printMessage(`flockstep: the job is unfinished: ${why}\n`);
+  await printNotice(`the job is unfinished: ${why}`);
 };
 
 const mayPrune = async (job: JobReader | null): Promise<boolean> => {
@@ -182,7 +182,7 @@ const noteQueued = async (queued: QueuedJob, shown: Chosen | null): Promise<void
   const listed = shown && countOf(shown, ({ status, current }) => status === 'waiting' && current);
   const rest =
     listed === null ? '; --all lists them' : listed < pending ? `, ${listed} of them listed` : '';
-  await printMessage(`flockstep: ${NOT_BEGUN}: ${plural(pending, 'item')} waiting${rest}\n`);
+  await printNotice(`${NOT_BEGUN}: ${plural(pending, 'item')} waiting${rest}`);
 };
 
 const print = async (texts: Iterable<string>): Promise<void> => {

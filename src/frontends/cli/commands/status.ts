@@ -7,9 +7,9 @@ import { openCoordinationForReading } from '../../../host/fs/open.ts';
 import { openUnlessQueued, readStatus } from '../../../library/api/status/status.ts';
 import { StatusFollower } from '../../../library/api/status/follower.ts';
 import { FuzzerReader } from '../../../jobs/reader/exploration/fuzzers.ts';
-import { locateJob, type JobDirs } from '../../../jobs/reader/locate.ts';
+import type { JobDirs } from '../../../jobs/reader/locate.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
-import { namedDirs } from '../job-dirs.ts';
+import { jobDirsOf } from '../job-dirs.ts';
 import { printRecord, terminalColumns } from '../../terminal/output.ts';
 
 /** Used when standard output is not a terminal of known width. */
@@ -40,7 +40,7 @@ const follow = async ({ dir, output }: JobDirs): Promise<number> => {
 };
 
 export const status = async (parsed: Parsed): Promise<number> => {
-  const dirs = locateJob(parsed.operands[0], namedDirs(parsed));
+  const dirs = jobDirsOf(parsed);
   const { values } = parsed;
   return values.follow === true ? follow(dirs) : printStatus(dirs, values.json === true);
 };

@@ -12,12 +12,12 @@ import { SORTS } from '../../../display/text/job-tables.ts';
 import { wantsColour } from '../../../display/text/format.ts';
 import { shellWords } from '../../../base/strings/words.ts';
 import type { Status } from '../../../base/records/generated/status.ts';
-import { locateJob, type JobDirs } from '../../../jobs/reader/locate.ts';
+import type { JobDirs } from '../../../jobs/reader/locate.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
-import { namedDirs } from '../job-dirs.ts';
+import { jobDirsOf } from '../job-dirs.ts';
 import { followJob, readCommand } from './top-children.ts';
 import { LiveScreen } from './live-screen.ts';
-import { printMessage } from '../../terminal/output.ts';
+import { printMessage, printNotice } from '../../terminal/output.ts';
 import { printStatus } from './status.ts';
 import { deferred } from '../../../base/async/queues.ts';
 
@@ -47,12 +47,11 @@ class Top {
   private output: Output | null = null;
   private stopFollowing: (() => void) | null = null;
   private cancelFetch: (() => void) | null = null;
-  private readonly end: (exitCode: number, message: string) => void;
+  private readonly ended = deferred<{ exitCode: number; message: string }>();
 
-  constructor(dirs: JobDirs, keyFile: string | undefined, end: Top['end']) {
+  constructor(dirs: JobDirs, keyFile: string | undefined) {
     this.dirs = dirs;
     this.keyFile = keyFile;
-    this.end = end;
     this.screen = new LiveScreen(wantsColour(process.env, true), {
       key: (key) => this.key(key),
       redraw: () => this.resume(),
@@ -60,14 +59,21 @@ class Top {
     });
   }
 
-  open(): void {
+  /** Resolves to the exit status. */
+  async run(): Promise<number> {
+    const timer = setInterval(() => this.draw(), TICK_MS);
     this.screen.open();
     this.resume();
+    const { exitCode, message } = await this.ended.promise;
+    clearInterval(timer);
+    if (message !== '') await printMessage(message);
+    return exitCode;
   }
 
-  close(): void {
+  private end(exitCode: number, message: string): void {
     this.stopReading();
     this.screen.close();
+    this.ended.resolve({ exitCode, message });
   }
 
   /** Stops the reading processes, so that a suspended `top` makes no requests. */
@@ -90,7 +96,7 @@ class Top {
     this.draw();
   }
 
-  draw(): void {
+  private draw(): void {
     this.screen.draw(this.lines());
   }
 
@@ -203,25 +209,11 @@ class Top {
   }
 }
 
-const live = async (dirs: JobDirs, keyFile: string | undefined): Promise<number> => {
-  const ended = deferred<{ exitCode: number; message: string }>();
-  const top = new Top(dirs, keyFile, (exitCode, message) => {
-    clearInterval(timer);
-    top.close();
-    ended.resolve({ exitCode, message });
-  });
-  const timer = setInterval(() => top.draw(), TICK_MS);
-  top.open();
-  const { exitCode, message } = await ended.promise;
-  if (message !== '') await printMessage(message);
-  return exitCode;
-};
-
 export const top = async (parsed: Parsed): Promise<number> => {
-  const dirs = locateJob(parsed.operands[0], namedDirs(parsed));
+  const dirs = jobDirsOf(parsed);
   const isTerminal = process.stdin.isTTY && process.stdout.isTTY && process.env['TERM'] !== 'dumb';
-  if (isTerminal) return live(dirs, parsed.values['cluster-key']);
+  if (isTerminal) return new Top(dirs, parsed.values['cluster-key']).run();
   const exitCode = await printStatus(dirs, false);
-  await printMessage('flockstep: top needs an interactive terminal: printing the status once\n');
+  await printNotice('top needs an interactive terminal: printing the status once');
   return exitCode;
 };

@@ -9,13 +9,12 @@ import {
   auditKeptFiles,
   auditRetiredCopies,
 } from '../../../jobs/reader/exploration/corpus-files.ts';
-import { locateJob } from '../../../jobs/reader/locate.ts';
 import { findJob, type JobReader } from '../../../jobs/reader/open.ts';
 import { FlockstepError, refuseUsage } from '../../../base/errors/errors.ts';
 import { NOT_BEGUN, openSubmission } from '../../../library/api/steering/queued.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
-import { namedDirs } from '../job-dirs.ts';
-import { printMessage, printRecord } from '../../terminal/output.ts';
+import { jobDirsOf } from '../job-dirs.ts';
+import { printNotice, printRecord } from '../../terminal/output.ts';
 import { auditContents, auditRetired } from '../../../jobs/reader/states/content-audit.ts';
 import { auditInputs } from '../../../jobs/reader/states/input-audit.ts';
 import { auditIterations } from '../../../jobs/reader/states/iteration-audit.ts';
@@ -29,7 +28,9 @@ import { remakeAdvice } from '../../../jobs/reader/states/remake-line.ts';
 const FINDINGS_MAX = 10_000;
 const FINDINGS_SHOWN = 100;
 
-const recordOf = (audit: Audit & Pick<Verification, 'contents'>): Verification => {
+type CountedAudit = Audit & Pick<Verification, 'contents'>;
+
+const recordOf = (audit: CountedAudit): Verification => {
   const { findings, kept: _, isSelected: __, ...counts } = audit;
   const record: Verification = {
     schema: 'flockstep-verification-v1',
@@ -76,8 +77,8 @@ const textOf = (record: Verification, roots: Readonly<Record<string, string>>): 
   ].join('\n');
 };
 
-const inOutput = (findings: readonly Finding[]): Audit['findings'] =>
-  findings.map((finding) => ({ root: 'output', ...finding }));
+const below = (root: 'dir' | 'output', findings: readonly Finding[]): Audit['findings'] =>
+  findings.map((finding) => ({ root, ...finding }));
 
 /**
  * Adds the findings from reading every stored file, except the kept files of an exploration. A damaged
@@ -87,13 +88,17 @@ const withContents = async (
   audit: Audit,
   directory: RealDirectory,
   output: RealDirectory,
-): Promise<Audit & Pick<Verification, 'contents'>> => {
+): Promise<CountedAudit> => {
   if (audit.findings.some(({ root }) => root === 'output'))
     await new ContentIndex(directory, audit.epoch).discard();
   const { files, findings } = await auditContents(output);
   const kept = new Set(Array.from(audit.kept?.keys() ?? [], outputLayout.file));
   const others = audit.findings.filter(({ path }) => !kept.has(path));
-  return { ...audit, contents: files + kept.size, findings: [...inOutput(findings), ...others] };
+  return {
+    ...audit,
+    contents: files + kept.size,
+    findings: [...below('output', findings), ...others],
+  };
 };
 
 interface Judged {
@@ -138,7 +143,7 @@ const judgeLosses = async (
 };
 
 export const verify = async (parsed: Parsed): Promise<number> => {
-  const dirs = locateJob(parsed.operands[0], namedDirs(parsed));
+  const dirs = jobDirsOf(parsed);
   const directory = openCoordinationForReading(dirs.dir);
   const job = await findJob(directory);
   if (job === null && (await openSubmission(directory)) !== null)
@@ -155,29 +160,24 @@ export const verify = async (parsed: Parsed): Promise<number> => {
   const { contents = false } = parsed.values;
   if (contents && output === null)
     refuseUsage('--contents checks results: specify the output directory of the job');
-  const retired = contents && output !== null && job === null ? await auditRetired(output) : null;
-  const audit = retired ?? auditDirectory({ directory, output: measured });
   const isRead = contents && output !== null;
-  const checked: Audit & Pick<Verification, 'contents'> = isRead
-    ? await withContents(audit, directory, output)
-    : audit;
+  const retired = isRead && job === null ? await auditRetired(output) : null;
+  const audit = retired ?? auditDirectory({ directory, output: measured });
+  const checked: CountedAudit = isRead ? await withContents(audit, directory, output) : audit;
   const ofKept = isRead
     ? await (retired ? auditRetiredCopies(output) : auditKeptFiles(output, audit.kept ?? new Map()))
     : [];
   const { findings, advice } = await judgeLosses(checked, job, output);
   const states = await auditIterations(directory, audit.epoch, contents);
   const ofInputs = job?.hasLedger() === true ? await auditInputs(job) : [];
-  const inDir = [...ofInputs, ...states.findings].map((each) => ({
-    root: 'dir' as const,
-    ...each,
-  }));
+  const inDir = below('dir', [...ofInputs, ...states.findings]);
   const record = recordOf({
     ...checked,
     ...(checked.contents !== undefined && { contents: checked.contents + states.files }),
-    findings: [...findings, ...inOutput(ofKept), ...inDir],
+    findings: [...findings, ...below('output', ofKept), ...inDir],
   });
   const roots = { dir: directory.root, output: output?.root ?? '' };
   const status = await printRecord(record, parsed.values, () => textOf(record, roots));
-  for (const line of contents ? advice : []) await printMessage(`flockstep: ${line}\n`);
+  for (const line of contents ? advice : []) await printNotice(line);
   return status;
 };

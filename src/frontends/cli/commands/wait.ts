@@ -1,6 +1,6 @@
 /** `wait`: shows the progress of a job, and ends with its exit status. */
 import { awaitEnd } from '../../../library/api/status/wait.ts';
-import { locateJob, type JobDirs } from '../../../jobs/reader/locate.ts';
+import type { JobDirs } from '../../../jobs/reader/locate.ts';
 import { hasFailedCommand } from '../../../jobs/reader/failed-logs.ts';
 import { findJob } from '../../../jobs/reader/open.ts';
 import { hasCalls } from '../../../jobs/reader/states/python-files.ts';
@@ -11,8 +11,14 @@ import { isExpectedFailure, onFailure } from '../../../base/errors/expected-fail
 import { campaignLines, findingsHint } from '../../../display/text/campaign.ts';
 import { printable, shellWords } from '../../../base/strings/words.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
-import { namedDirs, typedDirs } from '../job-dirs.ts';
-import { errorText, printJson, printMessage, printWarning } from '../../terminal/output.ts';
+import { jobDirsOf, typedDirs } from '../job-dirs.ts';
+import {
+  errorText,
+  printJson,
+  printMessage,
+  printNotice,
+  printWarning,
+} from '../../terminal/output.ts';
 import { countsText, WaitProgress } from './wait-progress.ts';
 import { openCoordinationForReading } from '../../../host/fs/open.ts';
 import { outdatedBefore, withRemedy } from '../../../jobs/pipelines/outdated.ts';
@@ -42,7 +48,7 @@ const failureHint = async (dir: string, parsed: Parsed): Promise<string> => {
 
 export const wait = async (parsed: Parsed): Promise<number> => {
   const { quiet = false, json = false, progress: mode = 'auto' } = parsed.values;
-  const dirs = locateJob(parsed.operands[0], namedDirs(parsed));
+  const dirs = jobDirsOf(parsed);
   const { dir } = dirs;
   const progress = new WaitProgress(mode, quiet);
   const { exitCode, error, status, refusal } = await awaitEnd(dir, {
@@ -55,7 +61,7 @@ export const wait = async (parsed: Parsed): Promise<number> => {
   if (json) await printJson({ ...status, exitCode });
   if (status.epoch !== null && (!quiet || exitCode !== 0)) {
     const hint = status.items.failed > 0 ? await failureHint(dir, parsed) : '';
-    await printMessage(`flockstep: ${printable(countsText(status) + hint)} (exit ${exitCode})\n`);
+    await printNotice(`${printable(countsText(status) + hint)} (exit ${exitCode})`);
     for (const line of status.campaign ? campaignLines(status.campaign) : [])
       await printMessage(`  ${line}\n`);
     for (const line of status.campaign ? findingsHint(status.campaign, typedDirs(parsed)) : [])

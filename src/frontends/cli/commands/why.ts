@@ -5,11 +5,7 @@
 import { writeSync } from 'node:fs';
 import { readAllocations, readEarlyEnd } from '../../../jobs/batch/queue.ts';
 import { openCoordinationForReading } from '../../../host/fs/open.ts';
-import {
-  whyWithAllocations,
-  whyWithEarlyEnd,
-  type Allocations,
-} from '../../../display/text/allocations.ts';
+import { whyWithAllocations, whyWithEarlyEnd } from '../../../display/text/allocations.ts';
 import {
   FlockstepError,
   isFlockstepError,
@@ -22,22 +18,17 @@ import { assertValid } from '../../../base/records/envelope.ts';
 import { WHY, type Why } from '../../../base/records/generated/why.ts';
 import { processState } from '../../../host/process/process-table.ts';
 import { spawnSelf } from '../../../host/process/spawn-self.ts';
-import {
-  readQueuedFacts,
-  whyWithQueued,
-  type QueuedFacts,
-} from '../../../library/api/status/queued-status.ts';
-import { locateJob } from '../../../jobs/reader/locate.ts';
+import { readQueuedFacts, whyWithQueued } from '../../../library/api/status/queued-status.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
-import { namedDirs, dirOptionsOf, typedDirs } from '../job-dirs.ts';
+import { dirOptionsOf, jobDirsOf, typedDirs } from '../job-dirs.ts';
 import { printRecord } from '../../terminal/output.ts';
 import type { JobReader } from '../../../jobs/reader/open.ts';
 import { readOutdated } from '../../../library/api/status/outdated.ts';
 import { readRanks } from '../../../jobs/reader/mpi-ranks.ts';
 import type { MpiRanks } from '../../../base/records/generated/mpi-ranks.ts';
-import { gatherFacts, type Diagnosis } from '../../../jobs/reader/why/facts.ts';
+import { gatherFacts } from '../../../jobs/reader/why/facts.ts';
 import { readEarlierSteps } from '../../../jobs/pipelines/overview.ts';
-import { whyWithSteps, type EarlierSteps } from '../../../display/text/steps.ts';
+import { whyWithSteps } from '../../../display/text/steps.ts';
 import { excludeHostAdviceOf } from '../../../jobs/batch/systems/known.ts';
 
 /** A child that is silent and not computing for this long is blocked in a system call. */
@@ -51,20 +42,30 @@ const LINE_CHARACTERS_MAX = 180;
 type ChildMessage =
   | { readonly kind: 'doing'; readonly what: string }
   | { readonly kind: 'beat' }
-  | {
-      readonly kind: 'seen';
-      readonly seen: Diagnosis;
-      readonly allocations: Allocations | null;
-      readonly earlyEnd: string;
-      readonly queued: QueuedFacts | null;
-      readonly outdated: Why['causes'];
-      readonly steps: EarlierSteps | null;
-      readonly ranks: readonly MpiRanks[];
-    }
+  | { readonly kind: 'answer'; readonly record: Why }
   | { readonly kind: 'error'; readonly code: string; readonly message: string };
 
-type Answer =
-  Extract<ChildMessage, { kind: 'seen' | 'error' }> | { kind: 'hangs'; readonly what: string };
+/** `doing` is told of each step that reads files. */
+const diagnose = async (parsed: Parsed, doing: (what: string) => void): Promise<Why> => {
+  doing('looking for the job');
+  const dirs = jobDirsOf(parsed);
+  let job: JobReader | undefined;
+  const seen = await gatherFacts(dirs, doing, (reader) => (job = reader));
+  doing('looking at the programs and files of the job');
+  // While masters run, they tell of changes themselves, and a rerun may be under way.
+  const isRunning = seen.facts.job?.masters.some(({ isAlive }) => isAlive) === true;
+  const outdated = job === undefined || isRunning ? [] : await readOutdated(job, dirs.output);
+  doing('reading the submissions');
+  const directory = openCoordinationForReading(dirs.dir);
+  const allocations = await readAllocations(directory);
+  let record = whyWithRanks(whyRecord(seen, typedDirs(parsed)), readRanks(directory));
+  record = { ...record, causes: [...record.causes, ...outdated] };
+  record = whyWithEarlyEnd(record, await readEarlyEnd(directory));
+  record = whyWithAllocations(record, allocations, excludeHostAdviceOf);
+  record = whyWithQueued(record, await readQueuedFacts(directory));
+  doing('looking at the earlier steps');
+  return whyWithSteps(record, await readEarlierSteps(directory), allocations);
+};
 
 /** Runs in the child process. */
 const gatherForParent = async (parsed: Parsed): Promise<number> => {
@@ -72,23 +73,7 @@ const gatherForParent = async (parsed: Parsed): Promise<number> => {
   const beat = setInterval(() => send({ kind: 'beat' }), BEAT_MS);
   const doing = (what: string): void => send({ kind: 'doing', what });
   try {
-    doing('looking for the job');
-    const dirs = locateJob(parsed.operands[0], namedDirs(parsed));
-    let job: JobReader | undefined;
-    const seen = await gatherFacts(dirs, doing, (reader) => (job = reader));
-    doing('looking at the programs and files of the job');
-    // While masters run, they tell of changes themselves, and a rerun may be under way.
-    const isRunning = seen.facts.job?.masters.some(({ isAlive }) => isAlive) === true;
-    const outdated = job === undefined || isRunning ? [] : await readOutdated(job, dirs.output);
-    doing('reading the submissions');
-    const directory = openCoordinationForReading(dirs.dir);
-    const allocations = await readAllocations(directory);
-    const earlyEnd = await readEarlyEnd(directory);
-    const queued = await readQueuedFacts(directory);
-    doing('looking at the earlier steps');
-    const steps = await readEarlierSteps(directory);
-    const ranks = readRanks(directory);
-    send({ kind: 'seen', seen, steps, allocations, earlyEnd, queued, outdated, ranks });
+    send({ kind: 'answer', record: await diagnose(parsed, doing) });
   } catch (error) {
     const code = isFlockstepError(error) ? error.code : 'E_INVARIANT';
     send({ kind: 'error', code, message: messageOf(error) });
@@ -97,13 +82,13 @@ const gatherForParent = async (parsed: Parsed): Promise<number> => {
   return 0;
 };
 
-const gatherInChild = async (parsed: Parsed): Promise<Answer> => {
+const gatherInChild = async (parsed: Parsed): Promise<Why> => {
   const words = [...dirOptionsOf(parsed), '--', ...parsed.operands];
   const child = spawnSelf(['why', `--parent=${process.pid}`, ...words], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   let what = 'loading the program';
-  let answer: Answer | undefined;
+  let answer: ChildMessage | undefined;
   const notice = setTimeout(() => {
     if (process.stderr.isTTY) writeSync(2, `flockstep: still ${printable(what)}\n`);
   }, NOTICE_MS);
@@ -125,11 +110,11 @@ const gatherInChild = async (parsed: Parsed): Promise<Answer> => {
   const { startError, timedOut } = await child.ended;
   clearTimeout(notice);
   clearInterval(watch);
-  if (answer !== undefined) return answer;
-  if (timedOut) return { kind: 'hangs', what };
-  if (startError !== null)
-    return { kind: 'error', code: 'E_LIMIT', message: messageOf(startError) };
-  return { kind: 'error', code: 'E_INVARIANT', message: `${what} ended early` };
+  if (answer?.kind === 'answer') return answer.record;
+  if (answer?.kind === 'error') throw new FlockstepError(knownCode(answer.code), answer.message);
+  if (timedOut) return hangingRecord(what, SILENCE_MS);
+  if (startError !== null) throw new FlockstepError('E_LIMIT', messageOf(startError));
+  throw new FlockstepError('E_INVARIANT', `${what} ended early`);
 };
 
 const shownLine = (line: string): string => printable(line).slice(0, LINE_CHARACTERS_MAX);
@@ -164,24 +149,9 @@ export const whyWithRanks = (why: Why, records: readonly MpiRanks[]): Why => {
   return { ...why, exitCode, causes: [...faults, { ...common, cause: 'working-group', text }] };
 };
 
-const recordOf = (answer: Extract<Answer, { kind: 'seen' }>, parsed: Parsed): Why => {
-  const { seen, outdated, earlyEnd, allocations, queued, steps, ranks } = answer;
-  const ofRun = whyWithRanks(whyRecord(seen, typedDirs(parsed)), ranks);
-  const ofJob = { ...ofRun, causes: [...ofRun.causes, ...outdated] };
-  const withNodes = whyWithAllocations(
-    whyWithEarlyEnd(ofJob, earlyEnd),
-    allocations,
-    excludeHostAdviceOf,
-  );
-  return whyWithSteps(whyWithQueued(withNodes, queued), steps, allocations);
-};
-
 export const why = async (parsed: Parsed): Promise<number> => {
   if (parsed.values.parent !== undefined) return gatherForParent(parsed);
-  const answer = await gatherInChild(parsed);
-  if (answer.kind === 'error') throw new FlockstepError(knownCode(answer.code), answer.message);
-  const record =
-    answer.kind === 'hangs' ? hangingRecord(answer.what, SILENCE_MS) : recordOf(answer, parsed);
+  const record = await gatherInChild(parsed);
   assertValid(record, WHY);
   return printRecord(record, parsed.values, whyText);
 };

@@ -7,7 +7,7 @@ import { workingDirectory } from '../../../host/process/raw-bytes.ts';
 import { changeableDirs, locateAmong, locateJob } from '../../../jobs/reader/locate.ts';
 import { refuseUsage } from '../../../base/errors/errors.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
-import { namedDirs } from '../job-dirs.ts';
+import { jobDirsOf, namedDirs } from '../job-dirs.ts';
 import { fileOptionsOf, sourcesOfItems } from '../../../library/options/settings.ts';
 import { steer } from './requester.ts';
 
@@ -40,12 +40,8 @@ export const cancel = async (parsed: Parsed): Promise<number> => {
   return steer(parsed, dirs, (job) => cancelItems(job, queries));
 };
 
-export const pauseOrResume = async (parsed: Parsed): Promise<number> => {
-  const dirs = locateJob(parsed.operands[0], namedDirs(parsed));
-  return steer(parsed, dirs, (job) => setPaused(job, parsed.command.name === 'pause'));
-};
+export const pauseOrResume = async (parsed: Parsed): Promise<number> =>
+  steer(parsed, jobDirsOf(parsed), (job) => setPaused(job, parsed.command.name === 'pause'));
 
-export const stop = async (parsed: Parsed): Promise<number> => {
-  const dirs = locateJob(parsed.operands[0], namedDirs(parsed));
-  return steer(parsed, dirs, (job) => stopJob(job, parsed.values.now === true));
-};
+export const stop = async (parsed: Parsed): Promise<number> =>
+  steer(parsed, jobDirsOf(parsed), (job) => stopJob(job, parsed.values.now === true));

@@ -16,7 +16,7 @@ import type { JobDirs } from '../../../jobs/reader/locate.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { duration, printable } from '../../../base/strings/words.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
-import { noteStoredRequest, printMessage, printRecord } from '../../terminal/output.ts';
+import { noteStoredRequest, printNotice, printRecord } from '../../terminal/output.ts';
 
 /** A wait of this length gets a line, so that the command does not seem to hang. */
 const NOTICE_MS = 10_000;
@@ -44,10 +44,7 @@ const withinAnswerTimeout = async <T>(
       () => ending.abort(`within ${duration(timeoutMs / 1000)} (--answer-timeout)`),
       timeoutMs,
     ),
-    setTimeout(
-      () => void printMessage('flockstep: waiting for the masters to answer\n'),
-      NOTICE_MS,
-    ),
+    setTimeout(() => void printNotice('waiting for the masters to answer'), NOTICE_MS),
   ];
   for (const signal of SIGNALS) process.once(signal, interrupt);
   try {
@@ -70,7 +67,7 @@ export const steer = async (
   const steerable = await openSteerable(dirs, {
     key,
     withinAnswerTimeout: (wait) => withinAnswerTimeout(parsed, wait),
-    say: (text) => void printMessage(`flockstep: ${printable(text)}\n`),
+    say: (text) => void printNotice(printable(text)),
   });
   const { record, lines } = await request(steerable);
   noteStoredRequest();
