@@ -26,26 +26,26 @@ export const exportResults = async (
   try {
     await run.write(chosen);
   } finally {
-    warnOf('files that you wrote or changed were in the way, and are now', typed, guard.moved);
+    warnOf('files that you wrote or changed were moved aside', typed, guard.moved);
   }
   const { mended } = guard;
   const { fresh, refused } = run;
   const { cut, missing, removed } = run.counts;
   const omitted = missing + refused.length + run.losses.found.length;
   const known = run.counts.chosen - fresh.size - omitted;
+  const unchanged = known === 0 ? '' : `, ${known} already exported`;
   const parts = [
-    `${plural(fresh.size, 'result')} written to ${printable(typed)}, ${known} already there`,
-    removed > 0 &&
-      `${plural(removed, 'result')} removed that ${removed === 1 ? 'is' : 'are'} not current`,
-    mended > 0 && `${plural(mended, 'file')} there had been cut short`,
+    `${plural(fresh.size, 'result')} written to ${printable(typed)}${unchanged}`,
+    removed > 0 && `${plural(removed, 'result')} removed (no longer current)`,
+    mended > 0 && `${plural(mended, 'truncated file')} rewritten`,
     missing > 0 &&
       `${plural(missing, 'result')} could not be read${await run.losses.adviceForUnread()}`,
     cut > 0 &&
-      `${plural(cut, 'output')} had been cut (a run with --rerun changed and a higher --max-output keeps more)`,
+      `${plural(cut, 'output')} truncated (to keep more, run with --rerun changed and a higher --max-output)`,
   ];
   if (source.isQuiet !== true || mended + missing + cut > 0)
     await printNotice(parts.filter(Boolean).join('; '));
-  warnOf('files that you changed were left as they are', typed, [...guard.kept]);
+  warnOf('files that you changed were kept', typed, [...guard.kept]);
   for (const [kind, folders] of run.leftovers()) {
     const text = await leftoverText(kind, await run.losses.job(), { output: source.output, typed });
     warnOf(text, typed, [...folders]);

@@ -64,7 +64,9 @@ const ofDeclared = (makes: readonly string[], workdir: string, mark: string): st
   );
   if (path === undefined || workdir.startsWith('{scratch}')) return [];
   const meant = shellLine([`${workdir.replace(/\/+$/, '')}/${path}`]);
-  return [`--makes ${path} is a path from here; for the one in --workdir, write --makes ${meant}`];
+  return [
+    `--makes ${path} is relative to the current directory; for the one in --workdir, write --makes ${meant}`,
+  ];
 };
 
 export const workdirWarnings = (parsed: Parsed): string[] => {

@@ -166,7 +166,7 @@ test('add counts the queued items, and takes a cancel back', async (context) => 
   await call(`flockstep submit -- ${NOTE} ::: 1 2`);
   assert.match(
     await call('flockstep add ::: 2 3 4'),
-    /2 items added, 1 waiting or running already/,
+    /2 items added, 1 already waiting or running/,
   );
   await call('flockstep cancel 1 2 4');
   assert.match(await call('flockstep add --retry-failed ::: 2'), /1 item added/);

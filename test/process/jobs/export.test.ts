@@ -65,7 +65,7 @@ test('an export keeps times, modes, empty directories and links within {out}', a
   fs.rmdirSync(at('bare/empty/inner'));
   assert.match(
     await call('results', '--export', 'ex'),
-    /2 results written.*1 already there.*1 file .* cut short/,
+    /2 results written.*1 already exported.*1 truncated file rewritten/,
   );
   assert.equal(fs.readFileSync(at('1000/sub/run'), 'utf8'), 'x\n');
   assert.equal(fs.readFileSync(at('1000/stdout~'), 'utf8'), 'own\nedited');
@@ -88,7 +88,7 @@ test('--current removes only what this job has exported, and another job is not 
   const said = await call('results', 'own', '--current', '--export', 'ex');
   assert.match(
     said,
-    /^flockstep: 0 results written to ex, 2 already there; 2 results removed.*\n.*of another job.*: ex\/theirs\n$/,
+    /^flockstep: 0 results written to ex, 2 already exported; 2 results removed.*\n.*of another job.*: ex\/theirs\n$/,
   );
   const left = ['.flockstep-export', '.flockstep-export~', 'both', 'noted', 'theirs'];
   assert.deepEqual(fs.readdirSync(at('')).toSorted(), left);
@@ -140,16 +140,16 @@ test("an export keeps and names the user's files, whether it repairs, replaces o
   const said = await call('results', '--current', '--export', 'ex');
   assert.match(
     said,
-    /are now: ex\/a\/both.yours, ex\/a\/file.yours2, ex\/a\/folder.yours(,| and 1)/,
+    /moved aside: ex\/a\/both.yours, ex\/a\/file.yours2, ex\/a\/folder.yours(,| and 1)/,
   );
-  assert.match(said, /as they are: ex\/a\/old, ex\/a\/short\n/);
+  assert.match(said, /were kept: ex\/a\/old, ex\/a\/short\n/);
   for (const name of ['both.yours', 'old', 'file.yours', 'file.yours2', 'folder.yours'])
     assert.equal(read(`a/${name}`), 'FIRST\n');
   assert.deepEqual(['a/short', 'a/both', 'a/plain'].map(read), ['my', 'second\n', 'second\n']);
   assert.deepEqual(fs.readdirSync(at('b')), ['old.yours']);
   assert.equal(read('b/old.yours'), 'FIRST\n');
   fs.rmSync(at('a/short'));
-  assert.match(await call('results', '--current', '--export', 'ex'), /as they are: ex\/a\/old\n/);
+  assert.match(await call('results', '--current', '--export', 'ex'), /were kept: ex\/a\/old\n/);
 });
 
 test('the files of an interrupted export are named while they are outdated, and then removed', async (t) => {
@@ -290,7 +290,7 @@ test(
       '--export',
       join(client, 'final'),
     ]);
-    assert.equal(stderr, `flockstep: 3 results written to ${client}/final, 1 already there\n`);
+    assert.equal(stderr, `flockstep: 3 results written to ${client}/final, 1 already exported\n`);
     const texts = paths.map((path) => fs.readFileSync(join(server, path), 'utf8'));
     assert.deepEqual(texts, ['x\n', 'y\n', 'z\n']);
   },

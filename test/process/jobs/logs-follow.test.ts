@@ -29,7 +29,7 @@ test('the log of a killed command says why it may lack output', async (t) => {
   const values = [':::', '0', '9', '8192', ':::', 'exits', 'killed'];
   await ask('run', '--max-attempts', '1', '--', 'sh', '-c', script, 'sh', '{1}', '{2}', ...values);
   const notes = (await ask('logs', '--failed')).match(/^--- stdout .*?:(?= .*python3 -u)/gm);
-  assert.deepEqual(notes?.toSorted(), ['--- stdout is empty:', '--- stdout may lack its end:']);
+  assert.deepEqual(notes?.toSorted(), ['--- stdout is empty:', '--- stdout may be incomplete:']);
 });
 
 test('an item is followed from before its start to its end, whatever ends it', async (t) => {

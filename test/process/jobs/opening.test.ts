@@ -28,7 +28,7 @@ const READERS: Readonly<Record<string, Reader>> = {
   top: { words: ['top'], whole: /2 done/ },
   why: { words: ['why'], whole: /2 done/ },
   wait: { words: ['wait'], whole: /2 done/ },
-  verify: { words: ['verify'], whole: /everything holds.* 2 items/ },
+  verify: { words: ['verify'], whole: /all checks passed.* 2 items/ },
   leases: { words: ['leases', 'list'], whole: /0 leases/ },
   logs: { words: ['logs'], after: ['loud'], whole: /^loud$/m },
   results: { words: ['results'], whole: /^silent\tdone/m, readsResultsAlone: true },

@@ -94,7 +94,7 @@ test('an export outlasts a purge and a failed rerun, and names a file that was c
     assert.match((await expect(0, line, WRITE)).stderr, /you changed.*e\/ann\/f/);
   sh(': >e/ann/f');
   const mending = await expect(0, 'run --quiet --output o --export e SCRIPT ::: ann', WRITE);
-  assert.match(mending.stderr, /1 file there had been cut short\n$/);
+  assert.match(mending.stderr, /1 truncated file rewritten\n$/);
   await expect(1, 'run --rerun all --max-attempts 1 --output o -- false ::: ann');
   await expect(1, 'results o --current --export e');
   assert.equal(sh('cat e/ann/f'), 'ann');

@@ -98,7 +98,7 @@ const selectLeases = (
   if (first.state.phase === 'committing')
     throw new FlockstepError(
       'E_RELEASE',
-      `item ${first.item} cannot be released: its result is decided, ` +
+      `item ${first.item} cannot be released: its result is committed, ` +
         `and will be published by its master or a successor`,
     );
   return held;
@@ -173,8 +173,8 @@ const lineOf = (lease: Lease): string => {
 const OUTCOMES: Readonly<Record<NonNullable<Lease['outcome']>, string>> = {
   releasable: 'would be released',
   released: 'released',
-  decided: 'not released, its result is decided',
-  moved: 'not released, it moved on meanwhile',
+  decided: 'not released, its result is committed',
+  moved: 'not released, its state changed in the meantime',
 };
 
 const textOf = (record: Leases): string => {

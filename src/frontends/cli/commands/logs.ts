@@ -120,14 +120,15 @@ const BUFFER_BYTES_MIN = 4096;
 
 const buffered = ({ timedOut, signal, stdout: { bytes } }: End): string[] => {
   if ((!timedOut && signal === null) || (bytes > 0 && bytes < BUFFER_BYTES_MIN)) return [];
-  return [`--- ${bytes === 0 ? 'stdout is empty' : 'stdout may lack its end'}: ${BUFFERING}\n`];
+  return [`--- ${bytes === 0 ? 'stdout is empty' : 'stdout may be incomplete'}: ${BUFFERING}\n`];
 };
 
+/** The token may exceed the number of the attempt, which the log does not record. */
 const heading = ({ item, name, token, startedAt, host, isContinued }: Head): string => {
   const when = new Date(startedAt).toISOString().replace('T', ' ').slice(0, 19);
   const where = host === undefined ? '' : ` on ${printable(host)}`;
   const who = name === null ? item : `${printable(name)} (${item.slice(0, 12)})`;
-  return `--- ${who}, execution ${token}${where}, ${when} UTC${isContinued ? ', continued' : ''}\n`;
+  return `--- ${who}, attempt with token ${token}${where}, ${when} UTC${isContinued ? ', continued' : ''}\n`;
 };
 
 interface Found {
@@ -308,7 +309,7 @@ const queryFailures = (job: Job): LogQuery => {
     nothing:
       first === undefined
         ? `no item has failed${isAnySetAside ? ' among the inputs of the last run' : ''}`
-        : `nothing was run on what has failed: ${printable(why)}`,
+        : `no command ran for the failed items: ${printable(why)}`,
     remark:
       failed.length > FAILURES_SHOWN
         ? `the last ${FAILURES_SHOWN} of ${failed.length} failed items; \`flockstep results --failed\` lists all`

@@ -71,10 +71,10 @@ const readFacts = async (options: ListOptions): Promise<Facts> => {
   const results = {
     *[Symbol.iterator](): Generator<ItemResult> {
       // Items that are set aside are left out, as in the counts of the run and of `status`.
-      for (const row of withProgress('making the report', listing.latest()))
+      for (const row of withProgress('building the report', listing.latest()))
         if (row.current) yield row;
       if (listing.samples().every(({ current }) => current)) return;
-      for (const row of withProgress('making the report', listing.latest(['done'])))
+      for (const row of withProgress('building the report', listing.latest(['done'])))
         if (!row.current) yield row;
     },
   };

@@ -149,7 +149,8 @@ class Top {
   }
 
   private showChosen(entry: Entry | undefined): void {
-    if (entry === undefined) this.notice = 'nothing to show: no host runs, and no item has failed';
+    if (entry === undefined)
+      this.notice = 'nothing to show: no host is active, and no item has failed';
     else {
       this.chosen = entry.key;
       this.show(entry);

@@ -62,10 +62,10 @@ const textOf = (record: Verification, roots: Readonly<Record<string, string>>): 
   ].join(', ');
   const intact =
     lastProofError === undefined
-      ? 'everything holds'
+      ? 'all checks passed'
       : 'the records are intact, but a proof failed';
   const verdict =
-    record.findingsCount === 0 ? intact : `${plural(record.findingsCount, 'statement')} not true`;
+    record.findingsCount === 0 ? intact : `${plural(record.findingsCount, 'problem')} found`;
   return [
     `flockstep: ${verdict}: job ${record.epoch.slice(0, 12)}, ${checked}`,
     ...(lastProofError === undefined

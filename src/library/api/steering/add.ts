@@ -111,8 +111,8 @@ const storeInputs = async (
 const countsLine = ({ added, open, done, failed }: ControlAdded, refused: number): string =>
   [
     `${plural(added, 'item')} added`,
-    ...(open === 0 ? [] : [`${open} waiting or running already`]),
-    ...(done === 0 ? [] : [`${done} done already`]),
+    ...(open === 0 ? [] : [`${open} already waiting or running`]),
+    ...(done === 0 ? [] : [`${done} already done`]),
     ...(failed === 0 ? [] : [`${failed} failed before (--retry-failed runs them again)`]),
     ...(refused === 0 ? [] : [`${refused} refused`]),
   ].join(', ');

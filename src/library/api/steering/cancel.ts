@@ -40,7 +40,7 @@ const TEXTS: Readonly<Record<CancelOutcome | 'requested', string>> = {
   withdrawn: 'is not cancelled: its input changed, so it is now a different item',
 };
 
-const OF_DEAD_HOLDER = 'is cancelled; its master had died or fallen silent';
+const OF_DEAD_HOLDER = 'is cancelled; its master had died or stopped responding';
 
 /** Resolves to at least the rows that these queries can mean. */
 type RowsFor = (queries: readonly string[]) => Promise<readonly ItemResult[]>;

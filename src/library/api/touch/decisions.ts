@@ -67,7 +67,7 @@ export class TouchDecisions {
   private async ofNew(item: string, values: ListedValues): Promise<Taken | Left> {
     const made = await this.findMade(values, true);
     if ('reason' in made) return made;
-    if (made.length === 0) return leave('it has not run, and has no path of --makes');
+    if (made.length === 0) return leave('it has not run, and has no --makes path');
     const conflictOf = this.job?.owners.conflictsOf({ ...values, item });
     for (const { template, name: path } of made) {
       const conflict = await conflictOf?.({ template, path });
