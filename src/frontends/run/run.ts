@@ -72,6 +72,7 @@ import { handOverToLaterSteps, withEarlierSteps } from './step.ts';
 import { storeCommandLine } from '../../library/api/status/command-line.ts';
 import { layout } from '../../base/records/layout.ts';
 import type { MasterHooks } from './hooks.ts';
+import { unlessAborted } from '../../base/async/waiting.ts';
 
 /** The message with its path and cause; with --verbose, with all fields. */
 const lineOf = (fields: Record<string, unknown>, message: string, isVerbose: boolean): string =>
@@ -189,14 +190,9 @@ const conclude = async (
 
 /** Resolves like `work`, but rejects as soon as this process is asked to stop. */
 const unlessStopped = <T>(work: Promise<T>, drain: AbortSignal): Promise<T> =>
-  Promise.race([
-    work,
-    new Promise<never>((_, reject) => {
-      const stop = (): void => reject(stoppedEarly());
-      if (drain.aborted) stop();
-      else drain.addEventListener('abort', stop, { once: true });
-    }),
-  ]);
+  unlessAborted(work, drain).catch((error: unknown) => {
+    throw drain.aborted && error === drain.reason ? stoppedEarly() : error;
+  });
 
 /** The requested output about single commands, and the flags for output about the whole job. */
 interface RequestedOutput {
