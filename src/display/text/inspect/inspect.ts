@@ -7,48 +7,14 @@
  *
  * Not guaranteed: that it is true, current or consistent with other records; `verify` checks that.
  */
-import { COVERAGE_BYTES_MAX } from '../../../base/records/exploration/entry.ts';
-import { openRecord, openText, type RecordKind } from '../../../base/records/envelope.ts';
-import { ITERATION } from '../../../base/records/generated/iteration.ts';
-import { NONCE } from '../../../base/records/generated/nonce.ts';
+import { openText, type RecordKind } from '../../../base/records/envelope.ts';
 import {
   EVIDENCE_BYTES_MAX,
   RECORD_BYTES_MAX,
   REGISTER_PAGE_BYTES,
-  SOURCES_BYTES_MAX,
-  TRANSACTION_BYTES_MAX,
 } from '../../../base/records/limits.ts';
-import {
-  ABORT,
-  ALLOCATION_END,
-  ADDITION,
-  STORED_REQUEST,
-  ENDINGS,
-  EVIDENCE,
-  FRAME,
-  JOB,
-  OVERVIEW,
-  PROOF,
-  QUEUE,
-  RENEWAL_MANIFEST,
-  ROSTER,
-  REVISION,
-  SOURCES,
-  SUBMISSION,
-  TICKET,
-  TRANSACTION,
-  WANTED,
-  VIEW,
-} from '../../../base/records/record-kinds.ts';
-import { RESULT, RESULT_BYTES_MAX } from '../../../base/records/result.ts';
-import {
-  describeAllocationEnd,
-  describeQueue,
-  describeSubmission,
-  describeTicket,
-  describeWanted,
-  describeStep,
-} from './allocations.ts';
+import { FRAME, OVERVIEW, PROOF } from '../../../base/records/record-kinds.ts';
+import { ALLOCATION_ROWS } from './allocations.ts';
 import {
   describeCall,
   describeReply,
@@ -56,33 +22,7 @@ import {
   describeLife,
   describeOutbox,
 } from '../../../coordinator/rpc/index.ts';
-import {
-  describeAbort,
-  describeCoverage,
-  describeAddition,
-  describeRequest,
-  describeEndings,
-  describeEvidence,
-  describeIteration,
-  describeJob,
-  describeManifest,
-  describeNonce,
-  describeOverview,
-  describeProof,
-  describeProofDelays,
-  describeDeclaredOutput,
-  describeRegister,
-  describeResult,
-  describeRoster,
-  describeCommandLine,
-  describeInputLists,
-  describeLastList,
-  describeRetiredResults,
-  describeRevision,
-  describeSources,
-  describeTransaction,
-  describeView,
-} from './records.ts';
+import { describeOverview, describeProof, describeRegister, RECORD_ROWS } from './records.ts';
 import {
   describeSchemaless,
   describeMarker,
@@ -105,8 +45,6 @@ import {
 } from '../../../base/records/inspection.ts';
 import { plural, printable } from '../../../base/strings/words.ts';
 import { readableVersions } from '../../../base/records/legacy/versions.ts';
-import { DECLARED_OUTPUT } from '../../../base/records/generated/declared-output.ts';
-import { PROOF_DELAYS } from '../../../base/records/generated/proof-delays.ts';
 import { CALL } from '../../../base/records/generated/call.ts';
 import { REPLY } from '../../../base/records/generated/reply.ts';
 import { CALL_COMMIT } from '../../../base/records/generated/call-commit.ts';
@@ -114,16 +52,8 @@ import { CALL_LIFE } from '../../../base/records/generated/call-life.ts';
 import { CALL_SNAPSHOT } from '../../../base/records/generated/call-snapshot.ts';
 import { SNAPSHOT } from '../../../base/records/generated/snapshot.ts';
 import { STORED_LISTING } from '../../../base/records/generated/stored-listing.ts';
-import { COVERAGE } from '../../../base/records/generated/coverage.ts';
 import { parseJson } from '../../../base/strings/json.ts';
-import { PIPELINE_STEP } from '../../../base/records/generated/pipeline-step.ts';
-import { INPUT_LISTS } from '../../../base/records/generated/input-lists.ts';
-import { LAST_LIST } from '../../../base/records/generated/last-list.ts';
-import { COMMAND_LINE } from '../../../base/records/generated/command-line.ts';
-import { RETIRED_RESULTS } from '../../../base/records/generated/retired-results.ts';
-
-/** Larger files are not read. The largest record is a result with many files. */
-export const INSPECT_BYTES_MAX = RESULT_BYTES_MAX;
+import { INSPECT_BYTES_MAX, rowOf, sealed, type Row } from './rows.ts';
 
 export interface Inspection
   extends Required<Omit<Description, 'verdict'>>, Pick<Description, 'verdict'> {
@@ -139,42 +69,13 @@ export interface Inspection
   readonly isOpen: boolean;
 }
 
-interface Row {
-  readonly kind: string;
-  readonly bytesMax: number;
-  /** Returns the description, or the reason why the record cannot be opened. */
-  readonly describe: (bytes: Uint8Array, context: InspectContext) => Description | string;
-}
-
-/** One row for all of these schemas. */
-const rows = (
-  kind: string,
-  schemas: readonly string[],
-  describe: Row['describe'],
-  bytesMax = RECORD_BYTES_MAX,
-): [string, Row][] => schemas.map((schema) => [schema, { kind, bytesMax, describe }]);
-
-/** Rows for every version of a sealed record, which is stored as canonical text and a newline. */
-const sealed = <T extends { digest: string }>(
-  kind: string,
-  record: RecordKind<T>,
-  describe: Describe<T>,
-  bytesMax = RECORD_BYTES_MAX,
-): [string, Row][] =>
-  rows(
-    kind,
-    readableVersions(record),
-    (bytes, context) => describeOpened(openRecord(bytes, record), describe, context),
-    bytesMax,
-  );
-
 /** Mail is also carried in registers, where it has no final newline. */
 const mail = <T extends { digest: string }>(
   kind: string,
   record: RecordKind<T>,
   describe: Describe<T>,
-): [string, Row][] =>
-  rows(kind, [record.schema], (bytes, context) =>
+): Row =>
+  rowOf(kind, [record.schema], (bytes, context) =>
     describeOpened(openText(textOf(bytes).replace(/\n$/, ''), record), describe, context),
   );
 
@@ -183,58 +84,29 @@ const OUTBOX_LINES = ['session', 'posted', 'settled'].map(
   (line) => `flockstep-call-outbox-${line}-v1`,
 );
 
-const ROWS: ReadonlyMap<string, Row> = new Map<string, Row>([
-  ...mail('call', CALL, describeCall),
-  ...mail('reply', REPLY, describeReply),
-  ...rows('register', FRAMES, describeRegister, INSPECT_BYTES_MAX),
-  ...rows('overview', readableVersions(OVERVIEW), describeOverview),
-  ...rows('register of a proof', [PROOF.schema], describeProof),
-  ...sealed('roster record', ROSTER, describeRoster),
-  ...sealed('view', VIEW, describeView),
-  ...sealed('abort record', ABORT, describeAbort),
-  ...sealed('submission', SUBMISSION, describeSubmission),
-  ...sealed('end of an allocation', ALLOCATION_END, describeAllocationEnd),
-  ...sealed('ticket of a batch job', TICKET, describeTicket),
-  ...sealed('nodes wanted', WANTED, describeWanted),
-  ...sealed('step of a pipeline', PIPELINE_STEP, describeStep),
-  ...sealed('queue', QUEUE, describeQueue),
-  ...sealed('job', JOB, describeJob),
-  ...sealed('retired results', RETIRED_RESULTS, describeRetiredResults, INSPECT_BYTES_MAX),
-  ...sealed('input lists', INPUT_LISTS, describeInputLists, INSPECT_BYTES_MAX),
-  ...sealed('last list', LAST_LIST, describeLastList),
-  ...sealed('command line', COMMAND_LINE, describeCommandLine, INSPECT_BYTES_MAX),
-  ...sealed('round of a job', REVISION, describeRevision),
-  ...sealed('sources of a job', SOURCES, describeSources, SOURCES_BYTES_MAX),
-  ...sealed('entry of the coverage log', COVERAGE, describeCoverage, COVERAGE_BYTES_MAX),
-  ...sealed('request of a user', STORED_REQUEST, describeRequest, INSPECT_BYTES_MAX),
-  ...sealed('addition to a job', ADDITION, describeAddition, INSPECT_BYTES_MAX),
-  ...sealed('renewal manifest', RENEWAL_MANIFEST, describeManifest),
-  ...sealed('nonce', NONCE, describeNonce),
-  ...sealed('transaction', TRANSACTION, describeTransaction, TRANSACTION_BYTES_MAX),
-  ...sealed('endings of a ledger segment', ENDINGS, describeEndings, TRANSACTION_BYTES_MAX),
-  ...sealed('evidence', EVIDENCE, describeEvidence, EVIDENCE_BYTES_MAX),
-  ...sealed('delays of a proof', PROOF_DELAYS, describeProofDelays),
-  ...sealed('declared output', DECLARED_OUTPUT, describeDeclaredOutput),
-  ...sealed('state of iterate', ITERATION, describeIteration),
-  ...sealed('result', RESULT, describeResult, RESULT_BYTES_MAX),
-  ...sealed('life of a journal', CALL_LIFE, describeLife),
+const KINDS: readonly Row[] = [
+  ...RECORD_ROWS,
+  ...ALLOCATION_ROWS,
+  mail('call', CALL, describeCall),
+  mail('reply', REPLY, describeReply),
+  rowOf('register', FRAMES, describeRegister, INSPECT_BYTES_MAX),
+  rowOf('overview', readableVersions(OVERVIEW), describeOverview),
+  rowOf('register of a proof', [PROOF.schema], describeProof),
+  sealed('life of a journal', CALL_LIFE, RECORD_BYTES_MAX, describeLife),
   // The schema of a journal segment is that of its first line.
-  ...rows(
-    'journal',
-    [CALL_COMMIT.schema, CALL_SNAPSHOT.schema],
-    describeJournal,
-    INSPECT_BYTES_MAX,
-  ),
-  ...rows('outbox', OUTBOX_LINES, describeOutbox, INSPECT_BYTES_MAX),
-  ...rows('mark', ['flockstep-directory-v1'], describeMarker),
-  ...rows('state of a member', ['flockstep-member-state-v1'], describeMemberState),
-  ...rows('ranks of an MPI program', ['flockstep-mpi-ranks-v1'], describeMpiRanks),
-  ...rows('notes', ['flockstep-note-v1'], describeNotes, INSPECT_BYTES_MAX),
-  ...rows('log', ['flockstep-log-v1'], describeLog, INSPECT_BYTES_MAX),
-  ...rows('snapshot', readableVersions(SNAPSHOT), describeSnapshot, INSPECT_BYTES_MAX),
-  ...rows('listing', [STORED_LISTING.schema], describeListing, INSPECT_BYTES_MAX),
-  ...rows('log index', ['flockstep-log-index-v1'], describeLogIndex, INSPECT_BYTES_MAX),
-]);
+  rowOf('journal', [CALL_COMMIT.schema, CALL_SNAPSHOT.schema], describeJournal, INSPECT_BYTES_MAX),
+  rowOf('outbox', OUTBOX_LINES, describeOutbox, INSPECT_BYTES_MAX),
+  rowOf('mark', ['flockstep-directory-v1'], describeMarker),
+  rowOf('state of a member', ['flockstep-member-state-v1'], describeMemberState),
+  rowOf('ranks of an MPI program', ['flockstep-mpi-ranks-v1'], describeMpiRanks),
+  rowOf('notes', ['flockstep-note-v1'], describeNotes, INSPECT_BYTES_MAX),
+  rowOf('log', ['flockstep-log-v1'], describeLog, INSPECT_BYTES_MAX),
+  rowOf('snapshot', readableVersions(SNAPSHOT), describeSnapshot, INSPECT_BYTES_MAX),
+  rowOf('listing', [STORED_LISTING.schema], describeListing, INSPECT_BYTES_MAX),
+  rowOf('log index', ['flockstep-log-index-v1'], describeLogIndex, INSPECT_BYTES_MAX),
+];
+
+const ROWS = new Map(KINDS.flatMap((kind) => kind.schemas.map((schema) => [schema, kind])));
 
 /** Every record is written with `schema` first, so even a torn record reveals its kind. */
 const SCHEMA_FIRST = /^[\s\0]*\{\s*"schema"\s*:\s*"([A-Za-z0-9._-]{1,64})"/;

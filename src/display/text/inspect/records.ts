@@ -1,8 +1,8 @@
 /**
- * Describes the records of the coordination and output directories, with one function per kind.
+ * Describes the records of the coordination and output directories, with one row per kind.
  * Each record is checked in isolation; `verify` checks them against each other.
  */
-import type { CoverageEntry } from '../../../base/records/exploration/entry.ts';
+import { COVERAGE_BYTES_MAX } from '../../../base/records/exploration/entry.ts';
 import { verifyEvidence } from '../../../coordinator/proof/rules/evidence.ts';
 import {
   capacityOf,
@@ -14,25 +14,26 @@ import type { LineReading } from '../../../base/ports/directory.ts';
 import {
   OVERVIEW,
   PROOF,
-  type Abort,
-  type Addition,
-  type StoredRequest,
-  type Endings,
-  type Evidence,
   type Frame,
-  type Job,
-  type RenewalManifest,
-  type Roster,
-  type Revision,
-  type Sources,
   type Transaction,
-  type View,
+  ROSTER,
+  VIEW,
+  ABORT,
+  JOB,
+  REVISION,
+  SOURCES,
+  STORED_REQUEST,
+  ADDITION,
+  RENEWAL_MANIFEST,
+  TRANSACTION,
+  ENDINGS,
+  EVIDENCE,
 } from '../../../base/records/record-kinds.ts';
-import type { Iteration } from '../../../base/records/generated/iteration.ts';
-import type { Nonce } from '../../../base/records/generated/nonce.ts';
-import type { DeclaredOutput } from '../../../base/records/generated/declared-output.ts';
-import type { ProofDelays } from '../../../base/records/generated/proof-delays.ts';
-import type { Result } from '../../../base/records/result.ts';
+import { ITERATION } from '../../../base/records/generated/iteration.ts';
+import { NONCE } from '../../../base/records/generated/nonce.ts';
+import { DECLARED_OUTPUT } from '../../../base/records/generated/declared-output.ts';
+import { PROOF_DELAYS } from '../../../base/records/generated/proof-delays.ts';
+import { type Result, RESULT, RESULT_BYTES_MAX } from '../../../base/records/result.ts';
 import { viewFault } from '../../../coordinator/members/rules/view.ts';
 import { announcementFacts } from '../../../coordinator/rpc/index.ts';
 import {
@@ -47,176 +48,20 @@ import {
 } from '../../../base/records/inspection.ts';
 import { duration, plural } from '../../../base/strings/words.ts';
 import { withKind } from '../../../base/records/lock-kinds.ts';
-import type { InputLists } from '../../../base/records/generated/input-lists.ts';
-import type { LastList } from '../../../base/records/generated/last-list.ts';
-import type { CommandLine } from '../../../base/records/generated/command-line.ts';
-import type { RetiredResults } from '../../../base/records/generated/retired-results.ts';
-
-const description = (
-  headline: string,
-  facts: readonly OptionalFact[],
-  findings: readonly string[] = [],
-): Description => ({ headline, facts, findings });
+import { INPUT_LISTS } from '../../../base/records/generated/input-lists.ts';
+import { LAST_LIST } from '../../../base/records/generated/last-list.ts';
+import { COMMAND_LINE } from '../../../base/records/generated/command-line.ts';
+import { RETIRED_RESULTS } from '../../../base/records/generated/retired-results.ts';
+import {
+  RECORD_BYTES_MAX,
+  SOURCES_BYTES_MAX,
+  TRANSACTION_BYTES_MAX,
+  EVIDENCE_BYTES_MAX,
+} from '../../../base/records/limits.ts';
+import { INSPECT_BYTES_MAX, sealed, type Row } from './rows.ts';
+import { COVERAGE } from '../../../base/records/generated/coverage.ts';
 
 const rankText = (rank: number | null): string => (rank === null ? 'no rank yet' : `rank ${rank}`);
-
-export const describeRoster = (roster: Roster): Description =>
-  description(
-    `a master of run ${roster.run} arrived on ${roster.host}, ${rankText(roster.rank)} of ${roster.size}`,
-    [
-      fact('incarnation', roster.incarnation),
-      fact('process', `${roster.pid} on ${roster.host}`),
-      fact('job', roster.epoch === '' ? 'whatever the directory holds' : roster.epoch),
-      fact('options', `digest ${short(roster.configuration)}`),
-      fact('register', `lines of ${roster.capacity} bytes`),
-      roster.clusterKey !== '' && fact('cluster key', `fingerprint ${short(roster.clusterKey)}`),
-    ],
-  );
-
-export const describeView = (view: View, context: InspectContext): Description => {
-  const fault = viewFault(view, numberInName(context) ?? view.view);
-  return description(
-    `number ${view.view} of run ${view.run}: ${plural(view.members.length, 'master')}`,
-    [
-      fact('job', view.epoch),
-      fact(
-        'previous',
-        view.previous === '' ? 'none: the first view' : `view of digest ${short(view.previous)}`,
-      ),
-      ...view.members.map((member) =>
-        fact(
-          `rank ${member.rank}`,
-          `${member.incarnation}, process ${member.pid} on ${member.host}`,
-        ),
-      ),
-    ],
-    fault === '' ? [] : [fault],
-  );
-};
-
-export const describeAbort = (abort: Abort): Description => ({
-  ...description(`view ${abort.view} was stopped by rank ${abort.rank}: ${abort.code}`, [
-    fact('cause', abort.text),
-    fact('job', abort.epoch),
-    fact('master', abort.incarnation),
-    abort.failedGeneration !== '0' && fact('proof', `renewal ${abort.failedGeneration} failed`),
-    fact('more', `flockstep explain ${abort.code}`),
-  ]),
-  verdict: 'the record is intact: the run FAILED',
-});
-
-export const describeJob = (job: Job): Description =>
-  description(`${short(job.epoch)}, a ledger of ${plural(job.shards, 'shard')}`, [
-    fact('job', job.epoch),
-    fact('options', `digest ${short(job.configuration)}`),
-    fact('begun by', job.incarnation),
-    fact('an item is', job.items === 'named' ? 'a name and its content' : 'a content'),
-  ]);
-
-export const describeCoverage = ({
-  number,
-  inputs,
-  totals,
-  incarnation,
-}: CoverageEntry): Description =>
-  description(`number ${number}: ${plural(inputs.length, 'file')} kept`, [
-    fact('written by', incarnation),
-    fact(
-      'campaign',
-      `${plural(totals.edges, 'edge')}, ${totals.kept} kept, ${totals.discarded} discarded`,
-    ),
-    ...inputs.slice(0, ITEMS_SHOWN).map(({ source, content, name, rank, finding }) => {
-      const verdict = finding?.kind ?? (rank === undefined ? 'measured' : `rank ${rank}`);
-      return fact(source, `${short(content)} ${name}: ${verdict}`);
-    }),
-  ]);
-
-export const describeSources = ({ number, roots, tables }: Sources): Description =>
-  description(
-    `number ${number}: ${plural(roots.length, 'input root')}, ${plural(tables.length, 'table')}`,
-    [
-      ...roots
-        .slice(0, ITEMS_SHOWN)
-        .map(({ origin, path, selection }) =>
-          fact('root', `${path}, as ${origin}/, last named in selection ${selection}`),
-        ),
-      ...tables.slice(0, ITEMS_SHOWN).map((columns) => fact('columns', columns.join(', '))),
-    ],
-  );
-
-export const describeCommandLine = ({ line }: CommandLine): Description =>
-  description('for `status`', [fact('line', line.text), fact('directory', line.directory)]);
-
-export const describeInputLists = ({ selection, files }: InputLists): Description =>
-  description(
-    `of selection ${selection}`,
-    files.map(({ given, sha256 }) => fact('file', `${given} ${sha256}`)),
-  );
-
-export const describeLastList = ({ selection, count, list }: LastList): Description =>
-  description(`of selection ${selection}, ${plural(count, 'item')}`, [fact('list', list)]);
-
-export const describeRetiredResults = ({ epoch, current }: RetiredResults): Description =>
-  description(plural(current, 'current result'), [fact('job', epoch)]);
-
-export const describeRevision = (revision: Revision): Description =>
-  description(
-    `${revision.round}, ${revision.rerun === null ? 'what is left' : `${revision.rerun} items again`}`,
-    [
-      fact('job', revision.epoch),
-      fact('command', revision.command),
-      ...(revision.declared?.makes ?? []).map((path) => fact('makes', path)),
-      fact('begun by', revision.incarnation),
-    ],
-  );
-
-export const describeAddition = ({ epoch, items, kept }: Addition): Description =>
-  description(kept === undefined ? plural(items.length, 'item') : 'calls that were done', [
-    fact('job', epoch),
-  ]);
-
-export const describeRequest = ({ position, request, state }: StoredRequest): Description =>
-  description(`number ${position}: ${request.kind}`, [
-    fact('job', state.epoch),
-    ...(request.kind === 'cancel'
-      ? [fact('items', String(Math.max(request.items.length, request.held?.names.length ?? 0)))]
-      : []),
-    ...(request.kind === 'add' ? [fact('list', request.addition)] : []),
-    fact('paused afterwards', state.paused ? 'yes' : 'no'),
-  ]);
-
-export const describeEndings = ({ epoch, shard, segment, endings }: Endings): Description => {
-  const failed = endings.filter(({ reason }) => reason !== undefined).length;
-  return description(`${plural(endings.length, 'attempt')} of shard ${shard}, ${failed} failed`, [
-    fact('job', epoch),
-    fact('segment', segment),
-  ]);
-};
-
-export const describeManifest = ({
-  configuration,
-  fingerprint,
-  epoch,
-}: RenewalManifest): Description =>
-  description(
-    `the proof is renewed every ${configuration.intervalSeconds} s`,
-    [
-      fact('job', epoch),
-      fact(
-        'timing',
-        `up to ${configuration.jitterFraction} of it later, ` +
-          `at most ${configuration.maximumIntervalSeconds} s, deadline ${configuration.timeoutSeconds} s`,
-      ),
-      fact('fingerprint', fingerprint),
-    ],
-    [
-      ...(fingerprint === configuration.fingerprint ? [] : ['its two fingerprints differ']),
-      ...(epoch === configuration.epoch ? [] : ['its two epochs differ']),
-    ],
-  );
-
-export const describeNonce = (nonce: Nonce): Description =>
-  description(`number ${nonce.sequence} of a litmus`, [fact('nonce', nonce.nonce)]);
 
 const ITEMS_SHOWN = 8;
 
@@ -233,115 +78,10 @@ const operationText = (operation: Transaction['operations'][number]): string => 
   return `${short(operation.item)}${'token' in operation ? `, token ${operation.token}` : ''}`;
 };
 
-export const describeTransaction = (
-  transaction: Transaction,
-  context: InspectContext,
-): Description => {
-  const { shard, number, operations } = transaction;
-  const named = numberInName(context) ?? number;
-  return description(
-    `number ${number} of shard ${shard}: ${tally(operations.map(({ kind }) => kind))}`,
-    [
-      fact('job', transaction.epoch),
-      fact('written in', `view ${transaction.view} by ${transaction.incarnation}`),
-      fact(
-        'previous',
-        transaction.previous === '' ? 'none: the first' : `digest ${short(transaction.previous)}`,
-      ),
-      ...operations
-        .slice(0, ITEMS_SHOWN)
-        .map((operation) => fact(operation.kind, operationText(operation))),
-      moreFact(operations.length, ITEMS_SHOWN, 'operations'),
-    ],
-    named === number ? [] : [`is named transaction ${named}`],
-  );
-};
-
-export const describeEvidence = (evidence: Evidence): Description => {
-  const verdict = evidence.verified
-    ? `the lock excluded across ${plural(evidence.clients, 'client')}${withKind(evidence.lock)}`
-    : evidence.clean
-      ? 'one client, nothing to prove'
-      : 'the proof failed';
-  const described = description(
-    `generation ${evidence.generation} of view ${evidence.view}: ${verdict}`,
-    [
-      evidence.error !== '' && fact('error', evidence.error),
-      fact('job', evidence.epoch),
-      fact('lock', evidence.lock ?? 'flock'),
-      fact(
-        'counted',
-        Object.entries(evidence.counts)
-          .map(([name, count]) => `${name} ${count}`)
-          .join(', '),
-      ),
-      fact('took', duration(evidence.elapsedMs / 1000)),
-      ...evidence.members.map(({ rank, host, kernel, mount }) =>
-        fact(`rank ${rank}`, `${host}, kernel ${kernel}, ${mount.type} of ${mount.source}`),
-      ),
-      fact('transcript', evidence.transcript === '' ? '(none)' : evidence.transcript),
-    ],
-    verifyEvidence(evidence),
-  );
-  if (evidence.clean) return described;
-  return { ...described, verdict: 'the record is intact: the lock was NOT proved' };
-};
-
-export const describeDeclaredOutput = ({ path, found, left }: DeclaredOutput): Description =>
-  description(
-    `${path} ${found === 'foreign' ? 'has files that this job did not create' : 'was created by this job'}`,
-    [fact('last attempt', left === undefined ? 'running or killed' : 'ended')],
-  );
-
-export const describeProofDelays = ({ view, generation, delays }: ProofDelays): Description =>
-  description(
-    `generation ${generation} of view ${view}, on the clock of rank 0`,
-    delays.map(({ holder, reader, ms }) =>
-      fact(`rank ${reader}`, `confirmed the write of rank ${holder} after ${ms} ms`),
-    ),
-  );
-
-export const describeIteration = ({
-  program,
-  state,
-  isLast,
-  members,
-  failure,
-}: Iteration): Description =>
-  description(`after round ${state.round} of computation ${program.position}`, [
-    fact('finished', isLast ? 'yes' : 'no'),
-    fact('group', plural(members, 'member')),
-    failure !== undefined && fact('failure', failure),
-  ]);
-
 const endOf = ({ exitStatus, signal, timedOut }: Result): string => {
   if (timedOut) return 'timed out';
   return signal === null ? `exit status ${exitStatus}` : `ended by ${signal}`;
 };
-
-export const describeResult = (result: Result, context: InspectContext): Description =>
-  description(
-    `of item ${short(result.item)}${result.name === null ? '' : ` (${result.name})`}: ${endOf(result)}`,
-    [
-      fact('job', result.epoch),
-      fact('token', String(result.token)),
-      fact('took', duration(result.durationMs / 1000)),
-      fact(
-        'output',
-        `${plural(result.stdout.bytes, 'byte')}${result.stdout.truncated ? ', its beginning kept' : ''}; ` +
-          `${plural(result.stderr.bytes, 'byte')} of errors`,
-      ),
-      ...result.files
-        .slice(0, ITEMS_SHOWN)
-        .map(({ name, bytes, link }) =>
-          fact('file', `${name}, ${link === true ? 'a symbolic link' : plural(bytes, 'byte')}`),
-        ),
-      moreFact(result.files.length, ITEMS_SHOWN, 'files'),
-    ],
-    /^[0-9a-f]{64}\.json$/.test(context.name) && context.name !== `${result.item}.json`
-      ? ['is named as the result of another item']
-      : [],
-  );
 
 const lineText = (line: LineReading): string => {
   if (line.kind === 'frame') return `sequence ${line.frame.sequence}`;
@@ -380,11 +120,11 @@ const frameFacts = (frame: Frame, context: InspectContext): OptionalFact[] => {
 const describeFrame = (frame: Frame, context: InspectContext): Description => {
   const matchesName =
     !/^[0-9]+\.json$/.test(context.name) || context.name === `${frame.sequence}.json`;
-  return description(
-    `${rankText(frame.rank)} of run ${frame.run} is ${frame.lifecycle}, sequence ${frame.sequence}`,
-    frameFacts(frame, context),
-    matchesName ? [] : ['is named by another sequence'],
-  );
+  return {
+    headline: `${rankText(frame.rank)} of run ${frame.run} is ${frame.lifecycle}, sequence ${frame.sequence}`,
+    facts: frameFacts(frame, context),
+    findings: matchesName ? [] : ['is named by another sequence'],
+  };
 };
 
 /** Describes both lines. One damaged line is no finding: a reader may catch a write in progress. */
@@ -408,18 +148,18 @@ export const describeRegister = (
     ),
   );
   if (current.kind === 'blank')
-    return description('a register that nobody has written yet', lineFacts);
+    return { headline: 'a register that nobody has written yet', facts: lineFacts };
   const { frame } = current;
   const matchesName =
     !/^[0-9a-f]{32}\.json$/.test(context.name) || context.name === `${frame.incarnation}.json`;
-  return description(
-    `${rankText(frame.rank)} of run ${frame.run} is ${frame.lifecycle}, sequence ${frame.sequence}`,
-    [...lineFacts, ...frameFacts(frame, context)],
-    [
+  return {
+    headline: `${rankText(frame.rank)} of run ${frame.run} is ${frame.lifecycle}, sequence ${frame.sequence}`,
+    facts: [...lineFacts, ...frameFacts(frame, context)],
+    findings: [
       ...(matchesName ? [] : ['is named as the register of another master']),
       ...(lines[frame.sequence % 2] === current ? [] : ['its current frame is in the wrong line']),
     ],
-  );
+  };
 };
 
 export const describeOverview = (bytes: Uint8Array): Description | string => {
@@ -427,13 +167,16 @@ export const describeOverview = (bytes: Uint8Array): Description | string => {
   if (latest?.ok !== true) return `neither line is whole: ${latest?.reason ?? 'not written yet'}`;
   const { view, sequence, totals, recent, members } = latest.value;
   const { items, done, committing, failed, leased } = totals;
-  return description(`view ${view} as its root sees it, sequence ${sequence}`, [
-    fact('items', `${done + committing} done, ${failed} failed, ${leased} taken of ${items}`),
-    fact('rate', `${recent.ended} in the last ${Math.round(recent.ms / 1000)} s`),
-    ...members.map(({ lifecycle, silentMs, held }, rank) =>
-      fact(`master ${rank}`, `${lifecycle}, has ${held}, silent for ${silentMs} ms`),
-    ),
-  ]);
+  return {
+    headline: `view ${view} as its root sees it, sequence ${sequence}`,
+    facts: [
+      fact('items', `${done + committing} done, ${failed} failed, ${leased} taken of ${items}`),
+      fact('rate', `${recent.ended} in the last ${Math.round(recent.ms / 1000)} s`),
+      ...members.map(({ lifecycle, silentMs, held }, rank) =>
+        fact(`master ${rank}`, `${lifecycle}, has ${held}, silent for ${silentMs} ms`),
+      ),
+    ],
+  };
 };
 
 /** Describes the register of a process that proves the lock. */
@@ -442,9 +185,9 @@ export const describeProof = (bytes: Uint8Array, context: InspectContext): Descr
   if (latest?.ok !== true) return `neither line is whole: ${latest?.reason ?? 'not written yet'}`;
   const { rank, view, name, sequence, token, words, verdict } = latest.value;
   const word = words.at(-1);
-  return description(
-    `the process that proves the lock for ${rankText(rank)} in view ${view}, sequence ${sequence}`,
-    [
+  return {
+    headline: `the process that proves the lock for ${rankText(rank)} in view ${view}, sequence ${sequence}`,
+    facts: [
       fact('exchange', token === '' ? 'none yet' : short(token)),
       word !== undefined && fact('its word', `up to phase ${word.phase}`),
       verdict &&
@@ -454,8 +197,259 @@ export const describeProof = (bytes: Uint8Array, context: InspectContext): Descr
             (verdict.error === '' ? '' : `: ${verdict.error}`),
         ),
     ],
-    /^[0-9a-f]{32}\.proof$/.test(context.name) && context.name !== `${name}.proof`
-      ? ['is named as the register of another process']
-      : [],
-  );
+    findings:
+      /^[0-9a-f]{32}\.proof$/.test(context.name) && context.name !== `${name}.proof`
+        ? ['is named as the register of another process']
+        : [],
+  };
 };
+
+export const RECORD_ROWS: readonly Row[] = [
+  sealed('roster record', ROSTER, RECORD_BYTES_MAX, (roster) => ({
+    headline: `a master of run ${roster.run} arrived on ${roster.host}, ${rankText(roster.rank)} of ${roster.size}`,
+    facts: [
+      fact('incarnation', roster.incarnation),
+      fact('process', `${roster.pid} on ${roster.host}`),
+      fact('job', roster.epoch === '' ? 'whatever the directory holds' : roster.epoch),
+      fact('options', `digest ${short(roster.configuration)}`),
+      fact('register', `lines of ${roster.capacity} bytes`),
+      roster.clusterKey !== '' && fact('cluster key', `fingerprint ${short(roster.clusterKey)}`),
+    ],
+  })),
+  sealed('view', VIEW, RECORD_BYTES_MAX, (view, context) => {
+    const fault = viewFault(view, numberInName(context) ?? view.view);
+    return {
+      headline: `number ${view.view} of run ${view.run}: ${plural(view.members.length, 'master')}`,
+      facts: [
+        fact('job', view.epoch),
+        fact(
+          'previous',
+          view.previous === '' ? 'none: the first view' : `view of digest ${short(view.previous)}`,
+        ),
+        ...view.members.map((member) =>
+          fact(
+            `rank ${member.rank}`,
+            `${member.incarnation}, process ${member.pid} on ${member.host}`,
+          ),
+        ),
+      ],
+      findings: fault === '' ? [] : [fault],
+    };
+  }),
+  sealed('abort record', ABORT, RECORD_BYTES_MAX, (abort) => ({
+    headline: `view ${abort.view} was stopped by rank ${abort.rank}: ${abort.code}`,
+    facts: [
+      fact('cause', abort.text),
+      fact('job', abort.epoch),
+      fact('master', abort.incarnation),
+      abort.failedGeneration !== '0' && fact('proof', `renewal ${abort.failedGeneration} failed`),
+      fact('more', `flockstep explain ${abort.code}`),
+    ],
+    verdict: 'the record is intact: the run FAILED',
+  })),
+  sealed('job', JOB, RECORD_BYTES_MAX, (job) => ({
+    headline: `${short(job.epoch)}, a ledger of ${plural(job.shards, 'shard')}`,
+    facts: [
+      fact('job', job.epoch),
+      fact('options', `digest ${short(job.configuration)}`),
+      fact('begun by', job.incarnation),
+      fact('an item is', job.items === 'named' ? 'a name and its content' : 'a content'),
+    ],
+  })),
+  sealed('retired results', RETIRED_RESULTS, INSPECT_BYTES_MAX, ({ epoch, current }) => ({
+    headline: plural(current, 'current result'),
+    facts: [fact('job', epoch)],
+  })),
+  sealed('input lists', INPUT_LISTS, INSPECT_BYTES_MAX, ({ selection, files }) => ({
+    headline: `of selection ${selection}`,
+    facts: files.map(({ given, sha256 }) => fact('file', `${given} ${sha256}`)),
+  })),
+  sealed('last list', LAST_LIST, RECORD_BYTES_MAX, ({ selection, count, list }) => ({
+    headline: `of selection ${selection}, ${plural(count, 'item')}`,
+    facts: [fact('list', list)],
+  })),
+  sealed('command line', COMMAND_LINE, INSPECT_BYTES_MAX, ({ line }) => ({
+    headline: 'for `status`',
+    facts: [fact('line', line.text), fact('directory', line.directory)],
+  })),
+  sealed('round of a job', REVISION, RECORD_BYTES_MAX, (revision) => ({
+    headline: `${revision.round}, ${revision.rerun === null ? 'what is left' : `${revision.rerun} items again`}`,
+    facts: [
+      fact('job', revision.epoch),
+      fact('command', revision.command),
+      ...(revision.declared?.makes ?? []).map((path) => fact('makes', path)),
+      fact('begun by', revision.incarnation),
+    ],
+  })),
+  sealed('sources of a job', SOURCES, SOURCES_BYTES_MAX, ({ number, roots, tables }) => ({
+    headline: `number ${number}: ${plural(roots.length, 'input root')}, ${plural(tables.length, 'table')}`,
+    facts: [
+      ...roots
+        .slice(0, ITEMS_SHOWN)
+        .map(({ origin, path, selection }) =>
+          fact('root', `${path}, as ${origin}/, last named in selection ${selection}`),
+        ),
+      ...tables.slice(0, ITEMS_SHOWN).map((columns) => fact('columns', columns.join(', '))),
+    ],
+  })),
+  sealed('entry of the coverage log', COVERAGE, COVERAGE_BYTES_MAX, (record) => {
+    const { number, inputs, totals, incarnation } = record;
+    return {
+      headline: `number ${number}: ${plural(inputs.length, 'file')} kept`,
+      facts: [
+        fact('written by', incarnation),
+        fact(
+          'campaign',
+          `${plural(totals.edges, 'edge')}, ${totals.kept} kept, ${totals.discarded} discarded`,
+        ),
+        ...inputs.slice(0, ITEMS_SHOWN).map(({ source, content, name, rank, finding }) => {
+          const verdict = finding?.kind ?? (rank === undefined ? 'measured' : `rank ${rank}`);
+          return fact(source, `${short(content)} ${name}: ${verdict}`);
+        }),
+      ],
+    };
+  }),
+  sealed(
+    'request of a user',
+    STORED_REQUEST,
+    INSPECT_BYTES_MAX,
+    ({ position, request, state }) => ({
+      headline: `number ${position}: ${request.kind}`,
+      facts: [
+        fact('job', state.epoch),
+        request.kind === 'cancel' &&
+          fact('items', String(Math.max(request.items.length, request.held?.names.length ?? 0))),
+        request.kind === 'add' && fact('list', request.addition),
+        fact('paused afterwards', state.paused ? 'yes' : 'no'),
+      ],
+    }),
+  ),
+  sealed('addition to a job', ADDITION, INSPECT_BYTES_MAX, ({ epoch, items, kept }) => ({
+    headline: kept === undefined ? plural(items.length, 'item') : 'calls that were done',
+    facts: [fact('job', epoch)],
+  })),
+  sealed('renewal manifest', RENEWAL_MANIFEST, RECORD_BYTES_MAX, (record) => {
+    const { configuration, fingerprint, epoch } = record;
+    return {
+      headline: `the proof is renewed every ${configuration.intervalSeconds} s`,
+      facts: [
+        fact('job', epoch),
+        fact(
+          'timing',
+          `up to ${configuration.jitterFraction} of it later, ` +
+            `at most ${configuration.maximumIntervalSeconds} s, deadline ${configuration.timeoutSeconds} s`,
+        ),
+        fact('fingerprint', fingerprint),
+      ],
+      findings: [
+        ...(fingerprint === configuration.fingerprint ? [] : ['its two fingerprints differ']),
+        ...(epoch === configuration.epoch ? [] : ['its two epochs differ']),
+      ],
+    };
+  }),
+  sealed('nonce', NONCE, RECORD_BYTES_MAX, (nonce) => ({
+    headline: `number ${nonce.sequence} of a litmus`,
+    facts: [fact('nonce', nonce.nonce)],
+  })),
+  sealed('transaction', TRANSACTION, TRANSACTION_BYTES_MAX, (transaction, context) => {
+    const { shard, number, operations } = transaction;
+    const named = numberInName(context) ?? number;
+    return {
+      headline: `number ${number} of shard ${shard}: ${tally(operations.map(({ kind }) => kind))}`,
+      facts: [
+        fact('job', transaction.epoch),
+        fact('written in', `view ${transaction.view} by ${transaction.incarnation}`),
+        fact(
+          'previous',
+          transaction.previous === '' ? 'none: the first' : `digest ${short(transaction.previous)}`,
+        ),
+        ...operations
+          .slice(0, ITEMS_SHOWN)
+          .map((operation) => fact(operation.kind, operationText(operation))),
+        moreFact(operations.length, ITEMS_SHOWN, 'operations'),
+      ],
+      findings: named === number ? [] : [`is named transaction ${named}`],
+    };
+  }),
+  sealed('endings of a ledger segment', ENDINGS, TRANSACTION_BYTES_MAX, (record) => {
+    const { epoch, shard, segment, endings } = record;
+    const failed = endings.filter(({ reason }) => reason !== undefined).length;
+    return {
+      headline: `${plural(endings.length, 'attempt')} of shard ${shard}, ${failed} failed`,
+      facts: [fact('job', epoch), fact('segment', segment)],
+    };
+  }),
+  sealed('evidence', EVIDENCE, EVIDENCE_BYTES_MAX, (evidence) => {
+    const verdict = evidence.verified
+      ? `the lock excluded across ${plural(evidence.clients, 'client')}${withKind(evidence.lock)}`
+      : evidence.clean
+        ? 'one client, nothing to prove'
+        : 'the proof failed';
+    const described = {
+      headline: `generation ${evidence.generation} of view ${evidence.view}: ${verdict}`,
+      facts: [
+        evidence.error !== '' && fact('error', evidence.error),
+        fact('job', evidence.epoch),
+        fact('lock', evidence.lock ?? 'flock'),
+        fact(
+          'counted',
+          Object.entries(evidence.counts)
+            .map(([name, count]) => `${name} ${count}`)
+            .join(', '),
+        ),
+        fact('took', duration(evidence.elapsedMs / 1000)),
+        ...evidence.members.map(({ rank, host, kernel, mount }) =>
+          fact(`rank ${rank}`, `${host}, kernel ${kernel}, ${mount.type} of ${mount.source}`),
+        ),
+        fact('transcript', evidence.transcript === '' ? '(none)' : evidence.transcript),
+      ],
+      findings: verifyEvidence(evidence),
+    };
+    if (evidence.clean) return described;
+    return { ...described, verdict: 'the record is intact: the lock was NOT proved' };
+  }),
+  sealed('delays of a proof', PROOF_DELAYS, RECORD_BYTES_MAX, ({ view, generation, delays }) => ({
+    headline: `generation ${generation} of view ${view}, on the clock of rank 0`,
+    facts: delays.map(({ holder, reader, ms }) =>
+      fact(`rank ${reader}`, `confirmed the write of rank ${holder} after ${ms} ms`),
+    ),
+  })),
+  sealed('declared output', DECLARED_OUTPUT, RECORD_BYTES_MAX, ({ path, found, left }) => ({
+    headline: `${path} ${found === 'foreign' ? 'has files that this job did not create' : 'was created by this job'}`,
+    facts: [fact('last attempt', left === undefined ? 'running or killed' : 'ended')],
+  })),
+  sealed('state of iterate', ITERATION, RECORD_BYTES_MAX, (record) => {
+    const { program, state, isLast, members, failure } = record;
+    return {
+      headline: `after round ${state.round} of computation ${program.position}`,
+      facts: [
+        fact('finished', isLast ? 'yes' : 'no'),
+        fact('group', plural(members, 'member')),
+        failure !== undefined && fact('failure', failure),
+      ],
+    };
+  }),
+  sealed('result', RESULT, RESULT_BYTES_MAX, (result, context) => ({
+    headline: `of item ${short(result.item)}${result.name === null ? '' : ` (${result.name})`}: ${endOf(result)}`,
+    facts: [
+      fact('job', result.epoch),
+      fact('token', String(result.token)),
+      fact('took', duration(result.durationMs / 1000)),
+      fact(
+        'output',
+        `${plural(result.stdout.bytes, 'byte')}${result.stdout.truncated ? ', its beginning kept' : ''}; ` +
+          `${plural(result.stderr.bytes, 'byte')} of errors`,
+      ),
+      ...result.files
+        .slice(0, ITEMS_SHOWN)
+        .map(({ name, bytes, link }) =>
+          fact('file', `${name}, ${link === true ? 'a symbolic link' : plural(bytes, 'byte')}`),
+        ),
+      moreFact(result.files.length, ITEMS_SHOWN, 'files'),
+    ],
+    findings:
+      /^[0-9a-f]{64}\.json$/.test(context.name) && context.name !== `${result.item}.json`
+        ? ['is named as the result of another item']
+        : [],
+  })),
+];

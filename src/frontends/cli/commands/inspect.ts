@@ -15,7 +15,6 @@ import { readRegularFile } from '../../../host/fs/read.ts';
 import {
   inspect,
   inspectSize,
-  INSPECT_BYTES_MAX,
   textInspection,
   type Inspection,
 } from '../../../display/text/inspect/inspect.ts';
@@ -29,6 +28,7 @@ import { printData, printJson, printMessage } from '../../terminal/output.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
 import { mostSevere } from '../../terminal/exit-statuses.ts';
 import { readHead } from '../../../host/fs/tail.ts';
+import { INSPECT_BYTES_MAX } from '../../../display/text/inspect/rows.ts';
 
 type FileRecord = InspectionRecord['files'][number];
 

@@ -1,0 +1,42 @@
+/** The rows of the table in which `inspect` looks up the schema of a file. */
+import { openRecord, type RecordKind } from '../../../base/records/envelope.ts';
+import {
+  describeOpened,
+  type Describe,
+  type Description,
+  type InspectContext,
+} from '../../../base/records/inspection.ts';
+import { readableVersions } from '../../../base/records/legacy/versions.ts';
+import { RECORD_BYTES_MAX } from '../../../base/records/limits.ts';
+import { RESULT_BYTES_MAX } from '../../../base/records/result.ts';
+
+/** Larger files are not read. The largest record is a result with many files. */
+export const INSPECT_BYTES_MAX = RESULT_BYTES_MAX;
+
+export interface Row {
+  readonly kind: string;
+  readonly schemas: readonly string[];
+  readonly bytesMax: number;
+  /** Returns the description, or the reason why the record cannot be opened. */
+  readonly describe: (bytes: Uint8Array, context: InspectContext) => Description | string;
+}
+
+export const rowOf = (
+  kind: string,
+  schemas: readonly string[],
+  describe: Row['describe'],
+  bytesMax = RECORD_BYTES_MAX,
+): Row => ({ kind, schemas, bytesMax, describe });
+
+/** Covers every version of a sealed record, which is stored as canonical text and a newline. */
+export const sealed = <T extends { digest: string }>(
+  kind: string,
+  record: RecordKind<T>,
+  bytesMax: number,
+  describe: Describe<T>,
+): Row => ({
+  kind,
+  schemas: readableVersions(record),
+  bytesMax,
+  describe: (bytes, context) => describeOpened(openRecord(bytes, record), describe, context),
+});
