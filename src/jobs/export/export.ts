@@ -6,7 +6,7 @@
  * refused.
  */
 import { realpathSync } from 'node:fs';
-import { dirname, sep } from 'node:path';
+import { dirname } from 'node:path';
 import { refuseUsage } from '../../base/errors/errors.ts';
 import { ExportGuard } from './guard.ts';
 import {
@@ -18,7 +18,7 @@ import {
   readManifest,
   type ManifestEntry,
 } from './manifest.ts';
-import { ExportTree, WRITES_AT_ONCE } from './tree.ts';
+import { ExportTree, WRITES_AT_ONCE, fitsBelow } from './tree.ts';
 import { COPIED_BYTES_MAX } from '../store/file-digests.ts';
 import { itemLayout, type ItemLayout, withResultPickle } from './item-layout.ts';
 import { callOf } from '../../base/records/items/python-call.ts';
@@ -29,13 +29,15 @@ import type { Listing } from '../reader/results/listing.ts';
 import { withProgress } from '../../base/async/reading-progress.ts';
 import { ExportNames, plainNamesIn } from './names.ts';
 import type { ResultRecords } from '../store/records.ts';
-import { folderOfEntry, leftoverKindOf, type LeftoverKind, type Present } from './leftovers.ts';
+import type { LeftoverKind } from './leftovers.ts';
 import { ExportLosses } from './losses.ts';
 import { hasViewsOf } from '../reader/records.ts';
 import { faultOfFile } from '../store/damage.ts';
 import { forEachConcurrently } from '../../base/async/queues.ts';
 import { writeErrorsFromLogs } from './logged-errors.ts';
 import { rivalsOf } from './rivals.ts';
+import { groupBy } from '../../base/records/collections.ts';
+import type { ResultsDirs } from '../reader/locate.ts';
 
 const HAS_FAILED =
   'it failed, so the files of its earlier success stay; move them away to export the failure';
@@ -44,36 +46,15 @@ const TOO_LONG = 'a file of its {out} would get too long a path; try a shorter d
 const attemptOf = ({ startedAt, attempts, status }: ItemResult): string =>
   `${status} ${startedAt} ${attempts}`;
 
-const grouped = (
-  written: Iterable<ManifestEntry>,
-  by: (entry: ManifestEntry) => string | undefined,
-): Map<string | undefined, ManifestEntry[]> => {
-  const found = new Map<string | undefined, ManifestEntry[]>();
-  for (const each of written) found.set(by(each), [...(found.get(by(each)) ?? []), each]);
-  return found;
-};
-
 /** A directory comes after everything in it. */
 const everyPathOf = ({ paths, directories = [] }: ManifestEntry): string[] => [
   ...paths,
   ...directories.toSorted().toReversed(),
 ];
 
-/** Removes the directories of earlier exports that stand where a file or link now belongs. */
-const removeReplacedDirectories = (
-  { tree, guard }: { readonly tree: ExportTree; readonly guard: ExportGuard },
-  earlier: readonly ManifestEntry[],
-  { files }: ItemLayout,
-): void => {
-  for (const path of earlier.flatMap(everyPathOf))
-    for (let folder = path; folder !== '.'; folder = dirname(folder))
-      if (files.has(folder) && tree.isDirectory(folder)) guard.remove(path, dirname(folder));
-};
+type Present = Pick<ManifestEntry, 'of'> & Pick<ItemResult, 'current'>;
 
-export interface ExportSource {
-  readonly output: string;
-  /** Coordination directory; null if it was removed. */
-  readonly dir: string | null;
+export interface ExportSource extends ResultsDirs {
   /** Null without the records of the job. */
   readonly epoch: string | null;
   readonly records: ResultRecords;
@@ -98,8 +79,8 @@ export class Export {
   private readonly plainNames: ReadonlyMap<string, string>;
   private readonly begin: ReturnType<typeof beginnerIn>;
   /** Entries by their `stdout` path. Successive contents of one file share a directory. */
-  private readonly occupants: ReturnType<typeof grouped>;
-  private readonly byItem: ReturnType<typeof grouped>;
+  private readonly occupants: Map<string | undefined, ManifestEntry[]>;
+  private readonly byItem: Map<string | undefined, ManifestEntry[]>;
   /** The entries of other jobs, by each of their files. */
   private readonly foreign = new Map<string, ManifestEntry>();
   /** The paths of standard errors that are only in the logs, by item. */
@@ -124,8 +105,8 @@ export class Export {
     this.names = new ExportNames(rivalsOf(chosen, source.listing, this.plainNames));
     this.guard = new ExportGuard(this.tree, this.written.values());
     this.begin = beginnerIn(root);
-    this.occupants = grouped(this.written.values(), ({ paths }) => paths[0]);
-    this.byItem = grouped(this.written.values(), ({ item }) => item);
+    this.occupants = groupBy(this.written.values(), ({ paths }) => paths[0]);
+    this.byItem = groupBy(this.written.values(), ({ item }) => item);
     for (const entry of this.written.values())
       if (this.isForeign(entry)) for (const path of entry.paths) this.foreign.set(path, entry);
   }
@@ -133,11 +114,7 @@ export class Export {
   /** Brings the directory up to date. `chosen` are the rows that the constructor was given. */
   async write(chosen: Iterable<ItemResult>): Promise<void> {
     const { root } = this.tree;
-    if (
-      `${realpathSync(root)}${sep}`.startsWith(
-        `${realpathSync(this.source.output)}${sep}.flockstep`,
-      )
-    )
+    if (realpathSync(root).startsWith(`${realpathSync(this.source.output)}/.flockstep`))
       refuseUsage(`--export: ${root} belongs to the job itself`);
     // Write the manifest first, or a second run after a failure would refuse the directory.
     if (this.written.size === 0) await this.tree.put(MANIFEST, { bytes: Buffer.alloc(0) });
@@ -257,14 +234,9 @@ export class Export {
     const isComplete = before?.withPickles === true || callOf(result) === null;
     if (isCurrent && isComplete && this.isWhole(before) && !this.mayBeEdited(before, result))
       return this.noteChanged(before);
-    if (
-      result.status === 'failed' &&
-      before?.of.startsWith('done ') === true &&
-      this.hasOutFiles(before)
-    )
-      return void this.refused.push(
-        `${printable(result.name ?? item)} is not exported: ${HAS_FAILED}`,
-      );
+    const hadSucceeded = before?.of.startsWith('done ') === true;
+    if (result.status === 'failed' && hadSucceeded && this.hasOutFiles(before))
+      return this.refuse(result, HAS_FAILED);
     const record = await this.wholeRecordOf(result);
     if (record === 'unusable') return;
     const pathsOf = (left: readonly string[]): string[] => names.filesOf(item, left);
@@ -272,11 +244,8 @@ export class Export {
     const layout = withResultPickle(itemLayout(record, place), record, place);
     if (layout === null) return void (counts.missing += 1);
     const [paths, directories] = [[...layout.files.keys()], [...layout.directories.keys()]];
-    const fits = [...paths, ...directories].every((path) => tree.fits(path));
-    if (!fits)
-      return void this.refused.push(
-        `${printable(result.name ?? item)} is not exported: ${TOO_LONG}`,
-      );
+    const fits = [...paths, ...directories].every((path) => fitsBelow(tree.root, path));
+    if (!fits) return this.refuse(result, TOO_LONG);
     const job = source.epoch ?? record?.epoch;
     const sizes = [...layout.files.values()].map(({ size }) => size);
     const errors = `${folder}/stderr`;
@@ -300,13 +269,25 @@ export class Export {
     for (const old of [...earlier, ...paths.flatMap((path) => this.foreign.get(path) ?? [])])
       if (this.isForeign(old, job)) this.overwritten.add(old);
     if (!isRepair) await this.begin(entry);
-    removeReplacedDirectories(this, earlier, layout);
+    this.removeReplacedDirectories(earlier, layout);
     for (const [path, content] of layout.files)
       if (due.has(path)) await guard.put(path, content, isRepair);
     const isEdited = due.size > 0 && [...due].every((path) => guard.kept.has(path));
     if (isEdited && directories.every((path) => tree.isDirectory(path)))
       this.written.set(item, entry);
     else this.fresh.set(entry, layout.directories);
+  }
+
+  private refuse({ name, item }: ItemResult, reason: string): void {
+    this.refused.push(`${printable(name ?? item)} is not exported: ${reason}`);
+  }
+
+  /** Removes the directories of earlier exports that stand where a file or link now belongs. */
+  private removeReplacedDirectories(earlier: ManifestEntry[], { files }: ItemLayout): void {
+    const { tree, guard } = this;
+    for (const path of earlier.flatMap(everyPathOf))
+      for (let folder = path; folder !== '.'; folder = dirname(folder))
+        if (files.has(folder) && tree.isDirectory(folder)) guard.remove(path, dirname(folder));
   }
 
   private earlierThan({ item, paths }: ManifestEntry): ManifestEntry[] {
@@ -325,14 +306,22 @@ export class Export {
     return found;
   }
 
+  /** Null if the entry has a current result. */
+  private leftoverKindOf(entry: ManifestEntry, present: Present | undefined): LeftoverKind | null {
+    if (this.isForeign(entry)) return 'foreign';
+    if (present === undefined) return entry.job === this.source.epoch ? 'older' : null;
+    if (present.of !== entry.of) return 'older';
+    return present.current ? null : 'earlier';
+  }
+
   /** The directories that hold neither a current result nor one that was asked for. */
   leftovers(): Map<LeftoverKind, Set<string>> {
     const present = this.presentResults();
     const found = new Map<LeftoverKind, Set<string>>();
     for (const entry of this.written.values()) {
-      const kind = leftoverKindOf(entry, present.get(entry.item), this.source.epoch);
+      const kind = this.leftoverKindOf(entry, present.get(entry.item));
       if (kind === null || (kind === 'earlier' && this.chosenEarlier.has(entry.item))) continue;
-      const folder = folderOfEntry(entry);
+      const folder = dirname(entry.paths[0] ?? '');
       if (this.tree.isDirectory(folder))
         found.set(kind, (found.get(kind) ?? new Set<string>()).add(folder));
     }

@@ -87,8 +87,8 @@ const anchored = (output: string, record: Result, link: string, target: string):
     : posix.join(realpathSync(output), path);
 };
 
-const readTarget = (path: string, known?: Buffer): string =>
-  withStoreError('read', path, () => exportPathOf(known ?? readFileSync(path)));
+const readTarget = (path: string, targets: ItemPaths['targets']): string =>
+  withStoreError('read', path, () => exportPathOf(targets?.get(path) ?? readFileSync(path)));
 
 /** `record` is null for a command that left nothing. */
 export const itemLayout = (
@@ -122,16 +122,10 @@ export const itemLayout = (
     const stored = storedFile(output, file);
     const attributes =
       mode === undefined || modifiedUs === undefined ? {} : { attributes: { mode, modifiedUs } };
-    const target =
-      link === true
-        ? retarget(names[at] as string, readTarget(stored.path, targets?.get(stored.path)))
-        : null;
-    files.set(
-      paths[at] as string,
-      target === null
-        ? { ...stored, ...attributes }
-        : { target, size: 0, digest: digestOf({ target }) },
-    );
+    if (link === true) {
+      const target = retarget(names[at] as string, readTarget(stored.path, targets));
+      files.set(paths[at] as string, { target, size: 0, digest: digestOf({ target }) });
+    } else files.set(paths[at] as string, { ...stored, ...attributes });
   }
   const placed = directories.map(
     (directory, at) => [paths[record.files.length + at] as string, directory] as const,

@@ -2,9 +2,8 @@
  * What an export directory holds beside the present results: whether it may be removed, and how it is
  * named.
  */
-import { dirname, relative } from 'node:path';
+import { relative } from 'node:path';
 import type { JobReader } from '../reader/open.ts';
-import type { ManifestEntry } from './manifest.ts';
 import { readStep } from '../reader/step-record.ts';
 import { lastSelection, readRefusal } from '../../runner/ledger/selection/selections.ts';
 import { shellWords } from '../../base/strings/words.ts';
@@ -29,27 +28,7 @@ export const hasUnlisted = async ({ directory, view }: JobReader): Promise<boole
   return isIncomplete && selection > 1;
 };
 
-/** The present result of an item in the manifest. */
-export interface Present {
-  readonly of: string;
-  readonly current: boolean;
-}
-
 export type LeftoverKind = 'older' | 'earlier' | 'foreign';
-
-/** `epoch` is null without the records of the job. Returns null if the entry has a current result. */
-export const leftoverKindOf = (
-  { job, of }: ManifestEntry,
-  present: Present | undefined,
-  epoch: string | null,
-): LeftoverKind | null => {
-  if (job !== undefined && epoch !== null && job !== epoch) return 'foreign';
-  if (present === undefined) return job === epoch ? 'older' : null;
-  if (present.of !== of) return 'older';
-  return present.current ? null : 'earlier';
-};
-
-export const folderOfEntry = ({ paths }: ManifestEntry): string => dirname(paths[0] ?? '');
 
 /**
  * The warning about one kind of leftovers. It suggests a command only if that command would remove
@@ -68,14 +47,6 @@ export const leftoverText = async (
   if (job === null || (await hasUnlisted(job)) || (await whyItemsLack(job)) !== null) return text;
   const near = relative('.', output);
   const place = /^(?:\.\.|-|$)/.test(near) ? output : near;
-  const line = shellWords([
-    'flockstep',
-    'results',
-    place,
-    '--done',
-    '--current',
-    '--export',
-    typed,
-  ]);
+  const line = `flockstep results ${shellWords([place, '--done', '--current', '--export', typed])}`;
   return `${text} (\`${line}\` removes them)`;
 };

@@ -22,34 +22,30 @@ import type { ResultsDirs } from '../reader/locate.ts';
 
 const NAMES_SHOWN = 10;
 
+type Source = ResultsDirs & { readonly epoch: string | null };
+
 export class ExportLosses {
   readonly found: { readonly name: string; readonly loss: Loss }[] = [];
-  private readonly output: string;
+  private readonly source: Source;
   /** Null if no file will be linked. */
   private readonly tree: ExportTree | null;
-  private readonly epoch: string | null;
   private readonly losses: Losses;
   private readonly records: ResultRecords;
-  private readonly dir: string | null;
   /** Whether a result is of an item that the advised line does not run. */
   private hasUnnamed = false;
   private hasCurrent = false;
   private opened: Promise<JobReader | null> | undefined;
 
-  constructor(
-    { output, dir, epoch }: ResultsDirs & { readonly epoch: string | null },
-    tree: ExportTree | null,
-  ) {
-    this.dir = epoch === null ? null : dir;
-    this.records = new ResultRecords(output);
-    this.output = output;
+  constructor(source: Source, tree: ExportTree | null) {
+    this.source = source;
     this.tree = tree;
-    this.epoch = epoch;
-    this.losses = new Losses(output);
+    this.records = new ResultRecords(source.output);
+    this.losses = new Losses(source.output);
   }
 
   async job(): Promise<JobReader | null> {
-    return this.dir === null ? null : (this.opened ??= findJob(this.dir));
+    const { dir, epoch } = this.source;
+    return dir === null || epoch === null ? null : (this.opened ??= findJob(dir));
   }
 
   private async stateOf(job: JobReader, item: string): Promise<ItemState | undefined> {
@@ -62,7 +58,8 @@ export class ExportLosses {
   async recordOf(result: ItemResult, records: ResultRecords): Promise<Result | 'lost' | 'unread'> {
     const found = records.of(result);
     const isOther =
-      found?.epoch === this.epoch && (result.startedAt ?? found.startedAt) !== found.startedAt;
+      found?.epoch === this.source.epoch &&
+      (result.startedAt ?? found.startedAt) !== found.startedAt;
     const record = found === null || isOther ? await this.committedRecord(result) : found;
     if (record !== null) return record;
     if (!(await this.hasLostRecord(result))) return 'unread';
@@ -106,8 +103,8 @@ export class ExportLosses {
   /** Reads each file, unless it will be linked and has the stamp of its record. */
   async check(record: Result): Promise<Loss | null> {
     let reason: string | undefined;
-    for (const content of contentsOf(record, this.output)) {
-      const path = join(this.output, content.path);
+    for (const content of contentsOf(record, this.source.output)) {
+      const path = join(this.source.output, content.path);
       const status = freshStatus(path);
       if (status !== null && hasStamp(status, content) && this.tree?.links(path, status, content))
         continue;

@@ -120,10 +120,6 @@ export class ExportTree {
     this.group = (mode & 0o2000n) === 0n ? null : gid;
   }
 
-  fits(path: string): boolean {
-    return fitsBelow(this.root, path);
-  }
-
   /** Whether `put` will link this stored file, and so not read it. */
   links(source: string, status: BigIntStats, attributes?: Partial<Attributes>): boolean {
     return (
@@ -214,13 +210,11 @@ export class ExportTree {
   putDirectories(directories: ReadonlyMap<string, Attributes>): void {
     for (const path of directories.keys()) this.makeDirectory(checked(path));
     for (const [path, { mode, modifiedUs }] of directories)
-      try {
+      withStoreError('write', String(this.hostPath(path)), () => {
         // The bit comes from the parent, and gives later files the group and quota of a project.
         const setgid = lstatSync(this.hostPath(path)).mode & 0o2000;
         setAttributes(this.hostPath(path), { mode: mode | 0o700 | setgid, modifiedUs });
-      } catch (error) {
-        throw storeError('write', String(this.hostPath(path)), error);
-      }
+      });
   }
 
   /** Removes a file, link or empty directory, and its parents below `kept` that become empty. */

@@ -16,6 +16,7 @@ import { layout } from '../../base/records/layout.ts';
 import { ROSTER, type View } from '../../base/records/record-kinds.ts';
 import type { CollectionPorts, Plan } from './plan.ts';
 import type { Survey } from './survey.ts';
+import { keyOf, listIterations, newestRecords } from '../../coordinator/group/iterate/records.ts';
 
 type Latest = Pick<View, 'view' | 'members'>;
 
@@ -118,6 +119,23 @@ const planPartialPickles = (plan: Plan, { partialPickles }: Survey): void => {
   const { output, removeTree } = plan.ports;
   for (const path of partialPickles.flatMap((each) => output?.hostPath(each) ?? []))
     plan.add(() => removeTree(path, plan.budget), { kind: 'sweep', path });
+};
+
+/** Removes the computations in whose place another program has computed since. No member may be alive. */
+export const planReplacedIterations = (plan: Plan, epoch: string): void => {
+  const { directory } = plan.ports;
+  const listed = listIterations(directory, epoch);
+  const positions = new Set<number>();
+  for (const { program } of newestRecords(directory, epoch)) {
+    const key = keyOf(program);
+    const { numbers = [], values = [] } = positions.has(program.position)
+      ? (listed.get(key) ?? {})
+      : {};
+    positions.add(program.position);
+    // The newest record goes last, because a later collection finds the other files by it.
+    for (const file of values) plan.remove(layout.iterationValue(epoch, key, file));
+    for (const number of numbers.toReversed()) plan.remove(layout.iteration(epoch, key, number));
+  }
 };
 
 /** `retirement` is the view that an earlier step of the plan creates, if any. */

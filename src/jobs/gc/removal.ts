@@ -16,18 +16,18 @@
  *
  * No bin is made twice. A kill leaves listed results that still have files, which the next `gc` frees.
  */
+import { realpathSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { StoredSubmission } from '../batch/submission.ts';
 import type { CollectionBudget } from '../../host/fs/collect.ts';
 import type { RealDirectory } from '../../host/fs/directory.ts';
 import { fsyncDirectory, writeNewFile } from '../../host/fs/durable.ts';
-import { hasEnded } from '../../coordinator/members/rules/register.ts';
 import type { JobPorts } from '../reader/open.ts';
 import { readFreedLines } from '../store/freed.ts';
 import { endRemoval, IN_BIN } from '../store/removal-fence.ts';
 import { noteItem } from '../../base/async/reading-progress.ts';
 import { capabilityMark } from '../../base/records/capabilities.ts';
-import { FlockstepError } from '../../base/errors/errors.ts';
+import type { FlockstepError } from '../../base/errors/errors.ts';
 import { isExpectedFailure } from '../../base/errors/expected-failures.ts';
 import { outputLayout } from '../../base/records/output-layout.ts';
 import {
@@ -39,10 +39,12 @@ import {
 } from '../../runner/steering/log.ts';
 import type { RequestState } from '../../runner/steering/rules/state.ts';
 import type { CollectionPorts } from './plan.ts';
-import type { Removable } from './store-survey.ts';
-import type { Survey } from './survey.ts';
+import type { Removable, RemovableFile } from './store-survey.ts';
+import { type Survey, hasWaitingRequest, endedMasters } from './survey.ts';
 import { addUsage, noUsage, usageOfTree } from './usage.ts';
 import { checkNoneLive, inUse } from './retirement.ts';
+import { laterSteps } from '../batch/later-steps.ts';
+import { olderReaders } from '../../host/process/start-marks.ts';
 
 export interface StorePorts extends JobPorts, Pick<CollectionPorts, 'removeTree'> {
   readonly output: RealDirectory;
@@ -64,11 +66,9 @@ export const checkIdle = async (ports: StorePorts, found: Survey): Promise<LogEn
       'the job is submitted and has not finished: wait for it, or stop it with `flockstep stop`',
     );
   const states = found.ledger?.states ?? [];
-  if ((found.requests?.lastOnItems ?? 0) > (states[0]?.applied ?? 0))
+  if (hasWaitingRequest(found))
     throw inUse("a stored request is waiting for the next run: rerun the job's command first");
-  const ended = new Set(
-    found.registers.filter(({ frame }) => hasEnded(frame)).map(({ incarnation }) => incarnation),
-  );
+  const ended = endedMasters(found);
   const latest = found.views.at(-1)?.view ?? 0;
   // The log of requests fences the unwritten shards of a deferred ledger [P-321].
   const log = found.ledger?.isDeferred === true ? found.requests : null;
@@ -86,6 +86,18 @@ export const checkIdle = async (ports: StorePorts, found: Survey): Promise<LogEn
   const end = await readAt(ports, await listedPosition(directory));
   if (end.state.view > latest) throw overtaken();
   return end;
+};
+
+/** Keeps `--files` from freeing the inputs of a later step that is submitted or runs on this host. */
+export const checkUnread = async (directory: RealDirectory): Promise<void> => {
+  const submitted = (await laterSteps(directory)).map(
+    ({ submission }) => submission.directory.root,
+  );
+  const reader = olderReaders(realpathSync(directory.root))[0]?.dir ?? submitted[0];
+  if (reader !== undefined)
+    throw inUse(
+      `the later step ${reader.replace(/\/\.flockstep$/, '')} has not finished, and may need these files`,
+    );
 };
 
 export class Removal {
@@ -185,11 +197,7 @@ export class Removal {
     }
   }
 
-  private async unlink(
-    path: string,
-    entry: Removable['entries'][number],
-    part: Removable,
-  ): Promise<void> {
+  private async unlink(path: string, entry: RemovableFile, part: Removable): Promise<void> {
     const { budget, ports } = this;
     const before = budget.removed;
     await ports.removeTree(ports.output.hostPath(path), budget);

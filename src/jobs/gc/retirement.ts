@@ -31,7 +31,7 @@ import { appendRequest, type Entry } from '../../runner/steering/log.ts';
 import type { RequestState } from '../../runner/steering/rules/state.ts';
 import type { Plan } from './plan.ts';
 import { revoke } from './stages.ts';
-import type { Survey } from './survey.ts';
+import { type Survey, hasWaitingRequest } from './survey.ts';
 
 /** Includes items that are set aside, because a later run may name them again. */
 export const openItems = (states: readonly ShardState[]): number => {
@@ -70,21 +70,15 @@ const checkRetirable = (directory: SharedDirectory, found: Survey, isForced: boo
   const open = openItems(states);
   const { pending, leased, committing } = countsOf(states);
   const aside = open - pending - leased - committing;
-  if (open > 0 && !isForced)
-    throw inUse(
-      `the job has ${plural(open, 'item')} left${aside > 0 ? ` (${aside} set aside)` : ''} and can be resumed; ` +
-        'pass --unfinished to retire it anyway',
-    );
-  if ((found.requests?.lastOnItems ?? 0) > (states[0]?.applied ?? 0) && !isForced)
-    throw inUse(
-      'a stored request is waiting for the next run; pass --unfinished to retire the job anyway',
-    );
+  const refuseUnlessForced = (reason: string): void => {
+    if (!isForced) throw inUse(`${reason}; pass --unfinished to retire the job anyway`);
+  };
+  const left = `${plural(open, 'item')} left${aside > 0 ? ` (${aside} set aside)` : ''}`;
+  if (open > 0) refuseUnlessForced(`the job has ${left} and can be resumed`);
+  if (hasWaitingRequest(found)) refuseUnlessForced('a stored request is waiting for the next run');
   const iteration = found.job?.iterations().find(({ isLast, state }) => !isLast && state.round > 0);
-  if (iteration !== undefined && !isForced)
-    throw inUse(
-      `a computation can be resumed after round ${iteration.state.round}; ` +
-        'pass --unfinished to retire the job anyway',
-    );
+  if (iteration !== undefined)
+    refuseUnlessForced(`a computation can be resumed after round ${iteration.state.round}`);
   if (committing > 0)
     throw inUse(
       `${plural(committing, 'result')} of the job can be found only in ${root}: ` +

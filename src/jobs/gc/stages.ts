@@ -12,7 +12,6 @@
  * as one release makes them, goes after the last stage in it.
  */
 import { basename, dirname } from 'node:path';
-import { hasEnded } from '../../coordinator/members/rules/register.ts';
 import { revokeLeases } from '../../runner/ledger/leases.ts';
 import type { TakenLease } from '../../runner/ledger/rules/lease.ts';
 import { shardOf } from '../../runner/ledger/rules/ledger.ts';
@@ -28,7 +27,7 @@ import {
   stageOwnerOf,
 } from '../../base/records/output-layout.ts';
 import type { Plan } from './plan.ts';
-import type { Survey } from './survey.ts';
+import { type Survey, endedMasters } from './survey.ts';
 
 interface LeasedStage extends TakenLease {
   readonly path: string;
@@ -63,13 +62,12 @@ export const revoke = async (
  * leased afterwards.
  */
 const ofEndedHolders = async (
-  { job, ledger, registers }: Survey,
+  found: Survey,
   stages: readonly LeasedStage[],
 ): Promise<Set<string>> => {
+  const { job, ledger } = found;
   if (job === null || ledger === null) return new Set();
-  const ended = new Set(
-    registers.filter(({ frame }) => hasEnded(frame)).map(({ incarnation }) => incarnation),
-  );
+  const ended = endedMasters(found);
   for (const member of job.view.members)
     if (job.ports.isMissing(member)) ended.add(member.incarnation);
   const { states, shards } = await job.afresh().ledger();

@@ -22,12 +22,11 @@ import {
   stageOwnerOf,
 } from '../../base/records/output-layout.ts';
 import { plural, shellWords } from '../../base/strings/words.ts';
-import { checkIdle, Removal, type StorePorts } from './removal.ts';
+import { checkIdle, Removal, type StorePorts, checkUnread } from './removal.ts';
 import { StoreSurvey } from './store-survey.ts';
 import type { Survey } from './survey.ts';
 import { addUsage, noUsage, usageOfTree } from './usage.ts';
 import { linkedFrom } from '../../host/fs/job-links.ts';
-import { checkUnread } from './readers.ts';
 import { writeNewFile } from '../../host/fs/durable.ts';
 import { FOR_PEOPLE } from '../../base/ports/log.ts';
 import { inUse } from './retirement.ts';

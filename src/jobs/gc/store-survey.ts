@@ -8,7 +8,7 @@ import { basename } from 'node:path';
 import type { RealDirectory } from '../../host/fs/directory.ts';
 import type { JobReader } from '../reader/open.ts';
 import { InputPickles } from '../store/input-pickles.ts';
-import { readResultFile } from '../store/published.ts';
+import { readResultFile, resultIn } from '../store/published.ts';
 import { ResultRecords } from '../store/records.ts';
 import { contentsOf } from '../store/contents.ts';
 import { freedLine } from '../store/freed.ts';
@@ -20,7 +20,6 @@ import { callOf, PYTHON_FOLDER } from '../../base/records/items/python-call.ts';
 import { DAMAGED_ENDING, isTableName, outputLayout } from '../../base/records/output-layout.ts';
 import {
   linesOfTable,
-  openResult,
   parseInlineResult,
   TABLE_BYTES_MAX,
   type Result,
@@ -29,13 +28,15 @@ import { replacedItems, shardWith, stateIn } from './replaced.ts';
 import { addUsage, noUsage, usageOf, usageOfTree, type Usage } from './usage.ts';
 import { LastLines } from '../reader/logs/last-lines.ts';
 
+export type RemovableFile = Usage & { readonly path: string };
+
 /** What one option of `gc` removes. */
 export class Removable {
   readonly usage = noUsage();
   /** The bytes of files that have another name, as in an export, and so stay on the disk. */
   linkedBytes = 0;
   /** Records precede contents, so that an interrupted removal leaves no record without its files. */
-  readonly entries: (Usage & { readonly path: string })[] = [];
+  readonly entries: RemovableFile[] = [];
   /** For the list of freed.ts. */
   readonly lines: string[] = [];
 
@@ -119,12 +120,8 @@ export class StoreSurvey {
 
   private *recordsIn(path: string): Generator<Result | null> {
     if (!isTableName(basename(path))) return yield readResultFile(this.output, path);
-    for (const line of linesOfTable(
-      this.output.readFresh(path, TABLE_BYTES_MAX) ?? Buffer.alloc(0),
-    )) {
-      const opened = openResult(line);
-      yield opened.ok ? opened.value : null;
-    }
+    const table = this.output.readFresh(path, TABLE_BYTES_MAX) ?? Buffer.alloc(0);
+    for (const line of linesOfTable(table)) yield resultIn(line);
   }
 
   private sortRecords(path: string, status: Stats): void {
@@ -246,11 +243,7 @@ export class StoreSurvey {
     else if (name.endsWith(DAMAGED_ENDING)) this.replaced.add(path, usageOf(status), isLinked);
     else if (this.named.kept.has(name) || this.mayBeInput(name))
       addUsage(this.kept, usageOf(status));
-    else
-      (this.named.files.has(name) ? this.files : this.replaced).add(
-        path,
-        usageOf(status),
-        isLinked,
-      );
+    else if (this.named.files.has(name)) this.files.add(path, usageOf(status), isLinked);
+    else this.replaced.add(path, usageOf(status), isLinked);
   }
 }

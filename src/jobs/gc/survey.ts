@@ -18,6 +18,7 @@ import { isOutFolder, STAGE_DIRECTORY } from '../../base/records/output-layout.t
 import { VIEW, type View } from '../../base/records/record-kinds.ts';
 import type { RequestState } from '../../runner/steering/rules/state.ts';
 import type { CollectionPorts } from './plan.ts';
+import { hasEnded } from '../../coordinator/members/rules/register.ts';
 
 export interface Survey {
   /** The registers that were watched. */
@@ -43,6 +44,12 @@ export interface Survey {
   /** The state of the job's requests, read before its ledger. */
   readonly requests: RequestState | null;
 }
+
+export const endedMasters = ({ registers }: Survey): Set<string> =>
+  new Set(registers.filter(({ frame }) => hasEnded(frame)).map(({ incarnation }) => incarnation));
+
+export const hasWaitingRequest = ({ requests, ledger }: Survey): boolean =>
+  (requests?.lastOnItems ?? 0) > (ledger?.states[0]?.applied ?? 0);
 
 const listStaged = ({ output }: CollectionPorts): string[] => {
   const entriesOf = (folder: string): string[] =>

@@ -1,8 +1,8 @@
 /** The stored files that belong to a result. */
-import { PYTHON_FOLDER, type OutcomeFields } from '../../base/records/items/python-call.ts';
+import { PYTHON_FOLDER, pickleNameIn } from '../../base/records/items/python-call.ts';
 import { outputLayout } from '../../base/records/output-layout.ts';
 import type { Result } from '../../base/records/result.ts';
-import { resultPicklesOf } from './pickles.ts';
+import { outcomeFieldsOf } from './pickles.ts';
 
 export interface StoredContent extends Partial<Result['files'][number]> {
   /**
@@ -16,11 +16,15 @@ export interface StoredContent extends Partial<Result['files'][number]> {
 
 const STREAMS = { stdout: 'its standard output', stderr: 'its standard error' } as const;
 
+/** The file that holds the value of a call, or its exception. */
+const pickleOf = (name: string | undefined): StoredContent[] =>
+  name === undefined ? [] : [{ path: `${PYTHON_FOLDER}/${name}`, label: 'the file of its value' }];
+
 /** `fields` are those of a call's last line, if the caller has read it. */
 export const contentsOf = (
   record: Result,
   output: string,
-  fields?: OutcomeFields | null,
+  fields = outcomeFieldsOf(record, output),
 ): StoredContent[] => [
   ...record.files.map((file) => ({
     ...file,
@@ -31,8 +35,5 @@ export const contentsOf = (
     const { file } = record[stream];
     return file ? [{ ...file, path: outputLayout.file(file.sha256), label: STREAMS[stream] }] : [];
   }),
-  ...resultPicklesOf(record, output, fields).map((name) => ({
-    path: `${PYTHON_FOLDER}/${name}`,
-    label: 'the file of its value',
-  })),
+  ...pickleOf(pickleNameIn(fields?.pickle)),
 ];

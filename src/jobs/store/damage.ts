@@ -61,17 +61,23 @@ export const isWholeStream = (output: string, result: Result, file: ContentName)
  * Reads the whole file. Resolves to null, or to a text such as "is damaged". Throws if the file system
  * has failed, because that says nothing about the file.
  */
+export const faultOfContent = async (
+  path: string,
+  digest: string,
+  onStatus: (status: BigIntStats) => void = () => undefined,
+): Promise<string | null> => {
+  const found = await hashFile(path, { maxBytes: Number.MAX_SAFE_INTEGER, follow: true, onStatus });
+  if (found.kind === 'content') return found.sha256.startsWith(digest) ? null : IS_DAMAGED;
+  if (found.kind === 'absent') return IS_MISSING;
+  const { text, errno } = found;
+  if (errno === undefined || !isOfFileSystem(errno)) return text;
+  throw storeError('read', path, Object.assign(new Error(text), { code: errno }));
+};
+
+/** Like `faultOfContent` for a stored file, which is renamed if it is damaged. */
 export const faultOfFile = async (path: string): Promise<string | null> => {
   let read: BigIntStats | null = null;
-  const onStatus = (status: BigIntStats): void => void (read = status);
-  const found = await hashFile(path, { maxBytes: Number.MAX_SAFE_INTEGER, follow: true, onStatus });
-  if (found.kind === 'absent') return existsSync(path + DAMAGED_ENDING) ? IS_DAMAGED : IS_MISSING;
-  if (found.kind !== 'content') {
-    const { text, errno } = found;
-    if (errno === undefined || !isOfFileSystem(errno)) return text;
-    throw storeError('read', path, Object.assign(new Error(text), { code: errno }));
-  }
-  if (found.sha256.startsWith(basename(path))) return null;
-  setAside(path, read);
-  return IS_DAMAGED;
+  const fault = await faultOfContent(path, basename(path), (status) => (read = status));
+  if (fault === IS_DAMAGED) setAside(path, read);
+  return fault === IS_MISSING && existsSync(path + DAMAGED_ENDING) ? IS_DAMAGED : fault;
 };

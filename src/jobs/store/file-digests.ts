@@ -1,7 +1,8 @@
 /** The short digests by which stored and exported files are recognised. */
 import { createHash } from 'node:crypto';
-import { closeSync, openSync, readSync } from 'node:fs';
-import { ignoreFailure } from '../../base/errors/expected-failures.ts';
+import { readSync } from 'node:fs';
+import { unlessFailing } from '../../base/errors/expected-failures.ts';
+import { withFileSync } from '../../host/fs/descriptors.ts';
 
 /** Users edit small files, and many items share one stored content. Copying these costs little. */
 export const COPIED_BYTES_MAX = 1024 * 1024;
@@ -14,18 +15,12 @@ export const shortDigest = (sha256: string): string => sha256.slice(0, 32);
 /** The digest of the first `size` bytes. Null for a file that cannot be read. */
 export const digestOfFile = (path: string | Buffer, size: number): string | null => {
   const [hash, chunk] = [createHash('sha256'), Buffer.allocUnsafe(Math.min(size, CHUNK_BYTES))];
-  let descriptor: number | undefined;
-  try {
-    descriptor = openSync(path, 'r');
+  const digestOf = (descriptor: number): string => {
     for (let left = size, count = 1; left > 0 && count > 0; left -= count) {
       count = readSync(descriptor, chunk, 0, Math.min(left, chunk.length), null);
       hash.update(chunk.subarray(0, count));
     }
     return shortDigest(hash.digest('hex'));
-  } catch (error) {
-    ignoreFailure(error);
-    return null;
-  } finally {
-    if (descriptor !== undefined) closeSync(descriptor);
-  }
+  };
+  return unlessFailing(() => withFileSync(path, 'r', digestOf));
 };

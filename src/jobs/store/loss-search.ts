@@ -17,7 +17,7 @@ import {
   type LostAttempts,
 } from '../../base/ports/store.ts';
 import { isFlockstepError, storeErrnoOf } from '../../base/errors/errors.ts';
-import { isExpectedFailure } from '../../base/errors/expected-failures.ts';
+import { isExpectedFailure, unlessExpectedFailure } from '../../base/errors/expected-failures.ts';
 import { outputLayout } from '../../base/records/output-layout.ts';
 import type { Result } from '../../base/records/result.ts';
 import { ResultRecords } from './records.ts';
@@ -124,15 +124,10 @@ class Search {
   }
 
   #isPlainlyWhole(attempt: Attempt): boolean {
-    try {
-      const key = attemptKey(attempt);
-      this.isConfirmed &&= !this.#cut.has(key);
-      return this.#whole.has(key) && this.#hasRecord(attempt);
-    } catch (error) {
-      // `#judge` meets the same error, and decides what it means.
-      if (isExpectedFailure(error)) return false;
-      throw error;
-    }
+    const key = attemptKey(attempt);
+    this.isConfirmed &&= !this.#cut.has(key);
+    // After a failure, `#judge` meets the same error and decides what it means.
+    return this.#whole.has(key) && unlessExpectedFailure(() => this.#hasRecord(attempt)) === true;
   }
 
   async #judge(attempt: Attempt): Promise<Found | null> {

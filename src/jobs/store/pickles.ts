@@ -44,16 +44,6 @@ export const readOutcomeFields = async (
 export const packedResultOf = (record: Result | null, output: string): string | undefined =>
   outcomeFieldsOf(record, output)?.pickle;
 
-/** The files in `python/` that hold the value of a call, or its exception. */
-export const resultPicklesOf = (
-  record: Result,
-  output: string,
-  fields = outcomeFieldsOf(record, output),
-): string[] => {
-  const name = pickleNameIn(fields?.pickle);
-  return name === undefined ? [] : [name];
-};
-
 /** '' if the file is whole. No record has its size, so all of it is read. */
 const pickleFault = (path: string): string => {
   const status = freshStatus(path);

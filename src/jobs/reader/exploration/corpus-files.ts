@@ -2,27 +2,14 @@
  * `verify --contents` for the inputs and reports that an exploration has kept. Each is in the store,
  * and has a copy in a flat directory, from which it can be restored, or the reverse.
  */
-import { hashFile } from '../../../host/fs/content.ts';
 import type { RealDirectory } from '../../../host/fs/directory.ts';
 import type { Finding } from '../../../base/records/inspection.ts';
 import type { KeptFiles } from '../../../runner/explore/audit.ts';
-import { storeError } from '../../../base/errors/errors.ts';
-import { isOfFileSystem } from '../../../base/errors/file-failure.ts';
 import { outputLayout } from '../../../base/records/output-layout.ts';
 import { shellWords } from '../../../base/strings/words.ts';
-import { IS_DAMAGED, IS_MISSING } from '../../store/damage.ts';
+import { faultOfContent } from '../../store/damage.ts';
 
 const NO_COPY = 'no run recreates it, so restore it from a backup';
-
-/** Throws if the file system has failed, because that says nothing about the file. */
-const faultOf = async (path: string, sha256: string): Promise<string | null> => {
-  const found = await hashFile(path, { maxBytes: Number.MAX_SAFE_INTEGER, follow: true });
-  if (found.kind === 'content') return found.sha256 === sha256 ? null : IS_DAMAGED;
-  if (found.kind === 'absent') return IS_MISSING;
-  const { text, errno } = found;
-  if (errno === undefined || !isOfFileSystem(errno)) return text;
-  throw storeError('read', path, Object.assign(new Error(text), { code: errno }));
-};
 
 /** Each finding has its remedy. */
 export const auditKeptFiles = async (
@@ -33,7 +20,7 @@ export const auditKeptFiles = async (
   for (const [sha256, copies] of kept) {
     const faults = new Map<string, string | null>();
     for (const path of [outputLayout.file(sha256), ...copies])
-      faults.set(path, await faultOf(output.hostPath(path), sha256));
+      faults.set(path, await faultOfContent(output.hostPath(path), sha256));
     const whole = [...faults.keys()].find((path) => faults.get(path) === null);
     for (const [path, fault] of faults) {
       if (fault === null) continue;
@@ -55,7 +42,8 @@ export const auditRetiredCopies = async (output: RealDirectory): Promise<Finding
   for (const folder of ['corpus', 'crashes', 'hangs'])
     for (const name of output.listFresh(folder) ?? []) {
       const path = `${folder}/${name}`;
-      const fault = /^[0-9a-f]{64}$/.test(name) ? await faultOf(output.hostPath(path), name) : null;
+      if (!/^[0-9a-f]{64}$/.test(name)) continue;
+      const fault = await faultOfContent(output.hostPath(path), name);
       if (fault !== null) findings.push({ path, text: `${fault}; ${NO_COPY}` });
     }
   return findings;

@@ -1,0 +1,23 @@
+/** Small operations on lists that the standard library of Node 20 lacks. */
+
+/** Like `Map.groupBy`. */
+export const groupBy = <T, Key>(values: Iterable<T>, keyOf: (value: T) => Key): Map<Key, T[]> => {
+  const groups = new Map<Key, T[]>();
+  for (const value of values) {
+    const key = keyOf(value);
+    const group = groups.get(key);
+    if (group === undefined) groups.set(key, [value]);
+    else group.push(value);
+  }
+  return groups;
+};
+
+/** A missing value counts as 0. */
+export const total = <Key extends string>(
+  rows: readonly Partial<Record<NoInfer<Key>, number>>[],
+  key: Key,
+): number => rows.reduce((sum, row) => sum + (row[key] ?? 0), 0);
+
+/** For a list with entries of the form `condition && value`. */
+export const compact = <T>(values: readonly (T | false)[]): T[] =>
+  values.filter((value): value is T => value !== false);
