@@ -11,12 +11,12 @@
 import { dirname } from 'node:path';
 import { FlockstepError, isFlockstepError } from '../../base/errors/errors.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
-import { auditShard, auditViews, mustBePublished, resultFault } from './rules/audit.ts';
+import { auditViews, resultFault, ShardAudit, type ShardFiles } from './rules/audit.ts';
 import type { Finding } from '../../base/records/inspection.ts';
 import { contentDigest } from '../../base/records/content.ts';
 import type { ItemState } from '../../base/records/items/item.ts';
 import { layout } from '../../base/records/layout.ts';
-import { shardOf, type ShardState } from '../../runner/ledger/rules/ledger.ts';
+import { shardOf, type ShardState, emptyShard } from '../../runner/ledger/rules/ledger.ts';
 import { highestNumber, segmentStart, snapshotNumber } from '../../base/records/segment.ts';
 import {
   REQUEST_RECORD_BYTES_MAX,
@@ -29,7 +29,6 @@ import {
   STORED_REQUEST,
   TRANSACTION,
   VIEW,
-  type Job,
   type View,
 } from '../../base/records/record-kinds.ts';
 import { RESULT, RESULT_BYTES_MAX, type Result } from '../../base/records/result.ts';
@@ -48,6 +47,7 @@ import { attemptKey, type Attempt } from '../store/short-keys.ts';
 import { isSelected } from '../../runner/ledger/rules/selection.ts';
 import { openAt } from '../../base/async/record-reader.ts';
 import { parentOf } from '../../base/strings/paths.ts';
+import { total } from '../../base/records/collections.ts';
 
 export type Readable = Pick<SharedDirectory, 'readFresh' | 'listFresh' | 'hostPath'>;
 
@@ -104,11 +104,7 @@ export const auditDirectory = ({ directory, output }: AuditSources): Audit => {
       'E_DIRECTORY',
       `${directory.hostPath(layout.views)} holds no view: nothing was ever started here`,
     );
-  const chain = auditViews(
-    latest,
-    (view) => openAt(directory, layout.view(view), VIEW),
-    layout.view,
-  );
+  const chain = auditViews(latest, (path) => openAt(directory, path, VIEW));
   const findings: Finding[] = [...chain.findings];
   const epoch = chain.views.get(latest)?.epoch ?? [...chain.views.values()].at(-1)?.epoch;
   if (epoch === undefined && findings.length === 0)
@@ -137,19 +133,17 @@ export const auditDirectory = ({ directory, output }: AuditSources): Audit => {
   findings.push(...(coverage?.findings ?? []));
   const kept = coverage?.contents.keys() ?? [];
   const results =
-    output === null
-      ? null
-      : resultsOf(output, { epoch, retired: chain.retired }, ledger.items, kept);
+    output && resultsOf(output, { epoch, retired: chain.retired }, ledger.states, kept);
   return {
     epoch,
     views: chain.views.size,
     evidence: evidence.records.length,
     verified: evidence.records.filter(({ verified }) => verified).length,
     ...proofFailuresOf(evidence),
-    transactions: ledger.transactions,
-    items: ledger.items.size,
+    transactions: total(ledger.states, 'number'),
+    items: ledger.states.reduce((sum, { items }) => sum + items.size, 0),
     ...(coverage === null ? {} : { coverage: coverage.entries, kept: coverage.contents }),
-    isSelected: (item) => ledger.items.isSelected(item),
+    isSelected: (item) => isSelectedIn(ledger.states, item),
     results: results?.count ?? null,
     findings: [
       ...findings.map((finding) => ({ root: 'dir' as const, ...finding })),
@@ -208,49 +202,30 @@ const evidenceMemberFindings = (
       : [{ path, text: `names other members than view ${view} has` }];
   });
 
-/** The items of all shards. */
-interface Items extends Iterable<readonly [string, ItemState]> {
-  readonly size: number;
-  /** The state that a published result with this token must fit. */
-  get(item: string, token?: number): ItemState | undefined;
-  retainedResult(item: string): ItemState | undefined;
-  isSelected(item: string): boolean;
-}
+type Shards = readonly ShardState[];
 
 /** The record of an earlier result stays in its place until the rerun of its item has ended. */
 const mayShowLastResult = ({ phase, retains }: ItemState): boolean =>
   retains === true || phase === 'pending' || phase === 'leased' || phase === 'committing';
 
-const itemsOf = (states: readonly ShardState[]): Items => ({
-  size: states.reduce((sum, { items }) => sum + items.size, 0),
-  get: (item, token) => {
-    const items = states[shardOf(item, states.length)]?.items;
-    const state = items?.get(item);
-    const last =
-      state !== undefined && mayShowLastResult(state) ? items?.lastResult(item) : undefined;
-    return last !== undefined && last.grants === token ? last : state;
-  },
-  retainedResult: (item) => states[shardOf(item, states.length)]?.items.retainedResult(item),
-  isSelected: (item) => {
-    const shard = states[shardOf(item, states.length)];
-    return isSelected(shard?.items.get(item) ?? {}, shard?.selection ?? 0);
-  },
-  *[Symbol.iterator]() {
-    for (const { items } of states) yield* items;
-  },
-});
+/** The state that a published result with this token must fit. */
+const stateFor = (states: Shards, item: string, token?: number): ItemState | undefined => {
+  const items = states[shardOf(item, states.length)]?.items;
+  const state = items?.get(item);
+  const last = state && mayShowLastResult(state) ? items?.lastResult(item) : undefined;
+  return last !== undefined && last.grants === token ? last : state;
+};
 
-interface LedgerAudit {
-  readonly items: Items;
-  readonly transactions: number;
-  readonly findings: readonly Finding[];
-}
+const isSelectedIn = (states: Shards, item: string): boolean => {
+  const shard = states[shardOf(item, states.length)];
+  return isSelected(shard?.items.get(item) ?? {}, shard?.selection ?? 0);
+};
 
 const ledgerOf = (
   directory: SharedDirectory,
   epoch: string,
   views: ReadonlyMap<number, View>,
-): LedgerAudit => {
+): { readonly states: Shards; readonly findings: readonly Finding[] } => {
   const findings: Finding[] = [];
   const states: ShardState[] = [];
   const path = layout.job(epoch);
@@ -260,28 +235,27 @@ const ledgerOf = (
     // A directory that only `qualify` has used has no job record.
     if (job !== null || shardNames.length > 0)
       findings.push({ path, text: job ?? 'is missing, though there is a ledger' });
-    return { items: itemsOf(states), transactions: 0, findings };
+    return { states, findings };
   }
   if (job.epoch !== epoch) findings.push({ path, text: `is of epoch ${job.epoch}` });
   for (const name of shardNames)
     if (!/^(0|[1-9][0-9]*)$/.test(name) || Number(name) >= job.shards)
       findings.push({ path: `${layout.ledger(epoch)}/${name}`, text: 'is not a shard of the job' });
   for (let shard = 0; shard < job.shards; shard++) {
-    const found = auditedShard(directory, { ...job, epoch }, { shard, views });
+    const empty = emptyShard(epoch, shard, job.shards, job.incarnation);
+    const found = auditedShard(directory, empty, views);
     findings.push(...found.findings);
     states.push(found.state);
   }
-  const transactions = states.reduce((sum, { number }) => sum + number, 0);
-  return { items: itemsOf(states), transactions, findings };
+  return { states, findings };
 };
 
 const auditedShard = (
   directory: SharedDirectory,
-  job: Job,
-  about: { readonly shard: number; readonly views: ReadonlyMap<number, View> },
-): ReturnType<typeof auditShard> => {
-  const { shard, views } = about;
-  const { epoch } = job;
+  empty: ShardState,
+  views: ReadonlyMap<number, View>,
+): Pick<ShardAudit, 'state' | 'findings'> => {
+  const { epoch, shard } = empty;
   const folder = layout.shard(epoch, shard);
   const foreign: Finding[] = [];
   const snapshots: number[] = [];
@@ -301,21 +275,14 @@ const auditedShard = (
     highest.set(segment, known);
     return known;
   };
-  const transactionPath = (segment: string, number: number): string =>
-    layout.transaction(epoch, { shard, segment }, number);
-  const audited = auditShard(
-    { job, shard },
-    {
-      snapshots: snapshots.toSorted((a, b) => a - b),
-      restore: (number) => restoredAt(directory, job, { shard, number }),
-      highest: (segment) => highest.get(segment) ?? highestIn(segment),
-      read: (segment, number) =>
-        openAt(directory, transactionPath(segment, number), TRANSACTION, TRANSACTION_BYTES_MAX),
-      snapshotPath: (number) => layout.snapshot(epoch, shard, number),
-      transactionPath,
-    },
-    views,
-  );
+  const files: ShardFiles = {
+    snapshots: snapshots.toSorted((a, b) => a - b),
+    restore: (number) => restoredAt(directory, empty, number),
+    highest: (segment) => highest.get(segment) ?? highestIn(segment),
+    read: (path) => openAt(directory, path, TRANSACTION, TRANSACTION_BYTES_MAX),
+  };
+  const audited = new ShardAudit(empty, files, views);
+  audited.walk();
   const named = new Set(audited.findings.map(({ path }) => path));
   // The audit of the log begins at a snapshot, but `results` also reads what lies before it.
   const older = damagedEndings(directory, { epoch, shard }).filter(({ path }) => !named.has(path));
@@ -324,11 +291,9 @@ const auditedShard = (
 
 const restoredAt = (
   directory: SharedDirectory,
-  job: Job,
-  about: { readonly shard: number; readonly number: number },
+  { epoch, shard, shards }: ShardState,
+  number: number,
 ): ShardState | string => {
-  const { shard, number } = about;
-  const { epoch, shards } = job;
   try {
     const bytes = directory.readFresh(layout.snapshot(epoch, shard, number), SNAPSHOT_BYTES_MAX);
     if (bytes === null) return 'is gone';
@@ -360,27 +325,26 @@ const existenceIn = (output: Output): Expected['exists'] => {
  */
 const resultsOf = (
   output: Output,
-  { epoch, retired }: { readonly epoch: string; readonly retired: ReadonlySet<string> },
-  items: Items,
+  { epoch, retired }: Pick<Expected, 'epoch' | 'retired'>,
+  states: Shards,
   kept: Iterable<string>,
 ): { readonly count: number; readonly findings: readonly ResultFinding[] } => {
   const findings: ResultFinding[] = [];
   const visible = new Set<string>();
   const exists = existenceIn(output);
-  const sizeOf: Expected['sizeOf'] = (sha256) => output.sizeOf?.(outputLayout.file(sha256));
   const pickles = new PickleAudit(dirname(output.hostPath(outputLayout.results)));
   const freed = readFreed(output);
   const isReplaced = (attempt: Attempt): boolean =>
-    !items.isSelected(attempt.item) && freed.replaced.has(attemptKey(attempt));
+    !isSelectedIn(states, attempt.item) && freed.replaced.has(attemptKey(attempt));
   const isFreed = (attempt: Attempt): boolean =>
     freed.files.has(attemptKey(attempt)) || isReplaced(attempt);
-  const stored = { exists, sizeOf, pickles, isFreed };
+  const known = { epoch, states, retired, output, exists, pickles, isFreed };
   for (const [item, { result, bytes, path }] of latestInTables(output, epoch)) {
     // This row is from an earlier attempt; the item has since ended without a result.
-    if (result.token < (items.get(item, result.token)?.grants ?? 0)) continue;
+    if (result.token < (stateFor(states, item, result.token)?.grants ?? 0)) continue;
     visible.add(item);
-    const known = { item, epoch, items, ...stored };
-    for (const text of faultsOf(result, bytes, known)) findings.push({ path, text, items: [item] });
+    for (const text of faultsOf(result, bytes, { ...known, item }))
+      findings.push({ path, text, items: [item] });
   }
   const folders = (output.listFresh(outputLayout.results) ?? []).filter(isOwnName);
   for (const folder of folders.filter((name) => !isTableName(name)))
@@ -393,23 +357,21 @@ const resultsOf = (
         findings.push({ path, text: 'is not a result' });
         continue;
       }
-      const found = resultFindings(output, path, { item, epoch, items, ...stored }, retired);
+      const found = resultFindings(path, { ...known, item });
       if (found !== null) visible.add(item);
       for (const finding of found ?? []) findings.push({ ...finding, items: [item] });
     }
   // The ledger alone holds the result of a command that has left nothing to publish.
   let inLedger = 0;
-  for (const [item, state] of items) {
-    pickles.noteItem(item, state);
-    const decided = items.retainedResult(item) ?? state;
-    if (decided.phase === 'done' && !mustBePublished(decided) && !visible.has(item)) inLedger += 1;
-    if (
-      mustBePublished(decided) &&
-      !visible.has(item) &&
-      !isReplaced({ epoch, item, token: decided.grants })
-    )
-      findings.push({ path: outputLayout.result(item), text: RECORD_IS_MISSING, items: [item] });
-  }
+  for (const { items } of states)
+    for (const [item, state] of items) {
+      pickles.noteItem(item, state);
+      const decided = items.retainedResult(item) ?? state;
+      if (decided.phase !== 'done' || visible.has(item)) continue;
+      if (decided.record === '') inLedger += 1;
+      else if (!isReplaced({ epoch, item, token: decided.grants }))
+        findings.push({ path: outputLayout.result(item), text: RECORD_IS_MISSING, items: [item] });
+    }
   for (const sha256 of kept)
     if (!exists(sha256))
       findings.push({
@@ -422,25 +384,22 @@ const resultsOf = (
 interface Expected {
   readonly item: string;
   readonly epoch: string;
-  readonly items: Items;
+  readonly states: Shards;
+  readonly retired: ReadonlySet<string>;
+  readonly output: Output;
   readonly exists: (sha256: string) => boolean;
-  readonly sizeOf: (sha256: string) => number | undefined;
   readonly pickles: PickleAudit;
   /** Whether `gc` has removed its files. */
   readonly isFreed: (attempt: Attempt) => boolean;
 }
 
 /** Null for the result of a retired job, which stays beside those of the next one. */
-const resultFindings = (
-  output: Readable,
-  path: string,
-  known: Expected,
-  retired: ReadonlySet<string>,
-): ResultFinding[] | null => {
+const resultFindings = (path: string, known: Expected): ResultFinding[] | null => {
+  const { output, retired, states, item } = known;
   const result = openAt(output, path, RESULT, RESULT_BYTES_MAX);
   if (result === null) return [];
   if (typeof result === 'string') {
-    if (known.items.get(known.item)?.phase !== 'committing') return [{ path, text: result }];
+    if (stateFor(states, item)?.phase !== 'committing') return [{ path, text: result }];
     const text = `${result}; no master has finished writing it, and the next run does that`;
     return [{ path, text, isUnfinished: true }];
   }
@@ -455,7 +414,7 @@ const resultFindings = (
 const faultsOf = (result: Result, bytes: Uint8Array | null, known: Expected): string[] => {
   known.pickles.noteResult(result);
   const sha256 = bytes === null ? '' : contentDigest(bytes);
-  const state = known.items.get(known.item, result.token);
+  const state = stateFor(known.states, known.item, result.token);
   const fault = resultFault(result, { item: known.item, state, sha256 });
   const streams = (['stdout', 'stderr'] as const).flatMap((name) => {
     const { file } = result[name];
@@ -464,7 +423,7 @@ const faultsOf = (result: Result, bytes: Uint8Array | null, known: Expected): st
   const damaged = [...result.files, ...streams].flatMap((file) => {
     const which = `its file ${JSON.stringify(file.name)} (${file.sha256})`;
     if (!known.exists(file.sha256)) return known.isFreed(result) ? [] : [`${which} is missing`];
-    const size = known.sizeOf(file.sha256) ?? file.bytes;
+    const size = known.output.sizeOf?.(outputLayout.file(file.sha256)) ?? file.bytes;
     return size === file.bytes ? [] : [`${which} has ${size} bytes instead of ${file.bytes}`];
   });
   return [...(fault === '' ? [] : [fault]), ...damaged];

@@ -6,12 +6,11 @@
  *
  * Not guaranteed: that consistent records are authentic, because no digest is keyed.
  */
-import type { Job, Transaction, View } from '../../../base/records/record-kinds.ts';
+import type { Transaction, View } from '../../../base/records/record-kinds.ts';
 import type { Result } from '../../../base/records/generated/result.ts';
 import { checkState } from '../../../runner/ledger/rules/invariants.ts';
 import {
   applyTransaction,
-  emptyShard,
   needsNoMember,
   type ShardState,
 } from '../../../runner/ledger/rules/ledger.ts';
@@ -20,15 +19,13 @@ import { difference } from '../../../runner/ledger/rules/snapshot.ts';
 import { transitionFault } from '../../../coordinator/members/rules/view-change.ts';
 import { isRetirement, viewFault } from '../../../coordinator/members/rules/view.ts';
 import type { Finding } from '../../../base/records/inspection.ts';
-
-/** Returns the record with a number, the reason why it is invalid, or null if it is absent. */
-export type Numbered<T> = (number: number) => T | string | null;
+import { layout } from '../../../base/records/layout.ts';
 
 /** Checks the views up to `latest`, from the first one after the last retirement. */
 export const auditViews = (
   latest: number,
-  read: Numbered<View>,
-  pathOf: (view: number) => string,
+  /** Returns the view, the reason why it is invalid, or null if it is absent. */
+  read: (path: string) => View | string | null,
 ): {
   readonly views: ReadonlyMap<number, View>;
   readonly retired: ReadonlySet<string>;
@@ -41,8 +38,9 @@ export const auditViews = (
   let prior: View | null = null;
   let first = 1;
   for (let number = 1; number <= latest; number++) {
-    const report = (text: string): void => void findings.push({ path: pathOf(number), text });
-    const view = read(number);
+    const path = layout.view(number);
+    const report = (text: string): void => void findings.push({ path, text });
+    const view = read(path);
     if (view === null || typeof view === 'string') {
       report(view ?? 'is missing, though a later view exists');
       prior = null;
@@ -103,13 +101,14 @@ export interface ShardFiles {
   readonly restore: (number: number) => ShardState | string;
   /** Highest transaction number in a segment; 0 if the segment is empty or missing. */
   readonly highest: (segment: string) => number;
-  readonly read: (segment: string, number: number) => Transaction | string | null;
-  readonly snapshotPath: (number: number) => string;
-  readonly transactionPath: (segment: string, number: number) => string;
+  readonly read: (path: string) => Transaction | string | null;
 }
 
-/** One pass over the log of a shard. */
-class ShardAudit {
+/**
+ * Replays what remains of a shard's log and compares each snapshot with the replayed state. Stops
+ * at the first invalid transaction, because later ones cannot be judged.
+ */
+export class ShardAudit {
   readonly findings: Finding[] = [];
   state: ShardState;
   private readonly files: ShardFiles;
@@ -125,12 +124,6 @@ class ShardAudit {
     this.findings.push({ path, text });
   }
 
-  /** Starts from the oldest snapshot if the first segment has been retired. */
-  begin(): void {
-    if (this.files.highest(this.state.segment) > 0) return;
-    this.skipToSnapshot(null);
-  }
-
   /**
    * Jumps to the next readable snapshot; returns false if there is none. Reports `fault` for the
    * skipped transactions, unless a later snapshot also covers them: they may then have been retired
@@ -139,7 +132,7 @@ class ShardAudit {
   private skipToSnapshot(fault: string | null): boolean {
     for (const number of this.files.snapshots) {
       if (number <= this.state.number) continue;
-      const path = this.files.snapshotPath(number);
+      const path = layout.snapshot(this.state.epoch, this.state.shard, number);
       const restored = this.files.restore(number);
       if (typeof restored === 'string') this.report(path, restored);
       else {
@@ -154,9 +147,8 @@ class ShardAudit {
 
   /** Applies the next transaction; returns false if the log cannot be followed any further. */
   private step(): boolean {
-    const { segment, number } = this.state;
-    const path = this.files.transactionPath(segment, number + 1);
-    const transaction = this.files.read(segment, number + 1);
+    const path = layout.transaction(this.state.epoch, this.state, this.state.number + 1);
+    const transaction = this.files.read(path);
     if (transaction === null || typeof transaction === 'string') {
       this.report(path, transaction ?? 'is missing, though a later transaction exists');
       return false;
@@ -174,40 +166,25 @@ class ShardAudit {
 
   /** A snapshot must equal the state that the transactions before it produce. */
   private compare(): void {
-    const { number } = this.state;
+    const { epoch, shard, number } = this.state;
     if (!this.files.snapshots.includes(number)) return;
     const restored = this.files.restore(number);
     const fault = typeof restored === 'string' ? restored : difference(this.state, restored);
-    if (fault !== null) this.report(this.files.snapshotPath(number), fault);
+    if (fault !== null) this.report(layout.snapshot(epoch, shard, number), fault);
   }
 
   walk(): void {
+    // The first segment may have been retired.
+    if (this.files.highest(this.state.segment) === 0) this.skipToSnapshot(null);
     do while (this.state.number < this.files.highest(this.state.segment)) if (!this.step()) return;
     while (
       this.skipToSnapshot('covers transactions that are missing, though no later one covers them')
     );
     const broken = checkState(this.state);
-    const { segment, number } = this.state;
-    if (broken !== null) this.report(this.files.transactionPath(segment, number), broken);
+    const { epoch, number } = this.state;
+    if (broken !== null) this.report(layout.transaction(epoch, this.state, number), broken);
   }
 }
-
-/**
- * Replays what remains of a shard's log and compares each snapshot with the replayed state. Stops
- * at the first invalid transaction, because later ones cannot be judged.
- */
-export const auditShard = (
-  about: { readonly job: Job; readonly shard: number },
-  files: ShardFiles,
-  views: ReadonlyMap<number, View>,
-): { readonly state: ShardState; readonly findings: readonly Finding[] } => {
-  const { job, shard } = about;
-  const state = emptyShard(job.epoch, shard, job.shards, job.incarnation);
-  const audit = new ShardAudit(state, files, views);
-  audit.begin();
-  audit.walk();
-  return audit;
-};
 
 /** How a published result contradicts the ledger's state of its item; '' if it does not. */
 export const resultFault = (
@@ -224,6 +201,3 @@ export const resultFault = (
     return `is of token ${result.token}, the ledger decided on ${state.grants}`;
   return '';
 };
-
-export const mustBePublished = ({ phase, record }: ItemState): boolean =>
-  phase === 'done' && record !== '';
