@@ -8,6 +8,7 @@ import type { Evidence, View } from '../../base/records/record-kinds.ts';
 import type { JobEvent, Machines } from './data.ts';
 import { hostsText } from './headline.ts';
 import type { Dated, JobRecords } from '../../jobs/reader/records.ts';
+import { compact } from '../../base/records/collections.ts';
 
 const viewEvents = (
   { views, losses }: JobRecords,
@@ -28,14 +29,11 @@ const viewEvents = (
             ...(cause.joined.length === 0 ? [] : [`${names(cause.joined)} joined`]),
             ...(cause.left.length === 0 ? [] : [`${names(cause.left)} left`]),
           ];
-    const gone = [
-      ...(cause.evicted.length === 0 ? [] : [`${names(cause.evicted)} lost`]),
-      ...(items === 0
-        ? []
-        : [
-            `${plural(items, 'item')} leased on ${hostsText(lost.map(([who]) => hostOf(who)))} ran again`,
-          ]),
-    ];
+    const gone = compact([
+      cause.evicted.length !== 0 && `${names(cause.evicted)} lost`,
+      items !== 0 &&
+        `${plural(items, 'item')} leased on ${hostsText(lost.map(([who]) => hostOf(who)))} ran again`,
+    ]);
     return [
       ...(parts.length === 0 ? [] : [{ at, kind: 'view', text: parts.join(', ') } as const]),
       ...(gone.length === 0 ? [] : [{ at, kind: 'loss', text: gone.join(', ') } as const]),

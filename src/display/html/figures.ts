@@ -37,12 +37,9 @@ export const spansOf = ({ items, retried }: ReportData): Span[] => {
 /** A gap of this length in which nothing ran counts as a pause, such as that between two runs. */
 const PAUSE_MS = 60_000;
 
-export interface Totals {
-  readonly done: number;
-  readonly failed: number;
-  readonly running: number;
-  readonly waiting: number;
-  readonly earlier: number;
+export type StatusCounts = Record<'done' | 'failed' | 'running' | 'waiting' | 'earlier', number>;
+
+export interface Totals extends StatusCounts {
   /** From the first start to the last end, or to the time of the report if the job is running. */
   readonly wallMs: number;
   readonly pausedMs: number;
@@ -50,8 +47,6 @@ export interface Totals {
   /** Mean number of concurrent commands, excluding pauses. */
   readonly atOnce: number;
 }
-
-export type StatusCounts = Pick<Totals, 'done' | 'failed' | 'running' | 'waiting' | 'earlier'>;
 
 export const statusCounts = (letters: string): StatusCounts => {
   const count = { d: 0, f: 0, r: 0, w: 0, e: 0 };
@@ -165,7 +160,6 @@ export interface Times {
   readonly medianMs: number;
   readonly p90Ms: number;
   readonly p99Ms: number;
-  readonly maxMs: number;
   /** A histogram; `fromMs` is inclusive and `toMs` exclusive. */
   readonly bins: readonly {
     readonly fromMs: number;
@@ -242,7 +236,6 @@ export const timesOf = ({ items }: ReportData): Times => {
     medianMs: at(0.5),
     p90Ms: at(0.9),
     p99Ms: at(0.99),
-    maxMs: at(1),
     bins,
     slowest: slowest.slice(0, SLOWEST).map(({ item }) => item),
   };

@@ -9,12 +9,6 @@ import { statusCounts } from './figures.ts';
 import { headlineOf } from './headline.ts';
 import { jsonParts, type Packed } from './packed-list.ts';
 
-/** Placeholders in the built page. */
-const PLACES = {
-  headline: '<!-- headline -->',
-  data: '<!-- data -->',
-  bugs: '<!-- bugs -->',
-} as const;
 const GENERATOR = '<meta name="generator" content="flockstep report" />';
 
 export const isReportPage = (beginning: string): boolean => beginning.includes(GENERATOR);
@@ -36,10 +30,7 @@ export const pageOf = async (
   const packed = (await gzipped(jsonParts(data))).toString('base64');
   // The headline needs no escaping: it has only fixed words and numbers.
   return page
-    .split(PLACES.headline)
-    .join(headline)
-    .split(PLACES.data)
-    .join(packed)
-    .split(PLACES.bugs)
-    .join(sections);
+    .replaceAll('<!-- headline -->', () => headline)
+    .replaceAll('<!-- data -->', () => packed)
+    .replaceAll('<!-- bugs -->', () => sections);
 };

@@ -56,12 +56,8 @@ export class Selection {
     this.data = data;
   }
 
-  /** Builds the search index. Sorting waits for a click, because it would block the opening page. */
-  prepare(): void {
-    this.searched();
-  }
-
-  private searched(): readonly string[] {
+  /** Built on first use. Sorting waits for a click, because it would block the opening page. */
+  searchIndex(): readonly string[] {
     const { items, lines, hosts, outcomes, parameters } = this.data;
     this.texts ??= items.names.map((name, index) => {
       const line = lines[items.line[index] ?? -1] ?? '';
@@ -132,7 +128,7 @@ export class Selection {
       .filter((word) => word !== '');
     const { status, cause, host } = filter;
     if (words.length === 0 && status === '' && cause === null && host === null) return all;
-    const texts = words.length === 0 ? [] : this.searched();
+    const texts = words.length === 0 ? [] : this.searchIndex();
     return all.filter(
       (item) =>
         (status === '' || items.status[item] === status) &&

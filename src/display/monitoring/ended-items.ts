@@ -25,6 +25,8 @@ import type { MasterEvent } from '../../coordinator/members/events.ts';
 import { createMarkers, type MasterId, type OutputFlag } from './output-gaps.ts';
 import { lineIn, shellLine } from '../../base/template/expansion.ts';
 import { hasRawBytes } from '../../base/strings/bytes.ts';
+import type { JobDirectories } from './notify.ts';
+import { compact } from '../../base/records/collections.ts';
 
 export interface OutputWishes {
   readonly print: boolean;
@@ -36,10 +38,8 @@ export interface OutputWishes {
 /** A tab would begin another column of the job log, and for many readers a return another line. */
 const needsEscapes = (word: string): boolean => /[\t\r]/.test(word) || hasRawBytes(word);
 
-export const flagsOf = ({ print, joblog }: OutputWishes): OutputFlag[] => [
-  ...(print ? (['print'] as const) : []),
-  ...(joblog === null ? [] : (['joblog'] as const)),
-];
+export const flagsOf = ({ print, joblog }: OutputWishes): OutputFlag[] =>
+  compact<OutputFlag>([print && 'print', joblog !== null && 'joblog']);
 
 export type EndedCommand = Extract<MasterMessage, { kind: 'ended' }>;
 type Stream = EndedCommand['stdout'];
@@ -73,8 +73,7 @@ interface Receiver {
 
 export class EndedItems implements AttemptListener {
   private readonly wishes: OutputWishes;
-  private readonly output: string;
-  private readonly dir: string;
+  private readonly dirs: JobDirectories;
   private readonly receiver: Receiver;
   private readonly host = hostname().slice(0, 128);
   private master: MasterId | null = null;
@@ -83,14 +82,9 @@ export class EndedItems implements AttemptListener {
   private readonly ended = new Map<string, Ended>();
   private hasSkipped = false;
 
-  constructor(
-    wishes: OutputWishes,
-    { output, dir }: { readonly output: string; readonly dir: string },
-    receiver: Receiver,
-  ) {
+  constructor(wishes: OutputWishes, dirs: JobDirectories, receiver: Receiver) {
     this.wishes = wishes;
-    this.output = output;
-    this.dir = dir;
+    this.dirs = dirs;
     this.receiver = receiver;
   }
 
@@ -100,7 +94,7 @@ export class EndedItems implements AttemptListener {
     this.ended.clear();
     this.hasSkipped = false;
     this.master = master;
-    this.beginning = createMarkers(this.dir, master, flagsOf(this.wishes)).then(() =>
+    this.beginning = createMarkers(this.dirs.dir, master, flagsOf(this.wishes)).then(() =>
       this.receiver.onMessage({ schema: 'flockstep-told-v1', kind: 'began', ...master }),
     );
     return this.beginning;
@@ -150,7 +144,7 @@ export class EndedItems implements AttemptListener {
     const kept = result.spooled?.[stream] ?? null;
     if (!this.wishes.print) return { bytes, base64: '', file: null };
     if (kept === null || assignment.spool === undefined) return { bytes, base64, file: null };
-    const { output } = this;
+    const { output } = this.dirs;
     const published = join(output, outputLayout.file(sha256));
     if (kept === bytes && existsSync(published))
       return { bytes, base64: '', file: { path: published, bytes, isOwn: false } };

@@ -9,6 +9,7 @@ import { FlockstepError, storeError } from '../../base/errors/errors.ts';
 import { replaceFile } from '../../host/fs/user-files.ts';
 import type { JobProgress } from '../../jobs/reader/state.ts';
 import { metricsText, NO_FIGURES, type Figures } from '../text/metrics.ts';
+import { total } from '../../base/records/collections.ts';
 
 const WRITE_MS_MIN = 4_000;
 const RECENT_MS = 60_000;
@@ -36,13 +37,11 @@ const mergeRenewals = (all: readonly Figures[]): Figures['renewals'] => {
 const mergeCounters = (all: readonly Figures[]): Pick<Figures, 'renewals' | 'calls'> => {
   const renewals = mergeRenewals(all);
   const calls = all.flatMap((figures) => figures.calls ?? []);
-  const sum = (key: keyof (typeof calls)[number]): number =>
-    calls.reduce((total, each) => total + each[key], 0);
   const sums = {
-    resent: sum('resent'),
-    replayed: sum('replayed'),
-    cachedBytes: sum('cachedBytes'),
-    cachedBytesMax: sum('cachedBytesMax'),
+    resent: total(calls, 'resent'),
+    replayed: total(calls, 'replayed'),
+    cachedBytes: total(calls, 'cachedBytes'),
+    cachedBytesMax: total(calls, 'cachedBytesMax'),
   };
   return { ...(renewals && { renewals }), ...(calls.length > 0 && { calls: sums }) };
 };
@@ -55,8 +54,6 @@ export const mergeFigures = (all: readonly Figures[]): Figures => {
   const known = (figures: Figures): number => ended(figures) + figures.pending + figures.running;
   const [latest] = all.toSorted((a, b) => ended(b) - ended(a) || known(b) - known(a));
   if (latest === undefined) return NO_FIGURES;
-  const sum = (key: 'workers' | 'busy' | 'failures' | 'commandMs'): number =>
-    all.reduce((total, figures) => total + figures[key], 0);
   const judged = ({ campaign }: Figures): number => {
     if (campaign === undefined) return -1;
     const { kept, imported, discarded, crashes, hangs } = campaign;
@@ -68,10 +65,10 @@ export const mergeFigures = (all: readonly Figures[]): Figures => {
     ...mergeCounters(all),
     ...(campaign === undefined ? {} : { campaign }),
     rank: Math.min(...all.map(({ rank }) => rank)),
-    workers: sum('workers'),
-    busy: sum('busy'),
-    failures: sum('failures'),
-    commandMs: sum('commandMs'),
+    workers: total(all, 'workers'),
+    busy: total(all, 'busy'),
+    failures: total(all, 'failures'),
+    commandMs: total(all, 'commandMs'),
     provedAt: Math.max(0, ...all.map(({ provedAt }) => provedAt)),
   };
 };

@@ -15,7 +15,7 @@ import { bugCountOf, shownTitle } from '../text/campaign.ts';
 import { lastLine } from '../../base/strings/error-text.ts';
 import { exactEnvironment } from '../../host/process/raw-bytes.ts';
 
-interface JobDirectories {
+export interface JobDirectories {
   readonly output: string;
   readonly dir: string;
 }

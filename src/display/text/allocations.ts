@@ -58,7 +58,7 @@ export const stuckText = (allocations: Allocations): string => {
 };
 
 /** The status of a submitted job before its first master has arrived. */
-const STATUS_BEFORE_JOB: Status = {
+export const statusBeforeJob = (isPaused: boolean): Status => ({
   schema: 'flockstep-status-v1',
   exitCode: 1,
   state: 'resumable',
@@ -71,10 +71,8 @@ const STATUS_BEFORE_JOB: Status = {
   incomplete: true,
   proof: null,
   abort: null,
-};
-
-export const statusBeforeJob = (isPaused: boolean): Status =>
-  isPaused ? { ...STATUS_BEFORE_JOB, paused: true } : STATUS_BEFORE_JOB;
+  ...(isPaused && { paused: true }),
+});
 
 export const statusWithAllocations = (status: Status, allocations: Allocations | null): Status => {
   if (allocations === null) return status;

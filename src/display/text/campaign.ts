@@ -2,6 +2,7 @@
 import type { Campaign, NewBugs } from '../../base/records/exploration/entry.ts';
 import type { Status } from '../../base/records/generated/status.ts';
 import { duration, plural, printable, shellWords } from '../../base/strings/words.ts';
+import { compact } from '../../base/records/collections.ts';
 
 /** A title may hold the whole name of a C++ template. */
 const TITLE_CHARACTERS_MAX = 160;
@@ -35,16 +36,12 @@ export const findingsText = (campaign: Campaign): string => {
 };
 
 /** What the limits on findings have discarded. */
-export const limitTexts = ({ discardedFindings = 0, unexamined = 0 }: Campaign): string[] => [
-  ...(discardedFindings === 0
-    ? []
-    : [
-        `${plural(discardedFindings, 'finding')} not kept: a known path, or a bug with enough inputs`,
-      ]),
-  ...(unexamined === 0
-    ? []
-    : [`${crashesText(unexamined)} not examined: the same edges as a frequent bug`]),
-];
+export const limitTexts = ({ discardedFindings = 0, unexamined = 0 }: Campaign): string[] =>
+  compact([
+    discardedFindings !== 0 &&
+      `${plural(discardedFindings, 'finding')} not kept: a known path, or a bug with enough inputs`,
+    unexamined !== 0 && `${crashesText(unexamined)} not examined: the same edges as a frequent bug`,
+  ]);
 
 /** `place` holds the arguments that name the job. */
 export const findingsHint = (
@@ -71,21 +68,20 @@ const fuzzersLine = ({ instances, active, executions }: NonNullable<Status['fuzz
   `fuzz   ${active} of ${plural(instances, 'fuzzer')} running, ${plural(executions, 'execution')}`;
 
 /** Each line has a label of seven columns. */
-export const campaignLines = (campaign: Campaign, fuzzers?: Status['fuzzers']): string[] => {
+export const campaignLines = (campaign?: Campaign, fuzzers?: Status['fuzzers']): string[] => {
+  if (campaign === undefined) return [];
   const { edges, kept, discarded, imported, newestBug, secondsSinceNewEdge: seconds } = campaign;
   const last = seconds === undefined ? '' : `, the last new one ${duration(seconds)} ago`;
   const imports = imported === 0 ? '' : `; ${plural(imported, 'import')}`;
-  return [
+  return compact([
     `edges  ${edges}${last}`,
     `kept   ${kept} ${kept === 1 ? 'child' : 'children'}, ${discarded} discarded${imports}`,
     `found  ${findingsText(campaign)}`,
     ...limitTexts(campaign).map((text) => `       ${text}`),
     // Once all bugs are fixed, a title would read as if one were left.
-    ...(newestBug === undefined || campaign.bugs === 0
-      ? []
-      : [`newest ${shownTitle(newestBug.title)}`]),
-    ...(fuzzers === undefined ? [] : [fuzzersLine(fuzzers)]),
-  ];
+    newestBug !== undefined && campaign.bugs !== 0 && `newest ${shownTitle(newestBug.title)}`,
+    fuzzers !== undefined && fuzzersLine(fuzzers),
+  ]);
 };
 
 /** Names the likely mistake if executions have run and the figures show nothing. */

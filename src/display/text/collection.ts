@@ -1,6 +1,7 @@
 /** The text of `gc`. */
 import type { Collection } from '../../base/records/generated/collection.ts';
 import { plural, sizeText } from '../../base/strings/words.ts';
+import { abridged } from './format.ts';
 
 const ACTIONS_SHOWN = 50;
 
@@ -51,11 +52,10 @@ export const collectionText = (record: Collection): string => {
   const planned =
     things === 0 ? 'nothing to remove' : `${plural(things, 'thing')} to do; pass --yes to proceed`;
   const head = `flockstep: ${dryRun ? planned : `removed ${plural(removed, 'name')}`}`;
-  const more = actions.length - ACTIONS_SHOWN;
+  const steps = actions.map(({ kind, path }) => `${verb}${kind} ${path}`);
   return [
     `${head}${live > 0 ? ` (${plural(live, 'live master')}: nothing of theirs is touched)` : ''}`,
-    ...actions.slice(0, ACTIONS_SHOWN).map(({ kind, path }) => `  ${verb}${kind} ${path}`),
-    ...(more > 0 ? [`  and ${more} more`] : []),
+    ...abridged(steps, ACTIONS_SHOWN).map((line) => `  ${line}`),
     ...freed,
     ...failures.map(({ path, text }) => `  cannot remove ${path}: ${text}`),
     ...(record.budgetEnded ? ['  the limit was reached; repeat the command to continue'] : []),

@@ -61,9 +61,8 @@ const mountOf = (mount: MountOf | null): Doctor['mount'] => {
 /** Keeps the first diagnosis of each code, and sorts the most severe first. */
 const distinct = (diagnoses: readonly Diagnosis[], lock: LockKind | null): Doctor['findings'] => {
   const order: readonly Severity[] = ['unusable', 'unfit', 'remark', 'note'];
-  const seen = new Map(diagnoses.toReversed().map((diagnosis) => [diagnosis.code, diagnosis]));
   return diagnoses
-    .filter((diagnosis) => seen.get(diagnosis.code) === diagnosis)
+    .filter(({ code }, at) => diagnoses.findIndex((first) => first.code === code) === at)
     .map(({ code, detail }) => ({
       code,
       ...DIAGNOSES[code],

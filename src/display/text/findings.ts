@@ -9,8 +9,10 @@ import {
 } from '../../base/records/exploration/bugs.ts';
 import type { Campaign } from '../../base/records/exploration/entry.ts';
 import type { Findings } from '../../base/records/generated/findings.ts';
-import { plural, printable, shellWords, sizeText } from '../../base/strings/words.ts';
+import { plural, printable, shellWords, sizeText, fewNames } from '../../base/strings/words.ts';
 import { crashesText } from './campaign.ts';
+import { groupBy, compact } from '../../base/records/collections.ts';
+import { aligned } from './format.ts';
 
 export type ListedBug = Findings['bugs'][number];
 
@@ -26,7 +28,6 @@ export interface FindingsView {
 }
 
 const ID_CHARACTERS_MIN = 8;
-const IDS_NAMED = 3;
 
 export const idCharactersOf = (ids: readonly string[]): number => {
   let count = ID_CHARACTERS_MIN;
@@ -72,8 +73,7 @@ const otherLinesText = ({ type, lines, frames: [top] }: ListedBug): string => {
 /** The title comes last and is never cut, because it ends with the line number. */
 const tableLines = (bugs: readonly ListedBug[], view: FindingsView): string[] => {
   const head = ['id', 'state', 'count', 'first seen', 'smallest', 'bug'];
-  const byTitle = new Map<string, ListedBug[]>(bugs.map((bug) => [titleOf(bug), []]));
-  for (const bug of bugs) byTitle.get(titleOf(bug))?.push(bug);
+  const byTitle = groupBy(bugs, titleOf);
   const rows = bugs.map((bug) => [
     bug.id.slice(0, view.idCharacters),
     stateText(bug),
@@ -84,25 +84,16 @@ const tableLines = (bugs: readonly ListedBug[], view: FindingsView): string[] =>
       otherLinesText(bug) +
       movedText(bug, view),
   ]);
-  const widths = head.map((name, at) =>
-    rows.reduce((most, row) => Math.max(most, row[at]?.length ?? 0), name.length),
-  );
-  const padded = (cell: string, at: number): string => cell.padEnd(widths[at] ?? 0);
-  return [head, ...rows].map((row) => row.map(padded).join('  ').trimEnd());
+  return aligned([head, ...rows]);
 };
 
-const limitLines = ({ discardedFindings, unexamined }: Findings): string[] => [
-  ...(discardedFindings === 0
-    ? []
-    : [
-        `not kept:   ${plural(discardedFindings, 'input')} of these, with a known path or beyond a limit`,
-      ]),
-  ...(unexamined === 0
-    ? []
-    : [
-        `unexamined: ${plural(unexamined, 'input')} that crashed with the same edges as a frequent bug`,
-      ]),
-];
+const limitLines = ({ discardedFindings, unexamined }: Findings): string[] =>
+  compact([
+    discardedFindings !== 0 &&
+      `not kept:   ${plural(discardedFindings, 'input')} of these, with a known path or beyond a limit`,
+    unexamined !== 0 &&
+      `unexamined: ${plural(unexamined, 'input')} that crashed with the same edges as a frequent bug`,
+  ]);
 
 const countLines = (bugs: readonly ListedBug[], { totals }: FindingsView): string[] => {
   const { crashes, hangs } = totals;
@@ -116,8 +107,7 @@ const countLines = (bugs: readonly ListedBug[], { totals }: FindingsView): strin
 const hintLines = (bugs: readonly ListedBug[], { idCharacters }: FindingsView): string[] =>
   [...new Set(bugs.flatMap(({ hint }) => hint ?? []))].map((hint) => {
     const ids = bugs.filter((bug) => bug.hint === hint).map(({ id }) => id.slice(0, idCharacters));
-    const more = ids.length > IDS_NAMED ? ` and ${ids.length - IDS_NAMED} more` : '';
-    return `hint:       ${ids.slice(0, IDS_NAMED).join(', ')}${more}: ${hint}`;
+    return `hint:       ${fewNames(ids)}: ${hint}`;
   });
 
 const placeLines = (groups: readonly ListedBug[][], { idCharacters }: FindingsView): string[] =>
@@ -158,22 +148,21 @@ export const detailText = (bug: ListedBug, view: FindingsView): string => {
   const since = fixedAt === null ? '' : ` since ${view.momentText(fixedAt)}`;
   const seen = `${plural(bug.count, 'time')}, first ${view.momentText(bug.foundAt)}`;
   const shrink = command(view, id.slice(0, view.idCharacters), '--minimize');
-  return textOf([
+  const lines = compact([
     `${id}: ${titleOf(bug)}`,
     ...bug.frames.map(frameLine),
     ...reportLines(bug.reportText),
     '',
     `state:      ${stateText(bug)}${since}${movedText(bug, view)}`,
     `seen:       ${seen}; ${plural(bug.kept, 'input')} kept`,
-    ...(otherLinesText(bug) !== ''
-      ? [`lines:      ${bug.lines.join(', ')}; each may be a separate bug`]
-      : []),
-    ...(bug.hint === undefined ? [] : [`hint:       ${bug.hint}`]),
+    otherLinesText(bug) !== '' && `lines:      ${bug.lines.join(', ')}; each may be a separate bug`,
+    bug.hint !== undefined && `hint:       ${bug.hint}`,
     `report:     ${report ?? 'none'}`,
     `input:      ${bug.input} (${sizeText(bug.bytes)})`,
     `reproduce:  ${bug.command ?? 'run your target on that input; the job does not record its command'}`,
-    ...(state === 'open' && !isMinimized && view.canMinimize ? [`minimise:   ${shrink}`] : []),
+    state === 'open' && !isMinimized && view.canMinimize && `minimise:   ${shrink}`,
   ]);
+  return textOf(lines);
 };
 
 /** One line about a bug on which --minimize has worked. */

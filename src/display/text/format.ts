@@ -28,6 +28,23 @@ export const wrap = (text: string, width: number): string[] => {
   return lines;
 };
 
+/** The first `max` entries, then the number of any others. */
+export const abridged = (entries: readonly string[], max: number): readonly string[] =>
+  entries.length > max ? [...entries.slice(0, max), `and ${entries.length - max} more`] : entries;
+
+/** Pads the cells of each column to one width. */
+export const aligned = (
+  rows: readonly (readonly string[])[],
+  isNumber?: (column: number) => boolean,
+): string[] => {
+  const widths = (rows[0] ?? []).map((_, at) =>
+    rows.reduce((most, row) => Math.max(most, row[at]?.length ?? 0), 0),
+  );
+  const padded = (cell: string, at: number): string =>
+    isNumber?.(at) === true ? cell.padStart(widths[at] ?? 0) : cell.padEnd(widths[at] ?? 0);
+  return rows.map((row) => row.map(padded).join('  ').trimEnd());
+};
+
 /** Follows the conventions of NO_COLOR and FORCE_COLOR. By default only a terminal gets colour. */
 export const wantsColour = (environment: Environment, isTTY: boolean): boolean => {
   if ((environment['NO_COLOR'] ?? '') !== '') return false;

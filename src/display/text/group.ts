@@ -5,6 +5,7 @@ import type { Status } from '../../base/records/generated/status.ts';
 import { isRound } from '../../base/records/member-state.ts';
 import type { Group, Member, Wait } from '../../jobs/reader/rules/group.ts';
 import { roughly } from './job-tables.ts';
+import { groupBy } from '../../base/records/collections.ts';
 
 const NAMES_SHOWN = 6;
 const SENTENCES_MAX = 6;
@@ -102,12 +103,10 @@ class Explanation {
 
   /** Tells of the largest set of members that do the same. Members that wait come first. */
   private tellAlike(): string {
-    const sets = new Map<string, Member[]>();
-    for (const member of this.remaining) {
+    const sets = groupBy(this.remaining, (member) => {
       const wait = mainWaitOf(member);
-      const key = `${member.state} ${wait === undefined ? '' : objectOf(wait)}`;
-      sets.set(key, [...(sets.get(key) ?? []), member]);
-    }
+      return `${member.state} ${wait === undefined ? '' : objectOf(wait)}`;
+    });
     const weightOf = ([first, ...others]: readonly Member[]): number => {
       const wait = first && mainWaitOf(first);
       return wait === undefined ? 0 : others.length + (wait.type === 'collective' ? 1.5 : 1);

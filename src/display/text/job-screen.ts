@@ -51,13 +51,11 @@ export interface JobScreen {
 const hostKey = ({ host }: HostRow): string => `host ${host}`;
 const failureKey = ({ item, host }: Failure): string => `item ${item} ${host}`;
 
+const hostsOf = (status: Status): HostRow[] =>
+  status.state === 'running' && !isGroupWithoutItems(status) ? hostRows(status.masters) : [];
+
 const busyHosts = ({ status, sort }: Pick<JobScreen, 'status' | 'sort'>): HostRow[] =>
-  status.state === 'running' && !isGroupWithoutItems(status)
-    ? sorted(
-        hostRows(status.masters).filter((row) => !isIdle(row)),
-        sort,
-      )
-    : [];
+  sorted(hostsOf(status), sort).filter((row) => !isIdle(row));
 
 const newestFailures = ({ failures = [] }: Status): Failure[] => failures.toReversed();
 
@@ -159,11 +157,8 @@ const clipped = (lines: readonly Line[], { columns, rows }: Size): Line[] =>
 
 /** Pads `middle` so that `last` is on the bottom line. */
 const filled = (middle: readonly Line[], last: string, size: Size): Line[] => {
-  const kept = middle.slice(0, Math.max(0, size.rows - 1));
-  const blank = Array.from({ length: Math.max(0, size.rows - 1 - kept.length) }, () => ({
-    text: '',
-  }));
-  return clipped([...kept, ...blank, { text: last, how: 'yellow' }], size);
+  const kept = Array.from({ length: size.rows - 1 }, (_, row) => middle[row] ?? { text: '' });
+  return clipped([...kept, { text: last, how: 'yellow' }], size);
 };
 
 /** If the headline is too wide, its advice goes on a second line. */
@@ -193,16 +188,13 @@ export const jobLines = (screen: JobScreen, size: Size): Line[] => {
   const { columns, rows } = size;
   const hosts = busyHosts(screen);
   const hasItems = !isGroupWithoutItems(status);
-  const idle =
-    status.state === 'running' && hasItems ? hostRows(status.masters).filter(isIdle) : [];
+  const idle = hostsOf(status).filter(isIdle);
   const failures = newestFailures(status);
   const top: Line[] = [
     ...headLines(status, columns),
     ...(hasItems ? [{ text: progressLine(status), how: 'green' as const }] : []),
     ...groupLines(status, rows),
-    ...(status.campaign ? campaignLines(status.campaign, status.fuzzers) : []).map((text) => ({
-      text,
-    })),
+    ...campaignLines(status.campaign, status.fuzzers).map((text) => ({ text })),
     ...endLines(screen),
     ...absentLines(status)
       .slice(0, ABSENT_LINES_MAX)

@@ -3,6 +3,7 @@ import type { Status } from '../../base/records/generated/status.ts';
 import { compareNames } from '../../base/strings/name-order.ts';
 import { fit, widthOf } from '../../base/strings/columns.ts';
 import { plural } from '../../base/strings/words.ts';
+import { groupBy, total } from '../../base/records/collections.ts';
 
 export type Master = Status['masters'][number];
 export type Failure = NonNullable<Status['failures']>[number];
@@ -22,30 +23,22 @@ export interface HostRow {
   readonly slowest: NonNullable<Master['slowest']> | null;
 }
 
-const slower = (a: HostRow['slowest'], b: HostRow['slowest']): HostRow['slowest'] =>
-  a === null || (b !== null && b.seconds > a.seconds) ? b : a;
-
-export const hostRows = (masters: readonly Master[]): HostRow[] => {
-  const rows = new Map<string, HostRow>();
-  for (const master of masters) {
-    const { host, alive, workers = 0, busy = 0, done = 0, failed = 0 } = master;
-    const { silentSeconds = 0, slowest = null } = master;
-    const before = rows.get(host);
-    const isSilent = !alive && master.lifecycle !== 'left';
-    rows.set(host, {
+export const hostRows = (masters: readonly Master[]): HostRow[] =>
+  [...groupBy(masters, ({ host }) => host)].map(([host, all]) => {
+    const live = all.filter(({ alive }) => alive);
+    const running = live.flatMap(({ slowest }) => slowest ?? []);
+    return {
       host,
-      masters: (before?.masters ?? 0) + 1,
-      silent: (before?.silent ?? 0) + (isSilent ? 1 : 0),
-      workers: (before?.workers ?? 0) + workers,
-      busy: (before?.busy ?? 0) + (alive ? busy : 0),
-      done: (before?.done ?? 0) + done,
-      failed: (before?.failed ?? 0) + failed,
-      seenSeconds: Math.max(before?.seenSeconds ?? 0, silentSeconds),
-      slowest: slower(before?.slowest ?? null, alive ? slowest : null),
-    });
-  }
-  return [...rows.values()];
-};
+      masters: all.length,
+      silent: all.filter(({ alive, lifecycle }) => !alive && lifecycle !== 'left').length,
+      workers: total(all, 'workers'),
+      busy: total(live, 'busy'),
+      done: total(all, 'done'),
+      failed: total(all, 'failed'),
+      seenSeconds: Math.max(...all.map(({ silentSeconds = 0 }) => silentSeconds)),
+      slowest: running.toSorted((a, b) => b.seconds - a.seconds)[0] ?? null,
+    };
+  });
 
 export const isIdle = ({ busy, silent }: HostRow): boolean => busy === 0 && silent === 0;
 
@@ -138,7 +131,7 @@ const textsOf = (row: HostRow): HostTexts => {
 
 /** Lists all idle hosts on one line. */
 export const idleLine = (rows: readonly HostRow[], columns: number): string => {
-  const workers = rows.reduce((sum, row) => sum + row.workers, 0);
+  const workers = total(rows, 'workers');
   // A master that has just joined has not reported its workers yet.
   const having = workers === 0 ? '' : ` with ${plural(workers, 'worker')}`;
   const head = `idle: ${plural(rows.length, 'host')}${having}: `;

@@ -196,8 +196,8 @@ export class Progress {
   readonly #options: ProgressOptions;
   readonly #startedMs: number;
   #isRoot = false;
-  #drawnMs = -Infinity;
-  #drawn: string | null = null;
+  #drawnMs: number;
+  #isDrawn = false;
   #latest: Counters | null = null;
   /** The counts of the last line of `lines` mode, without its times. */
   #printedCounts: string | null = null;
@@ -215,6 +215,8 @@ export class Progress {
   constructor(options: ProgressOptions) {
     this.#options = options;
     this.#startedMs = options.now();
+    // In `lines` mode the first line waits one interval, so that a short run prints none.
+    this.#drawnMs = options.mode === 'lines' ? this.#startedMs : -Infinity;
   }
 
   onEvent(event: MasterEvent): void {
@@ -231,11 +233,10 @@ export class Progress {
     }
     if (event.kind === 'joined') {
       clearTimeout(this.#waiting);
-      this.#isRoot = event.rank === 0;
       this.#isResumed = event.resumed;
     }
     if (event.kind === 'imported') this.#hasImported = true;
-    if (event.kind === 'view') this.#isRoot = event.rank === 0;
+    if (event.kind === 'joined' || event.kind === 'view') this.#isRoot = event.rank === 0;
     if (event.kind === 'progress') this.#count(event);
     else if (this.#isShown(event)) {
       const line = eventLine(event);
@@ -246,8 +247,8 @@ export class Progress {
   /** Prints a permanent line above the live line. */
   print(line: string): void {
     const { sink, colour } = this.#options;
-    const clear = this.#drawn === null ? '' : CLEAR_LINE;
-    this.#drawn = null;
+    const clear = this.#isDrawn ? CLEAR_LINE : '';
+    this.#isDrawn = false;
     sink.write(`${clear}${paint('flockstep', 'bold', colour)}: ${line}\n`);
     if (this.#latest !== null && this.#options.mode === 'live') this.#draw(this.#latest);
   }
@@ -260,8 +261,8 @@ export class Progress {
   /** Clears the live line before the final report is printed. */
   finish(): void {
     clearTimeout(this.#waiting);
-    if (this.#drawn !== null) this.#options.sink.write(CLEAR_LINE);
-    this.#drawn = null;
+    if (this.#isDrawn) this.#options.sink.write(CLEAR_LINE);
+    this.#isDrawn = false;
     this.#latest = null;
   }
 
@@ -301,12 +302,7 @@ export class Progress {
     this.#latest = counters;
     this.#timeLeft.note(counters, this.#options.now());
     const interval = this.#options.mode === 'live' ? LIVE_INTERVAL_MS : LINES_INTERVAL_MS;
-    // In `lines` mode the first line waits one interval, so that a short run prints none.
-    const since = Math.max(
-      this.#drawnMs,
-      this.#options.mode === 'lines' ? this.#startedMs : -Infinity,
-    );
-    if (this.#options.now() - since < interval) return;
+    if (this.#options.now() - this.#drawnMs < interval) return;
     if (this.#options.mode === 'lines') {
       const counts = counterLine(counters, 0);
       if (counts === this.#printedCounts) return;
@@ -327,7 +323,7 @@ export class Progress {
       return;
     }
     const text = line.slice(0, Math.max(20, sink.columns() - 1));
-    this.#drawn = text;
+    this.#isDrawn = true;
     sink.write(`${CLEAR_LINE}${text}`);
   }
 }

@@ -10,10 +10,11 @@ import { campaignHints, campaignLines, findingsHint } from './campaign.ts';
 import type { Report } from '../../jobs/reader/report-record.ts';
 import { outsideLines } from './selection-text.ts';
 import { openText, duration, plural, printable, shellWords } from '../../base/strings/words.ts';
-import { paint, wrap } from './format.ts';
+import { paint, wrap, aligned } from './format.ts';
 import { withKind } from '../../base/records/lock-kinds.ts';
 import type { LimitName } from '../../base/records/items/accepted-ends.ts';
 import { TO_REMAKE } from '../../base/ports/store.ts';
+import { total } from '../../base/records/collections.ts';
 
 export interface TextContext {
   readonly colour: boolean;
@@ -46,21 +47,6 @@ const keepEnd = (text: string, columns: number): string =>
 const keepStart = (text: string, columns: number): string =>
   text.length <= columns ? text : `${text.slice(0, columns - 1)}…`;
 
-/** Aligns the second column, the host, to the left and the numbers to the right. */
-const columns = (rows: readonly (readonly string[])[]): string[] => {
-  const widths = (rows[0] ?? []).map((_, column) =>
-    Math.max(...rows.map((row) => row[column]?.length ?? 0)),
-  );
-  const align = (text: string, column: number): string => {
-    const width = widths[column] ?? 0;
-    return column === 1 ? text.padEnd(width) : text.padStart(width);
-  };
-  return rows.map((row) => `  ${row.map(align).join('  ')}`.trimEnd());
-};
-
-const refusedIn = (report: Report): number =>
-  report.perMaster.reduce((sum, master) => sum + master.refusedInputs, 0);
-
 /** The progress of a job that has not finished. */
 const stateOf = ({ published, failed, remaining, incomplete }: Report): string =>
   `${published} done${failed === 0 ? '' : `, ${failed} failed`}, ` +
@@ -81,7 +67,7 @@ const headlineOf = ({ earlier = 0, ...whole }: Report): Headline => {
   }
   if (failed > 0)
     return ['yellow', `${failed} of ${plural(items, 'item')} failed`, `, ${published} done`];
-  const refused = refusedIn(report);
+  const refused = total(report.perMaster, 'refusedInputs');
   if (refused > 0 && exitCode !== 0)
     return [
       'yellow',
@@ -185,7 +171,7 @@ const refusedRows = (report: Report): string[] => {
         COLUMNS,
       ),
     ),
-    ...(shown.length === 0 ? [] : moreRow(refusedIn(report) - shown.length)),
+    ...(shown.length === 0 ? [] : moreRow(total(report.perMaster, 'refusedInputs') - shown.length)),
   ];
 };
 
@@ -222,7 +208,7 @@ const masterRows = (report: Report): string[] => {
     String(master.adopted),
     duration(master.busyMs / 1000),
   ]);
-  return columns([head, ...rows]);
+  return aligned([head, ...rows], (at) => head[at] !== 'host').map((row) => `  ${row}`);
 };
 
 const detailRows = (report: Report): string[] => {

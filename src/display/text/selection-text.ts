@@ -1,6 +1,7 @@
 /** How counts are displayed for a job that has items outside its current selection. */
 import type { LedgerCounts } from '../../base/records/items/item.ts';
 import { plural } from '../../base/strings/words.ts';
+import { compact } from '../../base/records/collections.ts';
 
 /** With `isIncomplete`, the last run has not listed all its inputs, and may still name these items. */
 export const outsideLines = (
@@ -9,12 +10,10 @@ export const outsideLines = (
 ): string[] => {
   const unlisted = isIncomplete ? 'that the last run has not listed so far' : null;
   const [items, results] = [plural(setAside, 'open or failed item'), plural(earlier, 'result')];
-  return [
-    ...(setAside === 0
-      ? []
-      : [`set aside: ${items} ${unlisted ?? 'that the inputs no longer include'}`]),
-    ...(earlier === 0 ? [] : [`kept: ${results} ${unlisted ?? 'of earlier inputs or contents'}`]),
-  ];
+  return compact([
+    setAside !== 0 && `set aside: ${items} ${unlisted ?? 'that the inputs no longer include'}`,
+    earlier !== 0 && `kept: ${results} ${unlisted ?? 'of earlier inputs or contents'}`,
+  ]);
 };
 
 /** The counts without the items of earlier selections. Users are shown these. */

@@ -20,6 +20,8 @@ import { outsideLines, withinSelection } from './selection-text.ts';
 import { openText, plural, printable } from '../../base/strings/words.ts';
 import { withKind } from '../../base/records/lock-kinds.ts';
 import { stepLines } from './steps.ts';
+import { abridged } from './format.ts';
+import { compact } from '../../base/records/collections.ts';
 
 const STATES: Readonly<Record<Status['state'], string>> = {
   running: 'running',
@@ -70,14 +72,11 @@ export const headline = (status: Status): string => {
 export const rateText = (status: Status): string => {
   if (isStopping(status)) return '';
   const { itemsPerSecond = 0, secondsLeft } = status;
-  const perMinute = itemsPerSecond * 60;
-  const rate =
-    itemsPerSecond >= 1
-      ? [`${itemsPerSecond.toFixed(1)}/s`]
-      : perMinute >= 0.1
-        ? [`${perMinute.toFixed(1)}/min`]
-        : [];
-  return [...rate, ...(secondsLeft === undefined ? [] : [leftText(1000 * secondsLeft)])].join(', ');
+  const [rate, unit] = itemsPerSecond >= 1 ? [itemsPerSecond, 's'] : [itemsPerSecond * 60, 'min'];
+  return compact([
+    rate >= 0.1 && `${rate.toFixed(1)}/${unit}`,
+    secondsLeft !== undefined && leftText(1000 * secondsLeft),
+  ]).join(', ');
 };
 
 const itemsLine = (status: Status): string => {
@@ -93,12 +92,8 @@ const itemsLine = (status: Status): string => {
   return `  items  ${ended} done, ${failed} failed, ${openText(left, status.incomplete)}${total}${how}`;
 };
 
-const delayedLines = ({ items: { delayed } }: Status): string[] =>
-  delayed === undefined
-    ? []
-    : [
-        `         ${delayed} ${delayed === 1 ? 'waits' : 'wait'} for another attempt (--retry-delay)`,
-      ];
+const delayedLine = (count: number): string =>
+  `         ${count} ${count === 1 ? 'waits' : 'wait'} for another attempt (--retry-delay)`;
 
 /** The items that `submit` has checked. Only a cancel can have failed one. */
 const waitingLines = ({ items: { items, pending, failed } }: Status): string[] =>
@@ -149,13 +144,13 @@ export const absentLines = (status: Status): string[] => {
   const lost = absent.filter(({ cause }) => cause === 'lost');
   const refused = absent.filter(({ cause }) => cause === 'refused');
   const when = ({ secondsAgo }: { secondsAgo: number }): string => `${roughly(secondsAgo)} ago`;
-  const more = ({ length }: readonly unknown[]): string[] =>
-    length > ABSENT_SHOWN ? [`and ${length - ABSENT_SHOWN} more`] : [];
-  const names = lost.slice(0, ABSENT_SHOWN).map((it) => `${it.host} (pid ${it.pid}, ${when(it)})`);
-  const causes = refused.slice(0, ABSENT_SHOWN).map((it) => `${it.host} (${when(it)}): ${it.text}`);
+  const names = lost.map((it) => `${it.host} (pid ${it.pid}, ${when(it)})`);
+  const causes = refused.map((it) => `${it.host} (${when(it)}): ${it.text}`);
   return [
-    ...(lost.length === 0 ? [] : [`lost   ${[...names, ...more(lost)].join(', ')}`]),
-    ...[...earlyRefusals(status), ...causes, ...more(refused)].map((line) => `refused ${line}`),
+    ...(lost.length === 0 ? [] : [`lost   ${abridged(names, ABSENT_SHOWN).join(', ')}`]),
+    ...[...earlyRefusals(status), ...abridged(causes, ABSENT_SHOWN)].map(
+      (line) => `refused ${line}`,
+    ),
   ];
 };
 
@@ -222,12 +217,10 @@ export const statusText = (status: Status, columns: number): string => {
     ...(group === undefined ? [] : [`  group  ${groupHeadline(group)}`]),
     ...(status.iteration === undefined ? [] : [`  state  ${iterationText(status.iteration)}`]),
     ...(hasItems ? [itemsLine(status)] : []),
-    ...delayedLines(status),
+    ...(status.items.delayed === undefined ? [] : [delayedLine(status.items.delayed)]),
     ...outsideLines(status.items, status.incomplete).map((line) => `         ${line}`),
     ...(status.outdated ?? []).map((line) => `         ${line}`),
-    ...(status.campaign ? campaignLines(status.campaign, status.fuzzers) : []).map(
-      (line) => `  ${line}`,
-    ),
+    ...campaignLines(status.campaign, status.fuzzers).map((line) => `  ${line}`),
     ...stepLines(status),
     ...queue,
     `  lock   ${lockText(proof)}`,

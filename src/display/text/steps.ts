@@ -84,10 +84,6 @@ export const whyWithSteps = (
   if (!isQueued && why.causes[0]?.cause !== 'waits-for-inputs')
     return { ...why, causes: [...why.causes, cause] };
   const causes = [cause, ...without(EXPLAINED)];
-  const exitCode = awaited.some(({ state }) => state === 'stuck')
-    ? 1
-    : causes.length === 1
-      ? 0
-      : why.exitCode;
-  return { ...why, exitCode, causes };
+  if (awaited.some(({ state }) => state === 'stuck')) return { ...why, exitCode: 1, causes };
+  return { ...why, exitCode: causes.length === 1 ? 0 : why.exitCode, causes };
 };

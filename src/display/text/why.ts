@@ -12,6 +12,8 @@ import { leftText } from '../../runner/master/rules/time-left.ts';
 import { duration, plural, shellWords } from '../../base/strings/words.ts';
 import { isLocalOrMissing } from '../../base/records/lock-texts.ts';
 import { groupText, interruptionText } from './group.ts';
+import { abridged } from './format.ts';
+import { compact } from '../../base/records/collections.ts';
 
 interface CauseText {
   readonly text: string;
@@ -19,7 +21,7 @@ interface CauseText {
   readonly remedy: string;
 }
 
-type Of<K extends Cause['kind']> = Extract<Cause, { readonly kind: K }>;
+type Of<K extends Cause['kind']> = Cause & { readonly kind: K };
 
 const seconds = (ms: number): string => duration(ms / 1000);
 
@@ -60,11 +62,7 @@ const goneText = ([first, ...others]: readonly MasterFacts[]): string => {
 
 const HOSTS_NAMED = 8;
 
-const someOf = (names: readonly string[]): string =>
-  [
-    ...names.slice(0, HOSTS_NAMED),
-    ...(names.length > HOSTS_NAMED ? [`and ${names.length - HOSTS_NAMED} more`] : []),
-  ].join(', ');
+const someOf = (names: readonly string[]): string => abridged(names, HOSTS_NAMED).join(', ');
 
 const hostList = (hosts: readonly AbsentHost[]): string =>
   someOf(hosts.map((it) => `${it.host} (pid ${it.pid}, ${seconds(it.agoMs)} ago)`));
@@ -154,14 +152,13 @@ const slowClientText = ({ clients, masters, areAll, deadlineMs }: Of<'slow-clien
     ...new Set([...clients.map(({ rank }) => rank), ...(areAll ? [0] : [])].map(hostOf)),
   ];
   return {
-    text: [
+    text: compact([
       `${clients.length === 1 ? 'A client is' : 'Clients are'} slow to see what others write.`,
       `In the last proof of the lock, confirming a write took: ${someOf(each)}.`,
-      ...(areAll
-        ? [`Master 0 on ${hostOf(0)} measures this, so it or the file server may be the slow one.`]
-        : []),
+      areAll &&
+        `Master 0 on ${hostOf(0)} measures this, so it or the file server may be the slow one.`,
       `Results wait if a renewal takes more than ${seconds(deadlineMs)}.`,
-    ].join(' '),
+    ]).join(' '),
     remedy: `Check the load, the network and the mount of ${someOf(hosts)}.`,
   };
 };
@@ -191,9 +188,9 @@ const workingRemedy = ({ group: { members } }: Of<'working-group'>): string => {
         `it is the parent of process ${member.pid} on ${member.host}.`;
 };
 
-const SENTENCES: {
-  readonly [K in Cause['kind']]: (cause: Of<K>, place: JobArguments) => CauseText;
-} = {
+type Describe<K extends Cause['kind']> = (cause: Of<K>, place: JobArguments) => CauseText;
+
+const SENTENCES: { readonly [K in Cause['kind']]: Describe<K> } = {
   deadlock: ({ group }) => ({
     text: groupText(group),
     remedy:
@@ -232,23 +229,18 @@ const SENTENCES: {
     const failure = failureOf(cause, place);
     const isSaidMoot = (said === '' && gone.length > 0) || (said === NOTHING_LEFT && left > 0);
     return {
-      text: [
-        ...(failure === null ? [] : [failure.text]),
+      text: compact([
+        failure !== null && failure.text,
         left === 0
           ? 'No master is working on it.'
           : `No master is working on it; ${plural(left, 'item')} left.`,
-        ...(storedRound === undefined
-          ? []
-          : [
-              `Its computation has not finished, and resumes at round ${storedRound + 1}, ` +
-                `from the state of round ${storedRound}.`,
-            ]),
-        ...(isCutShort
-          ? ['It stopped while looking for inputs; the next run picks up any new ones.']
-          : []),
-        ...(gone.length === 0 ? [] : [goneText(gone)]),
-        ...(isSaidMoot || failure !== null ? [] : [lastMessage(said, code)]),
-      ].join(' '),
+        storedRound !== undefined &&
+          `Its computation has not finished, and resumes at round ${storedRound + 1}, ` +
+            `from the state of round ${storedRound}.`,
+        isCutShort && 'It stopped while looking for inputs; the next run picks up any new ones.',
+        gone.length !== 0 && goneText(gone),
+        !isSaidMoot && failure === null && lastMessage(said, code),
+      ]).join(' '),
       remedy:
         failure?.remedy ??
         `Run the same command again${hasNoItems ? '' : ': it resumes where it stopped'}.`,
@@ -334,13 +326,11 @@ const SENTENCES: {
     remedy: 'Fix the cause and restart the master.',
   }),
   'long-item': ({ item, others, usualMs }, { typed }) => ({
-    text: [
+    text: compact([
       `It is waiting for ${item.name}${others === 0 ? ', the last item' : ` and ${plural(others, 'other item')}`}:`,
       `the command has run for ${seconds(item.runsMs)} on ${item.host} (master ${item.rank}).`,
-      ...(usualMs === null
-        ? []
-        : [`Half of the others took less than ${seconds(Math.max(usualMs, 100))}.`]),
-    ].join(' '),
+      usualMs !== null && `Half of the others took less than ${seconds(Math.max(usualMs, 100))}.`,
+    ]).join(' '),
     remedy:
       `${command('logs', ...typed, item.word)} shows what it printed, ` +
       `and ${command('cancel', ...typed, item.word)} cancels it.`,
@@ -402,8 +392,5 @@ const SENTENCES: {
   }),
 };
 
-export const describeCause = <K extends Cause['kind']>(
-  cause: Of<K>,
-  place: JobArguments,
-): CauseText =>
-  (SENTENCES[cause.kind as K] as (cause: Of<K>, place: JobArguments) => CauseText)(cause, place);
+export const describeCause = (cause: Cause, place: JobArguments): CauseText =>
+  (SENTENCES[cause.kind] as Describe<Cause['kind']>)(cause, place);

@@ -7,7 +7,6 @@
  */
 import { unlessExpectedFailure } from '../../base/errors/expected-failures.ts';
 import { openRecord } from '../../base/records/envelope.ts';
-import { isIncarnation } from '../../base/records/ids.ts';
 import { layout } from '../../base/records/layout.ts';
 import { RECORD_BYTES_MAX } from '../../base/records/limits.ts';
 import { FRAME, ROSTER, VIEW, type View } from '../../base/records/record-kinds.ts';
@@ -15,6 +14,7 @@ import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { readRecordOnce } from '../../base/async/record-reader.ts';
 import { latestIn } from '../../coordinator/members/rules/register.ts';
 import type { AbsentHost } from './rules/why.ts';
+import { incarnationsIn } from './liveness.ts';
 
 const VIEWS_MAX = 32;
 const CANDIDATES_MAX = 64;
@@ -98,9 +98,8 @@ const refusedIn = (
 
 const find = (directory: SharedDirectory, latest: View): AbsentHost[] => {
   const members = new Set(latest.members.map(({ incarnation }) => incarnation));
-  const candidates = (directory.listFresh(layout.roster(latest.run)) ?? [])
-    .map((name) => name.replace(/\.json$/, ''))
-    .filter((name) => isIncarnation(name) && !members.has(name));
+  const arrived = incarnationsIn(directory, layout.roster(latest.run));
+  const candidates = arrived.filter((name) => !members.has(name));
   if (candidates.length === 0 && latest.cause.kind === 'founded') return [];
   const views = viewsOfRun(directory, latest.view);
   const refused = refusedIn(directory, latest.run, candidates, views);

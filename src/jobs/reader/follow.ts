@@ -58,13 +58,12 @@ export class JobFollower {
   private recheckedAtMs: number | null = null;
   private coverage: CoverageTotals | null = null;
   private coverageAtMs = Number.NEGATIVE_INFINITY;
-  private readonly stateReader: MemberStateReader;
+  private readonly stateReader = new MemberStateReader();
   private memberStatesAtMs = performance.now();
 
   private constructor(job: JobReader, state: JobState) {
     this.job = job;
     this.latest = state;
-    this.stateReader = new MemberStateReader(job.directory);
     this.overviewAtMs = performance.now();
     this.latestAtMs = this.overviewAtMs;
     this.hasSuspended = this.mayContinue();

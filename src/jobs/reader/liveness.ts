@@ -84,15 +84,17 @@ export interface ViewLiveness {
 
 type Member = View['members'][number];
 
+/** The overview has root's heartbeat interval. Each other member chooses its own, which may be longer. */
+export const isRecentlySeen = ({ members, beatMs }: Overview, rank: number): boolean =>
+  (members[rank]?.silentMs ?? Infinity) <= Math.max(BUSY_MS, SILENT_BEATS * beatMs);
+
 /** The liveness of each member according to root's overview. */
-export const livenessFromOverview = ({ overview, ageMs }: SeenOverview): MemberLiveness[] => {
-  const mostMs = Math.max(BUSY_MS, SILENT_BEATS * overview.beatMs);
-  return overview.members.map(({ lifecycle, silentMs }) => ({
-    alive: lifecycle !== '' && !hasEnded({ lifecycle }) && silentMs <= mostMs,
+export const livenessFromOverview = ({ overview, ageMs }: SeenOverview): MemberLiveness[] =>
+  overview.members.map(({ lifecycle, silentMs }, rank) => ({
+    alive: lifecycle !== '' && !hasEnded({ lifecycle }) && isRecentlySeen(overview, rank),
     lifecycle: lifecycle === '' ? null : (lifecycle as Frame['lifecycle']),
     silentMs: silentMs + Math.max(0, ageMs ?? 0),
   }));
-};
 
 /**
  * True if heartbeats are seconds apart and, by the file's age, the next overview is not due yet.

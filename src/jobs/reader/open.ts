@@ -58,10 +58,8 @@ export interface JobPorts<D extends SharedDirectory = RealDirectory> extends Led
   readonly clockLeadMs: () => number | null;
 }
 
-export interface JobReaderOptions {
-  /** Called before each part is read, so that a caller can name the step that hangs. */
-  readonly onStep?: (description: string) => void;
-}
+/** Called before each part is read, so that a caller can name the step that hangs. */
+export type OnStep = (description: string) => void;
 
 const isStopped = ({ host, pid }: Member): boolean =>
   host === hostname() && processFacts(pid).state === 'stopped';
@@ -120,13 +118,13 @@ export class JobReader<D extends SharedDirectory = RealDirectory> {
   readonly ports: JobPorts<D>;
   readonly view: View;
   readonly #given: JobPorts<D>;
-  readonly #options: JobReaderOptions;
+  readonly #onStep: OnStep | undefined;
   #names: readonly string[] | undefined;
   #members: Promise<ViewLiveness> | undefined;
   #ledger: Promise<JobLedger> | undefined;
   #adopted: readonly ShardState[] | undefined;
 
-  constructor(ports: JobPorts<D>, view: View, options: JobReaderOptions = {}) {
+  constructor(ports: JobPorts<D>, view: View, onStep?: OnStep) {
     const { directory } = ports;
     this.directory = directory;
     // A writer from outside, such as `leases release`, locks as the masters do.
@@ -134,12 +132,12 @@ export class JobReader<D extends SharedDirectory = RealDirectory> {
     this.ports = { ...ports, locks: locksOfKind(ports.locks, kindInUse) };
     this.#given = ports;
     this.view = view;
-    this.#options = options;
+    this.#onStep = onStep;
   }
 
   /** A reader of the same view that has nothing cached. */
   afresh(): JobReader<D> {
-    return new JobReader(this.#given, this.view, this.#options);
+    return new JobReader(this.#given, this.view, this.#onStep);
   }
 
   /** False if the masters have formed a view but have not created the job record. */
@@ -223,27 +221,25 @@ export class JobReader<D extends SharedDirectory = RealDirectory> {
   }
 
   #step(action: string, path: string): void {
-    this.#options.onStep?.(`${action} in ${this.directory.hostPath(path)}`);
+    this.#onStep?.(`${action} in ${this.directory.hostPath(path)}`);
   }
 }
 
 /** The job as of the latest view, or null if there is no view. It may have no ledger yet. */
 export const findJobOver = async <D extends SharedDirectory>(
   ports: JobPorts<D>,
-  options?: JobReaderOptions,
+  onStep?: OnStep,
 ): Promise<JobReader<D> | null> => {
   const view = await latestView(ports);
-  return view === null ? null : new JobReader(ports, view, options);
+  return view === null ? null : new JobReader(ports, view, onStep);
 };
 
 const opened = (dir: string | RealDirectory): RealDirectory =>
   typeof dir === 'string' ? openCoordinationForReading(dir) : dir;
 
 /** `findJobOver` with the ports of this host. */
-export const findJob = async (
-  dir: string | RealDirectory,
-  options?: JobReaderOptions,
-): Promise<JobReader | null> => findJobOver(portsOf(opened(dir)), options);
+export const findJob = async (dir: string | RealDirectory): Promise<JobReader | null> =>
+  findJobOver(portsOf(opened(dir)));
 
 /** Throws E_DIRECTORY unless the job found in `dir` has a ledger. The message names what was `wanted`. */
 export const requireJob = (job: JobReader | null, dir: string, wanted: string): JobReader => {

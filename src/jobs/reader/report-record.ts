@@ -10,16 +10,12 @@ import { REFUSED_INPUTS_LISTED } from '../../base/records/limits.ts';
 import type { MasterOutcome, RunSummary } from '../../coordinator/members/events.ts';
 import { REPORT, type Report } from '../../base/records/generated/report.ts';
 import type { PayloadStatistics } from '../../base/records/generated/payload-statistics.ts';
+import { total } from '../../base/records/collections.ts';
 
 export type { Report };
 
 const perMasterOf = (statistics: readonly PayloadStatistics[]): Report['perMaster'] =>
   statistics.map(({ schema: _schema, refused: _refused, ...counts }) => counts);
-
-const total = (
-  statistics: readonly PayloadStatistics[],
-  key: 'attempts' | 'staleRefused' | 'duplicatesRefused',
-): number => statistics.reduce((sum, counts) => sum + counts[key], 0);
 
 /** The summary of a master that never joined a view. */
 const emptySummary = (run: string, elapsedMs: number): RunSummary => ({

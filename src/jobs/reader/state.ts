@@ -24,6 +24,7 @@ import { MemberStateReader, type MemberStates } from './member-states.ts';
 import { readRanks } from './mpi-ranks.ts';
 import type { JobReader } from './open.ts';
 import { hasRunFailed, openCount, type AbsentHost } from './rules/why.ts';
+import { groupBy } from '../../base/records/collections.ts';
 
 export type MasterState = View['members'][number] &
   MemberLiveness & {
@@ -169,10 +170,7 @@ const withIteration = (job: JobReader, state: JobState): JobState => {
 const withMemberStates = (job: JobReader, state: JobState): JobState => {
   const { phase, masters, items } = state;
   if (phase === 'failed') return state;
-  const memberStates = new MemberStateReader(job.directory).read(
-    job,
-    phase === 'running' ? 'view' : 'all',
-  );
+  const memberStates = new MemberStateReader().read(job, phase === 'running' ? 'view' : 'all');
   if (memberStates === null) return state;
   if (phase === 'running') return { ...state, memberStates };
   // A loop over the items needs no good end, and the others take over the items of a lost member.
@@ -197,13 +195,11 @@ const readProgress = async (job: JobReader, isDiagnosis: boolean): Promise<JobSt
   const totals = isDiagnosis || mayHaveChanged ? null : finalTotals(root);
   const ledger = totals === null && job.hasLedger() ? await job.ledger() : null;
   const items = publicCounts(totals ?? countsOf(ledger?.states ?? []));
-  const held = new Map<string, number>();
-  for (const { state } of ledger?.held ?? [])
-    held.set(state.owner, (held.get(state.owner) ?? 0) + 1);
+  const held = groupBy(ledger?.held ?? [], ({ state }) => state.owner);
   const masters = view.members.map((member, rank) => ({
     ...member,
     ...(members[rank] ?? NO_REGISTER),
-    held: held.get(member.incarnation) ?? 0,
+    held: held.get(member.incarnation)?.length ?? 0,
     activity: null,
   }));
   const hasWaitingRequests = ledger?.states.every(({ applied }) => applied < lastOnItems) === true;

@@ -8,18 +8,12 @@ const seconds = (ms: number): number => Math.round(Math.max(0, ms)) / 1000;
 
 const masterOf = (master: MasterState, ageMs: number): Status['masters'][number] => {
   const { rank, host, pid, incarnation, lifecycle, alive, held, silentMs, activity } = master;
-  const stopped = master.isStopped === true ? { stopped: true } : {};
-  const identity = {
-    rank,
-    host: printable(host),
-    pid,
-    incarnation,
-    lifecycle,
-    alive,
-    held,
-    ...stopped,
+  const identity = { rank, host: printable(host), pid, incarnation, lifecycle, alive, held };
+  const known = {
+    ...identity,
+    ...(master.isStopped === true && { stopped: true }),
+    ...(silentMs !== null && { silentSeconds: seconds(silentMs) }),
   };
-  const known = silentMs === null ? identity : { ...identity, silentSeconds: seconds(silentMs) };
   if (activity === null) return known;
   const { workers, busy, published, failed, slowest } = activity;
   const active = { ...known, workers, busy, done: published, failed };
@@ -75,7 +69,7 @@ const iterationOf = ({
 };
 
 export const statusOf = (state: JobState): Status => {
-  const { view, phase, recent, leftMs, abort, ageMs } = state;
+  const { view, phase, recent, leftMs, abort, ageMs, campaign } = state;
   const group = groupIn(state);
   const iteration = iterationOf(state);
   return {
@@ -98,14 +92,10 @@ export const statusOf = (state: JobState): Status => {
         : { view: abort.view, rank: abort.rank, code: abort.code, text: printable(abort.text) },
     ...(state.isPaused === true ? { paused: true } : {}),
     ...(state.isIncomplete ? { incomplete: true } : {}),
-    ...(recent === null || recent.ms === 0
-      ? {}
-      : { itemsPerSecond: (1000 * recent.ended) / recent.ms }),
-    ...(state.campaign === undefined ? {} : { campaign: state.campaign }),
+    ...(recent && recent.ms !== 0 && { itemsPerSecond: (1000 * recent.ended) / recent.ms }),
+    ...(campaign && { campaign }),
     // An exploration adds items all the time, so an estimate would mislead.
-    ...(leftMs === null || state.campaign !== undefined
-      ? {}
-      : { secondsLeft: seconds(leftMs - ageMs) }),
+    ...(leftMs !== null && campaign === undefined && { secondsLeft: seconds(leftMs - ageMs) }),
     failures: state.failures.map(({ host, item, name, reason, said, agoMs }) => ({
       host: printable(host),
       item,

@@ -199,8 +199,8 @@ test('times: every item is in one bin, and the slowest come first', () => {
     const results = times.map((durationMs, index) => result(`i${index}`, { durationMs }));
     return timesOf(reportData(facts(results)));
   };
-  const { bins, medianMs, maxMs, slowest, count } = binsOf([0, 1, 19, 20, 150, 150, 4000]);
-  assert.deepEqual([count, medianMs, maxMs, slowest[0]], [7, 20, 4000, 6]);
+  const { bins, medianMs, p99Ms, slowest, count } = binsOf([0, 1, 19, 20, 150, 150, 4000]);
+  assert.deepEqual([count, medianMs, p99Ms, slowest[0]], [7, 20, 4000, 6]);
   const found = ({ bins: all }: Pick<ReturnType<typeof binsOf>, 'bins'>) =>
     all.filter((bin) => bin.count > 0).map((bin) => [bin.fromMs, bin.toMs, bin.count]);
   assert.deepEqual(found({ bins }), [
@@ -366,5 +366,5 @@ test('an earlier result is listed as such, and counts in no figure', () => {
   assert.equal(data.items.status, 'de');
   assert.equal(headlineOf(data, totals), 'Finished: 1 item done');
   assert.deepEqual([totals.earlier, totals.wallMs, totals.commandMs], [1, 1000, 1000]);
-  assert.deepEqual([timesOf(data).maxMs, hostsOf(data)[0]?.commandMs], [1000, 1000]);
+  assert.deepEqual([timesOf(data).p99Ms, hostsOf(data)[0]?.commandMs], [1000, 1000]);
 });

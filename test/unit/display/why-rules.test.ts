@@ -55,7 +55,7 @@ const job = (more: Partial<JobDiagnosis> = {}): JobDiagnosis => ({
   running: [],
   usualMs: null,
   notes: [],
-  proof: { elapsedMs: 200, clients: 2, error: '' },
+  proof: { elapsedMs: 200, clients: 2 },
   abort: null,
   ...more,
 });
@@ -158,7 +158,7 @@ const SITUATIONS: readonly [string, WhyFacts, readonly string[]][] = [
   ],
   [
     'a first proof that was slow is over',
-    seen({ proof: { elapsedMs: 9_000, clients: 3, error: '', isFirst: true } }),
+    seen({ proof: { elapsedMs: 9_000, clients: 3, isFirst: true } }),
     ['goes-well'],
   ],
   [
@@ -238,7 +238,7 @@ const SITUATIONS: readonly [string, WhyFacts, readonly string[]][] = [
     seen({ masters: [master(0, { lifecycle: 'qualifying' })], items: null, proof: null }),
     ['slow-proof'],
   ],
-  ['proofs are slow', seen({ proof: { elapsedMs: 9_000, clients: 3, error: '' } }), ['slow-proof']],
+  ['proofs are slow', seen({ proof: { elapsedMs: 9_000, clients: 3 } }), ['slow-proof']],
   [
     'a client has become slow',
     seen({ masters: THREE, delays: delaysOf([1, 100, 900], [1, 100, 110]) }),
@@ -249,7 +249,7 @@ const SITUATIONS: readonly [string, WhyFacts, readonly string[]][] = [
     seen({
       masters: THREE,
       delays: delaysOf([1, 100, 900]),
-      proof: { elapsedMs: 9_000, clients: 3, error: '' },
+      proof: { elapsedMs: 9_000, clients: 3 },
     }),
     ['slow-client', 'slow-proof'],
   ],

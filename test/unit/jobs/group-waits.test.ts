@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MemberState } from '../../../src/base/records/generated/member-state.ts';
 import type { Overview } from '../../../src/base/records/record-kinds.ts';
-import { isRecentlySeen } from '../../../src/jobs/reader/why/masters.ts';
+import { isRecentlySeen } from '../../../src/jobs/reader/liveness.ts';
 import { BEAT_MS_MAX } from '../../../src/coordinator/members/rules/pace.ts';
 import { groupText, interruptionText, memberLines } from '../../../src/display/text/group.ts';
 import {

@@ -34,46 +34,28 @@ export interface TableColumn {
   readonly isMinor?: boolean;
 }
 
-const classOf = ({ isNumber, isNarrow, isMinor }: TableColumn): Attributes => {
-  const all = { number: isNumber, narrow: isNarrow, minor: isMinor };
-  const words = Object.entries(all).flatMap(([word, is]) => (is === true ? [word] : []));
-  return words.length === 0 ? {} : { class: words.join(' ') };
+const classOf = ({ isNumber, isNarrow, isMinor }: Partial<TableColumn> = {}): Attributes => {
+  const words = [isNumber && 'number', isNarrow && 'narrow', isMinor && 'minor'].filter(Boolean);
+  return { class: words.length > 0 && words.join(' ') };
 };
 
 export const table = (
   caption: string,
   columns: readonly TableColumn[],
   rows: readonly (readonly Child[])[],
-): HTMLElement =>
-  el(
-    'div',
-    { class: 'wide' },
-    el(
-      'table',
-      {},
-      el('caption', { class: 'unseen' }, caption),
-      el(
-        'thead',
-        {},
-        el(
-          'tr',
-          {},
-          ...columns.map((column) => el('th', { scope: 'col', ...classOf(column) }, column.title)),
-        ),
-      ),
-      el(
-        'tbody',
-        {},
-        ...rows.map((row) =>
-          el(
-            'tr',
-            {},
-            ...row.map((cell, index) => el('td', classOf(columns[index] ?? { title: '' }), cell)),
-          ),
-        ),
-      ),
-    ),
+): HTMLElement => {
+  const titles = columns.map((column) =>
+    el('th', { scope: 'col', ...classOf(column) }, column.title),
   );
+  const rowOf = (cells: readonly Child[]): HTMLElement =>
+    el('tr', {}, ...cells.map((cell, index) => el('td', classOf(columns[index]), cell)));
+  const parts = [
+    el('caption', { class: 'unseen' }, caption),
+    el('thead', {}, el('tr', {}, ...titles)),
+    el('tbody', {}, ...rows.map(rowOf)),
+  ];
+  return el('div', { class: 'wide' }, el('table', {}, ...parts));
+};
 
 const ROWS_SHOWN = 12;
 

@@ -51,14 +51,16 @@ const widthFor = (texts: readonly string[], most: number): number =>
     texts.reduce((width, { length }) => Math.max(width, length), NUMBER_CHARACTERS),
   );
 
-const known = (
-  numbers: readonly number[],
-  item: number,
-  text: (value: number) => string,
-): string => {
-  const value = numbers[item] ?? -1;
-  return value < 0 ? '' : text(value);
-};
+/** The cells of a column of numbers, in which an unknown one is empty. */
+const known =
+  (numbers: readonly number[], text: (value: number) => string) =>
+  (item: number): string => {
+    const value = numbers[item] ?? -1;
+    return value < 0 ? '' : text(value);
+  };
+
+const indexed = (indexes: readonly number[], texts: readonly string[]): Column['text'] =>
+  known(indexes, (at) => texts[at] ?? '');
 
 const column = (
   title: (typeof ITEM_HEADINGS)[number],
@@ -74,10 +76,9 @@ const column = (
 
 const columnsOf = (data: ReportData): Column[] => {
   const { items, hosts, outcomes, lines, causes } = data;
-  const lastLine = (item: number): string => {
-    const line = known(items.line, item, (place) => lines[place] ?? '');
-    return line === '' ? known(items.cause, item, (place) => causes[place]?.text ?? '') : line;
-  };
+  const lastLine = (item: number): string =>
+    lines[items.line[item] ?? -1] || (causes[items.cause[item] ?? -1]?.text ?? '');
+  const began = known(items.start, (since) => momentText(data.from + since));
   const usage = [
     { title: 'cpu time', key: 'cpu', text: timeText },
     {
@@ -107,25 +108,17 @@ const columnsOf = (data: ReportData): Column[] => {
         [name, ...values.map((text) => cellOf(text, 'value'))],
         VALUE_CHARACTERS_MAX,
       ),
-      text: (item) => known(value, item, (place) => values[place] ?? ''),
+      text: indexed(value, values),
     })),
-    column('exit', 'outcome', 'exit minor', (item) =>
-      known(items.outcome, item, (place) => outcomes[place] ?? ''),
-    ),
-    column('took', 'took', 'number', (item) => known(items.took, item, timeText)),
-    column('tries', 'attempts', 'number tries minor', (item) =>
-      known(items.attempts, item, String),
-    ),
-    column('host', 'host', 'host minor', (item) =>
-      known(items.host, item, (place) => hosts[place] ?? ''),
-    ),
-    column('began', 'start', 'began minor', (item) =>
-      known(items.start, item, (since) => momentText(data.from + since)),
-    ),
+    column('exit', 'outcome', 'exit minor', indexed(items.outcome, outcomes)),
+    column('took', 'took', 'number', known(items.took, timeText)),
+    column('tries', 'attempts', 'number tries minor', known(items.attempts, String)),
+    column('host', 'host', 'host minor', indexed(items.host, hosts)),
+    column('began', 'start', 'began minor', began),
     ...usage
       .filter(({ key }) => items[key].some((value) => value >= 0))
       .map(({ title, key, text }) =>
-        column(title, key, 'number usage minor', (item) => known(items[key], item, text)),
+        column(title, key, 'number usage minor', known(items[key], text)),
       ),
   ];
 };
@@ -207,7 +200,7 @@ export class ItemTable {
     // page.
     this.pane.style.maxHeight = `${(this.data.items.names.length + 1) * ROW_PX + SCROLLBAR_PX}px`;
     this.draw();
-    setTimeout(() => this.selection.prepare(), PREPARE_MS);
+    setTimeout(() => this.selection.searchIndex(), PREPARE_MS);
   }
 
   private fillStatus(): void {

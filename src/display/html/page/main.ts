@@ -173,20 +173,18 @@ const runSection = (data: ReportData): HTMLElement | null => {
     { title: 'job directory on' },
     { title: 'kernel', isMinor: true },
   ];
-  const latest = commands.at(-1);
   return section(
     'run',
     'How it was run',
     el(
       'dl',
       {},
-      ...(latest === undefined
-        ? []
-        : [el('dt', {}, 'command'), el('dd', {}, el('code', {}, latest))]),
       ...commands
-        .slice(0, -1)
-        .reverse()
-        .flatMap((command) => [el('dt', {}, 'before'), el('dd', {}, el('code', {}, command))]),
+        .toReversed()
+        .flatMap((command, at) => [
+          el('dt', {}, at === 0 ? 'command' : 'before'),
+          el('dd', {}, el('code', {}, command)),
+        ]),
       ...(proof === '' ? [] : [el('dt', {}, 'lock'), el('dd', {}, proof)]),
     ),
     ...(rows.length === 0 ? [] : [table('Hosts and mounts', columns, rows)]),

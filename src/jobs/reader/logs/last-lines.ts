@@ -11,7 +11,7 @@ import {
   lastLineOfTail,
   tailOf,
 } from '../../../base/records/output-cut.ts';
-import { isExpectedFailure, unlessFailing } from '../../../base/errors/expected-failures.ts';
+import { unlessFailing, unlessExpectedFailure } from '../../../base/errors/expected-failures.ts';
 import { openForReading } from '../../../host/fs/open.ts';
 import { outputLayout } from '../../../base/records/output-layout.ts';
 import {
@@ -185,15 +185,13 @@ export interface FailureMessage {
 /** The messages of failed items, by item. Omits items without output or a readable record. */
 export const failureMessages = (failures: Failures): ReadonlyMap<string, FailureMessage> => {
   const messages = new Map<string, FailureMessage>();
-  try {
+  // The final report must be printed even if the messages cannot be read.
+  unlessExpectedFailure(() => {
     const reader = new LastLines(failures.output);
     for (const record of recordsOf(failures)) {
       const values = valuesOf(record.parameters ?? []).map(({ value }) => value);
       messages.set(record.item, { message: reader.messageOf(record), values });
     }
-  } catch (error) {
-    // The final report must be printed even if the messages cannot be read.
-    if (!isExpectedFailure(error)) throw error;
-  }
+  });
   return messages;
 };

@@ -270,16 +270,18 @@ export const entryOf = (record: Exclude<LogRecord, StartRecord>): LogEntry => {
   return { kind: 'output', stream: record.stream, at: record.at, bytes };
 };
 
+export const rangesFrom = (ranges: readonly ByteRange[], offset: number): ByteRange[] =>
+  ranges
+    .filter(({ to }) => to > offset)
+    .map(({ from, to }) => ({ from: Math.max(from, offset), to }));
+
 function* readExecution(
   logs: string,
   { file, offset, start, ranges }: Execution,
 ): Iterable<LogEntry> {
   const { item, token } = start;
   yield headOf(file, start);
-  const rest = ranges
-    .filter(({ to }) => to > offset)
-    .map(({ from, to }) => ({ from: Math.max(from, offset), to }));
-  for (const { text } of readLines(`${logs}/${file}`, rest)) {
+  for (const { text } of readLines(`${logs}/${file}`, rangesFrom(ranges, offset))) {
     // Most lines belong to other items, and searching is cheaper than parsing.
     if (text === null || !text.includes(item)) continue;
     const record = parseRecord(text);

@@ -5,7 +5,7 @@
  * an NFS client asks the server for the size only then, and it never asks for the size itself.
  */
 import type { LogRecord } from '../../../base/records/generated/log-record.ts';
-import { parseRecord, readIndex, readLines } from './log-reader.ts';
+import { parseRecord, readIndex, readLines, rangesFrom } from './log-reader.ts';
 import { queryOfItem } from '../../../base/records/log-index.ts';
 
 export class LogTail {
@@ -42,9 +42,7 @@ export class LogTail {
   private ranges(): { from: number; to: number }[] {
     if (!this.usesIndex) return [{ from: this.offset, to: Infinity }];
     const { items, gaps } = readIndex(this.path, queryOfItem(this.item));
-    return [...(items.get(this.item)?.ranges ?? []), ...gaps]
-      .filter(({ to }) => to > this.offset)
-      .map(({ from, to }) => ({ from: Math.max(from, this.offset), to }))
-      .sort((a, b) => a.from - b.from);
+    const ranges = [...(items.get(this.item)?.ranges ?? []), ...gaps];
+    return rangesFrom(ranges, this.offset).sort((a, b) => a.from - b.from);
   }
 }

@@ -3,7 +3,6 @@
  * its name. Only rows that share a name or an origin are compared, and digests find those.
  */
 import { keyOfName, type Publications } from '../../../runner/ledger/selection/published-names.ts';
-import { supersededAmong, type FileVersion } from './superseded.ts';
 import { numberIn, valuesOf } from '../../../base/records/items/values.ts';
 import type { Sources } from '../../../base/records/record-kinds.ts';
 import type { ItemResult } from './item-result.ts';
@@ -44,9 +43,15 @@ const digestsOf = (row: ItemResult): number[] => {
   return (origin === null || origin === name ? [name] : [name, origin]).map(digestOf);
 };
 
-interface NamedFile
-  extends FileVersion, Pick<ItemResult, 'item' | 'origin' | 'current' | 'status'> {
+interface NamedFile extends Pick<
+  ItemResult,
+  'item' | 'origin' | 'current' | 'status' | 'startedAt'
+> {
   readonly name: string;
+  /** The origin of the file, or its name in a job that identifies files by name. */
+  readonly file: string;
+  /** The last selection that named this content. */
+  readonly selection: number;
   /** False for watched files and for files that commands left, which are never superseded. */
   readonly isVersion: boolean;
   readonly watchedNs: bigint;
@@ -64,6 +69,32 @@ const namedFileOf = ({ row, selection, watchedNs }: Entry): NamedFile => ({
   isVersion: selection !== null && numberIn(row.parameters) !== Infinity,
   watchedNs: BigInt(watchedNs ?? 0),
 });
+
+/**
+ * The content of a file that was named last supersedes the others. A content from before a move of
+ * its directory is not superseded, because the supposedly moved directory may really be another
+ * batch of inputs.
+ */
+const supersededAmong = (versions: readonly NamedFile[], roots: Sources['roots']): NamedFile[] => {
+  const moved = roots.filter(({ moves }) => moves.length > 0);
+  const isMovedBetween = (older: NamedFile, newer: NamedFile): boolean =>
+    moved.some(
+      ({ origin, moves }) =>
+        older.file.startsWith(`${origin}/`) &&
+        moves.some((move) => older.selection < move && move <= newer.selection),
+    );
+  const begun = ({ startedAt }: NamedFile): number => startedAt ?? Number.MAX_SAFE_INTEGER;
+  const latest = new Map<string, NamedFile>();
+  const superseded: NamedFile[] = [];
+  for (const version of versions.toSorted(
+    (a, b) => a.selection - b.selection || begun(a) - begun(b),
+  )) {
+    const older = latest.get(version.file);
+    if (older !== undefined && !isMovedBetween(older, version)) superseded.push(older);
+    latest.set(version.file, version);
+  }
+  return superseded;
+};
 
 const rewrittenAmong = (files: readonly NamedFile[], republished: Publications): string[] => {
   const latest = new Map<string, bigint>();

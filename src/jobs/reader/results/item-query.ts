@@ -5,31 +5,24 @@ import type { ItemState, Parameters } from '../../../base/records/items/item.ts'
 import { refuseUsage } from '../../../base/errors/errors.ts';
 import { printable } from '../../../base/strings/words.ts';
 import type { ItemResult } from './item-result.ts';
+import { ITEM_NUMBER, valuesOf } from '../../../base/records/items/values.ts';
 
 export const ID_CHARACTERS_MIN = 4;
-
-/** Name of the parameter that holds an item's position among the inputs. */
-const POSITION = '#';
 
 export const isIdPrefix = (query: string): boolean =>
   /^[0-9a-f]{1,64}$/.test(query) && query.length >= ID_CHARACTERS_MIN;
 
 /** Both `a=1 b=2` and `1 2` match the item with these values. */
-const hasValues = (query: string, parameters: Parameters): boolean => {
-  const own = parameters.filter(({ name }) => name !== POSITION);
-  const pairs = own.map(({ name, value }) => `${name}=${value}`);
-  return (
-    own.length > 0 &&
-    (own.map(({ value }) => value).join(' ') === query || pairs.join(' ') === query)
-  );
-};
+const hasValues = (query: string, values: Parameters): boolean =>
+  values.length > 0 &&
+  (values.map(({ value }) => value).join(' ') === query ||
+    values.map(({ name, value }) => `${name}=${value}`).join(' ') === query);
 
 /** The first values of a row, which often name it: `hang`, `hang 1` or `name=hang`. */
 const hasFirstValues = (query: string, parameters: Parameters): boolean => {
   let values = '';
   let pairs = '';
-  for (const { name, value } of parameters) {
-    if (name === POSITION) continue;
+  for (const { name, value } of valuesOf(parameters)) {
     values += ` ${value}`;
     pairs += ` ${name}=${value}`;
     if (values.slice(1) === query || pairs.slice(1) === query) return true;
@@ -54,8 +47,10 @@ const MATCHERS: readonly Matcher[] = [
   // An item of a queued job has an empty key.
   (query, item, { content }) => query !== '' && (item === query || content === query),
   (query, _item, { parameters = [] }) =>
-    parameters.some(({ name, value }) => name === POSITION && `${POSITION}${value}` === query),
-  (query, _item, { parameters = [] }) => hasValues(query, parameters),
+    parameters.some(
+      ({ name, value }) => name === ITEM_NUMBER && `${ITEM_NUMBER}${value}` === query,
+    ),
+  (query, _item, { parameters }) => hasValues(query, valuesOf(parameters)),
   (query, _item, { name }) =>
     typeof name === 'string' && withoutSlash(name) === withoutSlash(query),
   (query, _item, { name }) => withoutSlash(name ?? '').endsWith(`/${withoutSlash(query)}`),

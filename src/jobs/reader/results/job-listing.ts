@@ -29,6 +29,7 @@ import { outlineOf, readStoredListing, storeListing } from './stored-listing.ts'
 import { MENTIONS_MAX } from '../../../runner/ledger/ended-items.ts';
 import { hasRetained } from '../../../runner/ledger/rules/retained.ts';
 import { AWAITS_RERUN, RERUN_FAILED, retainedEndings, type RetainedState } from './retained.ts';
+import { ignoreFailure, onFailure } from '../../../base/errors/expected-failures.ts';
 
 type Choice = (items: ItemTable) => Iterable<readonly [string, ItemState]>;
 
@@ -229,22 +230,17 @@ const readFailed = async (job: JobReader, options: ReadingOptions): Promise<Read
 };
 
 export const listingOfJob = async (job: JobReader, options: ListOptions): Promise<Listing> => {
-  const { fields = false, unfinished = false, mentioning } = options;
+  const { output, fields = false, unfinished = false, mentioning } = options;
   const { roots } = await readSources(job.ports, job.view.epoch);
-  const outline = outlineOf(options.output);
-  const needed = {
-    roots,
-    outline,
-    output: options.output,
-    fields,
-    unfinished: unfinished || options.alsoOpen !== undefined,
-  };
+  const outline = outlineOf(output);
+  const needsOpen = unfinished || options.alsoOpen !== undefined;
+  const needed = { roots, outline, output, fields, unfinished: needsOpen };
   const corrected = await readCorrectedValues({ directory: job.directory, epoch: job.view.epoch });
-  // Values are corrected without a new ending, which a stored listing would not notice.
-  const usesStored = options.ignoresStored !== true && corrected.size === 0;
-  // A name can be published again without a transaction, which a stored listing would not notice.
   const republished = await readRepublished(job.directory, job.view.epoch);
-  const stored = usesStored && republished.size === 0 ? await readStoredListing(job, needed) : null;
+  // A stored listing would not notice these, because they change without a transaction.
+  const isStorable = corrected.size + republished.size === 0;
+  const usesStored = isStorable && options.ignoresStored !== true;
+  const stored = usesStored ? await readStoredListing(job, needed).catch(onFailure(null)) : null;
   if (stored !== null) {
     const { onTransaction: applied } = options;
     if (applied !== undefined)
@@ -252,7 +248,7 @@ export const listingOfJob = async (job: JobReader, options: ListOptions): Promis
     return stored;
   }
   // The columns of fields come from all items.
-  const skipsDone = options.failedOnly === true && !fields && !needed.unfinished;
+  const skipsDone = options.failedOnly === true && !fields && !needsOpen;
   const reading = skipsDone
     ? await readFailed(job, { ...options, corrected })
     : await new Reading(job, { ...options, corrected }).addEnded(mentioning);
@@ -268,28 +264,19 @@ export const listingOfJob = async (job: JobReader, options: ListOptions): Promis
   const isWhole = !skipsDone && digests !== null && !rows.omitted.has('lastLines');
   // Without a new transaction, a record can still be published, and a running item can lose its master.
   const isFinal =
-    republished.size + corrected.size === 0 &&
     !rows.omitted.has('record') &&
     !reading.isCommitting &&
     !(unfinished && states.some(({ leased }) => leased.size > 0));
   const isLarge = builder.count >= (options.storedRowsMin ?? STORED_ROWS_MIN);
   // The row of an item that retains a result depends on the options.
-  if (
-    isWhole &&
-    isFinal &&
-    isLarge &&
-    !reading.hasRetained &&
-    !builder.hasAwaiting &&
-    outline === outlineOf(options.output)
-  )
+  const retains = reading.hasRetained || builder.hasAwaiting;
+  if (isStorable && isWhole && isFinal && isLarge && !retains && outline === outlineOf(output))
     await storeListing(job, listing, {
-      roots,
-      outline,
-      output: options.output,
+      ...needed,
       shards: reading.ends,
       digests,
       fields: !rows.omitted.has('fields'),
       unfinished: unfinished || states.length === 0,
-    });
+    }).catch(ignoreFailure);
   return listing;
 };

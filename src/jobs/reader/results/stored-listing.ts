@@ -7,8 +7,7 @@
  *
  * The file is used only while the log has these transactions, the items have the same states
  * (runner/ledger/rules/state-digest.ts) and the output has the same names, and only if all its bytes
- * fit their digest. So it outlasts a run that has nothing to do. A failure to read or to write it is no
- * error.
+ * fit their digest. So it outlasts a run that has nothing to do.
  */
 import { createHash } from 'node:crypto';
 import { readdirSync, statSync } from 'node:fs';
@@ -26,7 +25,7 @@ import { ShardReader } from '../../../runner/ledger/shard/reader.ts';
 import { listInJob } from '../../../runner/ledger/selection/selections.ts';
 import { contentDigest } from '../../../base/records/content.ts';
 import { openRecord, sealedDigest, sealRecord } from '../../../base/records/envelope.ts';
-import { ignoreFailure, onFailure, unlessFailing } from '../../../base/errors/expected-failures.ts';
+import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 import {
   STORED_LISTING,
   type StoredListing,
@@ -152,7 +151,8 @@ const readBody = (
   };
 };
 
-const read = async (job: JobReader, needed: Scope): Promise<Listing | null> => {
+/** Null unless a listing is stored that is whole, up to date and has what is needed. */
+export const readStoredListing = async (job: JobReader, needed: Scope): Promise<Listing | null> => {
   const { directory, view } = job;
   const path = layout.listing(view.epoch);
   const names = await listInJob(directory, view.epoch, dirname(path));
@@ -181,10 +181,6 @@ const read = async (job: JobReader, needed: Scope): Promise<Listing | null> => {
   });
 };
 
-/** Null unless a listing is stored that is whole, up to date and has what is needed. */
-export const readStoredListing = (job: JobReader, needed: Scope): Promise<Listing | null> =>
-  read(job, needed).catch(onFailure(null));
-
 type Basis = Scope & Pick<StoredListing, 'shards'> & { readonly digests: LedgerDigests };
 
 /** Writes group by group, because one buffer for the whole file would double the memory of the rows. */
@@ -203,7 +199,12 @@ const replaceWith = async (
   }
 };
 
-const store = async (job: JobReader, listing: Listing, about: Basis): Promise<void> => {
+/** `listing` must hold every item that had ended at `shards`. */
+export const storeListing = async (
+  job: JobReader,
+  listing: Listing,
+  about: Basis,
+): Promise<void> => {
   const { directory, view } = job;
   const { shards } = about;
   // The owner of the job may be unable to remove what another user creates in it.
@@ -236,7 +237,3 @@ const store = async (job: JobReader, listing: Listing, about: Basis): Promise<vo
   await directory.makeDirectory(dirname(layout.listing(view.epoch)));
   await replaceWith(job, layout.listing(view.epoch), [[header], ...groups]);
 };
-
-/** `listing` must hold every item that had ended at `shards`. */
-export const storeListing = (job: JobReader, listing: Listing, about: Basis): Promise<void> =>
-  store(job, listing, about).catch(ignoreFailure);

@@ -85,7 +85,6 @@ export interface ProofFacts {
   readonly clients: number;
   /** The proof is the first of its view. Only renewals recur, so only they can slow the job down now. */
   readonly isFirst?: boolean;
-  readonly error: string;
 }
 
 export interface FailedProof {
@@ -109,13 +108,13 @@ export interface JobDiagnosis {
   /** Present if the masters are the members of a group. */
   readonly group?: Group;
   /** Items have failed, but no command has. */
-  readonly lacksLogs?: true;
+  readonly lacksLogs?: boolean;
   /** The last stored round of a computation that has not finished. */
-  readonly storedRound?: number;
+  readonly storedRound?: number | undefined;
   /** The number of rounds of the last computation, if it finished. */
-  readonly rounds?: number;
+  readonly rounds?: number | undefined;
   /** Says which member has ended that computation, and with which exception. */
-  readonly exception?: string;
+  readonly exception?: string | undefined;
   /** Newest first. */
   readonly absent?: readonly AbsentHost[];
   /** Null if the masters have not created the ledger yet. */
@@ -132,7 +131,7 @@ export interface JobDiagnosis {
   /** Running commands, longest first. */
   readonly running: readonly RunningItem[];
   /** One of the `items.delayed`, the earliest of its shard. */
-  readonly delayed?: DelayedItem;
+  readonly delayed?: DelayedItem | undefined;
   /** Median duration of recent commands; null if none has ended. */
   readonly usualMs: number | null;
   /** Newest first. */
@@ -141,7 +140,7 @@ export interface JobDiagnosis {
   /** Of the recent proofs of the latest view, newest first. */
   readonly delays?: readonly MeasuredDelays[];
   /** Present if the last proof of the latest view has failed. */
-  readonly failedProof?: FailedProof;
+  readonly failedProof?: FailedProof | undefined;
   readonly abort: { readonly rank: number; readonly code: string; readonly text: string } | null;
 }
 
@@ -155,23 +154,9 @@ export interface WhyFacts {
   readonly isRetired?: boolean;
 }
 
-/** Distributes over `K`, so that each kind is a separate member of `Cause`. */
-type MasterTrouble<K extends string> = K extends string
-  ? {
-      readonly kind: K;
-      readonly master: MasterFacts;
-      /** Time until its items are given to other masters; null if unknown. */
-      readonly backMs: number | null;
-    }
-  : never;
-
-type GroupCause<K extends string> = K extends string
-  ? { readonly kind: K; readonly group: Group }
-  : never;
-
 export type Cause =
   /** A group is held up if a member is silent or its program is suspended. */
-  | GroupCause<'deadlock' | 'held-up-group' | 'working-group'>
+  | { readonly kind: 'deadlock' | 'held-up-group' | 'working-group'; readonly group: Group }
   | {
       readonly kind: 'interrupted-group';
       readonly group: Group;
@@ -182,7 +167,7 @@ export type Cause =
       readonly done: number;
       readonly failed: number;
       readonly rounds: number | undefined;
-      readonly lacksLogs?: true;
+      readonly lacksLogs: boolean;
     }
   | { readonly kind: 'disk-full'; readonly path: string; readonly said: string }
   | {
@@ -196,16 +181,20 @@ export type Cause =
       /** The ledger has no item at all, as that of a group whose programs only communicate. */
       readonly hasNoItems?: boolean;
       readonly isRetired?: boolean;
-      readonly storedRound?: number;
-      readonly exception?: string;
+      readonly storedRound?: number | undefined;
+      readonly exception?: string | undefined;
       /** Present if this proof has ended the run. */
-      readonly failedProof?: FailedProof;
+      readonly failedProof?: FailedProof | undefined;
     }
   | { readonly kind: 'masters-missing'; readonly arrived: number; readonly size: number }
   | { readonly kind: 'earlier-run'; readonly arrived: number }
-  | MasterTrouble<'dead-master' | 'silent-master' | 'sleeping-master' | 'hanging-master'>
-  | { readonly kind: 'hanging-call'; readonly note: NoteFacts }
-  | { readonly kind: 'lock-held'; readonly note: NoteFacts }
+  | {
+      readonly kind: 'dead-master' | 'silent-master' | 'sleeping-master' | 'hanging-master';
+      readonly master: MasterFacts;
+      /** Time until its items are given to other masters; null if unknown. */
+      readonly backMs: number | null;
+    }
+  | { readonly kind: 'hanging-call' | 'lock-held'; readonly note: NoteFacts }
   | {
       readonly kind: 'slow-proof';
       readonly proof: ProofFacts | null;
@@ -220,8 +209,7 @@ export type Cause =
       readonly usualMs: number | null;
     }
   | { readonly kind: 'retry-delay'; readonly item: DelayedItem; readonly count: number }
-  | { readonly kind: 'lost-hosts'; readonly hosts: readonly AbsentHost[] }
-  | { readonly kind: 'refused-hosts'; readonly hosts: readonly AbsentHost[] }
+  | { readonly kind: 'lost-hosts' | 'refused-hosts'; readonly hosts: readonly AbsentHost[] }
   | { readonly kind: 'slow-files'; readonly readMs: number }
   | { readonly kind: 'no-new-files'; readonly done: number }
   | { readonly kind: 'waits-for-inputs'; readonly items: number }
@@ -238,10 +226,8 @@ export type Cause =
       readonly isYoung: boolean;
     };
 
-export type CauseKind = Cause['kind'] | 'hanging-files';
-
 /** Causes that need no action: the job is done, is working, or waits as the user asked. */
-const HARMLESS: ReadonlySet<CauseKind> = new Set([
+const HARMLESS: ReadonlySet<Cause['kind']> = new Set([
   'finished',
   'goes-well',
   'long-item',
@@ -253,7 +239,7 @@ const HARMLESS: ReadonlySet<CauseKind> = new Set([
   'working-group',
 ]);
 
-export const needsAction = (kind: CauseKind): boolean => !HARMLESS.has(kind);
+export const needsAction = (kind: Cause['kind']): boolean => !HARMLESS.has(kind);
 
 /** A disk with less free space than this cannot hold a few results and a transaction. */
 const BYTES_MIN = 64 * 1024;
@@ -348,12 +334,7 @@ const noLiveMaster = (job: JobDiagnosis, left: number): Cause => {
     return { kind: 'interrupted-group', group, gone };
   const isOfProof = failedProof !== undefined && PROOF_CODES.has(code);
   const known = { left, code, said: text, gone, isCutShort, hasNoItems: job.items?.items === 0 };
-  const cause = {
-    kind: 'nobody-works',
-    ...known,
-    ...(storedRound !== undefined && { storedRound }),
-    ...(exception !== undefined && { exception }),
-  } as const;
+  const cause = { kind: 'nobody-works', ...known, storedRound, exception } as const;
   return isOfProof ? { ...cause, failedProof } : cause;
 };
 
@@ -474,12 +455,12 @@ const workingGroups = (job: JobDiagnosis): Cause[] => {
   return isShown ? [{ kind: 'working-group', group }] : [];
 };
 
-const causesWhileRunning = (facts: WhyFacts, job: JobDiagnosis): Cause[] => {
+const causesWhileRunning = ({ readMs }: WhyFacts, job: JobDiagnosis): Cause[] => {
   const silent = silentMasters(job);
   const isSure = ({ kind }: Cause): boolean => kind !== 'silent-master';
   const proof = firstProof(job);
   const slow = proof.length === 0 ? slowProofs(job) : [];
-  const troubles = [
+  const troubles: Cause[] = [
     ...stuckGroups(job),
     ...silent.filter(isSure),
     ...proof,
@@ -493,9 +474,7 @@ const causesWhileRunning = (facts: WhyFacts, job: JobDiagnosis): Cause[] => {
     ...pauses(job, job.running.length),
     ...longItems(job),
     ...retryDelays(job),
-    ...(facts.readMs >= SLOW_READ_MS
-      ? [{ kind: 'slow-files' as const, readMs: facts.readMs }]
-      : []),
+    ...(readMs >= SLOW_READ_MS ? [{ kind: 'slow-files' as const, readMs }] : []),
   ];
   const working = workingGroups(job);
   const isExplained = troubles.length > 0 || (working.length > 0 && !hasOpenItems(job));
@@ -509,22 +488,16 @@ export const causesOf = (facts: WhyFacts): readonly Cause[] => {
   const first = [...fullDisks(facts), ...arrivals(facts)];
   if (job === null)
     return first.length > 0 ? first : [{ kind: 'nobody-works', ...NEVER_STARTED, isRetired }];
-  const { items, masters } = job;
+  const { items, masters, rounds, lacksLogs = false } = job;
   if (masters.some(({ isAlive }) => isAlive)) return [...first, ...causesWhileRunning(facts, job)];
   const isAborted = hasRunFailed(job.abort, items);
   const isOver = items !== null && openCount(items) === 0 && !job.isCutShort && !isAborted;
   const isInterrupted =
     job.group?.interrupted === true || (job.storedRound ?? job.exception) !== undefined;
-  if (isOver && !isInterrupted && arrivals(facts).length === 0)
-    return [
-      {
-        kind: 'finished',
-        done: items.done - (items.earlier ?? 0),
-        failed: items.failed,
-        rounds: job.rounds,
-        ...(job.lacksLogs && { lacksLogs: true }),
-      },
-    ];
+  if (isOver && !isInterrupted && arrivals(facts).length === 0) {
+    const { done, earlier = 0, failed } = items;
+    return [{ kind: 'finished', done: done - earlier, failed, rounds, lacksLogs }];
+  }
   const asleep = silentMasters(job).filter(({ kind }) => kind !== 'dead-master');
   if (first.length > 0) return [...first, ...asleep];
   // A master whose process is still there can go on, so a new run is not the remedy.

@@ -1,7 +1,6 @@
 /** The states of a job's finished items, for a reader outside the job. */
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
-import type { LostAttempts } from '../../../base/ports/store.ts';
 import type { Doubts } from '../../../runner/ledger/rules/rerun-verdict.ts';
 import { faultOfMade } from '../../../host/inputs/paths/made-paths.ts';
 import { PathComparison } from '../../../host/inputs/paths/path-states.ts';
@@ -30,6 +29,7 @@ import { realStore } from '../../store/store-port.ts';
 import { restoreRetained } from '../../../runner/ledger/rules/retained.ts';
 import { printable } from '../../../base/strings/words.ts';
 import { hasSetup } from '../../../runner/ledger/rules/programs.ts';
+import type { LostAttempts } from '../../../base/ports/store.ts';
 
 export interface ItemStates {
   /** Null unless the item has a result. */
@@ -56,11 +56,8 @@ export const editedListText = (name: string): string =>
 const lossSearchOf = (
   job: JobReader,
   output: string | null,
-  {
-    revisions,
-    pathOf,
-    extendsIndex = false,
-  }: Pick<LossSearch, 'revisions'> & { pathOf: PathOf; extendsIndex?: boolean },
+  revisions: LossSearch['revisions'],
+  { pathOf, extendsIndex = false }: { pathOf: PathOf; extendsIndex?: boolean },
 ): LossSearch => {
   // If the job's working directory is only a guess, every path of `--makes` might seem to be missing.
   const seesDeclared =
@@ -82,7 +79,7 @@ export const readLossNotices = async (
 ): Promise<LossNotice[]> => {
   const { states } = await job.ledger();
   const revisions = await readAllRevisions(job.ports, job.view.epoch);
-  const search = lossSearchOf(job, output, { revisions, pathOf: pathsOf(job) });
+  const search = lossSearchOf(job, output, revisions, { pathOf: pathsOf(job) });
   return lossNotices(job.ports, states, await findLosses(job.ports, states, search));
 };
 
@@ -107,7 +104,7 @@ export const readItemStates = async (
   const revisions = await revisionsNow(job, pathOf, shell);
   const { states, shards } = await job.ledger();
   const facts = await judgeResults(ports, states, {
-    ...lossSearchOf(job, output, { revisions, pathOf, extendsIndex }),
+    ...lossSearchOf(job, output, revisions, { pathOf, extendsIndex }),
     // This host may not see all that the masters see.
     files: { ...new PathComparison(pathOf).port, isGone: undefined },
   });
@@ -116,10 +113,8 @@ export const readItemStates = async (
   const inputs = new EditedInputs(job, inputBytesMax);
   const lists = await editedLists(job);
   const rows = await editedRows(job, lists);
-  for (const { item, token, name } of [
-    ...(inputBytesMax === 0 ? [] : await inputs.find()),
-    ...rows,
-  ]) {
+  const files = inputBytesMax === 0 ? [] : await inputs.find();
+  for (const { item, token, name } of [...files, ...rows]) {
     const known = verdicts.get(item);
     const verdict = known?.token === token ? known : { token, edited: [] };
     verdicts.set(item, {

@@ -22,9 +22,10 @@ import type {
   NoteFacts,
   FreeSpace,
   WhyFacts,
+  FailedProof,
 } from '../rules/why.ts';
 import type { LeaseSurvey } from '../../../runner/ledger/leases.ts';
-import { findJobOver, portsOf, type JobReader } from '../open.ts';
+import { findJobOver, portsOf, type JobReader, type OnStep } from '../open.ts';
 import type { JobDirs } from '../locate.ts';
 import { commandsOf, notesOf, type RecentCommands } from './logs.ts';
 import { arrivedMasters, isGoneHere, masterFacts, watchMembers } from './masters.ts';
@@ -49,8 +50,6 @@ export interface Diagnosis {
   readonly epoch: string | null;
   readonly facts: WhyFacts;
 }
-
-export type OnStep = (what: string) => void;
 
 const medianOf = (values: readonly number[]): number | null =>
   values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)] ?? null;
@@ -121,33 +120,32 @@ const runningItems = ({ members }: View, logs: Logs, survey: LeaseSurvey | null)
     .toSorted((a, b) => b.runsMs - a.runsMs);
 };
 
-const delayedItem = (survey: LeaseSurvey | null): { delayed?: DelayedItem } => {
+const delayedItem = (survey: LeaseSurvey | null): DelayedItem | undefined => {
   for (const { pending, items } of survey?.states ?? [])
     for (const item of pending.delayed) {
       const { name = null, reason = '', delay } = items.get(item) ?? {};
       if (delay === undefined) continue;
-      const delayed = {
+      return {
         name: printable(name ?? item.slice(0, 12)),
         word: itemWord(name, item),
         reason: printable(reason),
         delayMs: delay.ms,
         leftMs: delay.host === hostname() ? delayLeftMs(delay, hostname(), Date.now()) : null,
       };
-      return { delayed };
     }
-  return {};
+  return undefined;
 };
 
 const failedProofOf = (
-  directory: RealDirectory,
-  { view, proof }: JobState,
-): Pick<JobDiagnosis, 'failedProof'> => {
-  if (proof === null || proof.clean || proof.view !== view.view) return {};
+  { directory, view }: JobReader,
+  { proof }: JobState,
+): FailedProof | undefined => {
+  if (proof === null || proof.clean || proof.view !== view.view) return undefined;
   const hosts = [...new Set(view.members.map(({ host }) => printable(host)))];
   const { generation, lock = 'flock' } = proof;
   const name = evidenceName({ view: view.view, generation: BigInt(generation) });
   const evidence = directory.hostPath(layout.evidence(view.epoch, name));
-  return { failedProof: { generation, hosts, lock, evidence } };
+  return { generation, hosts, lock, evidence };
 };
 
 const jobFacts = async (job: JobReader, onStep: OnStep): Promise<JobDiagnosis> => {
@@ -155,7 +153,7 @@ const jobFacts = async (job: JobReader, onStep: OnStep): Promise<JobDiagnosis> =
   const watched = await watchMembers(job);
   const ledger = job.hasLedger() ? await job.ledger() : null;
   const state = await readState(job, { isDiagnosis: true });
-  const { proof, abort } = state;
+  const { proof, abort, iteration, absent } = state;
   onStep(`reading the logs in ${directory.hostPath(layout.logs(view.epoch))}`);
   const logs = readLogs(directory.root, state);
   const begun = [...logs.notes.values()].flat().filter(({ kind }) => kind === 'begins');
@@ -175,18 +173,12 @@ const jobFacts = async (job: JobReader, onStep: OnStep): Promise<JobDiagnosis> =
   return {
     masters,
     ...(group && { group }),
-    ...(state.iteration?.isLast === false && { storedRound: state.iteration.state.round }),
-    ...(state.iteration?.isLast === true && { rounds: state.iteration.state.round }),
-    ...(state.iteration?.failure !== undefined && {
-      exception: printable(state.iteration.failure),
-    }),
-    absent: state.absent.map((it) => ({
-      ...it,
-      host: printable(it.host),
-      said: printable(it.said),
-    })),
+    storedRound: iteration?.isLast === false ? iteration.state.round : undefined,
+    rounds: iteration?.isLast === true ? iteration.state.round : undefined,
+    exception: iteration?.failure && printable(iteration.failure),
+    absent: absent.map((it) => ({ ...it, host: printable(it.host), said: printable(it.said) })),
     items: ledger === null ? null : state.items,
-    ...(state.items.failed > 0 && !hasFailedCommand(ledger?.states ?? []) && { lacksLogs: true }),
+    lacksLogs: state.items.failed > 0 && !hasFailedCommand(ledger?.states ?? []),
     isImporting: !(work?.all?.imported ?? work?.imported ?? false),
     isWatching: begun.some(({ isWatching }) => isWatching === true),
     isPaused: state.isPaused === true,
@@ -194,17 +186,12 @@ const jobFacts = async (job: JobReader, onStep: OnStep): Promise<JobDiagnosis> =
     memberTtlMs: begun.at(-1)?.memberTtlMs ?? null,
     recent: state.recent,
     running: runningItems(view, logs, ledger),
-    ...delayedItem(ledger),
+    delayed: delayedItem(ledger),
     usualMs: medianOf(durations),
     notes: recentNotes(view, logs),
-    proof: proof && {
-      elapsedMs: proof.elapsedMs,
-      clients: proof.clients,
-      isFirst: proof.generation === '0',
-      error: printable(proof.error),
-    },
+    proof: proof && { ...proof, isFirst: proof.generation === '0' },
     delays: recentDelays(directory, view, PROOFS_READ),
-    ...failedProofOf(directory, state),
+    failedProof: failedProofOf(job, state),
     abort: abort && { rank: abort.rank, code: abort.code, text: printable(abort.text) },
   };
 };
@@ -220,7 +207,7 @@ export const gatherFacts = async (
   const readMs = measureReadMs(directory);
   const spaces = spacesOf(dirs);
   const hasViews = latestViewNumber(directory.listFresh(layout.views) ?? []) > 0;
-  const reader = await findJobOver({ ...portsOf(directory), isMissing: isGoneHere }, { onStep });
+  const reader = await findJobOver({ ...portsOf(directory), isMissing: isGoneHere }, onStep);
   if (reader !== null) onJob?.(reader);
   const view = reader?.view ?? null;
   const [arrived, job] = await Promise.all([

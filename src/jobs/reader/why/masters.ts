@@ -15,16 +15,14 @@ import type { RealDirectory } from '../../../host/fs/directory.ts';
 import { RealClock } from '../../../host/process/clock.ts';
 import { PeerRegister, pollQuietly } from '../../../coordinator/members/peers.ts';
 import { readRecordOnce } from '../../../base/async/record-reader.ts';
-import { isAlive, watchForLife, incarnationsIn } from '../liveness.ts';
+import { isAlive, watchForLife, incarnationsIn, isRecentlySeen } from '../liveness.ts';
 import type { JobReader } from '../open.ts';
 import type { JobState } from '../state.ts';
 import { hasEnded } from '../../../coordinator/members/rules/register.ts';
-import { BUSY_MS } from '../../../runner/steering/register-watch.ts';
 import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 
 /** How long a master that waits to join is watched for a sign of life. */
 const SILENT_MS = 1_500;
-const SILENT_BEATS = 3;
 const BEATS_WATCHED = 1.5;
 const ARRIVED_MAX = 256;
 
@@ -35,12 +33,6 @@ export interface Watched {
   /** The kernel's facts about the masters that run on this host, by rank. */
   readonly processes: ReadonlyMap<number, ProcessFacts>;
 }
-
-/** The overview has root's heartbeat interval. Each other member chooses its own, which may be longer. */
-export const isRecentlySeen = (overview: Overview | null, rank: number): boolean => {
-  const silentMs = overview?.members[rank]?.silentMs ?? Number.POSITIVE_INFINITY;
-  return silentMs <= Math.max(BUSY_MS, SILENT_BEATS * (overview?.beatMs ?? 0));
-};
 
 const isGone = (process: ProcessFacts | undefined): boolean =>
   process?.state === 'absent' || process?.state === 'stopped';
