@@ -38,29 +38,24 @@ export const exitWithMaster = (): void => {
   endWithPeer(LIFELINE);
 };
 
-/**
- * Returns a function that blocks until the next request line, and returns null at the end of input.
- */
-export const requestReader = (): (() => string | null) => {
+/** Blocks until each request line arrives, and ends with the input. */
+export function* requestLines(): Generator<string> {
   const chunk = Buffer.alloc(CHUNK_BYTES);
   const lines: string[] = [];
   const push = forEachLine((line) => lines.push(line));
-  return () => {
-    for (;;) {
-      const line = lines.shift();
-      if (line !== undefined) return line;
-      let count: number;
-      try {
-        count = readSync(REQUESTS, chunk);
-      } catch (error) {
-        ignoreFailure(error);
-        if (errnoOf(error) === 'EINTR') continue;
-        return null;
-      }
-      if (count === 0) return null;
-      push(chunk.subarray(0, count));
+  for (;;) {
+    let count: number;
+    try {
+      count = readSync(REQUESTS, chunk);
+    } catch (error) {
+      ignoreFailure(error);
+      if (errnoOf(error) === 'EINTR') continue;
+      return;
     }
-  };
-};
+    if (count === 0) return;
+    push(chunk.subarray(0, count));
+    yield* lines.splice(0);
+  }
+}
 
 export const answerLine = (text: string): void => writeAllAt(ANSWERS, Buffer.from(text), null);

@@ -86,9 +86,16 @@ const withoutStacks = <T>(call: () => T): T => {
 /** On Linux, ENOTSUP and EOPNOTSUPP are the same number. */
 const sameErrno = (errno: string): string => (errno === 'ENOTSUP' ? 'EOPNOTSUPP' : errno);
 
-const lockFailure = (error: unknown, call = 'flock'): LockOutcome => {
+/** The outcome of a call that threw, or null if it was interrupted and should be retried. */
+const outcomeOf = (
+  error: unknown,
+  call: 'flock' | 'fcntl',
+  retries: number,
+): LockOutcome | null => {
   ignoreFailure(error);
   const errno = sameErrno(errnoOf(error) ?? 'unknown');
+  if (CONTENDED.has(errno)) return { kind: 'contended' };
+  if (errno === 'EINTR' && retries < INTERRUPTED_RETRIES_MAX) return null;
   const meaning = FLOCK_ERRNOS[errno]?.replace('no flock', `no ${call}`) ?? messageOf(error);
   return { kind: 'failed', errno, text: boundedText(`${lockCallFailed(call, errno)}: ${meaning}`) };
 };
@@ -97,21 +104,13 @@ const lockFailure = (error: unknown, call = 'flock'): LockOutcome => {
  * Makes one exclusive, non-blocking attempt. On a descriptor that holds the lock, this checks the
  * lock: any outcome but 'acquired' means that it is lost.
  */
-export const tryFlock = (descriptor: number): LockOutcome => {
+export const tryFlock = (descriptor: number, retries = 0): LockOutcome => {
   const flock = loadFlock();
-  return withoutStacks(() => tryOnce(flock, descriptor));
-};
-
-const tryOnce = (flock: FlockSync, descriptor: number): LockOutcome => {
-  for (let attempt = 0; ; attempt++) {
-    try {
-      watchBlocking('flock', descriptor, () => flock(descriptor, 'exnb'));
-      return { kind: 'acquired' };
-    } catch (error) {
-      const errno = errnoOf(error) ?? '';
-      if (CONTENDED.has(errno)) return { kind: 'contended' };
-      if (errno !== 'EINTR' || attempt === INTERRUPTED_RETRIES_MAX) return lockFailure(error);
-    }
+  try {
+    withoutStacks(() => watchBlocking('flock', descriptor, () => flock(descriptor, 'exnb')));
+    return { kind: 'acquired' };
+  } catch (error) {
+    return outcomeOf(error, 'flock', retries) ?? tryFlock(descriptor, retries + 1);
   }
 };
 
@@ -155,15 +154,10 @@ const setRecordLock = (descriptor: number, type: number): Promise<unknown> =>
   );
 
 /** Makes one non-blocking attempt. The lock belongs to the process: see fcntl-lock.ts. */
-export const tryFcntl = async (descriptor: number): Promise<LockOutcome> => {
-  for (let attempt = 0; ; attempt++) {
-    const error = await setRecordLock(descriptor, F_WRLCK);
-    if (error === null) return { kind: 'acquired' };
-    const errno = errnoOf(error) ?? '';
-    if (CONTENDED.has(errno)) return { kind: 'contended' };
-    if (errno !== 'EINTR' || attempt === INTERRUPTED_RETRIES_MAX)
-      return lockFailure(error, 'fcntl');
-  }
+export const tryFcntl = async (descriptor: number, retries = 0): Promise<LockOutcome> => {
+  const error = await setRecordLock(descriptor, F_WRLCK);
+  if (error === null) return { kind: 'acquired' };
+  return outcomeOf(error, 'fcntl', retries) ?? tryFcntl(descriptor, retries + 1);
 };
 
 /** Like `releaseFlock`, for a record lock. */

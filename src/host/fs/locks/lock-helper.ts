@@ -69,10 +69,16 @@ export interface Call {
   moves: number;
 }
 
-export interface HelperOptions {
+export interface LockProcessOptions {
+  /** The coordination directory on this host. */
   readonly root: string;
+  /** The timeout of each call, from when the lock process begins it. */
   readonly callTimeoutMs: number;
+  /** Reports a call that is slow but has not yet timed out. */
   readonly onLate?: (what: string) => void;
+}
+
+interface HelperOptions extends LockProcessOptions {
   /** Reassigns unsent calls that need no descriptor of this process. */
   readonly onDisplaced: (calls: readonly Call[]) => void;
   /**
@@ -173,11 +179,7 @@ export class LockHelper {
   }
 
   /** Kills the process and fails all calls that need it. Does not wait for its exit. */
-  giveUp(reason: string): void {
-    this.#finish(reason, null);
-  }
-
-  #finish(reason: string, hung: FlockstepError | null): void {
+  giveUp(reason: string, hung?: FlockstepError): void {
     if (this.#endReason !== null) return;
     this.#endReason = this.#isReady ? reason : withTaskLimit(reason);
     if (this.#watchdog !== null) clearInterval(this.#watchdog);
@@ -275,6 +277,6 @@ export class LockHelper {
       return;
     }
     const text = `${call.what} ${LOCK_TEXTS.notReturned} within ${boundMs} ms: the lock service of the mount hangs`;
-    this.#finish(`was ended because ${text}`, failure(HUNG, text));
+    this.giveUp(`was ended because ${text}`, failure(HUNG, text));
   }
 }

@@ -20,65 +20,58 @@ import {
   type Opened,
 } from './lock-messages.ts';
 import { FileLocks } from './locks.ts';
-import { answerLine, exitWithMaster, requestReader } from '../serving.ts';
+import { answerLine, exitWithMaster, requestLines } from '../serving.ts';
 import { mapUncaughtErrors } from '../../process/stack-traces.ts';
 import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 
 mapUncaughtErrors();
 
-class RequestHandler {
-  readonly #locks: FileLocks;
-  readonly #open = new Map<Handle, LockDescriptor | DirectoryAnchor>();
-  #handles = 0;
+const open = new Map<Handle, LockDescriptor | DirectoryAnchor>();
+let handles = 0;
 
-  constructor(root: string) {
-    this.#locks = new FileLocks(root);
-  }
+const keep = (opened: LockDescriptor | DirectoryAnchor): Opened => {
+  const handle = ++handles;
+  open.set(handle, opened);
+  return { handle, ...opened.identity };
+};
 
-  async perform(request: LockRequest): Promise<LockValues[LockRequest['call']]> {
-    switch (request.call) {
-      case 'open':
-        return this.#keep(await this.#locks.open(request.path, request));
-      case 'anchor':
-        return this.#keep(await this.#locks.anchor(request.path, request.kind));
-      case 'openLock':
-        return this.#keep(await this.#anchor(request.handle).openLock(request.name));
-      case 'prepareLock':
-        return this.#anchor(request.handle).prepareLock(
-          request.name,
-          Buffer.from(request.record, 'base64'),
-        );
-      case 'flock':
-        return this.#lock(request.handle).tryExclusive();
-      case 'read':
-        return Buffer.from(await this.#lock(request.handle).read()).toString('base64');
-      case 'close': {
-        const closing = this.#open.get(request.handle);
-        this.#open.delete(request.handle);
-        await closing?.close();
-        return null;
-      }
+const anchorOf = ({ handle }: { readonly handle: Handle }): DirectoryAnchor => {
+  const found = open.get(handle);
+  invariant(found !== undefined && 'openLock' in found, `handle ${handle} is an anchor`);
+  return found;
+};
+
+const lockOf = ({ handle }: { readonly handle: Handle }): LockDescriptor => {
+  const found = open.get(handle);
+  invariant(found !== undefined && 'tryExclusive' in found, `handle ${handle} is a lock`);
+  return found;
+};
+
+const perform = async (
+  locks: FileLocks,
+  request: LockRequest,
+): Promise<LockValues[LockRequest['call']]> => {
+  switch (request.call) {
+    case 'open':
+      return keep(await locks.open(request.path, request));
+    case 'anchor':
+      return keep(await locks.anchor(request.path, request.kind));
+    case 'openLock':
+      return keep(await anchorOf(request).openLock(request.name));
+    case 'prepareLock':
+      return anchorOf(request).prepareLock(request.name, Buffer.from(request.record, 'base64'));
+    case 'flock':
+      return lockOf(request).tryExclusive();
+    case 'read':
+      return Buffer.from(await lockOf(request).read()).toString('base64');
+    case 'close': {
+      const closing = open.get(request.handle);
+      open.delete(request.handle);
+      await closing?.close();
+      return null;
     }
   }
-
-  #keep(opened: LockDescriptor | DirectoryAnchor): Opened {
-    const handle = ++this.#handles;
-    this.#open.set(handle, opened);
-    return { handle, ...opened.identity };
-  }
-
-  #anchor(handle: Handle): DirectoryAnchor {
-    const found = this.#open.get(handle);
-    invariant(found !== undefined && 'openLock' in found, `handle ${handle} is an anchor`);
-    return found;
-  }
-
-  #lock(handle: Handle): LockDescriptor {
-    const found = this.#open.get(handle);
-    invariant(found !== undefined && 'tryExclusive' in found, `handle ${handle} is a lock`);
-    return found;
-  }
-}
+};
 
 const answer = (message: LockAnswer): void => answerLine(lineOf(message));
 
@@ -86,11 +79,10 @@ const serve = async (root: string): Promise<void> => {
   exitWithMaster();
   loadFlock();
   answer({ kind: 'ready' });
-  const handler = new RequestHandler(root);
-  const nextLine = requestReader();
-  for (let line = nextLine(); line !== null; line = nextLine()) {
+  const locks = new FileLocks(root);
+  for (const line of requestLines()) {
     try {
-      const value = await handler.perform(JSON.parse(line) as LockRequest);
+      const value = await perform(locks, JSON.parse(line) as LockRequest);
       answer({ kind: 'value', value });
     } catch (error) {
       answer({ kind: 'error', error: wireError(error) });

@@ -25,18 +25,15 @@ import type {
   LockPort,
   OpenLockOptions,
 } from '../../../base/ports/locks.ts';
-import { LockHelper, goneFailure, ownFailure, type Call } from './lock-helper.ts';
+import {
+  LockHelper,
+  goneFailure,
+  ownFailure,
+  type Call,
+  type LockProcessOptions,
+} from './lock-helper.ts';
 import type { LockRequest, LockValues, Opened } from './lock-messages.ts';
 import { LOCK_KINDS, type LockKind } from '../../../base/records/lock-kinds.ts';
-
-export interface LockProcessOptions {
-  /** The coordination directory on this host. */
-  readonly root: string;
-  /** The timeout of each call, from when the lock process begins it. */
-  readonly callTimeoutMs: number;
-  /** Reports a call that is slow but has not yet timed out. */
-  readonly onLate?: (what: string) => void;
-}
 
 /** The limit of processes in use. Another is started only while all of them are stalled. */
 const SERVING_MAX = 4;
@@ -67,13 +64,13 @@ class Remote {
   readonly identity: FileIdentity;
   protected readonly name: string;
   protected readonly kind: LockKind;
-  protected readonly helper: LockHelper;
+  readonly #helper: LockHelper;
   readonly #handle: number;
   #isOpen = true;
 
-  constructor(helper: LockHelper, opened: Opened, name: string, kind: LockKind) {
+  constructor({ helper, value: opened }: Answered<Opened>, name: string, kind: LockKind) {
     this.kind = kind;
-    this.helper = helper;
+    this.#helper = helper;
     this.#handle = opened.handle;
     this.identity = { device: opened.device, inode: opened.inode };
     this.name = name;
@@ -84,13 +81,7 @@ class Remote {
     return this.#handle;
   }
 
-  protected async ask<R extends LockRequest>(
-    request: R,
-    what: string,
-  ): Promise<LockValues[R['call']]> {
-    const answered = await ask((call) => this.helper.submit(call), request, what);
-    return answered.value;
-  }
+  protected readonly submit = (call: Call): void => this.#helper.submit(call);
 
   /**
    * Fails if the lock process has ended, because it is then unknown whether the lock was released.
@@ -98,15 +89,14 @@ class Remote {
   async close(): Promise<void> {
     if (!this.#isOpen) return;
     this.#isOpen = false;
-    await this.ask({ call: 'close', handle: this.#handle }, `closing ${this.name}`);
+    await ask(this.submit, { call: 'close', handle: this.#handle }, `closing ${this.name}`);
   }
 }
 
 class RemoteLock extends Remote implements LockDescriptor {
   async tryExclusive(): Promise<LockOutcome> {
-    const { handle } = this;
     try {
-      return await this.ask({ call: 'flock', handle }, this.kind);
+      return (await ask(this.submit, { call: 'flock', handle: this.handle }, this.kind)).value;
     } catch (error) {
       const own = ownFailure(error);
       if (own === null) throw error;
@@ -116,7 +106,8 @@ class RemoteLock extends Remote implements LockDescriptor {
 
   async read(): Promise<Uint8Array> {
     const { handle } = this;
-    return Buffer.from(await this.ask({ call: 'read', handle }, `reading ${this.name}`), 'base64');
+    const { value } = await ask(this.submit, { call: 'read', handle }, `reading ${this.name}`);
+    return Buffer.from(value, 'base64');
   }
 }
 
@@ -124,16 +115,14 @@ class RemoteAnchor extends Remote implements DirectoryAnchor {
   async openLock(name: string): Promise<LockDescriptor> {
     const { handle } = this;
     const path = `${this.name}/${name}`;
-    const opened = await this.ask({ call: 'openLock', handle, name }, `opening ${path}`);
-    return new RemoteLock(this.helper, opened, path, this.kind);
+    const opened = await ask(this.submit, { call: 'openLock', handle, name }, `opening ${path}`);
+    return new RemoteLock(opened, path, this.kind);
   }
 
   async prepareLock(name: string, record: Uint8Array): Promise<'wrote' | 'same' | 'different'> {
-    const { handle } = this;
-    return this.ask(
-      { call: 'prepareLock', handle, name, record: Buffer.from(record).toString('base64') },
-      `preparing ${this.name}/${name}`,
-    );
+    const base64 = Buffer.from(record).toString('base64');
+    const request = { call: 'prepareLock', handle: this.handle, name, record: base64 } as const;
+    return (await ask(this.submit, request, `preparing ${this.name}/${name}`)).value;
   }
 }
 
@@ -166,14 +155,12 @@ export class LockProcess implements LockPort {
     { create, kind = 'flock' }: OpenLockOptions,
   ): Promise<LockDescriptor> {
     const request = { call: 'open', path, create, kind } as const;
-    const { value, helper } = await ask(this.#dispatch, request, `opening ${path}`);
-    return new RemoteLock(helper, value, path, kind);
+    return new RemoteLock(await ask(this.#dispatch, request, `opening ${path}`), path, kind);
   }
 
   async anchor(path: SharedPath, kind: LockKind = 'flock'): Promise<DirectoryAnchor> {
     const request = { call: 'anchor', path, kind } as const;
-    const { value, helper } = await ask(this.#dispatch, request, `opening ${path}`);
-    return new RemoteAnchor(helper, value, path, kind);
+    return new RemoteAnchor(await ask(this.#dispatch, request, `opening ${path}`), path, kind);
   }
 
   close(): void {
@@ -189,16 +176,10 @@ export class LockProcess implements LockPort {
 
   /** Assigns an `open` or `anchor` call to a process that is not known to be stalled. */
   readonly #dispatch = (call: Call): void => {
-    if (this.#isClosed) {
-      call.reject(goneFailure(`${call.what}: the lock port is closed`));
-      return;
-    }
-    if (call.moves > MOVES_MAX) {
-      call.reject(
-        goneFailure(`${call.what}: ${call.moves} lock processes in a row ended before the call`),
-      );
-      return;
-    }
+    const fail = (why: string): void => call.reject(goneFailure(`${call.what}: ${why}`));
+    if (this.#isClosed) return fail('the lock port is closed');
+    if (call.moves > MOVES_MAX)
+      return fail(`${call.moves} lock processes in a row ended before the call`);
     this.#serving = this.#serving.filter((helper) => !helper.isGone);
     const free = this.#serving.filter((each) => !each.isStalled);
     // Prefer a process that is ready, because a busy host may take seconds to start one.
@@ -207,10 +188,7 @@ export class LockProcess implements LockPort {
       free[0] ??
       this.#start() ??
       this.#serving.toSorted((a, b) => a.load - b.load)[0];
-    if (helper === undefined)
-      call.reject(
-        goneFailure(`${call.what}: ${this.#processes} lock processes hang in the kernel`),
-      );
+    if (helper === undefined) fail(`${this.#processes} lock processes hang in the kernel`);
     else helper.submit(call);
   };
 

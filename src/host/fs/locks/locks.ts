@@ -25,8 +25,8 @@ import { releaseFlock, tryFlock } from './flock.ts';
 import { checkLeaf, hostPathOf } from '../paths.ts';
 import { closeQuietly, notRegular, openError, openFresh } from '../read.ts';
 import { LOCK_KINDS, type LockKind } from '../../../base/records/lock-kinds.ts';
-import { FcntlLock } from './fcntl-lock.ts';
-import { NameLock } from './name-lock.ts';
+import { fcntlLocking, type Locking } from './fcntl-lock.ts';
+import { nameLocking } from './name-lock.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
 const LOCK_FLAGS = constants.O_RDWR | constants.O_NOFOLLOW;
@@ -101,17 +101,17 @@ class LockFile {
   }
 }
 
-const flockOf = (file: LockFile): LockDescriptor => ({
-  identity: file.identity,
-  tryExclusive: async () => file.take(),
-  read: async () => file.read(),
-  close: async () => file.close(),
-});
-
-const lockOf = (file: LockFile, kind: LockKind): LockDescriptor => {
-  if (kind === 'flock') return flockOf(file);
-  return kind === 'fcntl' ? new FcntlLock(file) : new NameLock(file, file.name);
+const LOCKINGS: Readonly<Record<LockKind, (file: LockFile) => Locking>> = {
+  flock: (file) => ({ tryExclusive: async () => file.take(), close: async () => file.close() }),
+  fcntl: fcntlLocking,
+  names: (file) => nameLocking(file, file.name),
 };
+
+const lockOf = (file: LockFile, kind: LockKind): LockDescriptor => ({
+  identity: file.identity,
+  read: async () => file.read(),
+  ...LOCKINGS[kind](file),
+});
 
 /** An open directory of lock files. */
 class OpenAnchor implements DirectoryAnchor {

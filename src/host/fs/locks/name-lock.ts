@@ -6,50 +6,36 @@
  */
 import { closeSync, openSync, unlinkSync } from 'node:fs';
 import { errnoOf, storeError } from '../../../base/errors/errors.ts';
-import type { FileIdentity, LockDescriptor, LockOutcome } from '../../../base/ports/locks.ts';
 import { FILE_MODE } from '../durable.ts';
-import type { OpenFile } from './fcntl-lock.ts';
+import type { Locking, OpenFile } from './fcntl-lock.ts';
 
-export class NameLock implements LockDescriptor {
-  readonly identity: FileIdentity;
-  readonly #file: OpenFile;
-  readonly #path: string;
-  #isHeld = false;
-
-  /** `path` is that of the lock file. */
-  constructor(file: OpenFile, path: string) {
-    this.#file = file;
-    this.identity = file.identity;
-    this.#path = `${path.replace(/\.lock$/, '')}.held`;
-  }
-
-  async tryExclusive(): Promise<LockOutcome> {
-    if (this.#isHeld) return { kind: 'acquired' };
-    try {
-      const descriptor = openSync(this.#path, 'wx', FILE_MODE);
-      this.#isHeld = true;
-      closeSync(descriptor);
-      return { kind: 'acquired' };
-    } catch (error) {
-      if (errnoOf(error) === 'EEXIST') return { kind: 'contended' };
-      // A full disk or a failing server is an error of the store, as it is for any other new file.
-      throw storeError('create', this.#path, error);
-    }
-  }
-
-  async read(): Promise<Uint8Array> {
-    return this.#file.read();
-  }
-
-  async close(): Promise<void> {
-    try {
-      if (this.#isHeld) unlinkSync(this.#path);
-    } catch (error) {
-      // After a lost reply, the repeated call finds the name gone.
-      if (errnoOf(error) !== 'ENOENT') throw storeError('remove', this.#path, error);
-    } finally {
-      this.#isHeld = false;
-      this.#file.close();
-    }
-  }
-}
+export const nameLocking = (file: OpenFile, lockPath: string): Locking => {
+  const path = `${lockPath.replace(/\.lock$/, '')}.held`;
+  let isHeld = false;
+  return {
+    tryExclusive: async () => {
+      if (isHeld) return { kind: 'acquired' };
+      try {
+        const descriptor = openSync(path, 'wx', FILE_MODE);
+        isHeld = true;
+        closeSync(descriptor);
+        return { kind: 'acquired' };
+      } catch (error) {
+        if (errnoOf(error) === 'EEXIST') return { kind: 'contended' };
+        // A full disk or a failing server is an error of the store, as it is for any other new file.
+        throw storeError('create', path, error);
+      }
+    },
+    close: async () => {
+      try {
+        if (isHeld) unlinkSync(path);
+      } catch (error) {
+        // After a lost reply, the repeated call finds the name gone.
+        if (errnoOf(error) !== 'ENOENT') throw storeError('remove', path, error);
+      } finally {
+        isHeld = false;
+        file.close();
+      }
+    },
+  };
+};
