@@ -5,10 +5,11 @@
  * links are not followed. The bytes are not synced, and a failed write may leave a part of them.
  */
 import { constants } from 'node:fs';
-import { storeError } from '../../base/errors/errors.ts';
-import { FILE_MODE } from './durable.ts';
+import { asStoreError } from '../../base/errors/errors.ts';
+import { FILE_MODE, writeAllWith } from './durable.ts';
 import { notRegular, openError } from './read.ts';
-import { closeAfter, fstatAsync, openAsync, writeAllAsync } from './descriptors.ts';
+import { closeAfter, fstatAsync, openAsync } from './descriptors.ts';
+import { pooledCalls } from './file-calls.ts';
 
 const APPEND_FLAGS =
   constants.O_WRONLY |
@@ -21,12 +22,8 @@ export const appendChunks = async (path: string, chunks: readonly Uint8Array[]):
   const descriptor = await openAsync(path, APPEND_FLAGS, FILE_MODE).catch((error: unknown) => {
     throw openError('append', path, error);
   });
-  try {
-    await closeAfter(descriptor, async () => {
-      if (!(await fstatAsync(descriptor)).isFile()) throw notRegular(path);
-      await writeAllAsync(descriptor, Buffer.concat(chunks));
-    });
-  } catch (error) {
-    throw storeError('append', path, error);
-  }
+  await closeAfter(descriptor, async () => {
+    if (!(await fstatAsync(descriptor)).isFile()) throw notRegular(path);
+    await writeAllWith(pooledCalls, descriptor, Buffer.concat(chunks));
+  }).catch(asStoreError('append', path));
 };

@@ -7,12 +7,12 @@
  */
 import { messageOf } from '../../base/errors/errors.ts';
 import { isGone } from './read.ts';
-import { TreeRemoval } from './remove-gradually.ts';
+import { TreeRemoval, type RemovalObserver } from './remove-gradually.ts';
 import type { FilePath } from '../../base/ports/output-files.ts';
 
 const FAILURES_MAX = 100;
 
-export class CollectionBudget {
+export class CollectionBudget implements RemovalObserver {
   removed = 0;
   readonly failures: { readonly path: string; readonly text: string }[] = [];
   /** True once a name was left in place because the budget was used up. */
@@ -33,6 +33,10 @@ export class CollectionBudget {
     return this.ended ? 68 : 0;
   }
 
+  noteRemoved(): void {
+    this.removed += 1;
+  }
+
   noteFailure(path: FilePath, error: unknown): void {
     if (!isGone(error) && this.failures.length < FAILURES_MAX)
       this.failures.push({ path: path.toString(), text: messageOf(error) });
@@ -47,8 +51,4 @@ export class CollectionBudget {
 
 /** Removes a file, a link or a directory tree of any depth. */
 export const collect = (root: FilePath, budget: CollectionBudget): Promise<void> =>
-  new TreeRemoval(root, {
-    take: () => budget.take(),
-    noteRemoved: () => void (budget.removed += 1),
-    noteFailure: (path, error) => budget.noteFailure(path, error),
-  }).removeAll();
+  new TreeRemoval(root, budget).removeAll();

@@ -5,25 +5,39 @@
  * regular file; the file may have changed since. A directory, FIFO, device or socket is refused
  * without blocking.
  */
-import { constants, readSync, type BigIntStats } from 'node:fs';
+import { readSync, type BigIntStats } from 'node:fs';
 import { createHash } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errnoOf, storeError } from '../../base/errors/errors.ts';
 import type { ContentFacts, ContentRefusal } from '../../base/ports/output-files.ts';
 import { contentDigest } from '../../base/records/content.ts';
 import { OWN_NAME_TIMEOUT_MS } from '../../base/records/limits.ts';
-import { createOwnFileWith, fsyncDescriptor, unlinkQuietly } from './durable.ts';
+import {
+  createOwnFileWith,
+  fsyncDescriptor,
+  unlinkQuietly,
+  WRITE_FLAGS,
+  writeAllWith,
+} from './durable.ts';
 import { callsFor, pooledCalls, type FileCalls } from './file-calls.ts';
 import { directoryOf } from './file-names.ts';
 import { fileStatusOf, type FileStatus } from './file-stamp.ts';
 import { callsForInput, pooledInputCalls } from './input-calls.ts';
 import { withSyncSlot } from './sync-slots.ts';
-import { closeQuietly, closeWith, isAbsent, openFresh, openWith, READ_FLAGS } from './read.ts';
+import {
+  closeWith,
+  FOLLOWING_FLAGS,
+  isAbsent,
+  openWith,
+  READ_FLAGS,
+  refreshNamesAsync,
+  withOpenedSync,
+} from './read.ts';
 import { retryBriefly } from '../../base/async/retry-policy.ts';
 import { isMomentary } from '../../base/errors/file-failure.ts';
-import { closeAsync, writeAllAsync } from './descriptors.ts';
+import { closeAfter } from './descriptors.ts';
 import { renewDirectoryAsync, renewLinkAsync } from './name-cache.ts';
-import { ignoreFailure } from '../../base/errors/expected-failures.ts';
+import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
 import { doublingPauses } from '../../base/async/waiting.ts';
 
 /**
@@ -58,9 +72,6 @@ const QUICK_BYTES = 64 * 1024;
 const CHUNK_BYTES = 256 * 1024;
 const quickBuffer = Buffer.allocUnsafeSlow(QUICK_BYTES);
 
-const flagsOf = (options: ContentOptions): number =>
-  constants.O_RDONLY | constants.O_NONBLOCK | (options.follow === true ? 0 : constants.O_NOFOLLOW);
-
 const openFile = async (path: string | Buffer, options: ContentOptions): Promise<OpenFile> => {
   const follows = options.follow === true;
   if (follows) await renewDirectoryAsync(directoryOf(path));
@@ -71,10 +82,12 @@ const openFile = async (path: string | Buffer, options: ContentOptions): Promise
     if (!follows || errnoOf(error) !== 'ELOOP') throw error;
   }
   await renewLinkAsync(path);
-  return { calls, descriptor: await openWith(calls, path, flagsOf(options)) };
+  return { calls, descriptor: await openWith(calls, path, FOLLOWING_FLAGS) };
 };
 
 const closeFile = ({ calls, descriptor }: OpenFile): Promise<void> => closeWith(calls, descriptor);
+
+export const NOT_REGULAR: ContentRefusal = { kind: 'not-a-file', text: 'is not a regular file' };
 
 const refusalOf = (error: unknown, { follow = false }: ContentOptions): ContentRefusal => {
   ignoreFailure(error);
@@ -85,8 +98,7 @@ const refusalOf = (error: unknown, { follow = false }: ContentOptions): ContentR
       kind: 'not-a-file',
       text: follow ? 'is a loop of symbolic links' : 'is a symbolic link',
     };
-  if (errno === 'ENXIO' || errno === 'ENODEV' || errno === 'EISDIR')
-    return { kind: 'not-a-file', text: 'is not a regular file' };
+  if (errno === 'ENXIO' || errno === 'ENODEV' || errno === 'EISDIR') return NOT_REGULAR;
   return { kind: 'unreadable', text: `cannot be read: ${errno}`, errno };
 };
 
@@ -131,18 +143,13 @@ export const hashSmallFile = (
   path: string,
   options: ContentOptions,
 ): Omit<ContentFacts, 'links'> | null => {
-  let descriptor: number | null = null;
-  try {
-    descriptor = openFresh(path, flagsOf(options));
-    const bytes = readSync(descriptor, quickBuffer, 0, QUICK_BYTES, 0);
-    if (bytes === QUICK_BYTES || bytes > options.maxBytes) return null;
-    return { kind: 'content', sha256: contentDigest(quickBuffer.subarray(0, bytes)), bytes };
-  } catch (error) {
-    ignoreFailure(error);
-    return null;
-  } finally {
-    if (descriptor !== null) closeQuietly(descriptor);
-  }
+  const bytes = unlessFailing(() =>
+    withOpenedSync(path, options.follow === true ? FOLLOWING_FLAGS : READ_FLAGS, (descriptor) =>
+      readSync(descriptor, quickBuffer, 0, QUICK_BYTES, 0),
+    ),
+  );
+  if (bytes === null || bytes === QUICK_BYTES || bytes > options.maxBytes) return null;
+  return { kind: 'content', sha256: contentDigest(quickBuffer.subarray(0, bytes)), bytes };
 };
 
 /**
@@ -155,7 +162,7 @@ export const fileStatus = (
 ): Promise<FileStatus | ContentRefusal> =>
   withInput(path, options, async (file): Promise<FileStatus | ContentRefusal> => {
     const status = await file.calls.fstat(file.descriptor);
-    if (!status.isFile()) return { kind: 'not-a-file', text: 'is not a regular file' };
+    if (!status.isFile()) return NOT_REGULAR;
     if (status.size > options.maxBytes) return tooLarge(options.maxBytes);
     return fileStatusOf(status);
   });
@@ -168,7 +175,7 @@ const readThrough = async (
   sink: Sink | null,
 ): Promise<ContentFacts | ContentRefusal> => {
   const status = await calls.fstat(descriptor);
-  if (!status.isFile()) return { kind: 'not-a-file', text: 'is not a regular file' };
+  if (!status.isFile()) return NOT_REGULAR;
   onStatus?.(status);
   if (status.size > maxBytes) return tooLarge(maxBytes);
   let start = Buffer.alloc(0);
@@ -218,12 +225,10 @@ export const copyFileDurable = async (
   target: string,
   options: ContentOptions,
 ): Promise<ContentFacts | ContentRefusal> => {
-  let reader: OpenFile;
-  try {
-    reader = await openFile(source, options);
-  } catch (error) {
-    return refusalOf(error, options);
-  }
+  const reader = await openFile(source, options).catch((error: unknown) =>
+    refusalOf(error, options),
+  );
+  if ('kind' in reader) return reader;
   try {
     return await copyFrom(reader, target, options);
   } finally {
@@ -238,15 +243,10 @@ const copyFrom = async (
   target: string,
   options: ContentOptions,
 ): Promise<ContentFacts | ContentRefusal> => {
-  const writer = await createOwnFileWith(
-    callsFor(target),
-    target,
-    constants.O_WRONLY | constants.O_NOFOLLOW,
-  );
-  let facts: ContentFacts | ContentRefusal;
-  try {
-    facts = await readThrough(reader, options, (bytes) =>
-      writeAllAsync(writer, bytes).catch((cause: unknown) =>
+  const writer = await createOwnFileWith(callsFor(target), target, WRITE_FLAGS);
+  const copy = async (): Promise<ContentFacts | ContentRefusal> => {
+    const facts = await readThrough(reader, options, (bytes) =>
+      writeAllWith(pooledCalls, writer, bytes).catch((cause: unknown) =>
         Promise.reject(new SinkError('write', { cause })),
       ),
     ).catch((error: unknown) => {
@@ -254,17 +254,12 @@ const copyFrom = async (
       return refusalOf(error, options);
     });
     if (facts.kind === 'content') await withSyncSlot(() => fsyncDescriptor(writer, target));
-  } catch (error) {
-    closeQuietly(writer);
-    await unlinkQuietly(target);
-    throw error;
-  }
-  try {
-    await closeAsync(writer);
-  } catch (error) {
+    return facts;
+  };
+  const facts = await closeAfter(writer, copy).catch(async (error: unknown) => {
     await unlinkQuietly(target);
     throw storeError('close', target, error);
-  }
+  });
   if (facts.kind !== 'content') await unlinkQuietly(target);
   return facts;
 };
@@ -287,7 +282,6 @@ export const hashKnownFile = async (
     if (found.kind !== 'absent' && found.kind !== 'unreadable') return found;
     if (performance.now() >= deadline) return found;
     await sleep(nextPauseMs());
-    // The next attempt reports any error.
-    await callsFor(path).readdir(directoryOf(path)).catch(ignoreFailure);
+    await refreshNamesAsync(directoryOf(path));
   }
 };

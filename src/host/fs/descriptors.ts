@@ -12,24 +12,18 @@ export const fsyncAsync = promisify(fsync);
 export const openAsync = promisify(open);
 export const writeAsync = promisify(write);
 
-/** Continues after a short write, since only the next call reports why it was short. */
-export const writeAllAsync = async (descriptor: number, bytes: Uint8Array): Promise<void> => {
-  for (let written = 0; written < bytes.length;)
-    written += (await writeAsync(descriptor, bytes, written)).bytesWritten;
-};
-
 /** Closes the descriptor after `use`, and throws the first error. Only close may report a full quota. */
-export const closeAfter = async (
+export const closeAfter = async <T>(
   descriptor: number,
-  use: (descriptor: number) => Promise<void>,
-): Promise<void> => {
-  try {
-    await use(descriptor);
-  } catch (error) {
-    await closeAsync(descriptor).catch(ignoreFailure);
+  use: (descriptor: number) => Promise<T>,
+  closeFile: (descriptor: number) => Promise<void> = closeAsync,
+): Promise<T> => {
+  const result = await use(descriptor).catch(async (error: unknown) => {
+    await closeFile(descriptor).catch(ignoreFailure);
     throw error;
-  }
-  await closeAsync(descriptor);
+  });
+  await closeFile(descriptor);
+  return result;
 };
 
 /** Opens a file for one synchronous use. */

@@ -7,7 +7,12 @@
 import { randomBytes } from 'node:crypto';
 import { dirname, isAbsolute } from 'node:path';
 import { invariant } from '../../base/errors/assert.ts';
-import { isFlockstepError, storeError, storeErrnoOf } from '../../base/errors/errors.ts';
+import {
+  asStoreError,
+  isFlockstepError,
+  storeErrnoOf,
+  storeError,
+} from '../../base/errors/errors.ts';
 import type {
   CreateOnceOutcome,
   FileReading,
@@ -93,7 +98,7 @@ export class RealDirectory implements SharedDirectory {
   }
 
   readFresh(path: SharedPath, maxBytes: number, known?: Uint8Array | null): Uint8Array | null {
-    const hostPath = hostPathOf(this.root, path);
+    const hostPath = this.hostPath(path);
     if (!path.startsWith(REGISTERS)) return readRegularFile(hostPath, maxBytes, known);
     const { medium } = this;
     const read = (before?: Uint8Array | null): Uint8Array | null => {
@@ -113,7 +118,7 @@ export class RealDirectory implements SharedDirectory {
   }
 
   readPart(path: SharedPath, offset: number, length: number): Uint8Array | null {
-    return readFilePart(hostPathOf(this.root, path), offset, length);
+    return readFilePart(this.hostPath(path), offset, length);
   }
 
   readTogether(
@@ -127,7 +132,7 @@ export class RealDirectory implements SharedDirectory {
    * Times a few reads of a small existing file, to measure the medium before any register exists.
    */
   calibrate(path: SharedPath, maxBytes: number): void {
-    const hostPath = hostPathOf(this.root, path);
+    const hostPath = this.hostPath(path);
     const untilMs = performance.now() + CALIBRATION_MS;
     for (let count = 0; count < CALIBRATION_READS; count++) {
       const startedMs = performance.now();
@@ -146,7 +151,7 @@ export class RealDirectory implements SharedDirectory {
   }
 
   createRegister(path: SharedPath, capacity: number): RegisterWriter {
-    const hostPath = hostPathOf(this.root, path);
+    const hostPath = this.hostPath(path);
     const file = createRegisterFile(hostPath, { capacity, syncMode: this.#syncMode });
     if (!path.startsWith(REGISTERS) || !mountOf(this.root).type.startsWith('fuse')) return file;
     this.#registers.hold(this.hostPath(layout.registers));
@@ -160,7 +165,7 @@ export class RealDirectory implements SharedDirectory {
   }
 
   createTrail(path: SharedPath): TrailWriter {
-    return createFrameFiles(hostPathOf(this.root, path), this.#syncMode);
+    return createFrameFiles(this.hostPath(path), this.#syncMode);
   }
 
   readonly #syncMode = (): SyncMode => {
@@ -184,9 +189,7 @@ export class RealDirectory implements SharedDirectory {
   async #requireInPlace(directory: string): Promise<void> {
     const calls = callsFor(directory);
     await renewNamesNow(calls, dirname(directory));
-    const status = await calls.lstat(directory).catch((error: unknown) => {
-      throw storeError('look at', directory, error);
-    });
+    const status = await calls.lstat(directory).catch(asStoreError('look at', directory));
     if (status?.isDirectory() === true) return;
     throw storeError(
       'publish in',
@@ -215,8 +218,8 @@ export class RealDirectory implements SharedDirectory {
   ): Promise<CreateOnceOutcome> {
     const request = {
       ...options,
-      temporaryDirectory: hostPathOf(this.root, layout.temporary),
-      target: hostPathOf(this.root, path),
+      temporaryDirectory: this.hostPath(layout.temporary),
+      target: this.hostPath(path),
       bytes,
       directorySync: this.#directorySync,
     };
@@ -234,9 +237,9 @@ export class RealDirectory implements SharedDirectory {
   }
 
   async replace(path: SharedPath, bytes: Uint8Array, triesLeft = 3): Promise<void> {
-    const temporary = `${hostPathOf(this.root, layout.temporary)}/${randomBytes(16).toString('hex')}`;
+    const temporary = `${this.hostPath(layout.temporary)}/${randomBytes(16).toString('hex')}`;
     await writeNewFile(temporary, bytes, { durable: false, isOwn: true });
-    await renameOver(temporary, hostPathOf(this.root, path)).catch((error: unknown) => {
+    await renameOver(temporary, this.hostPath(path)).catch((error: unknown) => {
       // `gc` or root has removed the temporary file, because it seemed to be left by a dead writer.
       if (storeErrnoOf(error) !== 'ENOENT' || triesLeft === 1) throw error;
       return this.replace(path, bytes, triesLeft - 1);
@@ -244,10 +247,8 @@ export class RealDirectory implements SharedDirectory {
   }
 
   async makeDurable(path: SharedPath): Promise<void> {
-    const hostPath = hostPathOf(this.root, path);
-    await syncFile(hostPath).catch((error: unknown) => {
-      throw storeError('sync', hostPath, error);
-    });
+    const hostPath = this.hostPath(path);
+    await syncFile(hostPath).catch(asStoreError('sync', hostPath));
     await this.#directorySync.add(dirname(hostPath));
   }
 
@@ -275,7 +276,7 @@ export class RealDirectory implements SharedDirectory {
   }
 
   examine(path: SharedPath, maxBytes: number): FileReading {
-    return examineFile(hostPathOf(this.root, path), maxBytes);
+    return examineFile(this.hostPath(path), maxBytes);
   }
 
   keepsOwnTime(): boolean {
@@ -289,26 +290,26 @@ export class RealDirectory implements SharedDirectory {
   }
 
   async move(path: SharedPath, target: SharedPath): Promise<void> {
-    await renameIfPresent(hostPathOf(this.root, path), hostPathOf(this.root, target));
+    await renameIfPresent(this.hostPath(path), this.hostPath(target));
   }
 
   retire(path: SharedPath, target: SharedPath): Promise<'moved' | 'absent' | 'taken'> {
-    return retireDirectory(hostPathOf(this.root, path), hostPathOf(this.root, target));
+    return retireDirectory(this.hostPath(path), this.hostPath(target));
   }
 
   async removeDirectory(path: SharedPath): Promise<boolean> {
-    return removeEmptyDirectory(hostPathOf(this.root, path));
+    return removeEmptyDirectory(this.hostPath(path));
   }
 
   async remove(path: SharedPath): Promise<void> {
-    const hostPath = hostPathOf(this.root, path);
+    const hostPath = this.hostPath(path);
     await this.#change((overlaps) =>
       overlaps ? unlinkIfPresent(hostPath, callsFor(hostPath)) : unlinkIfPresent(hostPath),
     );
   }
 
   async append(path: SharedPath, bytes: Uint8Array): Promise<void> {
-    await this.#appender.add(hostPathOf(this.root, path), bytes);
+    await this.#appender.add(this.hostPath(path), bytes);
   }
 
   hostPath(path: SharedPath): string {

@@ -20,26 +20,24 @@ import {
 import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { rename, unlink } from 'node:fs/promises';
-import { FlockstepError, errnoOf, storeError, withStoreError } from '../../base/errors/errors.ts';
+import {
+  asStoreError,
+  errnoOf,
+  FlockstepError,
+  storeError,
+  withStoreError,
+} from '../../base/errors/errors.ts';
 import { isFaultInjected } from '../../base/errors/fault-points.ts';
 import { blockingCalls, callsFor, type FileCalls } from './file-calls.ts';
 import { pathBelow } from './file-names.ts';
 import { isSameFile } from './file-stamp.ts';
-import {
-  closeQuietly,
-  closeWith,
-  notRegular,
-  openError,
-  openFresh,
-  openWith,
-  isGone,
-} from './read.ts';
-import { closeAsync, fsyncAsync } from './descriptors.ts';
+import { closeQuietly, notRegular, openError, openFresh, openWith, isGone } from './read.ts';
+import { closeAfter, closeAsync, fsyncAsync } from './descriptors.ts';
 import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
 
 const DIRECTORY_FLAGS = constants.O_RDONLY | constants.O_DIRECTORY;
-const WRITE_FLAGS = constants.O_WRONLY | constants.O_NOFOLLOW;
-const CREATE_FLAGS = WRITE_FLAGS | constants.O_CREAT | constants.O_EXCL;
+export const WRITE_FLAGS = constants.O_WRONLY | constants.O_NOFOLLOW;
+export const CREATE_FLAGS = WRITE_FLAGS | constants.O_CREAT | constants.O_EXCL;
 
 /**
  * The umask decides who may read the job, as it does for the output directory. Nothing is
@@ -80,13 +78,8 @@ export const fsyncDirectory = async (directory: string | Buffer): Promise<void> 
 };
 
 /** Makes the data of an open file durable. */
-export const fsyncDescriptor = async (descriptor: number, path: string): Promise<void> => {
-  try {
-    await fsyncAsync(descriptor);
-  } catch (error) {
-    throw storeError('sync', path, error);
-  }
-};
+export const fsyncDescriptor = (descriptor: number, path: string): Promise<void> =>
+  fsyncAsync(descriptor).catch(asStoreError('sync', path));
 
 /** Removes a name if that is possible. Garbage collection removes leftovers in tmp/. */
 export const unlinkQuietly = (path: string | Buffer): Promise<void> =>
@@ -141,31 +134,6 @@ export const writeAllWith = async (
     written += await calls.write(descriptor, bytes.subarray(written));
 };
 
-/** Writes a new file, syncs it if `durable`, and closes it. Removes the file if any step fails. */
-const fillAndClose = async (
-  calls: FileCalls,
-  descriptor: number,
-  path: string,
-  bytes: Uint8Array,
-  { durable, staysIfWhole = false }: NewFileOptions,
-): Promise<void> => {
-  let open = true;
-  let stays = false;
-  try {
-    await writeAllWith(calls, descriptor, bytes);
-    stays = staysIfWhole;
-    if (durable && !isFaultInjected('no-data-sync')) await fsyncAsync(descriptor);
-    open = false;
-    // After a sync the close has nothing left to flush.
-    if (durable || bytes.length <= QUICK_BYTES_MAX) await calls.close(descriptor);
-    else await closeAsync(descriptor);
-  } catch (error) {
-    if (open) await closeWith(calls, descriptor);
-    if (!stays) await unlinkQuietly(path);
-    throw storeError('write', path, error);
-  }
-};
-
 /**
  * Creates a file under a name that no other process uses. EEXIST for an empty file therefore means
  * that our own creation succeeded with a lost reply. Any other existing file is refused.
@@ -210,25 +178,35 @@ export interface NewFileOptions {
 
 /**
  * Writes a new file with FILE_MODE, without following a symbolic link. Throws with errno EEXIST if
- * the name is taken.
+ * the name is taken. Removes the file if a later step fails.
  */
 export const writeNewFile = async (
   path: string,
   bytes: Uint8Array,
-  options: NewFileOptions,
+  { durable, isOwn = false, staysIfWhole = false, overlaps = false }: NewFileOptions,
 ): Promise<void> => {
   // Other masters wait for an unsynced file, so it takes the quickest calls. A synced file needs the
   // thread pool for its sync in any case.
-  const calls = options.durable || options.overlaps === true ? callsFor(path) : blockingCalls;
-  let descriptor: number;
-  if (options.isOwn === true) descriptor = await createOwnFileWith(calls, path, WRITE_FLAGS);
-  else
-    try {
-      descriptor = await openWith(calls, path, CREATE_FLAGS, FILE_MODE);
-    } catch (error) {
-      throw openError('create', path, error);
-    }
-  await fillAndClose(calls, descriptor, path, bytes, options);
+  const calls = durable || overlaps ? callsFor(path) : blockingCalls;
+  const descriptor = isOwn
+    ? await createOwnFileWith(calls, path, WRITE_FLAGS)
+    : await openWith(calls, path, CREATE_FLAGS, FILE_MODE).catch((error: unknown) => {
+        throw openError('create', path, error);
+      });
+  let stays = false;
+  const fill = async (): Promise<void> => {
+    await writeAllWith(calls, descriptor, bytes);
+    stays = staysIfWhole;
+    if (durable && !isFaultInjected('no-data-sync')) await fsyncAsync(descriptor);
+  };
+  // After a sync the close has nothing left to flush.
+  const close = durable || bytes.length <= QUICK_BYTES_MAX ? calls.close : closeAsync;
+  try {
+    await closeAfter(descriptor, fill, close);
+  } catch (error) {
+    if (!stays) await unlinkQuietly(path);
+    throw storeError('write', path, error);
+  }
 };
 
 const statusOrNull = (path: string | Buffer): BigIntStats | null =>
@@ -241,23 +219,15 @@ const statusOrNull = (path: string | Buffer): BigIntStats | null =>
 const lookAt = (path: string | Buffer): Promise<BigIntStats | null> =>
   callsFor(path)
     .lstat(path)
-    .catch((error: unknown) => {
-      throw storeError('look at', String(path), error);
-    });
-
-const notDirectory = (path: string, isLink: boolean): FlockstepError =>
-  new FlockstepError(
-    'E_DIRECTORY',
-    isLink
-      ? `${path} is a symbolic link, not a directory; move it away`
-      : `${path} is not a directory; move it away`,
-    { details: { path } },
-  );
+    .catch(asStoreError('look at', String(path)));
 
 const isDirectory = (path: string, status: BigIntStats | null): boolean => {
   if (status === null) return false;
-  if (!status.isDirectory()) throw notDirectory(path, status.isSymbolicLink());
-  return true;
+  if (status.isDirectory()) return true;
+  const what = status.isSymbolicLink() ? 'a symbolic link, not a directory' : 'not a directory';
+  throw new FlockstepError('E_DIRECTORY', `${path} is ${what}; move it away`, {
+    details: { path },
+  });
 };
 
 /** True when `path` is a directory, false when absent; throws E_DIRECTORY for anything else. */
@@ -298,11 +268,7 @@ export const makeDirectoryOnce = async (path: string): Promise<void> => {
 /** Detects a mkdir race as a sync would, by opening the directory. */
 const confirmDirectory = async (path: string): Promise<void> => {
   const calls = callsFor(path);
-  try {
-    await calls.close(await openWith(calls, path, DIRECTORY_FLAGS));
-  } catch (error) {
-    throw storeError('open', path, error);
-  }
+  await openWith(calls, path, DIRECTORY_FLAGS).then(calls.close).catch(asStoreError('open', path));
 };
 
 /**

@@ -12,7 +12,7 @@
  *   stored   `stampOf` keeps the size and modification time, which survive a copy of the project.
  *            `matchesStamp` of base/records/items/stamp.ts compares them.
  */
-import { constants, fstatSync, statSync, type BigIntStats } from 'node:fs';
+import { fstatSync, statSync, type BigIntStats } from 'node:fs';
 import type { FileIdentity } from '../../base/ports/locks.ts';
 import type { Stamp } from '../../base/records/items/stamp.ts';
 import { directoryOf } from './file-names.ts';
@@ -24,7 +24,7 @@ import {
   renewName,
   targetOf,
 } from './name-cache.ts';
-import { closeQuietly, closeWith, isGone, openFresh, openWith } from './read.ts';
+import { FOLLOWING_FLAGS, isGone, withOpened, withOpenedSync } from './read.ts';
 import { ignoreFailure, onFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
 
 /**
@@ -67,17 +67,11 @@ export const freshStatus = (path: string | Buffer): BigIntStats | null => {
   renewName(path);
   const cached = foundStatus(path);
   if (cached === null || !(cached.isFile() || cached.isDirectory())) return cached;
-  let descriptor: number | null = null;
-  try {
-    descriptor = openFresh(path, constants.O_RDONLY | constants.O_NONBLOCK);
-    return fstatSync(descriptor, { bigint: true });
-  } catch (error) {
-    ignoreFailure(error);
-    // The file is unreadable, or the client has just learned that it is gone.
-    return cachedStatus(path);
-  } finally {
-    if (descriptor !== null) closeQuietly(descriptor);
-  }
+  const opened = unlessFailing(() =>
+    withOpenedSync(path, FOLLOWING_FLAGS, (descriptor) => fstatSync(descriptor, { bigint: true })),
+  );
+  // The open fails if the file is unreadable, or the client has just learned that it is gone.
+  return opened ?? cachedStatus(path);
 };
 
 /** Like `cachedStatus`, for a file of an item. The `…Async` functions block only on a local disk. */
@@ -112,16 +106,8 @@ export const freshStatusAsync = async (path: string | Buffer): Promise<BigIntSta
   const found = await foundStatusAsync(path);
   if (found === null || !(found.isFile() || found.isDirectory())) return found;
   const calls = await callsForInput(path);
-  let descriptor: number | null = null;
-  try {
-    descriptor = await openWith(calls, path, constants.O_RDONLY | constants.O_NONBLOCK);
-    return await calls.fstat(descriptor);
-  } catch (error) {
-    ignoreFailure(error);
-    return await cachedStatusAsync(path);
-  } finally {
-    if (descriptor !== null) await closeWith(calls, descriptor);
-  }
+  const opened = await withOpened(calls, path, FOLLOWING_FLAGS, calls.fstat).catch(onFailure(null));
+  return opened ?? cachedStatusAsync(path);
 };
 
 /** Node reports an inode number of 2^63 or more, as on GlusterFS and BeeGFS, as a negative one. */

@@ -8,15 +8,7 @@
  * several times as long. Syncs run on the event loop while they are fast, and otherwise in the
  * thread pool, so a disk that turns slow blocks the master for one sync.
  */
-import {
-  constants,
-  fdatasync,
-  fdatasyncSync,
-  fstatSync,
-  ftruncateSync,
-  lstatSync,
-  openSync,
-} from 'node:fs';
+import { fdatasync, fdatasyncSync, fstatSync, ftruncateSync, lstatSync, openSync } from 'node:fs';
 import { randomBytes } from 'node:crypto';
 import { promisify } from 'node:util';
 import { rename } from 'node:fs/promises';
@@ -24,20 +16,23 @@ import { errnoOf, storeError } from '../../base/errors/errors.ts';
 import type { JournalFiles, SegmentHandle, SegmentName } from '../../base/ports/journal.ts';
 import { appendChunks } from './append.ts';
 import {
-  QUICK_BYTES_MAX,
-  fsyncDirectory,
+  CREATE_FLAGS,
   FILE_MODE,
+  fsyncDirectory,
   makeDirectoriesDurable,
+  QUICK_BYTES_MAX,
   unlinkIfPresent,
   unlinkQuietly,
   writeAllAt,
+  writeAllWith,
 } from './durable.ts';
 import { isSameFile } from './file-stamp.ts';
 import { createOnceAt } from './publish.ts';
 import { readRegularFile, listNames } from './read.ts';
-import { closeAsync, writeAllAsync } from './descriptors.ts';
+import { closeAsync } from './descriptors.ts';
 import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
 import { livesIn, segmentsIn } from '../../base/records/journal-names.ts';
+import { pooledCalls } from './file-calls.ts';
 
 const fdatasyncAsync = promisify(fdatasync);
 
@@ -47,9 +42,6 @@ const DAMAGED_FILES_KEPT = 8;
 const CREATE_ATTEMPTS_MAX = 4;
 
 const TEMPORARY_NAME = /^\.[0-9a-f]{32}$/;
-
-const CREATE_FLAGS =
-  constants.O_WRONLY | constants.O_CREAT | constants.O_EXCL | constants.O_NOFOLLOW;
 
 const listOf = (path: string): string[] => listNames(path) ?? [];
 
@@ -130,7 +122,7 @@ class FileSegment implements SegmentHandle {
     try {
       if (this.#end + bytes.length > this.#size) this.#preallocate(bytes.length);
       if (bytes.length <= QUICK_BYTES_MAX) writeAllAt(this.#descriptor, bytes, null);
-      else await writeAllAsync(this.#descriptor, bytes);
+      else await writeAllWith(pooledCalls, this.#descriptor, bytes);
       this.#end += bytes.length;
     } catch (error) {
       throw storeError('append', this.#path, error);

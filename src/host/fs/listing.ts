@@ -10,6 +10,7 @@ import { opendir } from 'node:fs/promises';
 import { errnoOf } from '../../base/errors/errors.ts';
 import { retryInputRead } from './content.ts';
 import { callsFor } from './file-calls.ts';
+import { bytesOfText, textOfBytes } from '../../base/strings/bytes.ts';
 
 export interface Listed {
   readonly bytes: Buffer;
@@ -77,3 +78,21 @@ export const listEntries = (path: string | Buffer): Promise<Listed[]> =>
   retryInputRead(
     async () => (await readEntries(path, BATCH_NAMES)) ?? (await readEntries(path, 1)) ?? [],
   );
+
+/** The names alone. The path and the names may hold raw bytes (base/strings/bytes.ts). */
+export const listEntryNames = async (path: string): Promise<string[]> =>
+  (await listEntries(bytesOfText(path))).map(({ bytes }) => textOfBytes(bytes));
+
+/** Examines `atOnce` entries at a time. The result is in the order of the entries. */
+export const examineEach = async <Entry, Status>(
+  entries: readonly Entry[],
+  atOnce: number,
+  examine: (entry: Entry) => Promise<Status>,
+): Promise<[Entry, Status][]> => {
+  const statuses: Status[] = [];
+  for (let start = 0; start < entries.length; start += atOnce) {
+    await yieldIfDue();
+    statuses.push(...(await Promise.all(entries.slice(start, start + atOnce).map(examine))));
+  }
+  return entries.map((entry, at) => [entry, statuses[at] as Status]);
+};

@@ -4,7 +4,7 @@ import { constants, link, type BigIntStats } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { contentDigest } from '../../base/records/content.ts';
-import { errnoOf, storeError, storeErrnoOf } from '../../base/errors/errors.ts';
+import { asStoreError, errnoOf, storeErrnoOf, storeError } from '../../base/errors/errors.ts';
 import { isOfFileSystem } from '../../base/errors/file-failure.ts';
 import type {
   AppendOnlyFile,
@@ -18,9 +18,9 @@ import type {
 } from '../../base/ports/output-files.ts';
 import { copyFileDurable, hashKnownFile } from './content.ts';
 import {
+  createOwnFileWith,
   DIRECTORY_MODE,
   FILE_MODE,
-  createOwnFileWith,
   fsyncDescriptor,
   fsyncDirectory,
   makeDirectoryOnce,
@@ -28,6 +28,7 @@ import {
   renameOver,
   unlinkIfPresent,
   unlinkQuietly,
+  WRITE_FLAGS,
   writeAllWith,
   writeNewFile,
 } from './durable.ts';
@@ -35,16 +36,25 @@ import { callsFor, noteJobDirectory, type FileCalls } from './file-calls.ts';
 import { pathBelow } from './file-names.ts';
 import { modifiedUsOf, versionKey } from './file-stamp.ts';
 import { secondsOf } from './user-files.ts';
-import { yieldIfDue, yieldToEventLoop } from './listing.ts';
+import { examineEach, yieldIfDue, yieldToEventLoop } from './listing.ts';
 import { LINK_REFUSED } from './publish.ts';
-import { closeWith, isAbsent, openWith, READ_FLAGS, readWholeFile } from './read.ts';
+import {
+  closeWith,
+  isAbsent,
+  nullUnlessOutage,
+  openWith,
+  READ_FLAGS,
+  readWholeFile,
+  withOpened,
+} from './read.ts';
 import { renewNamesNow } from './name-cache.ts';
 import { makeAccessible, removeGradually } from './remove-gradually.ts';
 import { limitTo } from '../../base/async/queues.ts';
 import { withSyncSlot } from './sync-slots.ts';
-import { byName, childOf, type Folder } from './walk.ts';
+import { byName, childOf, kindOf, type Folder } from './walk.ts';
 import { isOnNfs } from './mount/mount.ts';
 import { ignoreFailure, onFailure } from '../../base/errors/expected-failures.ts';
+import { closeAfter } from './descriptors.ts';
 
 const linkAsync = promisify(link);
 
@@ -54,7 +64,8 @@ const withDescriptor = limitTo(256);
 /** A copy takes a sync slot only for its sync, so that a large one holds up no other result. */
 const withCopySlot = limitTo(16);
 
-const WRITE_FLAGS = constants.O_WRONLY | constants.O_NOFOLLOW;
+/** Each attempt walks its own {out}, and all of them share the thread pool with the ledger. */
+const STATUSES_AT_ONCE = 8;
 
 /** Up to this size, a file is read while it is open for its sync, which holds a slot meanwhile. */
 const READ_AT_SYNC_BYTES_MAX = 64 * 1024;
@@ -83,15 +94,8 @@ const checkFileSystem = (operation: string, path: FilePath, found: object): void
 };
 
 /** Null if the name is absent, or a directory above it may not be searched. */
-const statusOf = async (path: FilePath): Promise<BigIntStats | null> => {
-  try {
-    return await callsFor(path).lstat(path);
-  } catch (error) {
-    ignoreFailure(error);
-    if (isOfFileSystem(errnoOf(error) ?? '')) throw storeError('look at', String(path), error);
-    return null;
-  }
-};
+const statusOf = (path: FilePath): Promise<BigIntStats | null> =>
+  callsFor(path).lstat(path).catch(nullUnlessOutage('look at', path));
 
 const attributesOf = (status: BigIntStats): Attributes => ({
   mode: Number(status.mode) & 0o777,
@@ -110,21 +114,9 @@ const namesIn = async (path: FilePath): Promise<Set<string> | { readonly errno: 
   }
 };
 
-/** A name that cannot be examined counts as a file, because opening it reports the cause. */
-const kindOf = (status: BigIntStats | null): TreeEntry['kind'] => {
-  if (status === null || status.isFile()) return 'file';
-  return status.isSymbolicLink() ? 'link' : 'other';
-};
-
 /** Syncs a file that another process wrote. With `hashes`, also hashes it if one read returns all of it. */
-const syncAndRead = async (
-  calls: FileCalls,
-  path: FilePath,
-  hashes: boolean,
-): Promise<SyncedFile> => {
-  let descriptor: number | null = null;
-  try {
-    descriptor = await openWith(calls, path, READ_FLAGS);
+const syncAndRead = (calls: FileCalls, path: FilePath, hashes: boolean): Promise<SyncedFile> =>
+  withOpened(calls, path, READ_FLAGS, async (descriptor) => {
     const status = await calls.fstat(descriptor);
     const version = versionKey(status);
     await fsyncDescriptor(descriptor, String(path));
@@ -135,12 +127,7 @@ const syncAndRead = async (
     const sha256 = contentDigest(buffer.subarray(0, bytes));
     const content = { kind: 'content', sha256, bytes, links: Number(status.nlink) } as const;
     return { version, content, attributes: attributesOf(status) };
-  } catch (error) {
-    throw storeError('open', String(path), error);
-  } finally {
-    if (descriptor !== null) await closeWith(calls, descriptor);
-  }
-};
+  }).catch(asStoreError('open', String(path)));
 
 /**
  * Syncs through the descriptor that wrote the file, because only that one is sure to report every
@@ -150,14 +137,11 @@ const syncAndRead = async (
 const createSynced = async (path: string, bytes: Uint8Array): Promise<void> => {
   const calls = callsFor(path);
   const descriptor = await calls.open(path, 'wx', FILE_MODE);
-  try {
+  const fill = async (): Promise<void> => {
     await writeAllWith(calls, descriptor, bytes);
     await withSyncSlot(() => fsyncDescriptor(descriptor, path));
-  } catch (error) {
-    await closeWith(calls, descriptor);
-    throw error;
-  }
-  await calls.close(descriptor);
+  };
+  await closeAfter(descriptor, fill, calls.close);
 };
 
 /** Removes the remains of a failed write, unless another process has put a complete file there. */
@@ -255,12 +239,12 @@ export class RealOutputFiles implements OutputFiles {
       visited += names.size;
       if (visited > entriesMax) return null;
       if (folder.status !== undefined) onDirectory?.(placeOf(folder), attributesOf(folder.status));
-      for (const name of names) {
-        await yieldIfDue();
-        const child = childOf(folder, Buffer.from(name, 'latin1'));
-        const status = await statusOf(child.path);
+      const children = [...names].map((name) => childOf(folder, Buffer.from(name, 'latin1')));
+      const examined = await examineEach(children, STATUSES_AT_ONCE, (each) => statusOf(each.path));
+      for (const [child, status] of examined) {
         if (status?.isDirectory() === true) folders.push({ ...child, status });
-        else entries.push({ ...placeOf(child), kind: kindOf(status) });
+        // A name that cannot be examined counts as a file, because opening it reports the cause.
+        else entries.push({ ...placeOf(child), kind: status === null ? 'file' : kindOf(status) });
       }
     }
     return entries.sort(byName);
@@ -270,14 +254,9 @@ export class RealOutputFiles implements OutputFiles {
     return readWholeFile(this.hostPath(path), maxBytes);
   }
 
-  async readLink(path: FilePath): Promise<Uint8Array | null> {
-    try {
-      return await this.#calls.readlink(this.#exactPath(path));
-    } catch (error) {
-      ignoreFailure(error);
-      if (!isOfFileSystem(errnoOf(error) ?? '')) return null;
-      throw storeError('read link', this.hostPath(String(path)), error);
-    }
+  readLink(path: FilePath): Promise<Uint8Array | null> {
+    const exact = this.#exactPath(path);
+    return this.#calls.readlink(exact).catch(nullUnlessOutage('read link', exact));
   }
 
   async versionOf(path: FilePath): Promise<string | null> {
@@ -328,13 +307,9 @@ export class RealOutputFiles implements OutputFiles {
     const status = await statusOf(this.#exactPath(source));
     if (status === null || modifiedUsOf(status) <= stored.modifiedUs) return;
     const target = this.hostPath(path);
-    try {
-      await this.#calls.utimes(target, new Date(), secondsOf(modifiedUsOf(status)));
-    } catch (error) {
-      // Only its owner may set the time of a file, and the content is stored in any case.
-      if (isOfFileSystem(errnoOf(error) ?? '')) throw storeError('write', target, error);
-      if (errnoOf(error) === undefined) throw error;
-    }
+    const modified = secondsOf(modifiedUsOf(status));
+    // Only its owner may set the time of a file, and the content is stored in any case.
+    await this.#calls.utimes(target, new Date(), modified).catch(nullUnlessOutage('write', target));
   }
 
   renewNames(directory: string): Promise<void> {
@@ -379,13 +354,7 @@ export class RealOutputFiles implements OutputFiles {
     const [path, calls] = [this.hostPath(name), this.#calls];
     const descriptor = await createOwnFileWith(calls, path, WRITE_FLAGS);
     return {
-      append: async (bytes) => {
-        try {
-          await writeAllWith(calls, descriptor, bytes);
-        } catch (error) {
-          throw storeError('write', path, error);
-        }
-      },
+      append: (bytes) => writeAllWith(calls, descriptor, bytes).catch(asStoreError('write', path)),
       sync: () => withSyncSlot(() => fsyncDescriptor(descriptor, path)),
       close: () => void closeWith(calls, descriptor),
     };

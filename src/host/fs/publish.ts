@@ -96,20 +96,6 @@ const NEWLINE = 0x0a;
 const seemsComplete = (found: Uint8Array, ours: Uint8Array): boolean =>
   found.length > 0 && (ours.at(-1) !== NEWLINE || found.at(-1) === NEWLINE);
 
-/** Reads the target. A transient error is returned instead of thrown. */
-const readTarget = async (
-  request: CreateOnceRequest,
-  maxBytes: number,
-): Promise<{ bytes: Uint8Array | null; transientError: unknown | null }> => {
-  const calls = isQuick(request) ? blockingCalls : callsFor(request.target);
-  try {
-    return { bytes: await readWholeFile(request.target, maxBytes, calls), transientError: null };
-  } catch (error) {
-    if (!TRANSIENT_ERRNOS.has(storeErrnoOf(error))) throw error;
-    return { bytes: null, transientError: error };
-  }
-};
-
 /**
  * Decides the outcome by the target's content. `reported` is the error of the publishing call, or
  * null if that call succeeded.
@@ -125,26 +111,30 @@ const verify = async (
   const sinceMs = performance.now();
   let prior: Uint8Array | null = null;
   const nextPauseMs = doublingPauses(1, POLL_MS_MAX);
+  const calls = isQuick(request) ? blockingCalls : callsFor(target);
   for (;;) {
-    const found = await readTarget(request, maxBytes);
-    if (found.bytes !== null) {
-      if (Buffer.compare(found.bytes, bytes) === 0) return { outcome: 'created' };
-      const stable = viaLink || (prior !== null && Buffer.compare(prior, found.bytes) === 0);
-      if (seemsComplete(found.bytes, bytes) && stable)
-        return { outcome: 'exists', bytes: found.bytes };
+    let transientError: unknown;
+    const found = await readWholeFile(target, maxBytes, calls).catch((error: unknown) => {
+      if (!TRANSIENT_ERRNOS.has(storeErrnoOf(error))) throw error;
+      transientError = error;
+      return null;
+    });
+    if (found !== null) {
+      if (Buffer.compare(found, bytes) === 0) return { outcome: 'created' };
+      const stable = viaLink || (prior !== null && Buffer.compare(prior, found) === 0);
+      if (seemsComplete(found, bytes) && stable) return { outcome: 'exists', bytes: found };
     }
     // A file with content may still be being written. An absent or empty file that another client
     // created may take longer to become visible.
     const absentMs = reported === null ? OWN_NAME_TIMEOUT_MS : VISIBILITY_TIMEOUT_MS;
-    const timeoutMs = (found.bytes?.length ?? 0) > 0 ? DAMAGE_TIMEOUT_MS : absentMs;
+    const timeoutMs = (found?.length ?? 0) > 0 ? DAMAGE_TIMEOUT_MS : absentMs;
     if (performance.now() - sinceMs >= (mayBeThere ? timeoutMs : LOST_REPLY_MS)) {
       // The file's writer left it incomplete. The caller reports it as damaged.
-      if (found.bytes !== null) return { outcome: 'exists', bytes: found.bytes };
-      const cause =
-        reported ?? found.transientError ?? new Error('published, but cannot be read back');
+      if (found !== null) return { outcome: 'exists', bytes: found };
+      const cause = reported ?? transientError ?? new Error('published, but cannot be read back');
       throw storeError('publish', target, cause);
     }
-    prior = found.bytes;
+    prior = found;
     await delay(nextPauseMs());
     refreshNames(dirname(target));
   }

@@ -22,10 +22,12 @@ import type { FileReading } from '../../base/ports/directory.ts';
 import { readingProgress } from '../../base/async/reading-progress.ts';
 import { callsFor, type FileCalls } from './file-calls.ts';
 import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
+import { isOfFileSystem } from '../../base/errors/file-failure.ts';
 
 // With O_NONBLOCK, a FIFO under the name cannot hang the master. Regular files ignore the flag,
 // except that a delegation held by another client causes EAGAIN, which openForReading handles.
 export const READ_FLAGS = constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK;
+export const FOLLOWING_FLAGS = constants.O_RDONLY | constants.O_NONBLOCK;
 const BLOCKING_FLAGS = constants.O_RDONLY | constants.O_NOFOLLOW;
 
 const ABSENT_ERRNOS: ReadonlySet<string> = new Set(['ENOENT', 'ENOTDIR', 'ESTALE']);
@@ -44,6 +46,15 @@ export const isAbsent = (error: unknown): boolean => ABSENT_ERRNOS.has(errnoOf(e
 /** Whether a name that was to be removed or renamed is gone already. */
 export const isGone = (error: unknown): boolean =>
   ['ENOENT', 'ESTALE'].includes(errnoOf(error) ?? '');
+
+/** A rejection handler. It throws if the file system failed, which says nothing about the file. */
+export const nullUnlessOutage =
+  (operation: string, path: string | Buffer) =>
+  (error: unknown): null => {
+    ignoreFailure(error);
+    if (isOfFileSystem(errnoOf(error) ?? '')) throw storeError(operation, String(path), error);
+    return null;
+  };
 
 export const notRegular = (path: string, cause?: unknown): FlockstepError =>
   new FlockstepError('E_RECORD', `${path} is not a regular file; move it away`, {
@@ -91,6 +102,35 @@ export const openWith = async (
 /** Like `closeQuietly`, by the given calls. */
 export const closeWith = (calls: FileCalls, descriptor: number): Promise<void> =>
   calls.close(descriptor).catch(ignoreFailure);
+
+/** Opens a file for `use`, and ignores an error of the close. Node's other errors are passed on. */
+export const withOpened = async <T>(
+  calls: FileCalls,
+  path: string | Buffer,
+  flags: number,
+  use: (descriptor: number) => Promise<T>,
+): Promise<T> => {
+  const descriptor = await openWith(calls, path, flags);
+  try {
+    return await use(descriptor);
+  } finally {
+    await closeWith(calls, descriptor);
+  }
+};
+
+/** The synchronous form of `withOpened`. */
+export const withOpenedSync = <T>(
+  path: string | Buffer,
+  flags: number,
+  use: (descriptor: number) => T,
+): T => {
+  const descriptor = openFresh(path, flags);
+  try {
+    return use(descriptor);
+  } finally {
+    closeQuietly(descriptor);
+  }
+};
 
 /** Reused by every read; its content never leaves this module. */
 const scratch = Buffer.allocUnsafeSlow(64 * 1024);
@@ -350,3 +390,7 @@ export const refreshNames = (directory: string | Buffer): void => {
   // The read that follows reports the error.
   unlessFailing(() => readdirSync(directory));
 };
+
+/** Like `refreshNames`. It blocks only on a local disk. */
+export const refreshNamesAsync = (directory: string | Buffer): Promise<unknown> =>
+  callsFor(directory).readdir(directory).catch(ignoreFailure);

@@ -1,5 +1,5 @@
 /** Reads the beginning or the end of a file that may be large, or may still grow. */
-import { closeSync, constants, fstatSync, openSync, readSync } from 'node:fs';
+import { constants, fstatSync, readSync } from 'node:fs';
 import { errnoOf, storeError } from '../../base/errors/errors.ts';
 import { callsFor } from './file-calls.ts';
 import { readFilePartWith } from './read.ts';
@@ -26,23 +26,17 @@ const completeLines = (part: Uint8Array, offset: number): string[] =>
  * The complete lines in the last `bytesMax` bytes. Empty if the file is absent or access is denied.
  */
 export const lastLinesOf = (path: string, bytesMax: number): string[] => {
-  let descriptor: number;
   try {
-    descriptor = openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW);
+    return withFileSync(path, constants.O_RDONLY | constants.O_NOFOLLOW, (descriptor) => {
+      const { size } = fstatSync(descriptor);
+      const start = Math.max(0, size - bytesMax);
+      const bytes = Buffer.alloc(size - start);
+      const count = readSync(descriptor, bytes, 0, bytes.length, start);
+      return completeLines(bytes.subarray(0, count), start);
+    });
   } catch (error) {
     if (errnoOf(error) === 'ENOENT' || errnoOf(error) === 'EACCES') return [];
-    throw storeError('open', path, error);
-  }
-  try {
-    const { size } = fstatSync(descriptor);
-    const start = Math.max(0, size - bytesMax);
-    const bytes = Buffer.alloc(size - start);
-    const count = readSync(descriptor, bytes, 0, bytes.length, start);
-    return completeLines(bytes.subarray(0, count), start);
-  } catch (error) {
     throw storeError('read', path, error);
-  } finally {
-    closeSync(descriptor);
   }
 };
 

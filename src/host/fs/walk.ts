@@ -39,6 +39,13 @@ export const childOf = (folder: Folder, bytes: Buffer): Folder & { readonly leaf
   return { name, leaf, path: pathBelow(folder.path, isExact ? leaf : bytes) };
 };
 
+export const kindOf = (
+  type: Pick<Listed['entry'], 'isFile' | 'isSymbolicLink'>,
+): TreeEntry['kind'] => (type.isFile() ? 'file' : type.isSymbolicLink() ? 'link' : 'other');
+
+export const walkEntry = ({ name, path }: Folder, kind: TreeEntry['kind']): WalkEntry =>
+  typeof path === 'string' ? { name, kind } : { name, kind, path };
+
 export const byName = (a: TreeEntry, b: TreeEntry): number =>
   a.name < b.name ? -1 : a.name > b.name ? 1 : 0;
 
@@ -62,12 +69,8 @@ export const walkTree = async (
       const isDirectory = entry.isDirectory();
       if (options.admit?.(name, leaf, isDirectory) === false) continue;
       if (++visited > entriesMax) return null;
-      if (isDirectory) {
-        folders.push({ name, path });
-        continue;
-      }
-      const kind = entry.isFile() ? 'file' : entry.isSymbolicLink() ? 'link' : 'other';
-      entries.push({ name, kind, ...(typeof path === 'string' ? {} : { path }) });
+      if (isDirectory) folders.push({ name, path });
+      else entries.push(walkEntry({ name, path }, kindOf(entry)));
     }
   }
   return entries.sort(byName);
@@ -79,12 +82,8 @@ const listFolder = async ({ name, path }: Folder): Promise<Listed[] | WalkEntry>
   } catch (error) {
     ignoreFailure(error);
     if (name === '') throw storeError('list', String(path), error);
-    const place = { name, ...(typeof path === 'string' ? {} : { path }) };
     // The directory was removed or replaced. The caller finds out which when it opens the entry.
-    return {
-      ...place,
-      kind: isAbsent(error) ? 'file' : 'closed',
-      errno: errnoOf(error) ?? 'unknown',
-    };
+    const kind = isAbsent(error) ? 'file' : 'closed';
+    return { ...walkEntry({ name, path }, kind), errno: errnoOf(error) ?? 'unknown' };
   }
 };

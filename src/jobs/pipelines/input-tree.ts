@@ -3,13 +3,14 @@ import { constants } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { writeAllWith } from '../../host/fs/durable.ts';
 import { callsFor, type FileCalls } from '../../host/fs/file-calls.ts';
-import { closeWith, openWith } from '../../host/fs/read.ts';
+import { openWith } from '../../host/fs/read.ts';
 import { secondsOf } from '../../host/fs/user-files.ts';
 import { checked, ignoreRefusal } from '../export/tree.ts';
 import type { Attributes } from '../../base/ports/output-files.ts';
 import { errnoOf, storeError } from '../../base/errors/errors.ts';
 import { onFailure } from '../../base/errors/expected-failures.ts';
 import { bytesOfText } from '../../base/strings/bytes.ts';
+import { closeAfter } from '../../host/fs/descriptors.ts';
 
 const CREATE_FLAGS = constants.O_WRONLY | constants.O_CREAT | constants.O_EXCL;
 
@@ -50,13 +51,7 @@ export class InputTree {
   async write(target: Buffer, bytes: Uint8Array): Promise<void> {
     const { calls } = this;
     const descriptor = await openWith(calls, target, CREATE_FLAGS);
-    try {
-      await writeAllWith(calls, descriptor, bytes);
-    } catch (error) {
-      await closeWith(calls, descriptor);
-      throw error;
-    }
-    await calls.close(descriptor);
+    await closeAfter(descriptor, () => writeAllWith(calls, descriptor, bytes), calls.close);
   }
 
   async setAttributes(target: Buffer, { mode, modifiedUs }: Attributes): Promise<void> {

@@ -1,12 +1,10 @@
 /** Lists that are too long for a record: lines of JSON among the job's inputs, named by their digest. */
 import { dirname } from 'node:path';
 import type { RealDirectory } from '../../host/fs/directory.ts';
-import { callsFor } from '../../host/fs/file-calls.ts';
-import { readWholeFile } from '../../host/fs/read.ts';
+import { readWholeFile, refreshNamesAsync } from '../../host/fs/read.ts';
 import { contentDigest } from '../../base/records/content.ts';
 import { layout } from '../../base/records/layout.ts';
 import { linesOfTable } from '../../base/records/result.ts';
-import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
 const LIST_BYTES_MAX = 2 ** 30;
 
@@ -43,11 +41,8 @@ export const readList = async <T>(
   digest: string,
 ): Promise<Iterable<T> | null> => {
   const path = layout.input(epoch, digest);
-  // A listing makes the client forget that it has found a name absent.
-  for (const folder of [layout.inputs(epoch), dirname(path)].map((each) =>
-    directory.hostPath(each),
-  ))
-    await callsFor(folder).readdir(folder).catch(ignoreFailure);
+  for (const folder of [layout.inputs(epoch), dirname(path)])
+    await refreshNamesAsync(directory.hostPath(folder));
   const bytes = await readWholeFile(directory.hostPath(path), LIST_BYTES_MAX);
   if (bytes === null || contentDigest(bytes) !== digest) return null;
   return (function* () {

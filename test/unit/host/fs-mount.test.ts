@@ -28,14 +28,15 @@ describe('mountinfo', () => {
     assert.equal(entries.length, 7);
     assert.deepEqual(entries[1], {
       id: '31',
-      superblock: '0:26',
-      root: '/',
       mountPoint: '/scratch',
       type: 'nfs4',
       source: 'server:/export one',
       options: 'rw,nosuid,vers=4.2',
     });
-    assert.equal(entries[2]?.root, '/deep\\er');
+    assert.equal(
+      parseMountInfo('1 0 0:1 / /deep\\134er rw - ext4 a rw')[0]?.mountPoint,
+      '/deep\\er',
+    );
     assert.equal(entries[2]?.mountPoint, '/scratch/a b');
     assert.equal(entries[2]?.source, 'tmp\tfs');
   });

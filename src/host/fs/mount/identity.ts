@@ -6,15 +6,15 @@
  * mounts of a network file system with separate superblocks are two clients. No option, file or
  * environment variable overrides this, and an identity that a test injects is marked as synthetic.
  */
-import { closeSync, constants, existsSync, fstatSync, readFileSync, statSync } from 'node:fs';
+import { constants, existsSync, fstatSync, readFileSync, statSync } from 'node:fs';
 import { hostname, release, type } from 'node:os';
 import { invariant } from '../../../base/errors/assert.ts';
-import { storeError, withStoreError } from '../../../base/errors/errors.ts';
+import { withStoreError } from '../../../base/errors/errors.ts';
 import type { ClientIdentity, IdentityPort } from '../../../base/ports/identity.ts';
 import { mountWithFuseOptions } from './mount-options.ts';
 import type { FileIdentity } from '../../../base/ports/locks.ts';
 import { identityOf } from '../file-stamp.ts';
-import { openFresh } from '../read.ts';
+import { withOpenedSync } from '../read.ts';
 
 const BOOT_ID = '/proc/sys/kernel/random/boot_id';
 const CLIENT_CHARACTERS_MAX = 255;
@@ -38,13 +38,8 @@ const superblockOf = (directory: string): string =>
   withStoreError('look at', directory, () => deviceText(statSync(directory, { bigint: true }).dev));
 
 /** Whether the member has this host's name, and no process here has its pid. */
-export const isMissingHere = ({
-  host,
-  pid,
-}: {
-  readonly host: string;
-  readonly pid: number;
-}): boolean => host === hostname() && !existsSync(`/proc/${pid}`);
+export const isMissingHere = ({ host, pid }: Pick<ClientIdentity, 'host' | 'pid'>): boolean =>
+  host === hostname() && !existsSync(`/proc/${pid}`);
 
 export class RealIdentity implements IdentityPort {
   readonly #directory: string;
@@ -69,15 +64,9 @@ export class RealIdentity implements IdentityPort {
 }
 
 /** The (st_dev, st_ino) of the directory now at `path`. Comparable only on this client. */
-export const directoryIdentity = async (path: string): Promise<FileIdentity> => {
-  try {
-    const descriptor = openFresh(path, ROOT_FLAGS);
-    try {
-      return identityOf(fstatSync(descriptor, { bigint: true }));
-    } finally {
-      closeSync(descriptor);
-    }
-  } catch (error) {
-    throw storeError('open directory', path, error);
-  }
-};
+export const directoryIdentity = async (path: string): Promise<FileIdentity> =>
+  withStoreError('open directory', path, () =>
+    identityOf(
+      withOpenedSync(path, ROOT_FLAGS, (descriptor) => fstatSync(descriptor, { bigint: true })),
+    ),
+  );

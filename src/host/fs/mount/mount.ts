@@ -16,10 +16,6 @@ export interface MountFacts {
   /** Per-mount and superblock options, each once, joined by a comma and escaped as the kernel lists them. */
   readonly options: string;
   readonly mountPoint: string;
-  /** Directory of the file system that is mounted here ('/' unless it is a bind mount). */
-  readonly root: string;
-  /** Superblock, "major:minor" as the kernel lists it. */
-  readonly superblock: string;
 }
 
 export interface MountEntry extends MountFacts {
@@ -31,8 +27,6 @@ export const UNKNOWN_MOUNT: MountFacts = {
   source: 'unknown',
   options: '',
   mountPoint: 'unknown',
-  root: 'unknown',
-  superblock: 'unknown',
 };
 
 const joinOptions = (first: string, second: string): string =>
@@ -41,13 +35,11 @@ const joinOptions = (first: string, second: string): string =>
 const parseLine = (line: string): MountEntry | null => {
   const separator = line.indexOf(' - ');
   if (separator < 0) return null;
-  const [id, , superblock, root, mountPoint, mountOptions] = line.slice(0, separator).split(' ');
+  const [id, , , , mountPoint, mountOptions] = line.slice(0, separator).split(' ');
   const [type, source, superOptions] = line.slice(separator + 3).split(' ');
-  if (!id || !superblock || !root || !mountPoint || !type) return null;
+  if (!id || !mountPoint || !type) return null;
   return {
     id,
-    superblock,
-    root: unescaped(root),
     mountPoint: unescaped(mountPoint),
     type,
     source: unescaped(source ?? ''),

@@ -208,58 +208,40 @@ export const STEPS: Readonly<Record<LocalOperation, (context: ProbeContext) => P
   advisory_lock_release: checkRelease,
 };
 
-/** A failed removal does not fail the probes: it leaves only a small hidden directory. */
-const cleanUp = async (paths: readonly string[]): Promise<void> => {
-  for (const path of paths) await removeGradually(path).catch(ignoreFailure);
-};
-
 const clamp = (timeoutMs: number): number =>
   Math.min(TIMEOUT_MS_MAX, Math.max(TIMEOUT_MS_MIN, timeoutMs));
 
-const probeIn = async (
-  directories: { readonly state: string; readonly publication: string },
-  locking: Required<Pick<ProbeContext, 'witness' | 'timeoutMs' | 'kind'>>,
-): Promise<void> => {
-  const lockFile = `${directories.state}/${LOCK_FILE}`;
-  loadFlock();
-  const left = `${directories.state}/left`;
-  const right = `${directories.state}/right`;
-  try {
-    for (const path of [directories.state, left, right, directories.publication])
-      await makeDirectoryOnce(path);
-  } catch (error) {
-    throw failure('setup', error);
-  }
-  const context = { left, right, publication: directories.publication, lockFile, ...locking };
-  for (const name of operationsFor(context.kind)) {
-    try {
-      await STEPS[name](context);
-    } catch (error) {
-      throw failure(name, error);
-    }
-  }
-};
+/** Runs one stage, and reports its error as the failure of that stage. */
+const during = (stage: Stage, run: () => Promise<void>): Promise<void> =>
+  run().catch((error: unknown) => Promise.reject(failure(stage, error)));
 
 /** Runs all nine probes. Throws E_NOT_QUALIFIED, E_NO_SPACE, E_LIMIT or E_NATIVE. */
 export const probeCapabilities = async (options: ProbeOptions): Promise<void> => {
   const { stateRoot, publicationRoot, locks, kind = 'flock' } = options;
-  try {
+  await during('setup', async () => {
     // Also for a root that exists: whoever created it may not have synced its name.
     for (const path of [stateRoot, publicationRoot]) await makeDirectoriesDurable(path);
-  } catch (error) {
-    throw failure('setup', error);
-  }
+  });
   const name = `${PROBE_DIRECTORY}${randomBytes(8).toString('hex')}`;
-  const directories = {
-    state: `${stateRoot}/${name}`,
+  const state = `${stateRoot}/${name}`;
+  const context: ProbeContext = {
+    left: `${state}/left`,
+    right: `${state}/right`,
     publication: `${publicationRoot}/${name}-p`,
+    lockFile: `${state}/${LOCK_FILE}`,
+    witness: witnessBy(locks, `${name}/${LOCK_FILE}`, kind),
+    timeoutMs: clamp(options.timeoutMs ?? PROBE_TIMEOUT_MS_DEFAULT),
+    kind,
   };
+  const { left, right, publication } = context;
+  loadFlock();
   try {
-    const witness = witnessBy(locks, `${name}/${LOCK_FILE}`, kind);
-    const timeoutMs = clamp(options.timeoutMs ?? PROBE_TIMEOUT_MS_DEFAULT);
-    await probeIn(directories, { witness, timeoutMs, kind });
+    for (const path of [state, left, right, publication])
+      await during('setup', () => makeDirectoryOnce(path));
+    for (const probe of operationsFor(kind)) await during(probe, () => STEPS[probe](context));
   } finally {
-    await cleanUp([directories.publication, directories.state]);
+    // A failed removal does not fail the probes: it leaves only a small hidden directory.
+    for (const path of [publication, state]) await removeGradually(path).catch(ignoreFailure);
   }
 };
 

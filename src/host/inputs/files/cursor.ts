@@ -15,7 +15,7 @@ import type { BigIntStats } from 'node:fs';
 import { basename } from 'node:path';
 import { errnoOf, storeError } from '../../../base/errors/errors.ts';
 import { rankOfName, type Share } from '../../../base/records/items/input-share.ts';
-import { fileName, pathBelow, type FileName } from '../../fs/file-names.ts';
+import { pathBelow } from '../../fs/file-names.ts';
 import { isJobDirectory } from './job-directories.ts';
 import { listEntries, yieldToEventLoop, type Listed } from '../../fs/listing.ts';
 import { isAbsent } from '../../fs/read.ts';
@@ -23,7 +23,7 @@ import { lstatAsync } from '../../fs/input-calls.ts';
 import { cachedStatusAsync, identityKey, touchedNs, versionKey } from '../../fs/file-stamp.ts';
 import { overlapping } from './overlapping-reads.ts';
 import { Rechecks } from './rechecks.ts';
-import type { Folder, WalkEntry } from '../../fs/walk.ts';
+import { childOf, kindOf, walkEntry, type Folder, type WalkEntry } from '../../fs/walk.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
 /** After a directory changes, it is listed in this many polls. */
@@ -51,6 +51,12 @@ interface UnsettledFile {
   readonly sinceMs: number;
   readonly entry: Omit<SettledEntry, 'fingerprint'>;
 }
+
+const unexamined = (entry: UnsettledFile['entry']): UnsettledFile => ({
+  fingerprint: '',
+  sinceMs: 0,
+  entry,
+});
 
 interface DirectoryState {
   identity: string;
@@ -176,7 +182,7 @@ export class InputCursor {
     const leaf = name.slice(slash + 1);
     if (known === undefined) return;
     known.seen.delete(leaf);
-    known.waiting.set(leaf, { fingerprint: '', sinceMs: 0, entry });
+    known.waiting.set(leaf, unexamined(entry));
   }
 
   /** Reports an unreadable directory once, and again only after it has been readable in between. */
@@ -185,7 +191,7 @@ export class InputCursor {
     share: Share,
     found: SettledEntry[],
   ): Promise<DirectoryState | null> {
-    const { name, path } = at;
+    const { name } = at;
     try {
       const known = await this.visit(at, share, found);
       this.closed.delete(name);
@@ -193,14 +199,9 @@ export class InputCursor {
     } catch (error) {
       ignoreFailure(error);
       if (name === '') throw storeError('list', this.root, error);
+      const errno = errnoOf(error) ?? 'unknown';
       if (!this.closed.has(name) && rankOfName(name, share.size) === share.rank)
-        found.push({
-          name,
-          kind: 'closed',
-          fingerprint: '',
-          errno: errnoOf(error) ?? 'unknown',
-          ...(typeof path === 'string' ? {} : { path }),
-        });
+        found.push({ ...walkEntry(at, 'closed'), fingerprint: '', errno });
       this.closed.add(name);
       return null;
     }
@@ -238,7 +239,7 @@ export class InputCursor {
 
   private async list(at: Folder, known: DirectoryState, share: Share): Promise<void> {
     this.listings += 1;
-    const entries = await entriesOf(at.path);
+    const entries = await entriesOf(at);
     known.names = entries.length;
     known.folders = [];
     if (at.name !== '' && isJobDirectory(at.path, entries)) {
@@ -246,16 +247,14 @@ export class InputCursor {
       this.jobDirectories.add(at.name);
       return;
     }
-    const names = new Set(entries.map(({ text }) => text));
+    const names = new Set(entries.map(({ leaf }) => leaf));
     const isFuzzer = names.has('queue') && AFL_MARKS.some((mark) => names.has(mark));
     const folders: Folder[] = [];
-    for (const { text: leaf, isExact, bytes, entry } of entries) {
-      const name = at.name === '' ? leaf : `${at.name}/${leaf}`;
+    for (const { name, leaf, path, entry } of entries) {
       if (UNFINISHED.test(leaf)) {
         if (!isFuzzer && !leaf.startsWith('.')) this.unfinished ??= name;
         continue;
       }
-      const path = pathBelow(at.path, isExact ? leaf : bytes);
       if (entry.isDirectory()) {
         if (!isFuzzer || leaf === 'queue') folders.push({ name, path });
         continue;
@@ -263,18 +262,11 @@ export class InputCursor {
       if (isFuzzer || known.seen.has(leaf) || known.waiting.has(leaf)) continue;
       if (numberOf(leaf) <= known.highest) continue;
       if (rankOfName(name, share.size) !== share.rank) continue;
-      const kind = entry.isFile() ? 'file' : entry.isSymbolicLink() ? 'link' : 'other';
-      const place = typeof path === 'string' ? {} : { path };
-      known.waiting.set(leaf, {
-        fingerprint: '',
-        sinceMs: 0,
-        entry: {
-          name,
-          kind,
-          ...place,
-          ...(known.removed.delete(leaf) && { isRewritten: true }),
-        },
-      });
+      const file = walkEntry({ name, path }, kindOf(entry));
+      known.waiting.set(
+        leaf,
+        unexamined(known.removed.delete(leaf) ? { ...file, isRewritten: true } : file),
+      );
     }
     known.folders = folders;
   }
@@ -284,14 +276,14 @@ export class InputCursor {
     known: DirectoryState,
     found: SettledEntry[],
   ): Promise<void> {
-    const read = async ([leaf, file]: [string, UnsettledFile]): Promise<
-      [string, UnsettledFile, string]
-    > => [leaf, file, await fingerprintOf(file.entry.path ?? pathBelow(path, leaf))];
     const nowMs = performance.now();
-    for await (const [leaf, { fingerprint, sinceMs, entry }, now] of overlapping(
-      [...known.waiting],
-      { read },
-    )) {
+    const examined = overlapping([...known.waiting], {
+      read: async ([leaf, file]) => {
+        const now = await fingerprintOf(file.entry.path ?? pathBelow(path, leaf));
+        return { ...file, leaf, now };
+      },
+    });
+    for await (const { leaf, fingerprint, sinceMs, entry, now } of examined) {
       // A writer may remove a file before it rewrites it, so drop the file only after two polls
       // miss it.
       if (now === GONE && fingerprint === GONE) {
@@ -342,15 +334,12 @@ const compact = (known: DirectoryState): void => {
   }
 };
 
-const entriesOf = async (path: string | Buffer): Promise<(Listed & FileName)[]> => {
-  let listed: Listed[];
-  try {
-    listed = await listEntries(path);
-  } catch (error) {
+const entriesOf = async (at: Folder): Promise<(Listed & ReturnType<typeof childOf>)[]> => {
+  const listed = await listEntries(at.path).catch((error: unknown) => {
     if (!isAbsent(error)) throw error;
     return [];
-  }
+  });
   return listed
-    .map((each) => ({ ...each, ...fileName(each.bytes) }))
-    .sort((a, b) => (a.text < b.text ? -1 : 1));
+    .map((each) => ({ ...each, ...childOf(at, each.bytes) }))
+    .sort((a, b) => (a.leaf < b.leaf ? -1 : 1));
 };

@@ -29,6 +29,7 @@ import { listEntries } from '../../fs/listing.ts';
 import { ignoreFailure, onFailure } from '../../../base/errors/expected-failures.ts';
 import { isMomentary } from '../../../base/errors/file-failure.ts';
 import { retryOutcome } from '../../../base/async/retry-policy.ts';
+import { NOT_REGULAR } from '../../fs/content.ts';
 
 export interface ReaderOptions extends IdentifierOptions {
   /** The coordination directory. */
@@ -101,8 +102,7 @@ export class InputReader {
     if (refusal !== '') return refusedInput(name, unreadable(refusal));
     if (kind === 'closed')
       return refusedInput(name, unreadable(`is a directory that cannot be listed: ${errno}`));
-    if (kind === 'other')
-      return refusedInput(name, { kind: 'not-a-file', text: 'is not a regular file' });
+    if (kind === 'other') return refusedInput(name, NOT_REGULAR);
     const mayBeUnshared = isListed || this.options.copiesUnshared === true;
     const isStored =
       isWatched ||

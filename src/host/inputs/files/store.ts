@@ -18,7 +18,8 @@ import { unlinkQuietly } from '../../fs/durable.ts';
 import { callsFor } from '../../fs/file-calls.ts';
 import { RealOutputFiles } from '../../fs/output-files.ts';
 import type { ContentFacts, ContentRefusal } from '../../../base/ports/output-files.ts';
-import { ignoreFailure, onFailure } from '../../../base/errors/expected-failures.ts';
+import { onFailure } from '../../../base/errors/expected-failures.ts';
+import { refreshNamesAsync } from '../../fs/read.ts';
 
 /** A content that another host has just stored is usually visible after this time. */
 const FIRST_WAIT_MS = 100;
@@ -98,7 +99,8 @@ export class InputStore {
       return { path: `${this.root}/${this.pathOf(id, null)}` };
     const path = `${this.root}/${this.pathOf(id, name)}`;
     const opened = await openStored(path, id);
-    if (name !== null && 'unseen' in opened) await refreshNames(dirname(dirname(path)));
+    // A client may cache a directory as absent until it lists the parent.
+    if (name !== null && 'unseen' in opened) await refreshNamesAsync(dirname(dirname(path)));
     return opened;
   }
 
@@ -108,11 +110,6 @@ export class InputStore {
     return layout.namedInput(this.epoch, id, { digest, leaf: leafOf(name) });
   }
 }
-
-/** A client may cache a directory as absent until it lists the parent. */
-const refreshNames = (path: string): Promise<unknown> =>
-  // The next attempt to open the file reports any error.
-  callsFor(path).readdir(path).catch(ignoreFailure);
 
 /**
  * The last component of a name. Escaping can make it too long for a file name, and then its end is

@@ -2,14 +2,14 @@
 import { basename, dirname, join } from 'node:path';
 import type { FoundPath, PathKind } from '../../../base/ports/inputs.ts';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
-import { bytesOfText, textOfBytes } from '../../../base/strings/bytes.ts';
+import { bytesOfText } from '../../../base/strings/bytes.ts';
 import { tidy } from '../../../base/strings/paths.ts';
 import type { FileWords, NamedPath } from '../../../base/template/file-words.ts';
 import type { ItemValues } from '../../../base/template/command-words.ts';
 import { EXPANDED } from '../../../base/template/shell/syntax.ts';
 import { cachedStatusAsync } from '../../fs/file-stamp.ts';
-import { listEntries } from '../../fs/listing.ts';
-import { stateAt, type PathState } from './path-states.ts';
+import { listEntryNames } from '../../fs/listing.ts';
+import { scopeOf, stateAt, type PathState } from './path-states.ts';
 
 /** Without a slash or a dot, a word with a variable or a wildcard is more likely a number or a pattern. */
 const SEEMS_PATH = /^(?!.*[\s^])(?:.*\/|.*\.[a-z])/is;
@@ -41,12 +41,11 @@ class PathFinder {
   }
 
   async lookAt(path: NamedPath): Promise<Finding> {
-    const { name, exemption, outputs, except } = path;
+    const { name, exemption } = path;
     if (name.includes(EXPANDED) && !SEEMS_PATH.test(name)) return { kind: null };
     if (exemption !== undefined)
       return { kind: exemption === 'kernel' ? 'special-file' : exemption };
-    const enters = (below: string): boolean => !outputs.includes(below);
-    const state = await stateAt(name, cachedStatusAsync, { enters, except });
+    const state = await stateAt(name, cachedStatusAsync, scopeOf(path));
     if (state === null) return this.lookBeside(path);
     const excepted = (state.excepted ?? []).map((below) => `${name}/${below}`);
     return { kind: kindOfState(state), similar: excepted.filter((each) => !this.named.has(each)) };
@@ -64,22 +63,13 @@ class PathFinder {
     }
     const folder = dirname(name);
     const beginning = `${basename(name)}.`;
-    const similar = (await this.namesIn(folder))
+    const names = this.listings.get(folder) ?? listEntryNames(folder).catch(onFailure([]));
+    this.listings.set(folder, names);
+    const similar = (await names)
       .filter((each) => each.startsWith(beginning))
       .map((each) => tidy(join(folder, each)))
       .filter((each) => !this.named.has(each));
     return { kind: isLikePath ? 'absent' : null, similar };
-  }
-
-  private namesIn(folder: string): Promise<string[]> {
-    const names =
-      this.listings.get(folder) ??
-      listEntries(bytesOfText(folder)).then(
-        (entries) => entries.map(({ bytes }) => textOfBytes(bytes)),
-        onFailure([]),
-      );
-    this.listings.set(folder, names);
-    return names;
   }
 }
 

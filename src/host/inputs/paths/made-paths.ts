@@ -37,6 +37,7 @@ import {
   isCopy,
   readHead,
   stateAt,
+  withoutCopies,
   type PathState,
 } from './path-states.ts';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
@@ -210,9 +211,7 @@ const isWrittenSince = async (
   const { listing } =
     (status.isDirectory() ? await stateAt(path, freshStatusAsync, WHOLE) : null) ?? {};
   const statuses = listing
-    ? filesExcept(listing, [])
-        .filter(([below]) => !isCopy(below))
-        .map(([, each]) => each)
+    ? withoutCopies(filesExcept(listing, [])).map(([, each]) => each)
     : [status];
   return statuses.some(
     (each) => modifiedUsOf(each) > Math.max(modifiedUsOf(mark), 1000 * since.ms),

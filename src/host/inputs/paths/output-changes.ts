@@ -8,7 +8,7 @@ import type { BigIntStats } from 'node:fs';
 import { dirname } from 'node:path';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
 import type { OutputChanges, TimeMarks } from '../../../base/ports/inputs.ts';
-import { bytesOfText, textOfBytes } from '../../../base/strings/bytes.ts';
+import { bytesOfText } from '../../../base/strings/bytes.ts';
 import {
   cachedStatusAsync,
   freshStatusAsync,
@@ -16,7 +16,7 @@ import {
   timesOf,
   type FileTimes,
 } from '../../fs/file-stamp.ts';
-import { listEntries } from '../../fs/listing.ts';
+import { listEntryNames } from '../../fs/listing.ts';
 import { faultOfMade } from './made-paths.ts';
 import { isCopy, stateAt } from './path-states.ts';
 
@@ -29,9 +29,7 @@ const timesAt = async (path: string): Promise<FileTimes | null> => {
 
 const periodOf = async ({ logs, run }: TimeMarks): Promise<IsBetweenRuns> => {
   const untilMs = run === null ? Infinity : ((await timesAt(run))?.modifiedMs ?? 0);
-  const names = (await listEntries(logs).catch(onFailure([]))).map(({ bytes }) =>
-    textOfBytes(bytes),
-  );
+  const names = await listEntryNames(logs).catch(onFailure([]));
   const all = await Promise.all(
     names.filter((name) => name.endsWith('.ndjson')).map((name) => timesAt(`${logs}/${name}`)),
   );

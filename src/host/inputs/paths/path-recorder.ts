@@ -33,10 +33,11 @@ import {
   headOf,
   isCopy,
   NAMES_REMEMBERED,
+  scopeOf,
   stateAt,
+  withoutCopies,
   type Listing,
   type PathState,
-  type Scope,
 } from './path-states.ts';
 import { onFailure, ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import { BoundedMap } from '../../../base/async/bounded-map.ts';
@@ -52,11 +53,6 @@ const LOOKUPS_PER_LISTING = 16;
 
 type Look = Promise<PathState | null>;
 type Status = BigIntStats | undefined;
-
-const scopeOf = ({ outputs, except }: NamedPath): Scope => ({
-  enters: (below) => !outputs.includes(below),
-  except,
-});
 
 /** These tell a later run which of the names that fit the patterns are output. */
 const outputEntries = ({ name, outputs, except }: NamedPath): ComparedPath[] =>
@@ -159,7 +155,7 @@ export class PathRecorder {
     const ownFiles =
       place === undefined || !before?.listing
         ? []
-        : filesExcept(before.listing, outputs).filter(([below]) => !isCopy(below));
+        : withoutCopies(filesExcept(before.listing, outputs));
     const files = ownFiles.length > OWN_FILES_MAX ? [] : ownFiles;
     if (before?.status.isFile() === true) await headOf(name, before.status);
     await Promise.all(files.map(([below, status]) => headOf(`${name}/${below}`, status)));

@@ -6,7 +6,7 @@
  * ones, so it reads the files each time.
  */
 import { hash } from 'node:crypto';
-import { constants, type BigIntStats } from 'node:fs';
+import type { BigIntStats } from 'node:fs';
 import { resolve } from 'node:path';
 import {
   fileStatusOf,
@@ -16,18 +16,18 @@ import {
   stampOf,
 } from '../../fs/file-stamp.ts';
 import { callsForInput } from '../../fs/input-calls.ts';
-import { listEntries, yieldIfDue } from '../../fs/listing.ts';
-import { closeWith, openWith } from '../../fs/read.ts';
+import { examineEach, listEntryNames, yieldIfDue } from '../../fs/listing.ts';
+import { FOLLOWING_FLAGS, withOpened } from '../../fs/read.ts';
 import { matcherOf, type OutputPattern } from '../../../base/template/output-patterns.ts';
 import type { PathsNow } from '../../../base/ports/inputs.ts';
 import type { ComparedPath } from '../../../base/records/items/item.ts';
 import { matchesStamp } from '../../../base/records/items/stamp.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { DIRECTORY_NAMES_MAX } from '../../../base/records/limits.ts';
-import { bytesOfText, textOfBytes } from '../../../base/strings/bytes.ts';
+import { bytesOfText } from '../../../base/strings/bytes.ts';
 import { isAtOrBelow } from '../../../base/strings/paths.ts';
 import { isYours } from '../../../base/strings/yours.ts';
-import { ignoreFailure, onFailure } from '../../../base/errors/expected-failures.ts';
+import { onFailure } from '../../../base/errors/expected-failures.ts';
 import { BoundedMap } from '../../../base/async/bounded-map.ts';
 
 const HEAD_BYTES = 64 * 1024;
@@ -79,6 +79,11 @@ export interface Scope {
   readonly isWhole?: boolean;
 }
 
+/** The scope of a directory that a command names, in which it writes `outputs`. */
+export const scopeOf = (
+  path: Pick<Scope, 'except'> & { readonly outputs: readonly string[] },
+): Scope => ({ enters: (below) => !path.outputs.includes(below), except: path.except });
+
 /** The names whose statuses are asked for at the same time. */
 export const STATUSES_AT_ONCE = 1000;
 
@@ -95,8 +100,7 @@ const listBelow = async (
   for (const folder of folders) {
     await yieldIfDue();
     // A folder that cannot be listed counts as empty, because the user's commands cannot list it either.
-    const listed = await listEntries(bytesOfText(`${root}/${folder}`)).catch(onFailure([]));
-    const all = listed.map(({ bytes }) => textOfBytes(bytes));
+    const all = await listEntryNames(`${root}/${folder}`).catch(onFailure([]));
     if (all.some(marksJob)) {
       if (folder === '') return { listing, isOfJob: true };
       continue;
@@ -105,20 +109,14 @@ const listBelow = async (
     for (const name of all.filter((each) => !IGNORED.test(each) && !each.startsWith('.flockstep')))
       (isExcepted(folder + name) ? excepted : paths).push(folder + name);
     if (!isWhole && listing.size + paths.length > DIRECTORY_NAMES_MAX) return { listing: null };
-    while (paths.length > 0) {
-      const batch = paths.splice(0, STATUSES_AT_ONCE);
-      const found = await Promise.all(
-        batch.map((below) => statusOf(bytesOfText(`${root}/${below}`))),
-      );
-      for (const [at, below] of batch.entries()) {
-        const status = found[at];
-        if (status?.isFile() === true || status?.isDirectory() === true) listing.set(below, status);
-        if (status?.isDirectory() !== true || !enters(below)) continue;
-        // Only the limit ends a circle of links, so a listing that is past it enters each directory once.
-        if (listing.size <= DIRECTORY_NAMES_MAX || !entered.has(identityKey(status)))
-          folders.push(`${below}/`);
-        entered.add(identityKey(status));
-      }
+    const statusBelow = (below: string) => statusOf(bytesOfText(`${root}/${below}`));
+    for (const [below, status] of await examineEach(paths, STATUSES_AT_ONCE, statusBelow)) {
+      if (status?.isFile() === true || status?.isDirectory() === true) listing.set(below, status);
+      if (status?.isDirectory() !== true || !enters(below)) continue;
+      // Only the limit ends a circle of links, so a listing that is past it enters each directory once.
+      if (listing.size <= DIRECTORY_NAMES_MAX || !entered.has(identityKey(status)))
+        folders.push(`${below}/`);
+      entered.add(identityKey(status));
     }
   }
   return { listing, ...(except && { except, excepted }) };
@@ -139,17 +137,9 @@ export const stateAt = async (
 export const readHead = async (path: Buffer, bytes: number): Promise<string | undefined> => {
   const calls = await callsForInput(path);
   const head = Buffer.allocUnsafe(Math.min(bytes, HEAD_BYTES));
-  let descriptor: number | null = null;
-  try {
-    descriptor = await openWith(calls, path, constants.O_RDONLY | constants.O_NONBLOCK);
-    const count = await calls.read(descriptor, head, 0);
-    return count === head.length ? hash('sha256', head).slice(0, 32) : undefined;
-  } catch (error) {
-    ignoreFailure(error);
-    return undefined;
-  } finally {
-    if (descriptor !== null) await closeWith(calls, descriptor);
-  }
+  const read = (descriptor: number): Promise<number> => calls.read(descriptor, head, 0);
+  const count = await withOpened(calls, path, FOLLOWING_FLAGS, read).catch(onFailure(null));
+  return count === head.length ? hash('sha256', head).slice(0, 32) : undefined;
 };
 
 const heads = new WeakMap<BigIntStats, Promise<string | undefined>>();
@@ -204,7 +194,7 @@ export const fitsDigests = (files: Files, { digest, coarse }: Digests): boolean 
   return now.digest === digest || (isCut && now.coarse === coarse);
 };
 
-const withoutCopies = (files: Files): Files => files.filter(([name]) => !isCopy(name));
+export const withoutCopies = (files: Files): Files => files.filter(([name]) => !isCopy(name));
 
 export const digestsOf = (files: Files): Digests => digestsOfAll(withoutCopies(files));
 
@@ -258,7 +248,7 @@ export class PathComparison {
       if (directory !== undefined && during === 'changed' && place === undefined) continue;
       const isListed = directory === undefined && listed.has(name);
       if (isListed && isCheckpoint(name)) continue;
-      const state = isListed ? null : await this.stateOf(path, directory ? paths : []);
+      const state = isListed ? null : await this.stateOf(path, paths);
       const now = listed.get(name) ?? state?.status;
       if (directory !== undefined && state?.listing !== undefined)
         found.push(...this.inDirectory(path, state.listing, paths, listed));
@@ -279,23 +269,19 @@ export class PathComparison {
 
   private stateOf(path: ComparedPath, all: readonly ComparedPath[]): Promise<PathState | null> {
     const { name, directory } = path;
+    if (directory === undefined)
+      return this.states.remembered(name, () =>
+        freshStatusAsync(bytesOfText(this.pathOf(name))).then((status) => status && { status }),
+      );
     const outputs = membersOf(
       path,
       all.filter(({ during }) => during === 'created'),
     );
-    const { except } = directory ?? {};
-    const key =
-      directory === undefined ? name : [name, JSON.stringify(except ?? []), ...outputs].join('\0');
-    const state =
-      this.states.get(key) ??
-      (directory === undefined
-        ? freshStatusAsync(bytesOfText(this.pathOf(name))).then((status) => status && { status })
-        : stateAt(this.pathOf(name), freshStatusAsync, {
-            enters: (below) => !outputs.includes(below),
-            except,
-          }));
-    this.states.set(key, state);
-    return state;
+    const { except } = directory;
+    const key = [name, JSON.stringify(except ?? []), ...outputs].join('\0');
+    return this.states.remembered(key, () =>
+      stateAt(this.pathOf(name), freshStatusAsync, scopeOf({ outputs, except })),
+    );
   }
 
   /** Adds the files that have entries of their own to `listed`. */

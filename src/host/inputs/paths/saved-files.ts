@@ -17,7 +17,7 @@ import { fewNames } from '../../../base/strings/words.ts';
 import { fsyncDirectory, renameWithRetry } from '../../fs/durable.ts';
 import { modifiedUsOf } from '../../fs/file-stamp.ts';
 import { copyInput, makeInputDirectory, pooledInputCalls } from '../../fs/input-calls.ts';
-import { listEntries } from '../../fs/listing.ts';
+import { listEntryNames } from '../../fs/listing.ts';
 import { makeAccessible, removeGradually } from '../../fs/remove-gradually.ts';
 import { secondsOf, syncFile, temporaryName } from '../../fs/user-files.ts';
 import { keepChanged, mirrorDirectory, restrict, type Settled } from './kept-copies.ts';
@@ -43,8 +43,7 @@ export const openSavedTree = async (root: string): Promise<Tree> => {
 export const savedTreesOf = async (path: string): Promise<string[] | null> => {
   const holder = holderOf(path);
   if ((await freshLstat(holder)) === null) return null;
-  const names = (await listEntries(bytesOfText(holder))).map(({ bytes }) => textOfBytes(bytes));
-  const complete = names.filter((name) => name !== INCOMPLETE);
+  const complete = (await listEntryNames(holder)).filter((name) => name !== INCOMPLETE);
   return complete.toSorted().map((name) => `${holder}/${name}`);
 };
 

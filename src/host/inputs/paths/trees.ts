@@ -14,7 +14,7 @@ import { tidy } from '../../../base/strings/paths.ts';
 import { sha256OfFile } from '../../fs/content.ts';
 import { freshStatusAsync } from '../../fs/file-stamp.ts';
 import { lstatAsync, pooledInputCalls } from '../../fs/input-calls.ts';
-import { listEntries, yieldIfDue } from '../../fs/listing.ts';
+import { examineEach, listEntryNames } from '../../fs/listing.ts';
 import { isAbsent } from '../../fs/read.ts';
 import { readHead, STATUSES_AT_ONCE } from './path-states.ts';
 
@@ -70,19 +70,12 @@ export const freshLstat: Lstat = async (path) => {
   return cachedLstat(path);
 };
 
-const entriesOf = async (directory: string, lstat: Lstat): Promise<Statuses> => {
-  const names = (await listEntries(bytesOfText(directory)))
-    .map(({ bytes }) => textOfBytes(bytes))
-    .filter((name) => !SIDE_EFFECT.test(name));
-  const entries = new Map<string, BigIntStats>();
-  while (names.length > 0) {
-    await yieldIfDue();
-    const batch = names.splice(0, STATUSES_AT_ONCE);
-    const statuses = await Promise.all(batch.map((name) => lstat(`${directory}/${name}`)));
-    for (const [at, status] of statuses.entries())
-      if (status !== null) entries.set(batch[at] as string, status);
-  }
-  return entries;
+const entriesOf = async (
+  directory: string,
+  lstat: Lstat,
+): Promise<[string, BigIntStats | null][]> => {
+  const names = (await listEntryNames(directory)).filter((name) => !SIDE_EFFECT.test(name));
+  return examineEach(names, STATUSES_AT_ONCE, (name) => lstat(`${directory}/${name}`));
 };
 
 /** The tree is empty if the root is absent. */
@@ -96,7 +89,7 @@ export const readTree = async (root: string, lstat = freshLstat): Promise<Tree> 
       : null;
     (entries === null ? files : directories).set(name, status);
     for (const [below, each] of entries ?? [])
-      found.set(name === '.' ? below : `${name}/${below}`, each);
+      if (each !== null) found.set(name === '.' ? below : `${name}/${below}`, each);
   }
   return { root, files, directories };
 };

@@ -11,15 +11,14 @@ import {
   renewedStatAsync,
 } from '../../../host/fs/file-stamp.ts';
 import { statAsync } from '../../../host/fs/input-calls.ts';
-import { listEntries, yieldIfDue } from '../../../host/fs/listing.ts';
+import { listEntryNames, yieldIfDue } from '../../../host/fs/listing.ts';
 import { overlapping } from '../../../host/inputs/files/overlapping-reads.ts';
 import { IGNORED, isCheckpoint } from '../../../host/inputs/paths/path-states.ts';
-import { errnoOf, storeError } from '../../../base/errors/errors.ts';
-import { ignoreFailure, unlessFailing } from '../../../base/errors/expected-failures.ts';
-import { isOfFileSystem } from '../../../base/errors/file-failure.ts';
+import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 import { matchesStamp, type Stamp } from '../../../base/records/items/stamp.ts';
 import { HASHED_BYTES_MAX } from '../../../base/records/limits.ts';
-import { bytesOfText, textOfBytes } from '../../../base/strings/bytes.ts';
+import { bytesOfText } from '../../../base/strings/bytes.ts';
+import { nullUnlessOutage } from '../../../host/fs/read.ts';
 
 export interface SharedFile {
   /** Below the shared path, which is "." itself. */
@@ -31,20 +30,9 @@ export interface SharedFile {
 
 const COMPANIONS_MAX = 32;
 
-/**
- * Throws if the file system has failed, because that says nothing about the files. Other errors are
- * ignored: a file that the user may not read is no input of a command either.
- */
-const throwIfOutage = (path: string, error: unknown): void => {
-  ignoreFailure(error);
-  if (isOfFileSystem(errnoOf(error) ?? '')) throw storeError('read', path, error);
-};
-
+/** Only an outage is thrown: a file that the user may not read is no input of a command either. */
 const statusAt = (path: string, statOf = statAsync): Promise<BigIntStats | null> =>
-  statOf(bytesOfText(path)).catch((error: unknown) => {
-    throwIfOutage(path, error);
-    return null;
-  });
+  statOf(bytesOfText(path)).catch(nullUnlessOutage('read', path));
 
 const freshStatusAt = async (path: string): Promise<BigIntStats | null> =>
   (await freshStatusAsync(bytesOfText(path))) ?? statusAt(path);
@@ -59,8 +47,10 @@ const digestAt = async (
     onStatus,
   });
   if (found.kind === 'content') return found.sha256;
-  throwIfOutage(path, Object.assign(new Error(found.text), { code: found.errno }));
-  return null;
+  return nullUnlessOutage(
+    'read',
+    path,
+  )(Object.assign(new Error(found.text), { code: found.errno }));
 };
 
 /**
@@ -75,10 +65,8 @@ export const listFiles = async (root: string): Promise<SharedFile[]> => {
     const status = await statusAt(path, renewedStatAsync);
     if (status?.isFile() === true) files.push({ name, stamp: stampOf(status) });
     if (status?.isDirectory() !== true || above.includes(identityKey(status))) return;
-    const entries = await listEntries(bytesOfText(path)).catch((error: unknown) =>
-      throwIfOutage(path, error),
-    );
-    for (const entry of (entries ?? []).map(({ bytes }) => textOfBytes(bytes)).toSorted())
+    const entries = await listEntryNames(path).catch(nullUnlessOutage('read', path));
+    for (const entry of (entries ?? []).toSorted())
       if (!IGNORED.test(entry) && !isCheckpoint(entry))
         await visit(join(name, entry), [...above, identityKey(status)]);
   };
