@@ -4,7 +4,7 @@
  *   host/inputs/files/file-inputs.ts     inputs that are files
  *   host/inputs/values/value-inputs.ts   inputs that are values
  *   host/inputs/files/multiplied.ts      each file with each of the values
- *   host/inputs/submitted-contents.ts                  inputs submitted while the job runs
+ *   host/inputs/durable-contents.ts      inputs submitted while the job runs
  *   runner/commit/result-store.ts      the output of commands
  *
  * No path of this host enters a record, unless the user named an input by that path.
@@ -42,7 +42,7 @@ import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { InputStore, openStored } from './files/store.ts';
 import { Inputs, type InputsOptions } from './files/file-inputs.ts';
 import { MultipliedFiles, openFile } from './files/multiplied.ts';
-import { KeptContents, type Kept } from './submitted-contents.ts';
+import { DurableContents, type Kept } from './durable-contents.ts';
 import { RealOutputFiles } from '../fs/output-files.ts';
 import { moveBesideLog } from '../fs/unpublished-output.ts';
 import { layout } from '../../base/records/layout.ts';
@@ -97,22 +97,14 @@ export interface CorpusOptions extends Partial<Omit<InputsOptions, 'bytesMax' | 
 }
 
 export class RealCorpus extends ResultStore implements CorpusPort {
-  private readonly output: string;
+  private readonly settings: CorpusOptions;
   private readonly inputs: Inputs;
   private readonly values: Values | null;
   private readonly product: MultipliedFiles | null;
   private readonly owners: PathOwners | null;
-  private readonly outputs: DeclaredOutputs | undefined;
   private readonly outputRecords: OutputRecords;
   private readonly catalog: SourceCatalog;
-  private readonly kept: KeptContents;
-  private readonly optionsDigest: string | undefined;
-  private readonly skipsPipes: boolean;
-  private readonly stepOptions: Pick<
-    CorpusOptions,
-    'step' | 'epoch' | 'isPreview' | 'directory' | 'lists' | 'declared'
-  >;
-  private readonly storesOrderIn: SharedDirectory | undefined;
+  private readonly kept: DurableContents;
   private selection = 0;
   private step: EnteredStep | undefined;
 
@@ -129,14 +121,10 @@ export class RealCorpus extends ResultStore implements CorpusPort {
         outputFileBytesMax: options.outputFileBytesMax ?? Number.MAX_SAFE_INTEGER,
       },
     });
-    const { epoch, directory, output, input } = options;
+    const { epoch, directory, output, input, declared } = options;
     const bytesMax = options.itemBytesMax ?? ITEM_BYTES_MAX_DEFAULT;
-    this.output = output;
-    this.stepOptions = options;
-    this.storesOrderIn = options.storesOrderIn;
+    this.settings = options;
     this.enterStep(null);
-    this.optionsDigest = options.inputOptions;
-    this.skipsPipes = options.skipsPipes === true && options.watch !== true;
     this.values = options.values ?? null;
     this.catalog = options.catalog ?? catalogInMemory();
     this.inputs = new Inputs(
@@ -155,16 +143,14 @@ export class RealCorpus extends ResultStore implements CorpusPort {
     );
     this.product =
       this.values?.multipliesFiles === true ? new MultipliedFiles(this.inputs, this.values) : null;
-    const { declared } = options;
     const mayCollide = declared !== undefined && slotsIn(parseMakes(sourceOf(declared))).length > 0;
     const read =
       options.outputs?.cleans === true
         ? (found: ListedItem) => inputsOf(this.valuesOf(found))
         : undefined;
     this.owners = mayCollide ? new PathOwners(declared, options.watch === true, read) : null;
-    this.outputs = options.outputs;
     this.outputRecords = new OutputRecords(directory, epoch);
-    this.kept = new KeptContents(output, bytesMax);
+    this.kept = new DurableContents(output);
   }
 
   namesInputs(): boolean {
@@ -172,11 +158,11 @@ export class RealCorpus extends ResultStore implements CorpusPort {
   }
 
   isStep(): boolean {
-    return this.stepOptions.step?.hasResults === true;
+    return this.settings.step?.hasResults === true;
   }
 
   inputOptions(): string | undefined {
-    return this.optionsDigest;
+    return this.settings.inputOptions;
   }
 
   enterJob(job: EnteredJob): void {
@@ -187,7 +173,7 @@ export class RealCorpus extends ResultStore implements CorpusPort {
   }
 
   private enterStep(job: EnteredJob | null): void {
-    const { step, epoch, isPreview = false } = this.stepOptions;
+    const { step, epoch, isPreview = false } = this.settings;
     this.step = step?.enter(job, isPreview ? null : epoch);
   }
 
@@ -195,10 +181,10 @@ export class RealCorpus extends ResultStore implements CorpusPort {
     const scanAll = (part: ScanShare): AsyncIterable<ScanEntry> =>
       this.step?.scan(part, (own) => this.scanOwn(own)) ?? this.scanOwn(part);
     const scan: typeof scanAll = (part) => this.owners?.scan(part, scanAll) ?? scanAll(part);
-    const { storesOrderIn: directory, selection, values } = this;
-    const { lists, epoch, declared } = this.stepOptions;
+    const { selection, values } = this;
+    const { storesOrderIn: directory, outputs, lists, epoch, declared } = this.settings;
     if (directory !== undefined && lists !== undefined && share.rank === 0)
-      storeLists(this.stepOptions, selection, lists);
+      storeLists(this.settings, selection, lists);
     // A filtered scan cannot count positions.
     if (directory === undefined || share.only !== undefined) return scan(share);
     const job = { directory, epoch, selection };
@@ -207,12 +193,13 @@ export class RealCorpus extends ResultStore implements CorpusPort {
     const isOnlyValues = values !== null && this.product === null && this.step === undefined;
     if (!isOnlyValues || share.rank !== 0 || this.hasSpentPipe)
       return storingOrder(scan(share), share, job);
-    const checks = this.owners && [declared, this.outputs?.cleans, process.cwd()];
+    const checks = this.owners && [declared, outputs?.cleans, process.cwd()];
     return scanList({ values, checks, scan }, share, job);
   }
 
   private get hasSpentPipe(): boolean {
-    return this.skipsPipes && this.sources() === null;
+    const { skipsPipes = false, watch = false } = this.settings;
+    return skipsPipes && !watch && this.sources() === null;
   }
 
   private scanOwn(given: ScanShare): AsyncIterable<ScanEntry> {
@@ -222,7 +209,7 @@ export class RealCorpus extends ResultStore implements CorpusPort {
   }
 
   sources(): string | null {
-    if (this.isStep() && this.values === null) return this.optionsDigest ?? null;
+    if (this.isStep() && this.values === null) return this.settings.inputOptions ?? null;
     return (this.product ?? this.values ?? this.inputs).sources();
   }
 
@@ -231,7 +218,8 @@ export class RealCorpus extends ResultStore implements CorpusPort {
   }
 
   async open(item: OpenedItem): Promise<OpenedContent> {
-    if (item.adopted) return openStored(`${this.output}/${outputLayout.file(item.id)}`, item.id);
+    if (item.adopted)
+      return openStored(`${this.settings.output}/${outputLayout.file(item.id)}`, item.id);
     const opened = await openFile(this.inputs, item);
     if (this.step === undefined || !('changed' in opened)) return opened;
     return { changed: await this.step.withKey(opened.changed) };
@@ -265,8 +253,8 @@ export class RealCorpus extends ResultStore implements CorpusPort {
     conflictOf?: ConflictOf,
     control?: AttemptControl,
   ): Promise<PreparedPaths | null> {
-    if (this.outputs === undefined) return { findMade: async () => ({ made: [] }) };
-    return this.outputs.prepare(attempt, this.outputRecords, conflictOf, control);
+    if (this.settings.outputs === undefined) return { findMade: async () => ({ made: [] }) };
+    return this.settings.outputs.prepare(attempt, this.outputRecords, conflictOf, control);
   }
 
   settleSaved(warn: AttemptControl['warn']): Promise<void> {
@@ -275,7 +263,7 @@ export class RealCorpus extends ResultStore implements CorpusPort {
 
   /** Says what `prepareDeclared` would do. */
   async planDeclared(item: CommandValues, conflictOf?: ConflictOf): Promise<Plan> {
-    return this.outputs?.plan(item, this.outputRecords, conflictOf) ?? { actions: [] };
+    return this.settings.outputs?.plan(item, this.outputRecords, conflictOf) ?? { actions: [] };
   }
 
   valuesOf(item: ListedItem): ListedValues {
@@ -292,10 +280,10 @@ export class RealCorpus extends ResultStore implements CorpusPort {
   }
 
   keep(content: { readonly path: string } | { readonly bytes: Uint8Array }): Promise<Kept> {
-    return this.kept.keep(content);
+    return this.kept.keep(content, this.settings.itemBytesMax ?? ITEM_BYTES_MAX_DEFAULT);
   }
 
   async lacksRoom(wantedBytes?: number): Promise<string> {
-    return whyNoRoom(this.output, wantedBytes);
+    return whyNoRoom(this.settings.output, wantedBytes);
   }
 }

@@ -41,20 +41,10 @@ export type PreviewOptions = Omit<CorpusOptions, 'epoch'>;
 
 /** Remembers the paths of the files that a run would copy, instead of copying them. */
 class NoStore extends InputStore {
-  private readonly maxBytes: number;
   private readonly paths = new Map<string, string | Buffer>();
 
-  constructor({
-    directory,
-    epoch,
-    itemBytesMax: bytesMax = ITEM_BYTES_MAX_DEFAULT,
-  }: CorpusOptions) {
-    super({ root: directory, epoch, bytesMax });
-    this.maxBytes = bytesMax;
-  }
-
   override async add(source: string | Buffer): Promise<ContentFacts | ContentRefusal> {
-    const found = await hashFile(source, { maxBytes: this.maxBytes, follow: true });
+    const found = await hashFile(source, { maxBytes: this.bytesMax, follow: true });
     if (found.kind === 'content') this.paths.set(found.sha256, source);
     return found;
   }
@@ -66,8 +56,11 @@ class NoStore extends InputStore {
 }
 
 /** Finds and opens inputs as a run does, but copies none. */
-export const previewCorpus = (options: CorpusOptions): RealCorpus =>
-  new RealCorpus({ ...options, isPreview: true, store: new NoStore(options) });
+export const previewCorpus = (options: CorpusOptions): RealCorpus => {
+  const { directory: root, epoch, itemBytesMax: bytesMax = ITEM_BYTES_MAX_DEFAULT } = options;
+  const store = new NoStore({ root, epoch, bytesMax });
+  return new RealCorpus({ ...options, isPreview: true, store });
+};
 
 /** The placeholder values for an item's command, or null if its input cannot be opened. */
 export const commandValuesOf = async (

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test, type TestContext } from 'node:test';
-import { KeptContents } from '../../../src/host/inputs/submitted-contents.ts';
+import { DurableContents } from '../../../src/host/inputs/durable-contents.ts';
 import { command } from '../../support/command.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 
@@ -59,7 +59,7 @@ test('gc frees the earlier attempts of a retired job, but no input that was publ
     sh(`echo ${word} >word`);
     await expect(0, 'run --rerun all --output o -- sh copy {} {out} ::: a');
   }
-  await new KeptContents(`${cwd}/o`, 100).keep({ bytes: Buffer.from('published\n') });
+  await new DurableContents(`${cwd}/o`).keep({ bytes: Buffer.from('published\n') }, 100);
   await expect(0, 'gc o --retire --yes');
   await expect(0, 'gc o --replaced --yes');
   assert.equal(sh('cat o/files/*/* | sort'), 'latest\npublished');

@@ -14,7 +14,7 @@ const open = async (context: TestContext, admit = (_path: string): boolean => tr
   mkdirSync(join(root, 'queue'));
   mkdirSync(join(root, 'own'));
   writeFileSync(join(root, 'queue', 'first'), '1');
-  const hints = new InputHints(root, admit);
+  const hints = new InputHints([root], admit);
   context.after(async () => {
     await hints.close();
     rmSync(root, { recursive: true, force: true });

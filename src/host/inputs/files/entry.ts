@@ -26,18 +26,16 @@ export interface IdentifiedContent
 
 export const isOncePerContent = (name: string): boolean => isQueueEntry(baseName(name));
 
+interface Placement {
+  readonly stored: boolean;
+  readonly numbering?: Numbering | undefined;
+  readonly origin?: string | undefined;
+}
+
 export const foundInput = (
   name: string,
   { sha256, bytes, modifiedNs, inode, unhashed, isFinished }: Omit<IdentifiedContent, 'kind'>,
-  {
-    stored,
-    numbering,
-    origin,
-  }: {
-    readonly stored: boolean;
-    readonly numbering?: Numbering;
-    readonly origin?: string | undefined;
-  },
+  { stored, numbering, origin }: Placement,
 ): FoundInput => ({
   name,
   id: sha256,

@@ -33,6 +33,7 @@ import {
   type DirectorySource,
   type ListedInput,
   type DirectoryListing,
+  type ListingOptions,
 } from './directories.ts';
 import { foundInput, refusedInput, shortened, whyNotName } from './entry.ts';
 import type { ListSource } from '../lists/list.ts';
@@ -71,20 +72,9 @@ const NAMES_PER_TURN = 512;
 const NAMES_PER_READ = 32;
 const DIRECTORIES_SHOWN = 3;
 
-interface Remarks extends Omit<DirectoryListing, 'entries'> {
-  /** One message for each pattern that matched nothing. */
-  readonly unmatched: readonly string[];
-  /** The number of files that `--makes` declares. */
-  readonly made?: number;
-  /** One of the names like `NAME.yours`. */
-  readonly yours?: string | undefined;
-}
-
-interface Listed {
+interface Listed extends DirectoryListing {
+  /** The entries that `--makes` does not declare. */
   readonly inputs: readonly ListedInput[];
-  /** The number of files that `--makes` declares. */
-  readonly made: number;
-  readonly listings: readonly DirectoryListing[];
   readonly selection: InputSelection;
 }
 
@@ -223,9 +213,8 @@ export class Inputs {
       if (isDirectory) continue;
       let status: BigIntStats | undefined;
       const onStatus = (seen: BigIntStats): void => void (status = seen);
-      const found = await this.reader.outlastOutage(
-        () => identifier.verify({ name, origin, path, onStatus }, item, !this.isEmpty),
-        (one) => [one],
+      const found = await this.reader.outlastOutage(() =>
+        identifier.verify({ name, origin, path, onStatus }, item, !this.isEmpty),
       );
       if (found.kind === 'content' && found.sha256 === id)
         return this.opened.add(path, status, {
@@ -269,30 +258,33 @@ export class Inputs {
     return this.firstListing?.appearedIn((await this.listDirectories()).inputs) ?? null;
   }
 
-  private async listDirectories(): Promise<Listed> {
-    const { directory, output } = this.options;
+  private async listingOptions(): Promise<ListingOptions> {
+    const { directory, output, patterns } = this.options;
     const mayEnter = outsideOwnDirectories(directory, output);
-    const selection = await InputSelection.of(this.options.patterns);
+    return { mayEnter, selection: await InputSelection.of(patterns), roots: this.roots };
+  }
+
+  private async listDirectories(): Promise<Listed> {
+    const options = await this.listingOptions();
     const listings: DirectoryListing[] = [];
-    for (const source of this.directories)
-      listings.push(
-        await this.reader.outlastOutage(
-          () =>
-            this.reader.persist(() =>
-              listInputs(source, { mayEnter, selection, roots: this.roots }),
-            ),
-          ({ entries }) => entries,
-        ),
-      );
-    const listed = listings.flatMap(({ entries }) => entries);
-    const inputs = (await this.madeFiles()?.leaveOut(listed)) ?? listed;
-    return { inputs, made: listed.length - inputs.length, listings, selection };
+    for (const source of this.directories) {
+      const list = () => this.reader.persist(() => listInputs(source, options));
+      listings.push(await this.reader.outlastOutage(list, ({ entries }) => entries));
+    }
+    const entries = listings.flatMap((each) => each.entries);
+    return {
+      entries,
+      hidden: listings.reduce((sum, { hidden }) => sum + hidden, 0),
+      jobDirectories: listings.flatMap(({ jobDirectories }) => jobDirectories),
+      inputs: (await this.madeFiles()?.leaveOut(entries)) ?? entries,
+      selection: options.selection,
+    };
   }
 
   private async *scanDirectories(scan: ListScan): AsyncIterable<ScanEntry> {
     const { share } = scan;
     const { sources } = this.options;
-    const { inputs, made, listings, selection } = await this.listDirectories();
+    const { entries, inputs, hidden, jobDirectories, selection } = await this.listDirectories();
     this.firstListing ??= new FirstListing(inputs);
     if (share.rank === 0 && share.only === undefined) {
       if (selection.leavesNone && sources.length === this.directories.length && !share.known?.count)
@@ -300,18 +292,14 @@ export class Inputs {
       // A job that has run expects its own output among the inputs, and the copies that it has kept.
       const isNewJob = !share.known?.count;
       const isUnexpected =
-        isNewJob ||
-        (await this.madeFiles()?.hasOrphan(
-          listings.flatMap(({ entries }) => entries),
-          inputs,
-        )) === true;
-      this.remark({
-        hidden: listings.reduce((sum, { hidden }) => sum + hidden, 0),
-        jobDirectories: listings.flatMap(({ jobDirectories }) => jobDirectories),
-        unmatched: selection.unmatched,
-        made: isUnexpected ? made : 0,
-        yours: isNewJob ? selection.firstYours : undefined,
-      });
+        isNewJob || (await this.madeFiles()?.hasOrphan(entries, inputs)) === true;
+      const made = entries.length - inputs.length;
+      const { unmatched: remarks, firstYours } = selection;
+      if (hidden > 0) remarks.push(`hidden files and directories left out: ${hidden}`);
+      if (isUnexpected && made > 0) remarks.push(`files that match --makes left out: ${made}`);
+      if (isNewJob && firstYours !== undefined)
+        remarks.push(`names that end in .yours left out, such as ${shortened(firstYours)}`);
+      this.remarkOnce([...remarks, ...remarksOnJobs(jobDirectories)]);
     }
     yield* this.readFiles(inputs, scan);
   }
@@ -377,12 +365,7 @@ export class Inputs {
   }
 
   private async *watch(share: ScanShare): AsyncIterable<ScanEntry> {
-    const { directory, output, patterns } = this.options;
-    const watched = new WatchedDirectories(this.directories, {
-      mayEnter: outsideOwnDirectories(directory, output),
-      selection: await InputSelection.of(patterns),
-      roots: this.roots,
-    });
+    const watched = new WatchedDirectories(this.directories, await this.listingOptions());
     const made = this.madeFiles();
     let hasLists = !this.lists.isEmpty;
     try {
@@ -430,7 +413,7 @@ export class Inputs {
   }
 
   private remarkOnWatched({ jobDirectories, unfinished }: WatchedDirectories): void {
-    this.remark({ hidden: 0, jobDirectories, unmatched: [] });
+    this.remarkOnce(remarksOnJobs(jobDirectories));
     if (unfinished === null || this.hasRemarkedUnfinished) return;
     this.hasRemarkedUnfinished = true;
     this.options.remark(
@@ -438,23 +421,19 @@ export class Inputs {
     );
   }
 
-  private remark({ hidden, jobDirectories, unmatched, made = 0, yours }: Remarks): void {
-    const count = hidden + made + jobDirectories.length + unmatched.length;
-    if (this.hasRemarked || (count === 0 && yours === undefined)) return;
-    this.hasRemarked = true;
-    for (const text of unmatched) this.options.remark(text);
-    if (hidden > 0) this.options.remark(`hidden files and directories left out: ${hidden}`);
-    if (made > 0) this.options.remark(`files that match --makes left out: ${made}`);
-    if (yours !== undefined)
-      this.options.remark(`names that end in .yours left out, such as ${shortened(yours)}`);
-    if (jobDirectories.length === 0) return;
-    const more = jobDirectories.length > DIRECTORIES_SHOWN ? ', …' : '';
-    const names = jobDirectories.slice(0, DIRECTORIES_SHOWN).map(shortened).join(', ');
-    this.options.remark(
-      `directories of other jobs left out: ${jobDirectories.length} (${names}${more})`,
-    );
+  private remarkOnce(remarks: readonly string[]): void {
+    if (this.hasRemarked) return;
+    this.hasRemarked = remarks.length > 0;
+    for (const text of remarks) this.options.remark(text);
   }
 }
+
+const remarksOnJobs = (directories: readonly string[]): string[] => {
+  if (directories.length === 0) return [];
+  const more = directories.length > DIRECTORIES_SHOWN ? ', …' : '';
+  const names = directories.slice(0, DIRECTORIES_SHOWN).map(shortened).join(', ');
+  return [`directories of other jobs left out: ${directories.length} (${names}${more})`];
+};
 
 /**
  * The name decides the share and the origin decides the item, so two listings are equal only if

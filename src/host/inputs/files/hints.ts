@@ -30,8 +30,8 @@ export class InputHints {
   readonly #hinted = new Condition();
 
   /** `admit` decides by its path whether a directory below the roots is watched. */
-  constructor(roots: string | readonly string[], admit: (path: string) => boolean) {
-    this.#roots = typeof roots === 'string' ? [roots] : roots;
+  constructor(roots: readonly string[], admit: (path: string) => boolean) {
+    this.#roots = roots;
     this.#admit = admit;
   }
 

@@ -98,7 +98,7 @@ export class ContentIdentifier {
     if (status.kind !== 'status') return status;
     const identify = async (): Promise<Identified> => {
       const versions = this.versionsOf(file, status);
-      const known = await this.withoutReading(file, status, { versions, copying });
+      const known = await this.withoutReading(file, status, versions, copying);
       if (known !== null) return known;
       const isNew = versions.length === 0 && status.bytes >= SLOW_READ_BYTES;
       return this.read(file, status, copying && ((options) => copying.add({ ...options, isNew })));
@@ -178,10 +178,8 @@ export class ContentIdentifier {
   private async withoutReading(
     file: InputFile,
     status: FileStatus,
-    {
-      versions,
-      copying,
-    }: { readonly versions: KnownVersion[]; readonly copying?: Copying | undefined },
+    versions: readonly KnownVersion[],
+    copying?: Copying,
   ): Promise<IdentifiedContent | null> {
     if (this.options.rehash === true) return null;
     const identity = this.identityOf(file);

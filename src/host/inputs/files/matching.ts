@@ -171,21 +171,18 @@ class Matching {
     const origin = this.origins.originOf(path) ?? freeOrigin(basename(path), roots);
     const known = roots.find((root) => root.origin === origin);
     if (known !== undefined) return known;
-    const { output, selection } = this.context;
-    const root = {
-      origin,
-      kind,
-      path,
-      relative: relative(output, path) || '.',
-      selection,
-      moves: [],
-    };
+    const root = { origin, kind, ...this.recordOf(path), moves: [] };
     this.added.push(root);
     return root;
   }
 
-  private result(): Match {
+  private recordOf(path: string): Pick<Root, 'path' | 'relative' | 'selection'> {
     const { output, selection } = this.context;
+    return { path, relative: relative(output, path) || '.', selection };
+  }
+
+  private result(): Match {
+    const { selection } = this.context;
     const moves: { from: string; to: string }[] = [];
     const updated = this.known.map((root): Root => {
       const directory = this.named.get(root);
@@ -196,9 +193,7 @@ class Matching {
       return {
         ...root,
         kind: kind === 'directory' ? kind : root.kind,
-        path,
-        relative: relative(output, path) || '.',
-        selection,
+        ...this.recordOf(path),
         moves: isMoved ? [...root.moves, selection] : root.moves,
       };
     });

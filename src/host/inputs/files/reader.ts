@@ -14,7 +14,7 @@ import type { OpenedItem, ScanEntry, ScanShare } from '../../../base/ports/input
 import { directoryContent } from '../../../base/records/items/item-key.ts';
 import { inputFileOf } from '../../../base/records/items/values.ts';
 import { outsideOwnDirectories, type ListedInput } from './directories.ts';
-import { foundInput, refusedInput, unreadable, whyNotName } from './entry.ts';
+import { foundInput, refusedInput, shortened, unreadable, whyNotName } from './entry.ts';
 import {
   ContentIdentifier,
   LONG_READ_BYTES,
@@ -89,10 +89,6 @@ export class InputReader {
     this.identifier = new ContentIdentifier(options, roots);
   }
 
-  remark(text: string): void {
-    this.options.remark(text);
-  }
-
   /** Returns null if the file does not exist. */
   async read(
     { name, path, kind, errno, origin }: ListedInput,
@@ -109,12 +105,11 @@ export class InputReader {
       typeof path !== 'string' ||
       (mayBeUnshared && !(await this.isSeenByOthers(path)));
     const copying = isStored ? this.copying(path, isWatched ? null : name) : undefined;
-    const found = await this.outlastOutage(
-      () => this.identifier.identify({ name, origin, path }, copying),
-      (one) => [one],
+    const found = await this.outlastOutage(() =>
+      this.identifier.identify({ name, origin, path }, copying),
     );
     if (found.kind === 'absent') return null;
-    const about = { stored: isStored, origin, ...(numbering === undefined ? {} : { numbering }) };
+    const about = { stored: isStored, origin, numbering };
     if (found.kind === 'content') return { kind: 'input', input: foundInput(name, found, about) };
     if (!isListed || found.kind !== 'not-a-file' || !(await isDirectoryAt(path)))
       return refusedInput(name, found);
@@ -130,9 +125,9 @@ export class InputReader {
    * in vain only once, because a damaged disk may give the same error for thousands of inputs.
    * `read` returns the outcomes for one or more inputs.
    */
-  async outlastOutage<T>(
+  async outlastOutage<T extends object>(
     read: () => Promise<T>,
-    partsOf: (outcome: T) => readonly object[],
+    partsOf: (outcome: T) => readonly object[] = (outcome) => [outcome],
   ): Promise<T> {
     const errnoIn = (outcome: T): string =>
       partsOf(outcome)
@@ -168,15 +163,16 @@ export class InputReader {
 
   /**
    * Whether the directory belongs to this job or another. A shell pattern may list it, but it is no
-   * input.
+   * input, and gets a notice instead.
    */
-  async isOfJob(path: string): Promise<boolean> {
-    const { directory, output } = this.options;
-    if (!outsideOwnDirectories(directory, output)(path)) return true;
+  async leavesOut(name: string, path: string): Promise<boolean> {
+    const { directory, output, remark } = this.options;
     // If the listing fails, the item's command will report the error.
-    return listEntries(path)
-      .then((listed) => isJobDirectory(path, listed))
-      .catch(onFailure(false));
+    const isOfJob =
+      !outsideOwnDirectories(directory, output)(path) ||
+      isJobDirectory(path, await listEntries(path).catch(onFailure([])));
+    if (isOfJob) remark(`directory of a job left out: ${shortened(name)}`);
+    return isOfJob;
   }
 
   private async isSeenByOthers(path: string): Promise<boolean> {

@@ -80,17 +80,15 @@ const sourceOf = (
   const path = isOnly ? typed : resolve(typed);
   const prefixed = (name: string): { path: string; prefix?: string } =>
     isOnly ? { path } : { path, prefix: prefixOf(name) };
-  if (copy !== undefined) {
-    checkList(typed, path, isNull, copy);
-    return { kind: 'list', ...prefixed(posix.dirname(typed)), copy };
+  if (copy === undefined) {
+    const status = statusOf(typed, path);
+    if (status.isDirectory()) return { kind: 'directory', ...prefixed(typed) };
+    if (status.isFIFO()) return { kind: 'pipe', path };
+    if (!status.isFile() && path !== NO_LIST)
+      return refuse(typed, status.isSocket() ? 'is a socket' : 'is a device');
   }
-  const status = statusOf(typed, path);
-  if (status.isDirectory()) return { kind: 'directory', ...prefixed(typed) };
-  if (status.isFIFO()) return { kind: 'pipe', path };
-  if (!status.isFile() && path !== NO_LIST)
-    return refuse(typed, status.isSocket() ? 'is a socket' : 'is a device');
-  checkList(typed, path, isNull);
-  return { kind: 'list', ...prefixed(posix.dirname(typed)) };
+  checkList(typed, path, isNull, copy);
+  return { kind: 'list', ...prefixed(posix.dirname(typed)), ...(copy && { copy }) };
 };
 
 /**

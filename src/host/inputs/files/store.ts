@@ -3,23 +3,19 @@
  * listed files that may exist on only one host, and watched files that other programs may still
  * write.
  */
-import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
-import { ContentStore } from '../../../runner/commit/content-store.ts';
-import { Directories } from '../../../runner/commit/directories.ts';
 import { FlockstepError } from '../../../base/errors/errors.ts';
 import { nameDigest } from '../../../base/records/items/item-key.ts';
 import { layout } from '../../../base/records/layout.ts';
 import type { OpenedContent } from '../../../base/ports/inputs.ts';
 import type { Copying } from './identifier.ts';
 import { copyFileDurable, hashFile, hashKnownFile } from '../../fs/content.ts';
-import { unlinkQuietly } from '../../fs/durable.ts';
 import { callsFor } from '../../fs/file-calls.ts';
-import { RealOutputFiles } from '../../fs/output-files.ts';
 import type { ContentFacts, ContentRefusal } from '../../../base/ports/output-files.ts';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
 import { refreshNamesAsync } from '../../fs/read.ts';
+import { DurableContents } from '../durable-contents.ts';
 
 /** A content that another host has just stored is usually visible after this time. */
 const FIRST_WAIT_MS = 100;
@@ -29,9 +25,8 @@ const ANY_SIZE = { maxBytes: Number.MAX_SAFE_INTEGER };
 export class InputStore {
   private readonly root: string;
   private readonly epoch: string;
-  private readonly bytesMax: number;
-  private readonly directories: Directories;
-  private readonly store: ContentStore;
+  protected readonly bytesMax: number;
+  private readonly contents: DurableContents;
   /**
    * Whether an earlier scan may have stored files. If so, hashing a file first is cheaper than
    * copying it again.
@@ -42,9 +37,7 @@ export class InputStore {
     this.root = options.root;
     this.epoch = options.epoch;
     this.bytesMax = options.bytesMax;
-    const files = new RealOutputFiles(options.root);
-    this.directories = new Directories(files);
-    this.store = new ContentStore(files, this.directories);
+    this.contents = new DurableContents(options.root);
   }
 
   /**
@@ -64,18 +57,11 @@ export class InputStore {
       const found = await hashFile(source, options);
       if (found.kind !== 'content' || (await this.has(found.sha256, name))) return found;
     }
-    await this.directories.make(inputs);
-    const temporary = `${inputs}/.${randomBytes(16).toString('hex')}`;
-    const copied = await copyFileDurable(source, `${this.root}/${temporary}`, options);
-    if (copied.kind !== 'content') return copied;
-    try {
-      const target = this.pathOf(copied.sha256, name);
-      await this.store.place(temporary, target, copied);
-      await this.directories.sync();
-    } finally {
-      await unlinkQuietly(`${this.root}/${temporary}`);
-    }
-    return copied;
+    return this.contents.add(
+      inputs,
+      (temporary) => copyFileDurable(source, temporary, options),
+      (sha256) => this.pathOf(sha256, name),
+    );
   }
 
   /** Whether this content is stored. `open` checks that it is intact. */

@@ -10,7 +10,6 @@ import {
 import { InputCursor, changedNsOf, type SettledEntry } from './cursor.ts';
 import { isOncePerContent } from './entry.ts';
 import { InputHints } from './hints.ts';
-import type { InputSelection } from './filters.ts';
 
 const WATCH_POLL_MS = 1_000;
 /**
@@ -36,12 +35,11 @@ const versionOf = (entry: SettledEntry): NewInput['version'] => {
 export class WatchedDirectories {
   private readonly cursors: { source: DirectorySource; cursor: InputCursor }[];
   readonly hints: InputHints;
-  private readonly selection: InputSelection;
-  private readonly roots: ListingOptions['roots'];
+  private readonly options: ListingOptions;
 
-  constructor(sources: readonly DirectorySource[], { mayEnter, selection, roots }: ListingOptions) {
-    this.roots = roots;
-    this.selection = selection;
+  constructor(sources: readonly DirectorySource[], options: ListingOptions) {
+    const { mayEnter, selection } = options;
+    this.options = options;
     this.cursors = sources.map((source) => {
       checkInputDirectory(source.path);
       const admit = (name: string): boolean =>
@@ -70,13 +68,11 @@ export class WatchedDirectories {
   async poll(share: ScanShare): Promise<NewInput[]> {
     const found: NewInput[] = [];
     for (const { source, cursor } of this.cursors) {
-      const isUnchanged = (entry: SettledEntry) => async (): Promise<boolean> =>
-        entry.kind === 'closed' || cursor.confirm(entry);
       for (const entry of await cursor.poll(share))
-        if (entry.kind === 'closed' || this.selection.admits(entry.name, false))
+        if (entry.kind === 'closed' || this.options.selection.admits(entry.name, false))
           found.push({
-            ...listedInput(source, entry, this.roots),
-            isUnchanged: isUnchanged(entry),
+            ...listedInput(source, entry, this.options.roots),
+            isUnchanged: async () => entry.kind === 'closed' || cursor.confirm(entry),
             version: versionOf(entry),
           });
     }

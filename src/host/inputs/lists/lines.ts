@@ -6,10 +6,9 @@
  * then contain line breaks. Input that is not text is refused before much of it is read.
  */
 import type { Readable } from 'node:stream';
-import { FlockstepError, storeError } from '../../../base/errors/errors.ts';
+import { FlockstepError } from '../../../base/errors/errors.ts';
 import { shortened } from '../files/entry.ts';
 import { markedEncoding, toUtf8 } from '../encoding.ts';
-import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
 const LIST_BYTES_MAX = 1024 * 1024 * 1024;
 /** Sixteen times the longest path that any file system allows. */
@@ -49,10 +48,11 @@ const noList = (what: string, why: string): FlockstepError =>
     `${shortened(what)}: this is not a list of paths: ${why}; pass a directory, a file that lists paths, or -`,
   );
 
-/** Reads the whole stream, and checks the limits on the way. */
-const readText = async (
+/** Reads and decodes the whole stream, and checks the limits on the way. */
+export const readListText = async (
   stream: Readable,
-  { what, isNull }: { readonly what: string; readonly isNull: boolean },
+  what: string,
+  isNull: boolean,
 ): Promise<Buffer> => {
   const chunks: Buffer[] = [];
   let bytes = 0;
@@ -72,7 +72,7 @@ const readText = async (
     lineBytes = last < 0 ? lineBytes + chunk.length : chunk.length - last - 1;
     chunks.push(chunk);
   }
-  return chunks.length === 1 ? (chunks[0] as Buffer) : Buffer.concat(chunks);
+  return decoded(chunks.length === 1 ? (chunks[0] as Buffer) : Buffer.concat(chunks), isNull);
 };
 
 /**
@@ -118,21 +118,3 @@ export function* linesOf(text: Buffer, isNull = false): Generator<Line> {
     start = at + 1;
   }
 }
-
-/** Reads and decodes a list. Returns an empty text if `signal` is aborted. */
-export const readListText = async (
-  stream: Readable,
-  about: {
-    readonly what: string;
-    readonly isNull: boolean;
-    readonly signal: AbortSignal | undefined;
-  },
-): Promise<Buffer> => {
-  try {
-    return decoded(await readText(stream, about), about.isNull);
-  } catch (error) {
-    ignoreFailure(error);
-    if (about.signal?.aborted === true) return Buffer.alloc(0);
-    throw storeError('read', about.what, error);
-  }
-};

@@ -92,17 +92,13 @@ export class ListedInputs {
       if (this.drained.has(source)) continue;
       if (source.kind !== 'list') this.drained.add(source);
       const bases = basesOf(source);
-      const text = await this.textOf(source, share);
+      const text = await readList(source, this.isNull, share.signal);
       await this.reader.persist(() =>
         this.reader.roots.nameBases(basesUsed(linesOf(text, this.isNull), bases)),
       );
       yield* this.scanLines(text, { ...scan, source, bases, isDivided });
       if (share.signal?.aborted === true) return;
     }
-  }
-
-  private textOf(source: ListSource, { signal }: ScanShare): Promise<Buffer> {
-    return readList(source, { isNull: this.isNull, signal });
   }
 
   private scanLines(text: Buffer, scan: SourceScan): AsyncIterable<ScanEntry> {
@@ -157,7 +153,9 @@ export class ListedInputs {
   private async hasLongRead(share: ScanShare): Promise<boolean> {
     // Root reports what is wrong with a list, which may exist on its host alone.
     const lists = await Promise.all(
-      this.sources.map(async (source) => [source, await this.textOf(source, share)] as const),
+      this.sources.map(
+        async (source) => [source, await readList(source, this.isNull, share.signal)] as const,
+      ),
     ).catch(onFailure([]));
     let passed = 0;
     for (const [source, text] of lists) {
@@ -177,7 +175,7 @@ export class ListedInputs {
     { line, name: written, numbering }: Entry,
     about: SourceScan,
   ): Promise<ScanEntry | null> {
-    const { source, bases, seen, share } = about;
+    const { bases, seen, share } = about;
     let isFirst = true;
     for (const candidate of candidatesOf(line, bases)) {
       const wasFirst = isFirst;
@@ -195,7 +193,7 @@ export class ListedInputs {
       seen.add(origin);
       return isDuplicate ? null : found;
     }
-    return refusedInput(written, unreadable(missingText(line, { source, bases })));
+    return refusedInput(written, unreadable(missingText(line, about)));
   }
 
   private fileOf(candidate: Candidate): ListedInput {
@@ -206,10 +204,7 @@ export class ListedInputs {
   private async isOfJob(found: ScanEntry, path: string | Buffer): Promise<boolean> {
     if (found.kind !== 'input' || typeof path !== 'string') return false;
     const { name } = found.input;
-    if (name === null || !isDirectoryItem(found.input)) return false;
-    const isLeftOut = await this.reader.isOfJob(path);
-    if (isLeftOut) this.reader.remark(`directory of a job left out: ${shortened(name)}`);
-    return isLeftOut;
+    return name !== null && isDirectoryItem(found.input) && this.reader.leavesOut(name, path);
   }
 }
 
@@ -236,10 +231,7 @@ const CAUSES: readonly (readonly [RegExp, string])[] = [
 const causeOf = (line: string): string =>
   CAUSES.find(([pattern]) => pattern.test(line.trim()))?.[1] ?? '';
 
-const missingText = (
-  { bytes, number }: Line,
-  { source, bases }: { readonly source: ListSource; readonly bases: Bases },
-): string => {
+const missingText = ({ bytes, number }: Line, { source, bases }: SourceScan): string => {
   const line = bytes.toString('utf8');
   const paths = new Set(bases.map(({ path }) => shortened(posix.resolve(path, line))));
   const cause = isUtf8(bytes) ? causeOf(line) : 'it is not UTF-8: save the list as UTF-8';

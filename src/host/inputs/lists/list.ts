@@ -10,7 +10,7 @@ import { isUtf8 } from 'node:buffer';
 import { Socket } from 'node:net';
 import { dirname, posix } from 'node:path';
 import { addAbortSignal, type Readable } from 'node:stream';
-import { FlockstepError, withStoreError } from '../../../base/errors/errors.ts';
+import { FlockstepError, storeError, withStoreError } from '../../../base/errors/errors.ts';
 import { fileName } from '../../fs/file-names.ts';
 import { readListText, type Line } from './lines.ts';
 import type { InputSource } from '../files/source.ts';
@@ -18,6 +18,7 @@ import { streamOf } from '../copies.ts';
 import { decodeWindows1252 } from '../encoding.ts';
 import { workingDirectory } from '../../process/raw-bytes.ts';
 import { bytesOfText, escapeRawBytes } from '../../../base/strings/bytes.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
 /**
  * Opens a named pipe without waiting for a writer. It is wrapped in a socket, as Node does for
@@ -44,13 +45,19 @@ const openList = (source: ListSource): Readable => {
   return source.kind === 'stdin' ? source.stream : createReadStream(source.path);
 };
 
+/** Returns an empty text if `signal` is aborted. */
 export const readList = (
   source: ListSource,
-  { isNull, signal }: { readonly isNull: boolean; readonly signal?: AbortSignal | undefined },
+  isNull: boolean,
+  signal?: AbortSignal,
 ): Promise<Buffer> => {
   const stream = openList(source);
   if (signal !== undefined) addAbortSignal(signal, stream);
-  return readListText(stream, { what: titleOf(source), isNull, signal });
+  return readListText(stream, titleOf(source), isNull).catch((error: unknown) => {
+    ignoreFailure(error);
+    if (signal?.aborted === true) return Buffer.alloc(0);
+    throw storeError('read', titleOf(source), error);
+  });
 };
 
 /** A directory that relative lines start from, and the prefix for the names of such inputs. */

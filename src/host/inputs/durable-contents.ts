@@ -1,0 +1,70 @@
+/**
+ * Stores contents under their digests: the job's copies of inputs, and the inputs that are submitted
+ * while it runs.
+ *
+ * A content is durable when the call resolves. Storing it again changes nothing, and a refused
+ * content leaves no file. The ledger decides separately whether a stored content becomes an item.
+ */
+import { randomBytes } from 'node:crypto';
+import { ContentStore } from '../../runner/commit/content-store.ts';
+import { Directories } from '../../runner/commit/directories.ts';
+import { contentDigest } from '../../base/records/content.ts';
+import { outputLayout } from '../../base/records/output-layout.ts';
+import { copyFileDurable } from '../fs/content.ts';
+import { unlinkQuietly, writeNewFile } from '../fs/durable.ts';
+import { RealOutputFiles } from '../fs/output-files.ts';
+import type { ContentFacts, ContentRefusal } from '../../base/ports/output-files.ts';
+import type { InputPort } from '../../base/ports/inputs.ts';
+
+export type Kept = { readonly id: string; readonly bytes: number } | { readonly refused: string };
+
+type Written = ContentFacts | ContentRefusal;
+
+export class DurableContents {
+  private readonly root: string;
+  private readonly directories: Directories;
+  private readonly store: ContentStore;
+
+  constructor(root: string) {
+    this.root = root;
+    const files = new RealOutputFiles(root);
+    this.directories = new Directories(files);
+    this.store = new ContentStore(files, this.directories);
+  }
+
+  /** `write` creates and syncs a temporary file in `directory`, which is relative to the root. */
+  async add(
+    directory: string,
+    write: (hostPath: string) => Promise<Written>,
+    targetOf: (sha256: string) => string,
+  ): Promise<Written> {
+    await this.directories.make(directory);
+    const temporary = `${directory}/.${randomBytes(16).toString('hex')}`;
+    const written = await write(`${this.root}/${temporary}`);
+    if (written.kind !== 'content') return written;
+    try {
+      await this.store.place(temporary, targetOf(written.sha256), written);
+      await this.directories.sync();
+    } finally {
+      await unlinkQuietly(`${this.root}/${temporary}`);
+    }
+    return written;
+  }
+
+  /** Stores a submitted input among the adopted files. The root must be the output directory. */
+  async keep(content: Parameters<InputPort['keep']>[0], maxBytes: number): Promise<Kept> {
+    const write = async (temporary: string): Promise<Written> => {
+      if (!('bytes' in content))
+        return copyFileDurable(content.path, temporary, { maxBytes, follow: true });
+      const { bytes } = content;
+      if (bytes.length > maxBytes)
+        return { kind: 'too-large', text: `is larger than ${maxBytes} bytes (--max-item-bytes)` };
+      await writeNewFile(temporary, bytes, { durable: true, isOwn: true });
+      return { kind: 'content', sha256: contentDigest(bytes), bytes: bytes.length, links: 1 };
+    };
+    const kept = await this.add(outputLayout.files, write, outputLayout.file);
+    return kept.kind === 'content'
+      ? { id: kept.sha256, bytes: kept.bytes }
+      : { refused: kept.text };
+  }
+}
