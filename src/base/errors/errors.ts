@@ -7,6 +7,9 @@
  * because two copies of the package may be loaded.
  */
 import { constants } from 'node:os';
+import { bounded as boundedText } from '../strings/error-text.ts';
+
+export { boundedText };
 
 /** The entry in `ERRORS` for one code. */
 export interface ErrorEntry {
@@ -258,16 +261,6 @@ export const knownCode = (code: string): ErrorCode =>
   Object.hasOwn(ERRORS, code) ? (code as ErrorCode) : 'E_CONTROL';
 
 const BRAND: unique symbol = Symbol.for('flockstep.error') as never;
-
-/**
- * Makes an error text fit any record: NUL becomes '?', line breaks become a space, and 512
- * characters remain.
- */
-export const boundedText = (text: string): string =>
-  text
-    .replaceAll('\0', '?')
-    .replaceAll(/[\r\n]+/g, ' ')
-    .slice(0, 512);
 
 /**
  * The keys of `FlockstepError.details` on which code decides. Declare a new one here, read it as
