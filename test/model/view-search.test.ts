@@ -61,7 +61,7 @@ const proposalOf = (before: View, self: number, lost: number): View | null => {
     member,
     state: member.incarnation === name(lost) ? ('lost' as const) : ('here' as const),
   }));
-  const change = neededChange({ view: before, members, joiners: [], needsProof: false });
+  const change = neededChange({ members, joiners: [], needsProof: false });
   if (change === null) return null;
   const { epoch, run, configuration, schema, digest: previous } = before;
   const view = before.view + 1;

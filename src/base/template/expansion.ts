@@ -99,16 +99,13 @@ const PARTS: Readonly<Record<string, (text: string) => string>> = {
 };
 
 /** Whether `{}` is a path although the item may have values. */
-const hasPath = ({
-  parameters,
-  from,
-}: { readonly parameters?: Parameters | undefined } & Pick<CommandValues, 'from'>): boolean =>
+const hasPath = ({ parameters, from }: CommandValues): boolean =>
   from !== undefined || inputFileOf(parameters) !== undefined;
 
 /** The replacement of `{}`. */
-const textsOf = ({ path, parameters, from }: CommandValues): readonly string[] => {
-  const values = hasPath({ parameters, from }) ? [] : valuesOf(parameters);
-  return values.length === 0 ? [path] : values.map(({ value }) => value);
+const textsOf = (values: CommandValues): readonly string[] => {
+  const columns = hasPath(values) ? [] : valuesOf(values.parameters);
+  return columns.length === 0 ? [values.path] : columns.map(({ value }) => value);
 };
 
 /** What a command without placeholders gets. A file is followed by its values. */

@@ -5,7 +5,6 @@ import type { GroupContext } from './context.ts';
 import { inputsOf, isReducedOnce, type Reductions } from './reductions.ts';
 import type { Roster } from './rosters.ts';
 import type { Part } from './round-keeper.ts';
-import { filesToRelease, valuesFor } from './shares.ts';
 import type { Carried, Receipt } from './value-store.ts';
 
 export type Answer = Omit<AgentMessageOf<'exchanged'>, 'type' | 'id'>;
@@ -20,6 +19,35 @@ export interface CompletedRound {
   readonly commit: () => void;
   readonly answer: (answer: Answer) => void;
 }
+
+/** The value that the member `reader` gets from the member `writer`, if any. */
+const valueFor = (parts: readonly Part[], reader: number, writer: number): Carried | undefined => {
+  const { kind, root = null } = parts[reader] ?? {};
+  const { values = [] } = parts[writer] ?? {};
+  if (root === null) return values[0];
+  if (kind === 'gather') return reader === root ? values[0] : undefined;
+  if (writer !== root) return undefined;
+  if (kind === 'scatter') return values[reader];
+  return reader === root ? undefined : values[0];
+};
+
+/**
+ * The files that a member must release, with their numbers of readers: those it reads, and its own
+ * unread ones.
+ */
+const filesToRelease = (
+  parts: readonly Part[],
+  rank: number,
+): { readonly value: Carried; readonly readers: number }[] =>
+  parts.flatMap(({ values }, writer) =>
+    values
+      .filter((value) => 'file' in value)
+      .flatMap((value) => {
+        const readers = [...parts.keys()].filter((each) => valueFor(parts, each, writer) === value);
+        const isMine = readers.length === 0 ? writer === rank : readers.includes(rank);
+        return isMine ? [{ value, readers: readers.length }] : [];
+      }),
+  );
 
 export class Delivery {
   private readonly context: GroupContext;
@@ -39,7 +67,7 @@ export class Delivery {
       return rank === 0 ? this.askForResult(completed) : this.deliverResult(completed);
     try {
       signal.throwIfAborted();
-      const values = await this.prepare(valuesFor(parts, rank));
+      const values = await this.prepare(parts.map((_, writer) => valueFor(parts, rank, writer)));
       signal.throwIfAborted();
       await this.pass(values, completed.answer);
     } finally {

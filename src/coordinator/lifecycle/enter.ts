@@ -59,16 +59,11 @@ export interface Entry<O = MembershipOptions, P = ControlPorts> {
   readonly beforeFounding?: (latest: View | null) => Promise<void>;
 }
 
-/** The outcome of a master that ended before it joined a view. */
-interface NoViewOutcome extends MasterOutcome {
-  readonly summary: null;
-}
-
 /** Enters a view and calls `run` as its member. The caller closes the ports (`closePorts`). */
 export const enterView = async <O extends MembershipOptions, P extends ControlPorts, T>(
   given: Entry<O, P>,
   run: (membership: ViewMembership & { options: O; ports: P }, failure: FirstError) => Promise<T>,
-): Promise<T | NoViewOutcome> => {
+): Promise<T | (MasterOutcome & { readonly summary: null })> => {
   const { options, control, clusterKey } = given;
   const lifetime = new Lifetime();
   const clock = lifetime.clock(given.ports.clock);

@@ -40,8 +40,6 @@ interface Candidate {
   readonly challenge: number;
 }
 
-type Ports = Pick<ControlPorts, 'directory' | 'log'>;
-
 /**
  * The members of all earlier views. A dropped incarnation never returns [P-171], so root must not
  * admit one of them, even if it was stalled for its whole membership and still asks to join.
@@ -60,7 +58,7 @@ export class PastMembers {
   }
 
   /** Reads further views without waiting. Returns true once every view before `view` is known. */
-  load(ports: Ports, view: View): boolean {
+  load(ports: ControlPorts, view: View): boolean {
     const end = Math.min(view.view, this.next + VIEWS_PER_CALL);
     while (this.next < end) {
       const why = this.read(ports, this.next);
@@ -73,7 +71,7 @@ export class PastMembers {
     return this.next >= view.view;
   }
 
-  private read({ directory }: Ports, number: number): string {
+  private read({ directory }: ControlPorts, number: number): string {
     try {
       const opened = readRecordOnce(directory, layout.view(number), VIEW);
       if (!opened.ok) return opened.reason;
@@ -87,7 +85,7 @@ export class PastMembers {
 }
 
 export class Candidates {
-  private readonly ports: Pick<ControlPorts, 'directory' | 'clock' | 'log'>;
+  private readonly ports: ControlPorts;
   private readonly own: OwnRegister;
   private readonly view: View;
   /**

@@ -138,11 +138,9 @@ export class OwnRegister {
 
   /** True if this master holds work and may have been evicted for its silence. */
   get isSilent(): boolean {
-    const silentMs = this.options.clock.now() - this.writtenAtMs;
-    return (
-      this.silenceListener?.holdsWork() === true &&
-      silentMs > this.options.memberTtlMs * FENCE_SHARE
-    );
+    const { clock, memberTtlMs } = this.options;
+    const silentMs = clock.now() - this.writtenAtMs;
+    return this.silenceListener?.holdsWork() === true && silentMs > memberTtlMs * FENCE_SHARE;
   }
 
   get current(): Readonly<FrameState> {

@@ -135,7 +135,7 @@ export class ViewChange {
     const needsProof = this.needsProof(now, members) && !this.context.isRenewing();
     const isUrgent = needsProof || members.some(({ state }) => state === 'lost');
     const joiners = await this.joiners(now, members, isUrgent);
-    const change = neededChange({ view, members, joiners, needsProof });
+    const change = neededChange({ members, joiners, needsProof });
     if (change === null) {
       this.sinceMs = null;
       return false;
@@ -303,7 +303,7 @@ export class ViewChange {
   }
 
   /** Creates the next view unless another proposer was first. */
-  private async propose({ members, cause }: Change): Promise<void> {
+  private async propose(change: Change): Promise<void> {
     const { ports, view } = this.context.membership;
     const body = {
       schema: 'flockstep-view-v2',
@@ -312,8 +312,7 @@ export class ViewChange {
       run: view.run,
       previous: view.digest,
       configuration: view.configuration,
-      members: [...members],
-      cause,
+      ...change,
     };
     await ports.directory.createOnce(layout.view(view.view + 1), sealRecord(body));
   }

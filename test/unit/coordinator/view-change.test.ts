@@ -45,7 +45,7 @@ const change = (states: MemberState[], joiners: number[] = [], requalify = false
     states.map((_, index) => index),
   );
   const members = sights(...states);
-  return neededChange({ view, members, joiners: joiners.map(rosterOf), needsProof: requalify });
+  return neededChange({ members, joiners: joiners.map(rosterOf), needsProof: requalify });
 };
 
 test('P-170 which change is needed, and what it says', () => {

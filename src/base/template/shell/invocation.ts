@@ -68,12 +68,6 @@ const operandAfter = (
   return { at, hasScript };
 };
 
-/** The position of a shell's first operand if one of its options is -c, and otherwise null. */
-const scriptAfter = (words: readonly string[], start: number): number | null => {
-  const { at, hasScript } = operandAfter(words, start);
-  return hasScript && at < words.length ? at : null;
-};
-
 /**
  * A shell may follow any program. After an unknown one the script must look like code, because
  * `grep bash -c {}` starts no shell.
@@ -83,8 +77,9 @@ export const scriptsIn = (words: readonly string[]): Script[] => {
   const isWrapped = WRAPPERS.has(baseName(words[0] ?? ''));
   for (let at = 0; at < words.length; at += 1) {
     const shell = baseName(words[at] as string);
-    const index = SHELL.test(shell) ? scriptAfter(words, at) : null;
-    if (index === null) continue;
+    if (!isShell(shell)) continue;
+    const { at: index, hasScript } = operandAfter(words, at);
+    if (!hasScript || index >= words.length) continue;
     if (at > 0 && !isWrapped && !LOOKS_LIKE_CODE.test(words[index] as string)) continue;
     scripts.push({ index, shell });
     // The argument after the script is its $0, which is often the name of the shell.

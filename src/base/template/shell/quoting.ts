@@ -6,7 +6,7 @@ export interface Limit {
   readonly where: string;
   readonly refuses: (text: string) => boolean;
   /** The safe spelling, if it is not enough to pass the placeholder as an argument. */
-  readonly remedy?: (placeholder: string) => string;
+  readonly remedy?: ((placeholder: string) => string) | undefined;
 }
 
 export interface ShellContext {
@@ -45,7 +45,7 @@ const EXPANDS = /[$`\\"'*?[{<>\p{Cc}]|^~/u;
 const refusing = (where: string, pattern: RegExp, remedy?: Limit['remedy']): Limit => ({
   where,
   refuses: (text) => pattern.test(text),
-  ...(remedy === undefined ? {} : { remedy }),
+  remedy,
 });
 
 const plainWordsOnly = (where: string): Limit => ({

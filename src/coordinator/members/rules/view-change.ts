@@ -25,7 +25,6 @@ export interface MemberStatus {
 }
 
 export interface ViewStatus {
-  readonly view: View;
   /** In rank order, including the observer. */
   readonly members: readonly MemberStatus[];
   /** Live candidates whose options match the job. */
@@ -34,12 +33,7 @@ export interface ViewStatus {
   readonly needsProof: boolean;
 }
 
-export type Cause = View['cause'];
-
-export interface Change {
-  readonly members: readonly Member[];
-  readonly cause: Cause;
-}
+export type Change = Pick<View, 'members' | 'cause'>;
 
 const isDropped = (state: MemberState): boolean => state === 'gone' || state === 'lost';
 
