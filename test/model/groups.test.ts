@@ -241,7 +241,7 @@ test('a procedure that throws has run once, and one that misses its deadline end
   assert.deepEqual(runs, ['fail', 'read', 'read', 'read', 'act']);
   await assert.rejects(a.call(1, 'get best', {}), {
     code: 'E_USAGE',
-    message: /a name is a letter/,
+    message: /not a valid procedure name/,
   });
   assert.ok('published' in resultOf(await a.call(1, 'flockstep.statistics', {})));
 });

@@ -161,7 +161,11 @@ for (const [what, onStep, message] of [
   ['collectives that differ', (it: Cluster) => it.rank === 1 && it.barrier(), /began barrier/],
   ['recover', (it: Cluster) => it.recover(), /iterate recovers by itself/],
   ['a map', (it: Cluster) => it.map([1], String), /cannot run during iterate/],
-  ['an inner iterate', (it: Cluster) => it.iterate(0, () => 1, { until: Boolean }), /another call/],
+  [
+    'an inner iterate',
+    (it: Cluster) => it.iterate(0, () => 1, { until: Boolean }),
+    /already running/,
+  ],
 ] as const)
   test(`a step with ${what} fails, and is not repeated`, () =>
     withTrial({ masters: 2 }, async (trial) => {

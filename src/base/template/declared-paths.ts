@@ -45,7 +45,7 @@ const whyUnfit = (
 ): string | null => {
   const slots = slotsIn([parts]);
   const unknown = slots.find(({ word }) => replacementOf(word, values) === undefined);
-  if (unknown !== undefined) return `${unknown.text} is no placeholder of this item`;
+  if (unknown !== undefined) return `${unknown.text} is not a placeholder of this item`;
   if (values.from !== undefined && slots.some(({ word }) => word === ''))
     return 'with --from, {} is removed after the command';
   if (path === '') return 'the path is empty';

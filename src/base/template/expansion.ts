@@ -375,7 +375,7 @@ export const commandExpander = (
 };
 
 const refusalOf = ({ text }: Slot, { where, remedy = safeForm }: Limit): string =>
-  `not run: ${text} stands ${where}, and this path cannot be quoted there; ${remedy(text)}`;
+  `not run: ${text} appears ${where}, and this path cannot be quoted there; ${remedy(text)}`;
 
 /** Matches `day one.txt`, but neither `-o a.out` nor `a.c b.c`. */
 const LIKE_FILE_NAME = /^[^-.][^.]*\.[a-z]\S*$/i;
@@ -499,7 +499,7 @@ export const whyTooLong = (
     return bytes > textBytesMax;
   };
   const describe = (what: string, text: string): string =>
-    `${what} has ${bytesOfText(text).length} bytes, the system takes ${textBytesMax - NUL_BYTES}`;
+    `${what} has ${bytesOfText(text).length} bytes, the limit is ${textBytesMax - NUL_BYTES}`;
   for (const [index, argument] of argv.entries())
     if (isTooLong(argument))
       return describe(index === 0 ? 'its name' : `argument ${index}`, argument);
@@ -509,6 +509,6 @@ export const whyTooLong = (
   }
   return total <= totalBytesMax
     ? ''
-    : `its ${argv.length} words and the environment have ${total} bytes, the system takes ${totalBytesMax} ` +
+    : `its ${argv.length} words and the environment have ${total} bytes, the limit is ${totalBytesMax} ` +
         '(a quarter of `ulimit -s`, at most 6 MiB)';
 };

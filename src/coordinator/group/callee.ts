@@ -71,11 +71,7 @@ export class Callee {
         ? await this.kept.run(declared, call.mark, ask)
         : await ask({});
     if (ended === null)
-      return failure(
-        'unknown',
-        '',
-        `${procedure} has not returned in time, or its member has left`,
-      );
+      return failure('unknown', '', `${procedure} did not return in time, or its member left`);
     return 'kind' in ended ? this.replyOfResult(ended) : this.replyOfResponse(ended);
   }
 
@@ -100,7 +96,13 @@ export class Callee {
   }
 
   private async replyOfResponse(response: Response): Promise<MemberReply> {
-    const { ok, result, packed, thrown = false, text = 'the procedure says no' } = response;
+    const {
+      ok,
+      result,
+      packed,
+      thrown = false,
+      text = 'the procedure rejected the call',
+    } = response;
     const hasValue = ok || result !== undefined || packed !== undefined;
     const value = hasValue ? await this.context.store.carry({ json: result ?? {}, packed }) : null;
     if (ok) return { outcome: 'replied', status: 'OK', text: '', value };

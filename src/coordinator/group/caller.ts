@@ -61,7 +61,7 @@ export class Caller {
       return { ...answer, result: json as Answer['result'], ...fields };
     } catch (error) {
       ignoreFailure(error);
-      const text = `the procedure has run, but its result is lost: ${messageOf(error)}`;
+      const text = `the procedure ran, but its result was lost: ${messageOf(error)}`;
       return failedAnswer(id, { kind: 'unknown', text, known: null });
     }
   }
@@ -95,7 +95,7 @@ export class Caller {
     if (deadlineMs < Infinity && !waiting.signal.aborted)
       void clock
         .sleep(deadlineMs, waiting.signal)
-        .then(() => giveUp('DEADLINE', 'its deadline has passed'));
+        .then(() => giveUp('DEADLINE', 'its deadline expired'));
     return result.promise;
   }
 }

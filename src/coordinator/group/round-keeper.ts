@@ -266,7 +266,7 @@ export class RoundKeeper {
     this.isBusy = true;
     void task()
       .catch(async (error: unknown) => {
-        this.fail({ reason: 'broken', text: boundedText(`root has failed: ${messageOf(error)}`) });
+        this.fail({ reason: 'broken', text: boundedText(`root failed: ${messageOf(error)}`) });
         // A recovery or the takeover is tried again.
         await this.context.clock.sleep(RETRY_MS);
       })

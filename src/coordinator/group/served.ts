@@ -39,7 +39,7 @@ export class Served {
       refuseUsage(`serve ${name}: the name is taken`);
     if (this.procedures.has(name)) refuseUsage(`serve ${name}: it is already served`);
     if (this.procedures.size >= PROCEDURES_MAX)
-      refuseUsage(`serve ${name}: there are ${PROCEDURES_MAX} already`);
+      refuseUsage(`serve ${name}: a member can serve at most ${PROCEDURES_MAX} procedures`);
     this.procedures.set(name, declared);
   }
 

@@ -47,7 +47,7 @@ export const carriedBytes = (value: Carried): number => Buffer.byteLength(JSON.s
 const pathOf = (file: string): string => `${layout.payloads}/${file}`;
 
 const refuseOldClient = (what: string): never =>
-  refuseUsage(`${what} has arrived, for which this client is too old; use that of 0.2.0 or later`);
+  refuseUsage(`received ${what}, but this client is too old; upgrade it to 0.2.0 or later`);
 
 export class ValueStore {
   /** The beginning of the paths that the client writes. */

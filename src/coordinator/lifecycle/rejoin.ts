@@ -47,7 +47,7 @@ const hasFinishedItems = ({ summary }: MasterOutcome): boolean =>
 
 const stillDropped = (dropped: MasterOutcome, why: string): MasterOutcome => ({
   ...dropped,
-  error: { code: 'E_EVICTED', message: `${EVICTED_TEXT}; it did not join again: ${why}` },
+  error: { code: 'E_EVICTED', message: `${EVICTED_TEXT}; it did not rejoin: ${why}` },
   othersGoOn: true,
 });
 
@@ -84,7 +84,7 @@ const rejoin = async (
     if (latest === null) throw refusal('the job was removed in the meantime');
     const isOwnRun = options.join?.anyRun === true || latest.run === options.run;
     if (!isOwnRun || latest.configuration !== configuration)
-      throw refusal('another run has taken the job over');
+      throw refusal('another run took over the job');
     const end = endOfView(ports, latest);
     if (typeof end === 'string') throw refusal(end);
     if (end !== null) {
@@ -134,7 +134,7 @@ export const runIncarnations = async (entry: MemberEntry): Promise<MasterOutcome
       futile = hasFinishedItems(outcome) ? 0 : futile + 1;
       if (futile === FUTILE_INCARNATIONS_MAX)
         return stillDropped(outcome, `it was dropped ${futile} times without finishing an item`);
-      ports.log.warn({}, `${EVICTED_TEXT}; it joins again`);
+      ports.log.warn({}, `${EVICTED_TEXT}; rejoining`);
       const next = await rejoin(entry, outcome, ports.nextIncarnation());
       if (typeof next === 'string') return stillDropped(outcome, next);
       outcome = next;

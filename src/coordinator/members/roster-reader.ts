@@ -418,7 +418,7 @@ export class RosterReader {
       // The record of a master that has ended may have been removed since the listing.
       if (record === null) continue;
       if (record.incarnation !== incarnation || record.run !== roster.run)
-        throw damagedRecord(directory, path, 'it is about another master than its name says');
+        throw damagedRecord(directory, path, 'its content does not match its file name');
       this.rosters.set(incarnation, record);
       this.watch(incarnation);
     }

@@ -204,12 +204,12 @@ export class Agent {
     if (request.type === 'hello') return this.greet(request);
     if (this.state === 'new') refuseUsage('the first line must be hello');
     if (request.type === 'serve' || request.type === 'join') {
-      if (this.state !== 'greeted') refuseUsage(`${request.type} comes before the master runs`);
+      if (this.state !== 'greeted') refuseUsage(`${request.type} is not allowed after join`);
       if (request.type === 'join') this.join();
       else this.served.declare(request);
       return;
     }
-    if (this.state !== 'running') refuseUsage(`${request.type} comes after join`);
+    if (this.state !== 'running') refuseUsage(`${request.type} is not allowed before join`);
     // The group judges its own operations, because a receive that is given up is no activity.
     if (!('id' in request) || request.type === 'publish') this.group?.activity.noteActive();
     switch (request.type) {
@@ -252,7 +252,7 @@ export class Agent {
   }
 
   private greet(hello: AgentRequestOf<'hello'>): void {
-    if (this.state !== 'new') refuseUsage('hello comes once');
+    if (this.state !== 'new') refuseUsage('hello was already sent');
     this.state = 'greeted';
     this.hello = hello;
     const { send, version, pid } = this.world;
@@ -298,7 +298,7 @@ export class Agent {
       return this.leaving.abort(reason);
     if (this.state === 'ended') return;
     this.pool.stopClaims();
-    this.world.send({ type: 'stopping', why: 'a signal has asked it to stop', endsClaims: true });
+    this.world.send({ type: 'stopping', why: 'received a stop signal', endsClaims: true });
     this.maps.close();
     // The program gets the whole idle time to react, even if it has waited for long before the signal.
     this.group?.activity.noteActive();
@@ -455,7 +455,7 @@ export class Agent {
     const cause = outcome.error === null ? '' : `: ${outcome.error.message}`;
     const code = outcome.error?.code ?? 'E_INTERRUPTED';
     const ending = this.isProgramOver
-      ? 'this member has left while the operation was open'
+      ? 'this member left while the operation was pending'
       : 'the master has ended';
     const gone = new FlockstepError(code, notice?.text ?? `${ending}${cause}`);
     if (notice !== null) this.world.send(notice);

@@ -32,11 +32,11 @@ export const failFastNoticeOf = (
   error: MasterOutcome['error'],
   hasOtherFinished: boolean,
 ): AgentMessageOf<'notice'> | null => {
-  const ended = 'this member has ended because of fail-fast';
-  if (hasOtherFinished) return notice(FAIL_FAST.finished, `${ended}: another member has finished`);
+  const ended = 'this member exited because of fail-fast';
+  if (hasOtherFinished) return notice(FAIL_FAST.finished, `${ended}: another member finished`);
   if (error?.code === 'E_MEMBER_LOST') return notice(FAIL_FAST.lost, `${ended}: ${error.message}`);
   if (error?.code !== 'E_INTERRUPTED') return null;
-  return notice(FAIL_FAST.lost, `${ended}: another member's program has died, or was stopped`);
+  return notice(FAIL_FAST.lost, `${ended}: another member's program died or was stopped`);
 };
 
 /**
@@ -75,10 +75,7 @@ export const messageOfEvent = (
     case 'attempt-failed':
       return notice(event.kind, `${event.name ?? event.item}: ${event.reason}`);
     case 'resting':
-      return notice(
-        event.kind,
-        `${event.failures} items in a row have failed here: ${event.reason}`,
-      );
+      return notice(event.kind, `${event.failures} items in a row failed here: ${event.reason}`);
     case 'imported':
     case 'new-bugs':
     case 'command-changed':

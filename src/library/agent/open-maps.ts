@@ -63,14 +63,14 @@ export class OpenMaps {
 
   private add({ map, calls }: AgentRequestOf<'map-add'>): void {
     if (!calls.every(({ item }) => isMapCall(item)))
-      refuseUsage(`map ${map} has a key of another item`);
+      refuseUsage(`map ${map} contains an item that is not a map call`);
     const open: OpenMap = this.maps.get(map) ?? {
       calls: [],
       items: new Set(),
       closed: new AbortController(),
       isAwaited: false,
     };
-    if (open.followed !== undefined) refuseUsage(`map ${map} takes no calls after map-wait`);
+    if (open.followed !== undefined) refuseUsage(`map ${map} accepts no calls after map-wait`);
     this.maps.set(map, open);
     open.calls.push(...calls);
     for (const { item } of calls) open.items.add(item);

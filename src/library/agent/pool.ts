@@ -186,7 +186,7 @@ export class ClientPool implements WorkerPool {
       return this.matchWorkers();
     }
     if (assignment.timeoutMs > 0)
-      void this.revokeAfter(held, assignment.timeoutMs, 'its time is over', { timedOut: true });
+      void this.revokeAfter(held, assignment.timeoutMs, 'it timed out', { timedOut: true });
     send({
       type: 'item',
       item: assignment.item,

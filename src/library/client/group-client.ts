@@ -239,7 +239,7 @@ export class GroupClient {
       if (ok) return { kind: 'replied', ok, result };
       return { kind: 'replied', ok, status, text, result: result as object | null };
     } catch (error) {
-      const lost = `the procedure has run, but its result is lost: ${messageOf(error)}`;
+      const lost = `the procedure ran, but its result was lost: ${messageOf(error)}`;
       return { kind: 'unknown', text: lost, known: null };
     }
   }

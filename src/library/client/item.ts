@@ -142,7 +142,7 @@ export class Item {
   private async finish(request: AgentRequest): Promise<Settlement> {
     this.revoked.signal.throwIfAborted();
     if (this.outcome !== null)
-      throw new FlockstepError('E_LEASE', `item ${this.name ?? this.id} was ended before`);
+      throw new FlockstepError('E_LEASE', `item ${this.name ?? this.id} was already finished`);
     this.outcome = deferred();
     const site = new CallSite();
     const forget = this.lines.send(request, this.outcome.reject);

@@ -172,7 +172,7 @@ export class IterationClient {
     options: IterateOptions<State>,
   ): Promise<State> {
     checkArguments(step, options);
-    if (this.isRunning) refuseUsage('iterate: this member is in another call of iterate');
+    if (this.isRunning) refuseUsage('iterate: this member is already running iterate');
     this.isRunning = true;
     try {
       return await this.follow(Buffer.concat(packAs('the first state', first)), step, options);

@@ -153,7 +153,7 @@ const NAME = /^[A-Za-z][A-Za-z0-9._-]{0,63}$/;
 export const checkProcedureName = (name: string): void => {
   if (!NAME.test(name))
     refuseUsage(
-      `${JSON.stringify(name)} cannot name a procedure: a name is a letter and up to 63 letters, ` +
+      `${JSON.stringify(name)} is not a valid procedure name: use a letter followed by up to 63 letters, ` +
         'digits, dots, hyphens and underscores',
     );
 };

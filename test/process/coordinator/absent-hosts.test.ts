@@ -88,7 +88,7 @@ describe('on this host', { concurrency: 3 }, () => {
       assert.ok(lost?.text.includes(`${hostname()} (pid ${pidOf(sleeper)}`), lost?.text);
     });
     await haveBegun(fixture, 3);
-    assert.match(sleeper.words(), /it joins again/);
+    assert.match(sleeper.words(), /; rejoining/);
     const { absent, masters } = await statusOf(fixture.output);
     assert.deepEqual(
       [absent, masters.map(({ pid }) => pid)],

@@ -77,7 +77,7 @@ describe('programs in Python', { skip: missingCloudpickle, concurrency: 2 }, () 
   test('with fail-fast, a member that computes is told why it has ended', async (context) => {
     const [survivor] = await endsOf(startPrograms(context, 'fail_fast', 2).members, [0, 3]);
     for (const text of [survivor?.stdout, survivor?.stderr])
-      assert.match(text ?? '', /ended because of fail-fast: another member's program has died/);
+      assert.match(text ?? '', /exited because of fail-fast: another member's program died/);
   });
 
   test('a second Master gets a warning, and fails the first collective of the other', async (context) => {

@@ -20,7 +20,7 @@ test('a script gets odd names as text, and the dry run and the job log show it',
   const command = ['--', 'sh', '-c', 'x=`cat %`; echo "$x" {}'];
   const dry = await flockstep(t, ['run', '--dry-run', ...words, ...command], { cwd }).ended;
   assert.equal(dry.status, 1);
-  assert.match(dry.stderr, /`touch ran`: not run: % stands in backquotes/);
+  assert.match(dry.stderr, /`touch ran`: not run: % appears in backquotes/);
   const ended = await flockstep(t, ['run', '--masters', '2', '--json', ...words, ...command], {
     cwd,
   }).ended;

@@ -76,10 +76,7 @@ test('an item whose command grows too long fails by name, with its cause', async
   const { failedItems } = reportIn(ended);
   assert.deepEqual(failedItems.map(({ name }) => name ?? '').toSorted(), ['0.txt', '1.txt']);
   for (const { reason } of failedItems)
-    assert.match(
-      reason,
-      /could not be started: E2BIG .*argument 1 has \d+ bytes, the system takes/,
-    );
+    assert.match(reason, /could not be started: E2BIG .*argument 1 has \d+ bytes, the limit is/);
 });
 
 test('whatever the worker host refuses ends its attempt, and the worker goes on', async (t) => {

@@ -31,7 +31,7 @@ test('a declared path is the item’s own only with a placeholder, and is refuse
   assert.equal(of('{}.gz', { path: '/here/in/x' }), 'own in/x.gz');
   assert.equal(of('{out}/f'), 'out /stage/out/f');
   assert.equal(of('all.log'), 'common all.log');
-  assert.match(of('{sampel}.txt') ?? '', /\{sampel\} is no placeholder/);
+  assert.match(of('{sampel}.txt') ?? '', /\{sampel\} is not a placeholder/);
   assert.match(of('{}/f', { from: [] }) ?? '', /is removed after the command/);
   assert.match(of('{ref}/{/}') ?? '', /every item would depend on it/);
 });

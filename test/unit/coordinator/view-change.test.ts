@@ -40,10 +40,6 @@ const sights = (...states: MemberState[]): MemberStatus[] =>
   states.map((state, index) => ({ member: memberAt(index, index), state }));
 
 const change = (states: MemberState[], joiners: number[] = [], requalify = false) => {
-  const view = viewOf(
-    1,
-    states.map((_, index) => index),
-  );
   const members = sights(...states);
   return neededChange({ members, joiners: joiners.map(rosterOf), needsProof: requalify });
 };

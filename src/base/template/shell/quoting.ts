@@ -2,7 +2,7 @@
 
 /** A construct in which quoting cannot protect every text. */
 export interface Limit {
-  /** Completes the sentence "the placeholder stands …". */
+  /** Completes the sentence "the placeholder appears …". */
   readonly where: string;
   readonly refuses: (text: string) => boolean;
   /** The safe spelling, if it is not enough to pass the placeholder as an argument. */

@@ -117,7 +117,7 @@ export class Computation {
       if (verdict.kind === 'refused') this.refuse(verdict.difference);
       if (verdict.kind === 'behind') {
         isOver = yield* this.takeFinished(VISIBILITY_TIMEOUT_MS);
-        if (!isOver) this.refuse('not finished a computation that they have left behind');
+        if (!isOver) this.refuse('not finished a computation that they already completed');
       } else if (verdict.kind === 'compute') {
         this.program = verdict.program;
         this.compareMembers(roster, statuses);
@@ -382,7 +382,7 @@ export class Computation {
   /** The others wait for every member, so this one must leave, whatever its program does with the error. */
   private refuse(difference: string): never {
     this.context.agent.leave();
-    const remedy = 'start it with the same, or in another directory';
+    const remedy = 'run the same program, or use another directory';
     throw new FlockstepError(
       'E_IN_USE',
       `iterate: other members run another program here, because this one has ${difference}; ${remedy}`,

@@ -99,7 +99,7 @@ export class Iterations {
     { storeIntervalMs = 0, canHold = false, compareCode, legacy, used, firstParts }: Report,
     wait: Wait,
   ): Running {
-    if (this.running !== null) refuseUsage('iterate: this member is in another call of iterate');
+    if (this.running !== null) refuseUsage('iterate: this member is already running iterate');
     const { count, digest } = this.finished;
     const earlier = contentDigest(Buffer.from(`${digest} ${given.earlier ?? ''}`));
     const { first, step, version } = given;

@@ -77,7 +77,7 @@ export class Maps {
     checkArguments(fn, options);
     // All members must begin the same maps. An inner map would be begun only by the member that runs the
     // outer call.
-    if (caller.getStore() === this) refuseUsage('map: a call of a map cannot start another map');
+    if (caller.getStore() === this) refuseUsage('map: a mapped function cannot start another map');
     const { concurrency = 1, version, signal } = options;
     const values = [...given];
     const identity = this.history.begin(Function.prototype.toString.call(fn), version);
