@@ -18,7 +18,7 @@ const meetingOf = (world: SimulatedWorld, size: number, hasRanks: boolean) => {
     const master = world.createMaster({ client: index % WORLD.clients });
     const stop = new AbortController();
     const rank = hasRanks ? index : null;
-    const exit = master.run((ports) => {
+    const exit = master.run(async (ports) => {
       const directory = overriding(
         counting(ports.directory, counts, () => true),
         {
@@ -35,7 +35,9 @@ const meetingOf = (world: SimulatedWorld, size: number, hasRanks: boolean) => {
         configuration: 'c'.repeat(64),
         clusterKey: '',
       };
-      return enterView(entry, async () => ({ error: null })).finally(() => closePorts(ports));
+      const outcome = await enterView(entry, async () => ({ error: null }));
+      await closePorts(ports);
+      return outcome;
     });
     const ending = exit.then((ended) =>
       ended.kind === 'returned' ? (ended.value.error?.message ?? 'met') : ended.kind,

@@ -82,12 +82,12 @@ const POLL_MS = 2;
 const BACK_TO_BACK_MS = 1;
 
 /** Proves the lock of a directory one or more times. Never rejects. */
-export const runQualification = (
+export const runQualification = async (
   options: QualificationOptions,
   ports: ControlPorts,
   control: LifecycleControl,
-): Promise<QualificationOutcome> =>
-  enterView<MembershipOptions, ControlPorts, QualificationOutcome>(
+): Promise<QualificationOutcome> => {
+  const outcome = await enterView<MembershipOptions, ControlPorts, QualificationOutcome>(
     {
       // `failFast` fixes the membership: no master can join a qualification.
       options: {
@@ -106,7 +106,10 @@ export const runQualification = (
       isolatedCode: 'E_NOT_QUALIFIED',
     },
     (membership, failure) => new QualificationRun(membership, failure, options.renewals).run(),
-  ).finally(() => closePorts(ports));
+  );
+  await closePorts(ports);
+  return outcome;
+};
 
 class QualificationRun {
   private readonly membership: ViewMembership;
