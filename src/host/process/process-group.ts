@@ -83,8 +83,12 @@ export const groupsCatching = (signal: NodeJS.Signals): Set<number> => {
 
 /** Kills every process whose environment has the mark and all variables of `more`. */
 export const killMarked = (mark: string, more: Readonly<Record<string, string>> = {}): void => {
-  for (const pid of listPids())
-    if (pid !== process.pid && hasMark(pid, mark, more)) signalEach([pid], 'SIGKILL');
+  const required = Object.entries(more).map(([name, value]) => `${name}=${value}`);
+  for (const pid of listPids().filter((each) => each !== process.pid)) {
+    const variables = variablesOf(pid);
+    if (marksIn(variables).includes(mark) && required.every((each) => variables.includes(each)))
+      signalEach([pid], 'SIGKILL');
+  }
 };
 
 export const variablesOf = (pid: number): string[] =>
@@ -98,14 +102,6 @@ const marksIn = (variables: readonly string[]): string[] =>
     .split(':') ?? [];
 
 export const marksOf = (pid: number): string[] => marksIn(variablesOf(pid));
-
-const hasMark = (pid: number, mark: string, more: Readonly<Record<string, string>>): boolean => {
-  const variables = variablesOf(pid);
-  return (
-    marksIn(variables).includes(mark) &&
-    Object.entries(more).every(([name, value]) => variables.includes(`${name}=${value}`))
-  );
-};
 
 /**
  * Closes all inherited descriptors except the first `kept`. Node sets close-on-exec on its own

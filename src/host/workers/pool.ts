@@ -125,7 +125,7 @@ export class HostedWorkerPool implements WorkerPool {
   private readonly options: PoolOptions & Required<Pick<PoolOptions, 'onNotice'>>;
   private readonly commands: CommandOptions;
   private readonly mark = randomBytes(16).toString('hex');
-  private readonly resources: HostResources | null;
+  private readonly resources: HostResources | null = null;
   private readonly memoryKills = new MemoryKills();
   /** Workers that the host has reported ready, and that have had no assignment since. */
   private readonly idle = new Set<number>();
@@ -162,18 +162,16 @@ export class HostedWorkerPool implements WorkerPool {
     this.turns = delayMs > 0 ? new HostTurns(job, delayMs) : undefined;
     this.assigned = Array.from({ length: options.size }, () => []);
     this.unstarted = new Set(this.assigned.map((_, index) => index + 1));
-    this.resources =
-      options.resources === undefined
-        ? null
-        : new HostResources(options.resources, {
-            workers: options.size,
-            onNotice: this.options.onNotice,
-            runSetup: (assignment) => this.runSetup(assignment),
-            changeEnvironment: (changes) => this.changeEnvironment(changes),
-            isIdle: (worker) => this.idle.has(worker),
-            recall: (worker) => this.recall(worker),
-            onAdmitted: () => this.unadmitted.forEach((worker) => this.announce(worker)),
-          });
+    if (options.resources === undefined) return;
+    this.resources = new HostResources(options.resources, {
+      workers: options.size,
+      onNotice: this.options.onNotice,
+      runSetup: (assignment) => this.runSetup(assignment),
+      changeEnvironment: (changes) => this.changeEnvironment(changes),
+      isIdle: (worker) => this.idle.has(worker),
+      recall: (worker) => this.recall(worker),
+      onAdmitted: () => this.unadmitted.forEach((worker) => this.announce(worker)),
+    });
   }
 
   get hostPid(): number | null {
@@ -265,12 +263,10 @@ export class HostedWorkerPool implements WorkerPool {
   killAll(): void {
     this.resources?.cancel();
     if (this.dead) return;
-    this.outbox?.send({
-      schema: 'flockstep-worker-kill-v1',
-      graceMs: this.commands.killGraceMs,
-    });
+    const { killGraceMs: graceMs } = this.commands;
+    this.outbox?.send({ schema: 'flockstep-worker-kill-v1', graceMs });
     const asked = new Set(this.assigned.flat());
-    const boundMs = this.commands.killGraceMs + KILL_ANSWER_MS_MAX;
+    const boundMs = graceMs + KILL_ANSWER_MS_MAX;
     const timer = setTimeout(() => {
       const workers = this.assigned
         .flatMap((assigned, index) => (assigned.some((each) => asked.has(each)) ? [index + 1] : []))

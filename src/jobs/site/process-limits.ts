@@ -51,13 +51,9 @@ export const whyTooLow = ({ masters, workers }: Needs, limits: Limits): string =
   return '';
 };
 
-const limitsHere = (): Limits => ({
-  files: ownLimit('Max open files'),
-  processes: userTaskLimit()?.free ?? Infinity,
-});
-
 /** Throws E_LIMIT. */
 export const checkResources = (needs: Needs): void => {
-  const why = whyTooLow(needs, limitsHere());
+  const processes = userTaskLimit()?.free ?? Infinity;
+  const why = whyTooLow(needs, { files: ownLimit('Max open files'), processes });
   if (why !== '') throw new FlockstepError('E_LIMIT', why);
 };

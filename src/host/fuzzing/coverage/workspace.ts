@@ -49,28 +49,19 @@ export interface WorkspaceOptions {
   readonly checks?: TargetChecks;
 }
 
-/** A file that cannot be read is left out, but a full disk is no fault of that file. */
-const throwIfFull = (error: unknown, target: string): false => {
-  ignoreFailure(error);
-  if (NO_SPACE_ERRNOS.has(errnoOf(error) ?? '')) throw storeError('write', target, error);
-  return false;
-};
-
-const move = (path: Source['path'], target: string): boolean => {
+/** Returns false for a file that cannot be read. Throws if the disk is full, which no file is to blame for. */
+const transfer = async ({ role, path }: Source, target: string): Promise<boolean> => {
   try {
-    renameSync(path, target);
+    if (role === 'child') renameSync(path, target);
+    // Without COPYFILE_EXCL, Node truncates the new file, and ext4 then writes it to the disk at once.
+    else await copyFile(path, target, constants.COPYFILE_EXCL);
     return true;
   } catch (error) {
-    return throwIfFull(error, target);
+    ignoreFailure(error);
+    if (NO_SPACE_ERRNOS.has(errnoOf(error) ?? '')) throw storeError('write', target, error);
+    return false;
   }
 };
-
-/** Without COPYFILE_EXCL, Node truncates the new file, and ext4 then writes it to the disk at once. */
-const copy = (path: Source['path'], target: string): Promise<boolean> =>
-  copyFile(path, target, constants.COPYFILE_EXCL).then(
-    () => true,
-    (error: unknown) => throwIfFull(error, target),
-  );
 
 const listedIn = (list: Source['list']): Measurement => {
   const text = list === undefined ? null : unlessFailing(() => readFileSync(list, 'latin1'));
@@ -142,7 +133,7 @@ export class Workspace {
       const { name, role, suspected, isStored, variables } = source;
       const isInput = role === 'input';
       const path = `${this.#directory}/inputs/${files.length}`;
-      const isThere = role === 'child' ? move(source.path, path) : await copy(source.path, path);
+      const isThere = await transfer(source, path);
       const found = isThere
         ? (hashSmallFile(path, options) ?? (await hashFile(path, options)))
         : null;

@@ -40,13 +40,8 @@ export class SpoolFile {
       this.hasFailed = true;
       onFailure(error);
     });
-    this.stream.on('drain', () => this.resumeWriter());
-    this.closed = new Promise((resolve) => {
-      this.stream.on('close', () => {
-        this.resumeWriter();
-        resolve();
-      });
-    });
+    for (const event of ['drain', 'close']) this.stream.on(event, () => this.resumeWriter());
+    this.closed = new Promise((resolve) => this.stream.on('close', resolve));
   }
 
   /** Returns null, or a promise that the caller should await before it writes more. */
