@@ -82,7 +82,7 @@ export const checkOrder = async (order: Order): Promise<Checked> => {
   for (const { name, text } of refused.slice(0, REFUSALS_SHOWN))
     warn(`input refused: ${name}: ${text}`);
   if (refused.length > REFUSALS_SHOWN)
-    warn(`${refused.length - REFUSALS_SHOWN} more inputs are refused`);
+    warn(`${refused.length - REFUSALS_SHOWN} more inputs were refused`);
   if (job !== undefined) {
     for (const change of job.changes) warn(eventLine({ kind: 'command-changed', ...change }) ?? '');
     const skipsSetup = settings.equipment?.setup !== undefined && !settings.master.rerun;

@@ -306,7 +306,7 @@ class Allocation {
       : (unlessFailing(() => this.whyNoStart) ?? '');
     const text = why === '' ? end.text : `${end.text}; ${why}`;
     await submission.endStart(start, { ...end, text }).catch(ignoreFailure);
-    await say(why === '' ? 'work is left: this allocation is replaced' : why);
+    await say(why === '' ? 'work remains, so this allocation is replaced' : why);
     if (why === '') return this.ticket.arrangeReplacement();
     await this.ticket.giveUp(null);
     return null;
@@ -317,9 +317,7 @@ export const inAllocation = async (parsed: Parsed): Promise<number> => {
   const { values } = parsed;
   const own = await openOwn(locateJob(undefined, values).dir, values.allocation ?? '');
   if (own === null) {
-    await say(
-      'the output directory does not hold the submission of this batch job: it does nothing',
-    );
+    await say('the submission of this batch job is missing from the output directory; exiting');
     return 0;
   }
   const exitCode = await runIn(new Allocation(own, values), parsed);

@@ -27,7 +27,7 @@ const warnOfLess = ({ jobs, warn }: Order, options: Options, cause: string): voi
   const given =
     instead.length === 0 ? "get the site's default memory" : `ask for ${instead.join(' ')}`;
   warn(
-    `warning: the site refuses the request for all memory of a node (${cause}), so the batch jobs ${given}; ` +
+    `warning: the site rejected the request for all memory on a node (${cause}), so the batch jobs ${given}; ` +
       '--batch-option can request another amount',
   );
 };

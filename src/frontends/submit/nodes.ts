@@ -54,7 +54,7 @@ export const goesOn = async (last: StoredSubmission, order: Order): Promise<bool
   throw new FlockstepError(
     'E_IN_USE',
     `${order.settings.outputAsTyped} has ${held} with other inputs, ` +
-      'options or command (`flockstep stop` cancels them, `flockstep wait` awaits them)',
+      'options or command (`flockstep stop` cancels them, `flockstep wait` waits for them)',
   );
 };
 

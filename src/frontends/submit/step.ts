@@ -22,7 +22,7 @@ export const listEarlierInputs = async (step: Step, say: (text: string) => void)
     if (next === null) continue;
     const { trouble } = await reconcile(next, { atLeast: 1 });
     if (trouble !== null) throw trouble;
-    say(`${name} gets one batch job, which records its changed inputs`);
+    say(`${name} gets one batch job to record its changed inputs`);
   }
 };
 

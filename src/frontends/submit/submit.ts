@@ -111,7 +111,7 @@ const warnOfOlder = async (
   warn(
     `warning: the queue still has ${plural(older.length, 'batch job')} of an earlier submit for ` +
       `${settings.outputAsTyped} (${ids.join(', ')}${older.length > ids.length ? ', ...' : ''}); ` +
-      'they start no more commands, and may be cancelled',
+      'they will start no more commands and can be cancelled',
   );
 };
 

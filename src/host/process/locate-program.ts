@@ -20,7 +20,7 @@ const whyNotExecutable = (path: string): string | null => {
     ignoreFailure(error);
     const errno = errnoOf(error);
     if (errno === 'ENOENT' || errno === 'ENOTDIR') return ABSENT;
-    return errno === 'EACCES' ? 'is not executable' : `cannot be looked at (${errno})`;
+    return errno === 'EACCES' ? 'is not executable' : `cannot be accessed (${errno})`;
   }
 };
 

@@ -285,10 +285,7 @@ class Host {
       log,
       spool: message.spool,
       onSpoolFailure: (stream, error) =>
-        this.notice(
-          'output-cut',
-          `${stream} of item ${item} is not kept whole: ${messageOf(error)}`,
-        ),
+        this.notice('output-cut', `${stream} of item ${item} is incomplete: ${messageOf(error)}`),
     });
     worker.output = output;
     const startedAtUnixMs = Date.now();

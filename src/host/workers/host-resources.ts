@@ -429,7 +429,9 @@ export class HostResources {
     const { TMPDIR } = this.common;
     const parent = scratchParent(this.common);
     if (!TMPDIR || TMPDIR === parent) return;
-    const fault = TMPDIR.startsWith('/') ? `no directory on ${hostname()}` : 'not an absolute path';
+    const fault = TMPDIR.startsWith('/')
+      ? `not a directory on ${hostname()}`
+      : 'not an absolute path';
     this.pool.onNotice(
       'tmpdir-unused',
       boundedText(`TMPDIR (${TMPDIR}) is ${fault}, so ${what} is in ${parent}`),

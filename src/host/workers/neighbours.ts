@@ -102,7 +102,7 @@ export const withGuard = <T>(directory: string, part: () => T): T => {
     const untilMs = performance.now() + GUARD_MS_MAX;
     while (tryFlock(descriptor).kind !== 'acquired') {
       if (performance.now() > untilMs)
-        throw new FlockstepError('E_STORE', `${directory}/${GUARD} stays locked`);
+        throw new FlockstepError('E_STORE', `${directory}/${GUARD} is still locked`);
       sleep(PAUSE_MS);
     }
     return part();

@@ -19,7 +19,7 @@ export const shortageIn = (room: Partial<Resources>, needs: Resources): string |
   const lacking = RESOURCES.find((resource) => (room[resource] ?? Infinity) < needs[resource]);
   if (lacking === undefined) return null;
   const [has, needed] = [room[lacking] ?? 0, needs[lacking]].map(AMOUNTS[lacking]);
-  return `a batch job has ${has}, and an item needs ${needed}`;
+  return `each batch job has ${has}, but an item needs ${needed}`;
 };
 
 /** Splits a text at the spaces outside quotes, and removes the quotes. */

@@ -24,7 +24,7 @@ export class OwnTicket {
       return false;
     }
     if (ticket !== null) await submission.tickets.begin(ticket, id);
-    if (this.isVoid) say('this batch job was replaced or given up: it does nothing');
+    if (this.isVoid) say('this batch job was replaced or is no longer needed; exiting');
     else if (await this.isPaused()) await this.leaveForPause();
     else return true;
     return false;

@@ -224,7 +224,7 @@ class Reconciler implements Progress {
       const next = situation === null ? null : nextSubmission(situation, this.options, this);
       if (situation === null || next === null || this.refusal !== null) break;
       if (this.lost > REPEATS_MAX || this.own.size >= situation.nodes + REPEATS_MAX) {
-        const text = 'batch jobs were submitted, but do not stay in the queue';
+        const text = 'the submitted batch jobs keep disappearing from the queue';
         this.refusal = this.unanswered ?? new FlockstepError('E_BATCH', text);
         break;
       }

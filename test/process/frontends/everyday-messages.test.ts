@@ -39,7 +39,7 @@ test('a script that exists and cannot start has its cause named', async (t) => {
     writeFileSync(script, text, { mode: 0o755 });
     return (await bench.run([script])).startError ?? '';
   };
-  assert.match(await reasonFor('#!/bin/sh\r\ntrue\r\n'), /Windows line ends/);
+  assert.match(await reasonFor('#!/bin/sh\r\ntrue\r\n'), /Windows line endings/);
   assert.match(
     await reasonFor('#! /opt/none/python -u\n'),
     /interpreter \/opt\/none\/python, which is missing/,

@@ -32,7 +32,10 @@ test('a batch job of a removed directory does nothing in the new one, and submit
   run('cp flockstep-out/.flockstep/submissions/1/script.sh old; rm -r flockstep-out');
   const { stderr } = await call(lineOf('', 'b'));
   assert.match(stderr, /warning: the queue still has 1 batch job of an earlier submit .*\(2\)/);
-  assert.match(run('SLURM_JOB_ID=2 bash old 1-1').stderr, /does nothing/);
+  assert.match(
+    run('SLURM_JOB_ID=2 bash old 1-1').stderr,
+    /is missing from the output directory; exiting/,
+  );
   assert.deepEqual(lines('ran'), []);
   run('begin 3');
   await call('flockstep wait');
@@ -160,7 +163,7 @@ test('a line with other options replaces the waiting batch jobs, and one with fe
   for (const words of lines('arguments').slice(3)) assert.match(words, /--time=120 --partition=up/);
   await call(lineOf('--nodes 1 --partition up --time 2h'));
   assert.deepEqual(queued(fixture), ['3']);
-  assert.match(run('begin 1').stderr, /does nothing/);
+  assert.match(run('begin 1').stderr, /no longer needed; exiting/);
   assert.deepEqual(lines('ran'), []);
 });
 

@@ -141,7 +141,7 @@ test('scratch lies in the TMPDIR of --setup, and a missing one is named', async 
   assert.ok((await scratchAfter(`export TMPDIR="${site.place}"`)).startsWith(`${site.place}/`));
   assert.equal(site.notices.length, 0);
   await scratchAfter(`export TMPDIR="${site.place}/missing"`);
-  assert.match(site.notices.join(), /TMPDIR .*missing.* is no directory/);
+  assert.match(site.notices.join(), /TMPDIR .*missing.* is not a directory/);
 });
 
 test('a command that does not ask for scratch gets none', async (context) => {

@@ -130,8 +130,8 @@ test('a part of a node has what the flags, the needs and the native options say'
   const { options } = await plan({ least, more: ['-l ncpus=8,mem=2gb'] });
   assert.deepEqual(pbs.roomOf?.(options), { cpus: 8, memoryBytes: 2 * GIGABYTE, gpus: 0 });
   await assert.rejects(plan({ least, more: ['-l mem=512mb'] }), /an item needs 1.* of memory/);
-  await assert.rejects(plan({ cpus: 65 }), /no node of PBS has ncpus=65 .*ncpus=64/);
-  await assert.rejects(plan({ cpus: 64, gpus: 1 }), /no node of PBS has ncpus=64:ngpus=1$/);
+  await assert.rejects(plan({ cpus: 65 }), /no PBS node has ncpus=65 .*ncpus=64/);
+  await assert.rejects(plan({ cpus: 64, gpus: 1 }), /no PBS node has ncpus=64:ngpus=1$/);
 });
 
 test('options that contradict one batch job for each node are refused, and so is Torque', async (t) => {

@@ -131,9 +131,9 @@ test('options and variables that give less than an item needs are refused', asyn
   };
   for (const [has, options] of Object.entries(refused))
     for (const more of options)
-      await assert.rejects(plan(more, least), new RegExp(`has ${has}, and an item needs`), more);
+      await assert.rejects(plan(more, least), new RegExp(`has ${has}, but an item needs`), more);
   process.env['SBATCH_MEM_PER_NODE'] = '1G';
-  await assert.rejects(plan('', least), /SBATCH_MEM_PER_NODE: a batch job has 1.0 GiB/);
+  await assert.rejects(plan('', least), /SBATCH_MEM_PER_NODE: each batch job has 1.0 GiB/);
   assert.match(await asked('--mem-per-cpu=1G', least), /--mem-per-cpu=1G --mincpus=8/);
   process.env['SBATCH_MEM_PER_NODE'] = '64G';
   assert.doesNotMatch(await asked('', least), /--mem/);

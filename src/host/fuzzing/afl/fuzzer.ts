@@ -151,7 +151,7 @@ export class Fuzzer {
         if (isReady && hasValidProof() && !this.#isStopped) return resumes;
         if (isMain && polls === SEEDLESS_MS / POLL_MS)
           warn(
-            'the fuzzers wait for a seed of 1 byte to 1 MiB that the coverage build runs without a finding',
+            'the fuzzers are waiting for a seed of 1 byte to 1 MiB that the coverage build runs without a finding',
           );
       }
       await clock.sleep(POLL_MS, this.#stop.signal);

@@ -88,7 +88,7 @@ export class TargetChecks {
     this.#isUnstable = true;
     this.#warn(
       `the coverage build is unstable: two runs of one input differ in ${plural(edges, 'edge')}, ` +
-        'so children may be kept for nothing; make it independent of time, random numbers and threads, ' +
+        'so children may be kept needlessly; make it independent of time, random numbers and threads, ' +
         'or leave that code out with AFL_LLVM_DENYLIST',
     );
   }

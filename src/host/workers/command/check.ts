@@ -122,6 +122,6 @@ export const startChecker = (
     const added = bytesAtMost(argv.concat(Object.keys(environment), Object.values(environment)));
     if (isSurelyFine(inheritedBytes + added)) return '';
     const why = whyTooLong(argv, { ...inherited, ...environment }, limits);
-    return why === '' ? '' : `E2BIG (the command has grown too long for this item: ${why})`;
+    return why === '' ? '' : `E2BIG (the expanded command is too long for this item: ${why})`;
   };
 };

@@ -17,7 +17,7 @@ export const makeWorkingDirectory = async (directory: string): Promise<void> => 
     const why =
       errno === 'EEXIST'
         ? 'is a file; {//} is the directory of a file'
-        : `cannot be made (${errno})`;
+        : `cannot be created (${errno})`;
     throw new Error(`--workdir ${escapeRawBytes(directory)} ${why}`, { cause: error });
   }
 };
@@ -34,7 +34,7 @@ const whatIsMissing = (file: string): string | null => {
   const interpreter = /^#![ \t]*([^ \t\n]+)/.exec(text)?.[1];
   if (interpreter === undefined) return null;
   return interpreter.endsWith('\r')
-    ? 'it has Windows line ends, which dos2unix removes'
+    ? 'it has Windows line endings; convert it with dos2unix'
     : `its first line names the interpreter ${escapeRawBytes(interpreter)}, which is missing`;
 };
 

@@ -89,7 +89,7 @@ export const wholeNode = async (
       options: [['-n', `${least}`]],
       notice:
         `warning: LSF reports no host with at least ${plural(least, 'slot')}, so each batch job ` +
-        'asks for that many instead of a whole node; --cpus sets the number',
+        'requests that many instead of a whole node; --cpus sets the number',
     };
   return { options: [['-n', [...new Set([slots[0], slots.at(-1)])].join()], ...exclusive] };
 };

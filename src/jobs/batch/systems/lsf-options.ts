@@ -61,7 +61,7 @@ const memoryNotice = (bytes: number | undefined, typed: readonly Option[]): stri
   bytes === undefined ||
   typed.some(([name, text = '']) => name === '-M' || (name === '-R' && /\bmem\b/.test(text)))
     ? undefined
-    : `warning: a batch job needs at least ${sizeText(bytes)} of memory, but LSF is not told, because sites ` +
+    : `warning: a batch job needs at least ${sizeText(bytes)} of memory, which is not requested because LSF sites ` +
       'count it differently; pass -M or -R rusage[mem=…] in --batch-option';
 
 const optional = (name: string, value: string | number | undefined): Option[] =>
@@ -97,7 +97,7 @@ export const plan: BatchSystem['plan'] = async (request) => {
     : { options: optional('-n', slots) };
   const gpuNotice =
     isWholeNode && gpus > 0 && !has('-gpu')
-      ? `warning: each node is asked for ${plural(gpus, 'GPU')} only; --gpus sets the number`
+      ? `warning: requesting only ${plural(gpus, 'GPU')} per node; --gpus sets the number`
       : undefined;
   const notices = [node.notice, gpuNotice, memoryNotice(request.wantedMemoryBytes, typed)];
   const notice = notices.filter((each) => each !== undefined).join('; ');

@@ -67,7 +67,7 @@ const refuseTorque = async (): Promise<void> => {
   const lines = await ask(['qsub', '--version'], undefined).catch(onFailure(null));
   if (lines === null || lines.some((line) => line.startsWith('pbs_version'))) return;
   throw batchError(
-    'this qsub is not that of OpenPBS or PBS Professional; ' +
+    'this qsub is not from OpenPBS or PBS Professional; ' +
       'under Torque, start `flockstep master` from a batch script of your own',
   );
 };
@@ -83,7 +83,7 @@ export const plan: BatchSystem['plan'] = async (request) => {
   const more = request.more.flatMap(optionsIn);
   for (const option of more.filter((each) => REFUSED.test(each)))
     refuseOption(
-      `${option} is not supported: submit creates one batch job of yours for each of --nodes, and returns`,
+      `${option} is not supported: submit creates one batch job under your user for each of --nodes, and returns`,
     );
   await refuseTorque();
   const [queue = '', named] = (valueOf(more, '-q') ?? partition).split('@');

@@ -68,7 +68,7 @@ const refuseUnfitting = (hosts: readonly Resources[], needs: Resources): never =
     lacking.length > 0 ? lacking : RESOURCES.filter((each) => needs[each]),
   );
   const most = lacking.length > 0 ? ` (the largest has ${text(largest, lacking)})` : '';
-  throw batchError(`no node of PBS has ${wanted}${most}`);
+  throw batchError(`no PBS node has ${wanted}${most}`);
 };
 
 /** Kilobytes are exact for the memory of a host, which must not be rounded up. */
