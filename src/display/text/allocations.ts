@@ -52,9 +52,9 @@ export const stuckText = (allocations: Allocations): string => {
   const blocked = reasons.filter(needsAction);
   if (blocked.length === 0) return '';
   const who = running === 0 && blocked.length === reasons.length ? 'the' : 'some';
-  const how = blocked.every(({ isStuck }) => isStuck) ? 'never' : 'do not';
+  const how = blocked.every(({ isStuck }) => isStuck) ? 'can never start' : 'are blocked';
   const state = allocationsText(allocations);
-  return `${who} batch jobs ${how} start as submitted: ${state}. ${remedyOf(allocations)}`;
+  return `${who} batch jobs ${how}: ${state}. ${remedyOf(allocations)}`;
 };
 
 /** The status of a submitted job before its first master has arrived. */
