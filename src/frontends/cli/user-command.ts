@@ -8,7 +8,7 @@ import { workdirWarnings } from '../../library/options/workdir-warnings.ts';
 import { workingDirectory } from '../../host/process/raw-bytes.ts';
 import { withStartMark } from '../../host/process/start-marks.ts';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
-import { realPathOf } from '../../jobs/pipelines/step.ts';
+import { realPathOf } from '../../host/fs/paths.ts';
 import { printWarning } from '../terminal/output.ts';
 
 const startsRun = ({ command, values }: Parsed): boolean =>

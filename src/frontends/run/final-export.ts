@@ -13,7 +13,7 @@ import { isExpectedFailure } from '../../base/errors/expected-failures.ts';
 import { outputLayout, STAGE_DIRECTORY } from '../../base/records/output-layout.ts';
 import { openItemsOfExport } from '../../jobs/export/rivals.ts';
 import { exportResults } from './export.ts';
-import { realPathOf } from '../../jobs/pipelines/step.ts';
+import { realPathOf } from '../../host/fs/paths.ts';
 
 const nearestExisting = (path: string): string =>
   existsSync(path) ? path : nearestExisting(dirname(path));

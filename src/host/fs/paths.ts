@@ -1,11 +1,14 @@
 /**
- * Converts a shared path to a path on this host.
+ * Converts paths to absolute ones on this host.
  *
- * A path cannot name anything outside the root, except through a symbolic link. Directories are
+ * A shared path cannot name anything outside the root, except through a symbolic link. Directories are
  * checked for links only when they are opened or created (host/fs/open.ts and `makeDirectory`).
  */
+import { realpathSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
 import { invariant } from '../../base/errors/assert.ts';
 import type { SharedPath } from '../../base/ports/directory.ts';
+import { unlessFailing } from '../../base/errors/expected-failures.ts';
 
 const SEGMENTS = /^(?!\.{1,2}(?:\/|$))[^/\0]+(?:\/(?!\.{1,2}(?:\/|$))[^/\0]+)*$/;
 const SEGMENT = /^(?!\.{1,2}$)[^/\0]+$/;
@@ -20,4 +23,11 @@ export const hostPathOf = (root: string, path: SharedPath): string => {
 export const checkLeaf = (name: string): string => {
   invariant(SEGMENT.test(name), `leaf is one plain name: ${JSON.stringify(name)}`);
   return name;
+};
+
+/** Also resolves a path that does not exist yet, such as the output directory of a dry run. */
+export const realPathOf = (given: string): string => {
+  const path = resolve(given);
+  const real = path === '/' ? path : unlessFailing(() => realpathSync.native(path));
+  return real ?? join(realPathOf(dirname(path)), basename(path));
 };

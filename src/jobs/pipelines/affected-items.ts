@@ -75,10 +75,9 @@ const forAll = ({ items, whyOtherItems }: Outdated): WhyAffected => {
 
 /** The contents of the items that the step would select now. Its own values are not known here. */
 const contentsNow = async (directory: RealDirectory, record: StepRecord): Promise<Set<string>> => {
-  const own = { directory: directory.root };
   const scan = new StepScan(
     {
-      ...own,
+      directory: directory.root,
       step: stepOfRecord(directory, record),
       storage: null,
       job: null,
@@ -88,7 +87,6 @@ const contentsNow = async (directory: RealDirectory, record: StepRecord): Promis
       persist: (action) => action(),
     },
     {
-      ...own,
       rows: async () => null,
       onValues: () => undefined,
       withKey: async (input) => input,

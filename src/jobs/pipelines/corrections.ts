@@ -21,8 +21,6 @@ import { namesText } from './problems.ts';
 import type { UsesColumn } from './used-columns.ts';
 
 export interface CorrectionSources {
-  /** The step's own coordination directory. */
-  readonly directory: string;
   readonly withKey: (input: FoundInput) => Promise<FoundInput>;
   readonly findUsedColumns: () => Promise<UsesColumn>;
 }
@@ -75,7 +73,7 @@ export class Corrections {
     const { key = item.id } = await this.sources.withKey(item);
     this.kept.delete(key);
     if (versions.some(({ id }) => id === key || id === item.id)) return false;
-    this.done ??= await persist(() => readDoneItems(this.sources.directory));
+    this.done ??= await persist(() => readDoneItems(this.context.directory));
     for (const { id } of finished.toSorted((a, b) => b.selection - a.selection)) {
       const done = this.done.get(id);
       if (done === undefined || item.idWith(valuesOf(done.parameters)) !== done.content) continue;

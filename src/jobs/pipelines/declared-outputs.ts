@@ -15,12 +15,15 @@ import { readAllRevisions } from '../../runner/ledger/selection/revisions.ts';
 import { findJob, portsOf } from '../reader/open.ts';
 import { workingDirectoryOfJob } from '../reader/stored-line.ts';
 import { mayStillAppear } from './earlier-files.ts';
-import type { EarlierJob } from './step.ts';
+import { jobsOf, type EarlierJob, type Step } from './step.ts';
+import type { Protected } from '../../host/inputs/paths/clean-paths.ts';
 
 /** For each declaration, the places at which its path may be. */
 type PlacesOf = (result: AttemptResult, item: string) => string[][];
 
-interface Declared extends Pick<AttemptResult, 'name' | 'startedAt' | 'durationMs' | 'made'> {
+interface Declared extends Required<
+  Pick<AttemptResult, 'name' | 'startedAt' | 'durationMs' | 'made'>
+> {
   readonly places: readonly (readonly string[])[];
 }
 
@@ -89,10 +92,7 @@ export class DeclaredOutputs {
   async intactOf(item: string): Promise<string[]> {
     const intact: string[] = [];
     for (const made of this.byItem.get(item)?.made ?? [])
-      if (
-        (await faultOfMade({ ...made, name: resolve(this.workingDirectory, made.name) })) === null
-      )
-        intact.push(made.name);
+      if (await this.isIntact(made)) intact.push(made.name);
     return intact;
   }
 
@@ -108,10 +108,13 @@ export class DeclaredOutputs {
   }
 
   private async existsAtAny(places: readonly string[]): Promise<boolean> {
-    for (const place of places)
-      if ((await faultOfMade({ name: resolve(this.workingDirectory, place) })) === null)
-        return true;
+    for (const name of places) if (await this.isIntact({ name })) return true;
     return false;
+  }
+
+  private async isIntact(made: Parameters<typeof faultOfMade>[0]): Promise<boolean> {
+    const name = resolve(this.workingDirectory, made.name);
+    return (await faultOfMade({ ...made, name })) === null;
   }
 
   private async poll(): Promise<void> {
@@ -119,16 +122,38 @@ export class DeclaredOutputs {
       if (change.kind !== 'ended' || change.status !== 'done' || change.ending === undefined)
         continue;
       const { result } = change.ending;
-      const { name, startedAt, durationMs, made } = result;
+      const { name = change.item, startedAt = 0, durationMs, made = [] } = result;
       const places = this.placesOf(result, change.item);
       this.unindexed.push(...places.flat());
-      this.byItem.set(change.item, {
-        ...(name !== undefined && { name }),
-        ...(startedAt !== undefined && { startedAt }),
-        ...(made !== undefined && { made }),
-        durationMs,
-        places,
-      });
+      this.byItem.set(change.item, { name, startedAt, durationMs, made, places });
     }
   }
 }
+
+/** Opens each job once, so that attempts which start together share one reading of it. */
+export const declaredOutputsOpener = (): ((job: EarlierJob) => Promise<DeclaredOutputs | null>) => {
+  const opened = new Map<EarlierJob, Promise<DeclaredOutputs | null>>();
+  return (job) => {
+    const opening =
+      opened.get(job) ??
+      DeclaredOutputs.open(job).catch((error: unknown) => {
+        // The caller tries again after an outage.
+        opened.delete(job);
+        throw error;
+      });
+    opened.set(job, opening);
+    return opening;
+  };
+};
+
+/** Keeps `--clean` away from the paths that the earlier steps of a job have declared. */
+export const earlierResultFinder = (step: Step): Protected['earlierResultAt'] => {
+  const declaredIn = declaredOutputsOpener();
+  return async (path, looksAbove) => {
+    for (const job of jobsOf(step)) {
+      const result = (await (await declaredIn(job))?.overlapping(path, looksAbove)) ?? null;
+      if (result !== null) return `${result}, a result of ${job.name}`;
+    }
+    return null;
+  };
+};

@@ -339,24 +339,19 @@ export class EarlierResults {
     const lost = lacking.filter(({ isFailed }) => !isFailed).map((row) => row.name);
     const why = this.whyUnfinished(activity);
     const problems = this.isCurrent ? await problemsBefore(directory, name) : [];
+    const fail = (text: string): void => void problems.push(problem('failed', text));
     const refusal = await refusalIn(activity);
-    if (refusal !== null) problems.push(problem('failed', `${name} ${refusal}`));
+    if (refusal !== null) fail(`${name} ${refusal}`);
     if (why === '' && problems.length === 0) this.warnOfLeftOut();
     if (why !== '') problems.push(problem('unfinished', `${name} ${why}`));
     else if (lost.length > 0)
-      problems.push(
-        problem(
-          'failed',
-          `${name} has lost the results of ${namesText(lost)} (${await this.adviceForLost(mayWrite)})`,
-        ),
+      fail(
+        `${name} has lost the results of ${namesText(lost)} (${await this.adviceForLost(mayWrite)})`,
       );
     if (failed.length > 0)
-      problems.push(
-        problem(
-          'failed',
-          `${plural(failed.length, 'item')} failed in ${name}: ${namesText(failed)} ` +
-            '(--retry-failed in that step runs them again)',
-        ),
+      fail(
+        `${plural(failed.length, 'item')} failed in ${name}: ${namesText(failed)} ` +
+          '(--retry-failed in that step runs them again)',
       );
     const endings = await endingsDigest(activity, this.follower.states());
     const refused = refusal === null ? [] : [REFUSED_INPUT];

@@ -21,7 +21,7 @@ import { bytesOfText, escapeRawBytes } from '../../base/strings/bytes.ts';
 import { printable } from '../../base/strings/words.ts';
 import { CutStreams, isPlaceholder } from './cut-streams.ts';
 import { DamageCheck, FileHistories } from './damage.ts';
-import { DeclaredOutputs } from './declared-outputs.ts';
+import { declaredOutputsOpener } from './declared-outputs.ts';
 import { InputTree } from './input-tree.ts';
 import { labelsOf, type Member, type References } from './items.ts';
 import { clone, linkReadOnly } from './large-files.ts';
@@ -61,6 +61,8 @@ type Made =
   | (Exclude<LaidOut, { refusal: string }> & { readonly findCutRead: () => string | null })
   | { readonly refusal: string };
 
+type SizedContent = Content & { readonly size: number };
+
 interface Destination {
   readonly tree: InputTree;
   readonly damage: DamageCheck;
@@ -87,7 +89,7 @@ class BadFile extends Error {}
 /** `label` names the file for the user. */
 const putFile = async (
   target: Buffer,
-  file: Content & { readonly size: number },
+  file: SizedContent,
   label: string,
   { tree, damage }: Destination,
 ): Promise<void> => {
@@ -118,10 +120,7 @@ const putFile = async (
   if (attributes !== undefined) await tree.setAttributes(target, attributes);
 };
 
-const linkToPlaceholder = (
-  label: string,
-  { cut }: Destination,
-): Content & { readonly size: number } => {
+const linkToPlaceholder = (label: string, { cut }: Destination): SizedContent => {
   const target = cut.add(label);
   if (target === null) throw new Refusal(cut.cause);
   return { target, size: 0 };
@@ -149,7 +148,7 @@ export class InputDirectories {
   private readonly storage: StepStorage;
   private readonly labels: readonly string[];
   private readonly records = new Map<EarlierJob, ResultRecords>();
-  private readonly declared = new Map<EarlierJob, DeclaredOutputs | null>();
+  private readonly declaredIn = declaredOutputsOpener();
   private readonly histories = new FileHistories();
   private readonly warn: (text: string) => void;
   /** How many more earlier items are checked for a command that modifies their declared paths. */
@@ -179,9 +178,11 @@ export class InputDirectories {
         for (const [at, reference] of member.from.entries()) {
           if (isOver()) return { refusal: 'the command was not started' };
           const folder = [basename(path), member.folder, this.labels[at]].filter(Boolean).join('/');
-          await this.put(target, folder, this.step.from[at], reference);
-          if (this.watchesLeft > 0)
-            watches.push(await this.watchDeclared(this.step.from[at], reference));
+          const job = this.step.from[at];
+          if (job === undefined)
+            throw new Refusal('this master has fewer --from than the one that added the item');
+          await this.put(target, folder, job, reference);
+          if (this.watchesLeft > 0) watches.push(await this.watchDeclared(job, reference.item));
         }
     } catch (error) {
       target.cut.end();
@@ -251,13 +252,9 @@ export class InputDirectories {
 
   private async checkDeclared(job: EarlierJob, { item }: References[number]): Promise<void> {
     if (item === undefined) return;
-    if (!this.declared.has(job)) {
-      const opened = await DeclaredOutputs.open(job);
-      // Attempts that start together must share one reading of the earlier job.
-      if (!this.declared.has(job)) this.declared.set(job, opened);
-    }
+    const declared = await this.declaredIn(job);
     await awaitVisible(`the output of ${job.name}`, async (isLast) => {
-      const missing = (await this.declared.get(job)?.firstMissingOf(item)) ?? null;
+      const missing = (await declared?.firstMissingOf(item)) ?? null;
       if (missing === null) return true;
       if (missing.mayAppear && !isLast) return null;
       const reason = `${escapeRawBytes(missing.path)} is missing`;
@@ -266,12 +263,9 @@ export class InputDirectories {
   }
 
   /** Resolves to a check, for after the command, that warns if it has modified the earlier result. */
-  private async watchDeclared(
-    job: EarlierJob | undefined,
-    { item = '' }: References[number],
-  ): Promise<() => Promise<void>> {
+  private async watchDeclared(job: EarlierJob, item = ''): Promise<() => Promise<void>> {
     this.watchesLeft -= 1;
-    const declared = job && this.declared.get(job);
+    const declared = await this.declaredIn(job);
     const before = (await declared?.intactOf(item)) ?? [];
     return async () => {
       const after = (await declared?.intactOf(item)) ?? [];
@@ -279,7 +273,7 @@ export class InputDirectories {
       if (path === undefined || this.hasWarned) return;
       this.hasWarned = true;
       this.warn(
-        `this step modified ${printable(escapeRawBytes(path))} in place, which is a result of ${job?.name}, ` +
+        `this step modified ${printable(escapeRawBytes(path))} in place, which is a result of ${job.name}, ` +
           'so --rerun changed will repeat both steps every time; ' +
           'write to another path, or run both programs in one step',
       );
@@ -289,11 +283,9 @@ export class InputDirectories {
   private async put(
     target: Destination,
     folder: string,
-    job: EarlierJob | undefined,
+    job: EarlierJob,
     reference: References[number],
   ): Promise<void> {
-    if (job === undefined)
-      throw new Refusal('this master has fewer --from than the one that added the item');
     const { tree } = target;
     const { record = null, targets } = (await this.recordOf(job, reference)) ?? {};
     await this.checkDeclared(job, reference);

@@ -35,7 +35,7 @@ import {
   type SharedVersions,
 } from './shared/versions.ts';
 import { allEntries } from './step-inputs.ts';
-import type { Step } from './step.ts';
+import type { OwnDirectories, Step } from './step.ts';
 import { findUsedColumns, type StepCommand } from './used-columns.ts';
 import { valuesOf } from '../../base/records/items/values.ts';
 import { invariant } from '../../base/errors/assert.ts';
@@ -73,9 +73,7 @@ const NOTHING_SHARED: LaidOut = { findDamage: () => Promise.resolve(null) };
 type Scan = (share: ScanShare) => AsyncIterable<ScanEntry>;
 
 /** What lasts as long as the process. The directories are the step's own, and need not exist yet. */
-interface Host extends Pick<ScanContext, 'step' | 'log' | 'warn'> {
-  readonly directory: string;
-  readonly output: string;
+interface Host extends Pick<ScanContext, 'step' | 'log' | 'warn'>, OwnDirectories {
   readonly source: StepCommand;
   readonly onValues: (parameters: Parameters) => void;
   /** The shared inputs that are prepared, by epoch and selection. */
@@ -146,7 +144,6 @@ class StepInJob implements EnteredStep {
       rows: () => this.rows(context, own),
       own: () => own(share),
       onValues: host.onValues,
-      directory: host.directory,
       withKey: (input) => this.withKey(input),
       findUsedColumns: () => findUsedColumns(host.source),
       onProblems: (problems) => (host.problems = problems),
@@ -216,7 +213,7 @@ class StepInJob implements EnteredStep {
 
 export const stepSource = (
   step: Step,
-  own: Pick<Host, 'directory' | 'output'>,
+  own: OwnDirectories,
   source: StepCommand,
   log: Log,
   namesFile: NamesFile,

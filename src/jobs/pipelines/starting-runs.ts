@@ -8,7 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { openCoordinationForReading } from '../../host/fs/open.ts';
 import { isCoordination, locateJob } from '../reader/locate.ts';
 import { goesOn, readActivity } from './activity.ts';
-import { ancestorsOf, realPathOf } from './step.ts';
+import { ancestorsOf } from './step.ts';
 import {
   awaitMark,
   olderRuns,
@@ -16,6 +16,7 @@ import {
   type MarkedRun,
 } from '../../host/process/start-marks.ts';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
+import { realPathOf } from '../../host/fs/paths.ts';
 
 const LOOK_AGAIN_MS = 250;
 const SILENT_MS = 2_000;

@@ -1,6 +1,6 @@
 /** Finds the jobs and shared files that a step reads, from its options or from its records. */
-import { accessSync, constants, realpathSync, existsSync, type BigIntStats } from 'node:fs';
-import { resolve, basename, dirname, join, relative } from 'node:path';
+import { accessSync, constants, realpathSync, type BigIntStats } from 'node:fs';
+import { resolve, join, relative } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { StoredSubmission } from '../batch/submission.ts';
 import { isUnnamed } from '../../base/records/shared-names.ts';
@@ -27,6 +27,7 @@ import { ignoreFailure, onFailure } from '../../base/errors/expected-failures.ts
 import { cachedStatus, existsNow } from '../../host/fs/file-stamp.ts';
 import { listEntries } from '../../host/fs/listing.ts';
 import { isJobDirectory } from '../../host/inputs/files/job-directories.ts';
+import { realPathOf } from '../../host/fs/paths.ts';
 
 export type Grouping = Omit<StepRecord, 'from' | 'with' | 'tables' | 'end'>;
 
@@ -131,10 +132,6 @@ const awaitJob = async (name: string): Promise<EarlierJob> => {
     await sleep(LOOK_AGAIN_MS);
   }
 };
-
-/** The path need not exist. */
-export const realPathOf = (path: string): string =>
-  existsSync(path) ? realpathSync(path) : join(realPathOf(dirname(path)), basename(path));
 
 /** A new job closes a cycle too, if it takes the place of a removed one. */
 const checkNoCycle = async (

@@ -31,21 +31,16 @@ import {
 } from '../../coordinator/lifecycle/qualification.ts';
 import { Hybrid, openSyncDirectory } from '../../host/fuzzing/afl/hybrid.ts';
 import { LocalChildren } from '../../host/fuzzing/coverage/local-children.ts';
-import { earlierResultFinder } from '../../jobs/pipelines/earlier-paths.ts';
+import { earlierResultFinder } from '../../jobs/pipelines/declared-outputs.ts';
 import { declaredOutputsOf } from './declared-outputs.ts';
 import { namesFile } from '../../host/inputs/named-files.ts';
 import { stepSource } from '../../jobs/pipelines/source.ts';
 import { awaitStartingRuns } from '../../jobs/pipelines/starting-runs.ts';
-import {
-  continuedStep,
-  jobsOf,
-  openStep,
-  realPathOf,
-  type Step,
-} from '../../jobs/pipelines/step.ts';
+import { continuedStep, jobsOf, openStep, type Step } from '../../jobs/pipelines/step.ts';
 import { checkedValues, listsOf, tablesOf } from './values.ts';
 import { markReading } from '../../host/process/start-marks.ts';
 import { cachedStatus } from '../../host/fs/file-stamp.ts';
+import { realPathOf } from '../../host/fs/paths.ts';
 
 /** Null without --from, --with and --name. A run without input options reads the jobs of the last one. */
 export const stepOf = async (

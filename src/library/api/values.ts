@@ -8,7 +8,7 @@ import { noticeOfUnnamed } from '../../base/template/unnamed-values.ts';
 import { hashFile } from '../../host/fs/content.ts';
 import { cachedStatus } from '../../host/fs/file-stamp.ts';
 import { copyOf, type Copies } from '../../host/inputs/copies.ts';
-import { realPathOf } from '../../host/inputs/files/roots.ts';
+import { realPathOf } from '../../host/fs/paths.ts';
 import type { Lists, ValuesReading } from '../../host/inputs/stored-lists.ts';
 import { namesFile } from '../../host/inputs/named-files.ts';
 import { filesOf, type Placeholders } from '../../host/inputs/values/load.ts';

@@ -2,8 +2,6 @@
  * The input roots of one master. Records its directories in the job, and maps between paths and
  * origins.
  */
-import { realpathSync } from 'node:fs';
-import { posix, resolve } from 'node:path';
 import { invariant } from '../../../base/errors/assert.ts';
 import type { EnteredJob } from '../../../base/ports/inputs.ts';
 import type { SourceCatalog } from '../../../base/ports/sources.ts';
@@ -12,8 +10,8 @@ import { shortened } from './entry.ts';
 import { matchRoots, type Match, type NamedDirectory } from './matching.ts';
 import { joinPath, resolvePath, type PlacedRoot } from './origins.ts';
 import { SerialQueue } from '../../../base/async/queues.ts';
-import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import { BoundedMap } from '../../../base/async/bounded-map.ts';
+import { realPathOf } from '../../fs/paths.ts';
 
 export interface RootsOptions {
   readonly catalog: SourceCatalog;
@@ -30,17 +28,6 @@ const REAL_PATHS_MAX = 65_536;
 
 const textOf = (path: string | Buffer): string =>
   typeof path === 'string' ? path : fileName(path).text;
-
-/** Also resolves a directory that does not exist yet, such as the output directory of a dry run. */
-export const realPathOf = (path: string): string => {
-  try {
-    return realpathSync.native(path);
-  } catch (error) {
-    ignoreFailure(error);
-    const { dir, base } = posix.parse(path);
-    return base === '' ? path : posix.join(realPathOf(dir), base);
-  }
-};
 
 export class InputRoots {
   job: EnteredJob = { selection: 0, byName: false };
@@ -133,6 +120,6 @@ export class InputRoots {
   }
 
   private real(directory: string): string {
-    return this.realPaths.remembered(directory, () => realPathOf(resolve(directory)));
+    return this.realPaths.remembered(directory, () => realPathOf(directory));
   }
 }
