@@ -99,14 +99,16 @@ export const tablesOf = ({ values, copies }: HostOptions): Promise<Table[]> =>
 
 /** Call this before the values are read, so that an edit in between counts as a later one. */
 export const listsOf = async (
-  { input, values: spec, copies }: HostOptions,
+  host: HostOptions,
   options: MasterOptions,
   { step, directory }: { readonly step: Step | null; readonly directory: string },
 ): Promise<Lists | undefined> => {
+  const { input, values: spec, copies } = host;
   const ofPaths = [input ?? []]
     .flat()
     .map((path) => (path === '-' ? path : relative('.', path) || '.'));
-  const found = await digestsOf([...(spec ? filesOf(spec) : []), ...ofPaths], copies);
+  const tables = step?.tables ?? (await tablesOf(host));
+  const found = [...tables, ...(await digestsOf(ofPaths, copies))].slice(0, TABLES_MAX);
   if (found.length === 0) return undefined;
   const root = realPathOf(directory);
   const files = found.map(({ path, ...file }) => ({ ...file, relative: relative(root, path) }));
