@@ -1,10 +1,9 @@
 /** Lists the folders that hold records and stored files, several at a time. */
 import { hash } from 'node:crypto';
-import { constants } from 'node:fs';
 import { callsFor, type FileCalls } from '../../host/fs/file-calls.ts';
 import { modifiedUsOf } from '../../host/fs/file-stamp.ts';
 import { yieldIfDue } from '../../host/fs/listing.ts';
-import { closeWith, isAbsent, openWith } from '../../host/fs/read.ts';
+import { FOLLOWING_FLAGS, isAbsent, withOpened } from '../../host/fs/read.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { PYTHON_FOLDER } from '../../base/records/items/python-call.ts';
 import { isTableName, outputLayout } from '../../base/records/output-layout.ts';
@@ -25,13 +24,8 @@ const namesIn = (calls: FileCalls, path: string): Promise<string[]> =>
 
 /** An NFS client asks its server for the attributes only when it opens the file. */
 const stampOf = async (calls: FileCalls, path: string): Promise<string> => {
-  const descriptor = await openWith(calls, path, constants.O_RDONLY | constants.O_NONBLOCK);
-  try {
-    const status = await calls.fstat(descriptor);
-    return `${status.size} ${modifiedUsOf(status)}`;
-  } finally {
-    await closeWith(calls, descriptor);
-  }
+  const status = await withOpened(calls, path, FOLLOWING_FLAGS, calls.fstat);
+  return `${status.size} ${modifiedUsOf(status)}`;
 };
 
 /**
