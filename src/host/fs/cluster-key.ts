@@ -29,7 +29,7 @@ export const readClusterKey = (path: string): Uint8Array => {
     if (!status.isFile()) throw refused(path, 'is not a regular file');
     const uid = process.getuid?.() ?? status.uid;
     if (status.uid !== uid)
-      throw refused(path, `belongs to user ${status.uid}, not to user ${uid} who runs this`);
+      throw refused(path, `belongs to user ${status.uid}, not to the current user (${uid})`);
     if ((status.mode & FOREIGN_BITS) !== 0)
       throw refused(
         path,

@@ -105,8 +105,8 @@ export class Corrections {
       const [names, columns] = [items.map(({ name }) => name), [...this.columns]];
       warn(
         printable(
-          `this step keeps its results for ${namesText(names)}, where only columns have changed that ` +
-            `its command does not name: ${namesText(columns)}; ` +
+          `this step keeps its results for ${namesText(names)}, because the only changes are in columns that ` +
+            `its command does not use: ${namesText(columns)}; ` +
             'if a program reads one as a variable, pass --rerun all',
         ),
       );

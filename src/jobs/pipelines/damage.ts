@@ -114,7 +114,7 @@ export class DamageCheck {
     for (const [path, linked] of this.linked) {
       const fault = await faultSince(path, linked);
       if (fault === IS_DAMAGED)
-        first ??= `${linked.label} was changed while the command ran (--rerun changed in that step makes it again)`;
+        first ??= `${linked.label} was changed while the command ran (--rerun changed in that step recreates it)`;
       else if (fault !== null && fault !== IS_MISSING) first ??= `${path} ${fault}`;
     }
     return first;

@@ -293,10 +293,7 @@ export class EarlierResults {
     if (digest === undefined) return [];
     const list = await readList<Named>({ directory, epoch: this.follower.epoch ?? '' }, digest);
     if (list !== null) return list;
-    throw new FlockstepError(
-      'E_RECORD',
-      `${name} has lost the list of the items that it lacks: run it again`,
-    );
+    throw new FlockstepError('E_RECORD', `${name} lost its list of missing items: run it again`);
   }
 
   /** A job may have collected several batches, of which only the last is current. */
@@ -308,7 +305,7 @@ export class EarlierResults {
     if (names.length > 0)
       this.warn(
         `this step leaves out ${plural(names.length, 'done item')} that the last run of ` +
-          `${this.job.name} did not name: ${namesText(names)}`,
+          `${this.job.name} did not include: ${namesText(names)}`,
       );
   }
 

@@ -180,7 +180,9 @@ export class InputDirectories {
           const folder = [basename(path), member.folder, this.labels[at]].filter(Boolean).join('/');
           const job = this.step.from[at];
           if (job === undefined)
-            throw new Refusal('this master has fewer --from than the one that added the item');
+            throw new Refusal(
+              'this master has fewer --from options than the one that added the item',
+            );
           await this.put(target, folder, job, reference);
           if (this.watchesLeft > 0) watches.push(await this.watchDeclared(job, reference.item));
         }

@@ -70,7 +70,7 @@ test('an attempt fails unless it has made each declared path itself', async (con
     .map((row) => (JSON.parse(row) as { reason: string }).reason);
   assert.deepEqual(reasons, [
     'did not make made/absent (--makes)',
-    'did not make made/stale (--makes); if the command skips what exists, give --clean',
+    'did not make made/stale (--makes); if the command skips existing output, pass --clean',
     'did not make {out}/sub/f (--makes)',
   ]);
 });

@@ -23,15 +23,15 @@ const failureOf = async (
 
 test('an old file, an empty --workdir and a match of * do not count as made', async (t) => {
   put(enterNewDirectory(t), { 'made/a': 'half' });
-  assert.match(await failureOf({ makes: ['made/{}'] }), /did not make made\/a .* give --clean/);
+  assert.match(await failureOf({ makes: ['made/{}'] }), /did not make made\/a .* pass --clean/);
   const makeWorkdir = () => mkdirSync('runs/a/w', { recursive: true });
   assert.match(
     await failureOf({ workdir: 'runs/{}/w', makes: ['runs/{}'] }, makeWorkdir),
-    /written nothing into its --workdir/,
+    /wrote nothing into its --workdir/,
   );
   assert.match(
     await failureOf({ makes: ['x{}.*'] }, () => put('.', { 'xa.txt': '' })),
-    /\* and \? are no wildcards/,
+    /\* and \? are not wildcards/,
   );
 });
 

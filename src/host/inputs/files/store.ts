@@ -127,6 +127,6 @@ const damagedContent = (path: string, found: ContentFacts | ContentRefusal): Flo
     ? new FlockstepError('E_STORE', `${path} ${found.text}`, { details: { path } })
     : new FlockstepError(
         'E_RECORD',
-        `${path} is damaged: it is not the content that its name says; put it back from a copy`,
+        `${path} is damaged: its content does not match its digest; restore it from a backup`,
         { details: { path } },
       );

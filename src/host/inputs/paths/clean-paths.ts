@@ -136,7 +136,7 @@ export const whyNotCleaned = async (
   const isCreated = origin === 'created';
   if (isCreated && foreignIn(old).length === 0) return null;
   if (old.lacksValues === true && origin === 'foreign')
-    return `--clean: an empty value turns ${template} into ${path}, which this job has not made`;
+    return `--clean: an empty value turns ${template} into ${path}, which this job did not create`;
   for (const absolute of new Set([resolve(path), place])) {
     const result = (await line.earlierResultAt?.(absolute, !isCreated)) ?? null;
     if (result !== null)

@@ -163,14 +163,14 @@ const findMade = async (
     const failure = `did not make ${escapeRawBytes(kind === 'out' ? template : path)} (--makes)`;
     if (now === null || hasOnlyWorkdir(path, now, workdir)) {
       if (isAtLimit) continue;
-      if (now !== null) return { failure: `${failure}: it has written nothing into its --workdir` };
+      if (now !== null) return { failure: `${failure}: it wrote nothing into its --workdir` };
       return {
-        failure: /[*?]/.test(template) ? `${failure}; * and ? are no wildcards there` : failure,
+        failure: /[*?]/.test(template) ? `${failure}; * and ? are not wildcards there` : failure,
       };
     }
     if (old !== null && isLeftAlone(old, now))
       return {
-        failure: `${failure}; if the command skips what exists, give --clean`,
+        failure: `${failure}; if the command skips existing output, pass --clean`,
       };
     const isEditedInPlace = now.status.isFile() && read.includes(resolve(path));
     const left =
@@ -193,7 +193,7 @@ export const watchDeclared = async (
     } catch (error) {
       const errno = errnoOf(error);
       if (errno === undefined) throw error;
-      return { refusal: `the directory of ${declared.path} (--makes) cannot be made: ${errno}` };
+      return { refusal: `the directory of ${declared.path} (--makes) cannot be created: ${errno}` };
     }
   return {
     findMade: (isAtLimit) => findMade(paths, before, { ...preparation, isAtLimit }),
