@@ -27,7 +27,7 @@ const spaceLines = ({ space, committing }: Collection): string[] => {
     `${title.padEnd(24)}${size.padStart(11)}${inodes.padStart(10)}  ${option ?? ''}`.trimEnd();
   return [
     '',
-    line('the job takes', 'size', 'inodes', 'freed by'),
+    line('disk usage', 'size', 'inodes', 'freed by'),
     // The directory of the attempts itself stays.
     ...ROWS.filter(([key]) => key !== 'attempts' || space.attempts.inodes > 1).map(
       ([key, title, option]) =>
@@ -48,13 +48,13 @@ export const collectionText = (record: Collection): string => {
   const { actions, dryRun, live, removed, failures } = record;
   const verb = dryRun ? 'would ' : '';
   const freed = freedLines(record);
-  const things = actions.length + freed.length;
+  const count = actions.length + freed.length;
   const planned =
-    things === 0 ? 'nothing to remove' : `${plural(things, 'thing')} to do; pass --yes to proceed`;
+    count === 0 ? 'nothing to remove' : `${plural(count, 'action')} planned; pass --yes to proceed`;
   const head = `flockstep: ${dryRun ? planned : `removed ${plural(removed, 'name')}`}`;
   const steps = actions.map(({ kind, path }) => `${verb}${kind} ${path}`);
   return [
-    `${head}${live > 0 ? ` (${plural(live, 'live master')}: nothing of theirs is touched)` : ''}`,
+    `${head}${live > 0 ? ` (${plural(live, 'live master')}: files in use are kept)` : ''}`,
     ...abridged(steps, ACTIONS_SHOWN).map((line) => `  ${line}`),
     ...freed,
     ...failures.map(({ path, text }) => `  cannot remove ${path}: ${text}`),

@@ -218,7 +218,7 @@ export const jobLines = (screen: JobScreen, size: Size): Line[] => {
 
 const HELP: readonly string[] = [
   'up, down, j, k    choose a host or a failure',
-  'enter             what the command wrote: on a failure, or a host’s slowest item',
+  'enter             show the output of a failure, or of a host’s slowest item',
   's                 sort the hosts by the next column, which is marked by *',
   'p                 pause the job, or resume it',
   'c                 cancel the slowest item of the chosen host; y confirms',

@@ -126,7 +126,7 @@ export const eventLine = (event: MasterEvent): string | null => {
     case 'waiting':
       return event.why;
     case 'joined':
-      return `${plural(event.size, 'master')} met: ${event.resumed ? 'continuing with' : 'beginning'} the job`;
+      return `${plural(event.size, 'master')} met: ${event.resumed ? 'resuming' : 'starting'} the job`;
     case 'view': {
       const { joined, left, evicted } = event;
       const parts = [
@@ -134,7 +134,7 @@ export const eventLine = (event: MasterEvent): string | null => {
         ...left.map((name) => `${name} left`),
         ...evicted.map((name) => `${name} was lost`),
       ];
-      const why = parts.length === 0 ? 'the lock is proved again' : printable(parts.join(', '));
+      const why = parts.length === 0 ? 'proving the lock again' : printable(parts.join(', '));
       return `${plural(event.size, 'master')} at work: ${why}`;
     }
     case 'qualified':

@@ -69,11 +69,7 @@ const headlineOf = ({ earlier = 0, ...whole }: Report): Headline => {
     return ['yellow', `${failed} of ${plural(items, 'item')} failed`, `, ${published} done`];
   const refused = total(report.perMaster, 'refusedInputs');
   if (refused > 0 && exitCode !== 0)
-    return [
-      'yellow',
-      `${plural(refused, 'input')} could not be taken`,
-      `, ${plural(published, 'item')} done`,
-    ];
+    return ['yellow', `${plural(refused, 'input')} refused`, `, ${plural(published, 'item')} done`];
   if (items === 0) return ['yellow', 'no inputs', ': nothing was run'];
   const isOld = report.resumed && report.attempts === 0;
   const all = `${items === 1 ? '' : 'all '}${plural(items, 'item')}`;
@@ -155,7 +151,7 @@ const failedRows = (report: Report, context: TextContext): string[] => {
   return [
     ...shown.map((group) => failureRow(group, context)),
     ...moreRow(report.failed - shown.flatMap(({ names }) => names).length),
-    ...(hasLogs ? [`what they wrote:  ${logs}`] : []),
+    ...(hasLogs ? [`logs:             ${logs}`] : []),
     ...[...remedies].map((advice) => `to remake their inputs first, ${printable(advice)}`),
     'run them again:   the same command with --retry-failed',
   ];
@@ -167,7 +163,7 @@ const refusedRows = (report: Report): string[] => {
   return [
     ...shown.map(({ name, reason }) =>
       keepStart(
-        `  not taken: ${keepEnd(printable(name), NAME_COLUMNS)}: ${printable(reason)}`,
+        `  refused: ${keepEnd(printable(name), NAME_COLUMNS)}: ${printable(reason)}`,
         COLUMNS,
       ),
     ),
@@ -269,7 +265,7 @@ export const textReport = (report: Report, context: TextContext): string => {
     ...campaignRows(report, context),
     ...failedRows(report, context),
     ...(isJoined && report.published + report.failed > 0 ? [`results:          ${results}`] : []),
-    ...(hasFiles ? [`their files:      ${results} --export DIR`] : []),
+    ...(hasFiles ? [`export files:     ${results} --export DIR`] : []),
     ...(isJoined && context.isVerbose === true ? detailRows(report) : []),
     '',
   ].join('\n');

@@ -111,7 +111,7 @@ export const lockText = (
 };
 
 const livenessText = ({ lifecycle, alive, silentSeconds, stopped }: Master): string => {
-  if (alive) return lifecycle === 'running' || lifecycle === null ? 'at work' : lifecycle;
+  if (alive) return lifecycle ?? 'running';
   if (lifecycle === 'failed') return 'has failed';
   const since = silentSeconds === undefined ? '' : ` for ${roughly(silentSeconds)}`;
   return `${stopped === true ? 'suspended' : 'no heartbeat'}${since}`;

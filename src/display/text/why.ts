@@ -215,7 +215,7 @@ const SENTENCES: { readonly [K in Cause['kind']]: Describe<K> } = {
   'disk-full': ({ path, said }) => ({
     text: [
       path === '' ? 'The disk was full.' : `The disk is full: there is no room in ${path}.`,
-      ...(said === '' ? [] : [`A master said: ${said}.`]),
+      ...(said === '' ? [] : [`A master reported: ${said}.`]),
     ].join(' '),
     remedy: 'Free some space. If the job has stopped, run the same command again.',
   }),
@@ -264,7 +264,7 @@ const SENTENCES: { readonly [K in Cause['kind']]: Describe<K> } = {
           text:
             `${nameOf(cause.master)} is not sending heartbeats; ` +
             `whether it is dead, stopped or cut off cannot be seen from here. ${silenceOf(cause)}`,
-          remedy: `Ask ${command('why', dir)} on ${cause.master.host}.`,
+          remedy: `Run ${command('why', dir)} on ${cause.master.host}.`,
         }
       : {
           text: `${nameOf(cause.master)} is not sending heartbeats, though its process is running. ${silenceOf(cause)}`,

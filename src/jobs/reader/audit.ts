@@ -163,7 +163,7 @@ const requestFindings = (directory: Readable): Finding[] => {
     if (record === null) return [{ path, text: 'is missing' }, ...findings];
     if (typeof record === 'string') findings.unshift({ path, text: record });
     else if (record.position !== position)
-      findings.unshift({ path, text: `says position ${record.position}` });
+      findings.unshift({ path, text: `records position ${record.position}` });
   }
   return findings;
 };
@@ -199,7 +199,7 @@ const evidenceMemberFindings = (
     const isWhole = !clean || members.length === ranks.size;
     return isWhole && members.every(({ rank }) => ranks.has(rank))
       ? []
-      : [{ path, text: `names other members than view ${view} has` }];
+      : [{ path, text: `does not list the members of view ${view}` }];
   });
 
 type Shards = readonly ShardState[];
@@ -299,7 +299,9 @@ const restoredAt = (
     if (bytes === null) return 'is gone';
     const restored = atOnce(decodeSnapshot(bytes, { epoch, shard, shards }));
     if (!restored.ok) return restored.reason;
-    return restored.header.number === number ? restored.state : 'says another number than its name';
+    return restored.header.number === number
+      ? restored.state
+      : 'has a number that does not match its name';
   } catch (error) {
     if (isFlockstepError(error) && error.code === 'E_RECORD') return error.message;
     throw error;

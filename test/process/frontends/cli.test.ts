@@ -145,7 +145,7 @@ test('failed items: exit 1, named with their reason, and logs shows what they wr
   assert.equal(failure?.name, '1.txt');
   assert.match(failure?.reason ?? '', /3/);
   assert.match(ended.stderr, /^ {2}1\.txt: exit status 3: boom$/m);
-  const proposed = /what they wrote: +flockstep (logs .*)/.exec(ended.stderr)?.[1] ?? '';
+  const proposed = /logs: +flockstep (logs .*)/.exec(ended.stderr)?.[1] ?? '';
   const last = await flockstep(t, proposed.split(' ')).ended;
   assert.deepEqual([last.status, last.stderr], [0, '']);
   assert.equal(last.stdout.match(/^boom$/gm)?.length, 1, 'the last attempt');

@@ -407,7 +407,7 @@ export class ItemTable {
     const facts: (readonly [string, Child])[] = [
       ...rows,
       ...(cause === '' ? [] : [['cause', cause] as const]),
-      ...(isPlain ? [['what it wrote', el('code', {}, logs)] as const] : []),
+      ...(isPlain ? [['logs', el('code', {}, logs)] as const] : []),
     ];
     this.details.replaceChildren(
       el('dl', {}, ...facts.flatMap(([title, text]) => [el('dt', {}, title), el('dd', {}, text)])),

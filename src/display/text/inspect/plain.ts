@@ -73,7 +73,7 @@ const parseAppendOnly = <T extends { readonly kind: string }>(
     whole,
     facts: [
       fact('records', whole.length === 0 ? 'none' : tally(whole.map(({ kind }) => kind))),
-      rest !== '' && fact('last line', 'not whole: it is being written, or was cut'),
+      rest !== '' && fact('last line', 'incomplete: still being written, or truncated'),
     ],
     findings: damaged === 0 ? [] : [`${plural(damaged, 'line')} cannot be read`],
   };

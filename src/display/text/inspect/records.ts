@@ -95,7 +95,7 @@ const frameFacts = (frame: Frame, context: InspectContext): OptionalFact[] => {
     fact('job', frame.epoch === '' ? 'not known yet' : `${frame.epoch}, view ${frame.view}`),
     fact('heartbeat', String(frame.heartbeat)),
     fact('carrier', `uses ${frame.carrier.uses}, sees ${frame.carrier.sees}`),
-    word && fact('its word', `phase ${word.phase} of exchange ${short(word.token)}`),
+    word && fact('contribution', `phase ${word.phase} of exchange ${short(word.token)}`),
     decision &&
       fact(
         'decision',
@@ -109,7 +109,7 @@ const frameFacts = (frame: Frame, context: InspectContext): OptionalFact[] => {
       ),
     probe && fact('end', `root says ${probe.verdict}`),
     vote && fact('vote', `${vote.idle ? 'idle' : 'busy'}${vote.committed ? ', committed' : ''}`),
-    renewal && fact('renewal', 'a proof is asked for'),
+    renewal && fact('renewal', 'requested'),
     stop && fact('stop', `asked to ${stop.kind}`),
     failure && fact('failure', `${failure.code}: ${failure.text}`),
     ...announcementFacts(frame, context),
@@ -140,7 +140,7 @@ export const describeRegister = (
     decodeLine(bytes.subarray(index * capacity, (index + 1) * capacity)),
   ) as [LineReading, LineReading];
   const current = choose(...lines);
-  if (current.kind === 'damaged') return `neither line is whole: ${current.reason}`;
+  if (current.kind === 'damaged') return `neither line is intact: ${current.reason}`;
   const lineFacts = lines.map((line, index) =>
     fact(
       `line ${index}`,
@@ -164,7 +164,7 @@ export const describeRegister = (
 
 export const describeOverview = (bytes: Uint8Array): Description | string => {
   const latest = latestIn(bytes, OVERVIEW);
-  if (latest?.ok !== true) return `neither line is whole: ${latest?.reason ?? 'not written yet'}`;
+  if (latest?.ok !== true) return `neither line is intact: ${latest?.reason ?? 'not written yet'}`;
   const { view, sequence, totals, recent, members } = latest.value;
   const { items, done, committing, failed, leased } = totals;
   return {
@@ -182,14 +182,14 @@ export const describeOverview = (bytes: Uint8Array): Description | string => {
 /** Describes the register of a process that proves the lock. */
 export const describeProof = (bytes: Uint8Array, context: InspectContext): Description | string => {
   const latest = latestIn(bytes, PROOF);
-  if (latest?.ok !== true) return `neither line is whole: ${latest?.reason ?? 'not written yet'}`;
+  if (latest?.ok !== true) return `neither line is intact: ${latest?.reason ?? 'not written yet'}`;
   const { rank, view, name, sequence, token, words, verdict } = latest.value;
   const word = words.at(-1);
   return {
     headline: `the process that proves the lock for ${rankText(rank)} in view ${view}, sequence ${sequence}`,
     facts: [
       fact('exchange', token === '' ? 'none yet' : short(token)),
-      word !== undefined && fact('its word', `up to phase ${word.phase}`),
+      word !== undefined && fact('contribution', `up to phase ${word.phase}`),
       verdict &&
         fact(
           'verdict',
@@ -252,7 +252,7 @@ export const RECORD_ROWS: readonly Row[] = [
     facts: [
       fact('job', job.epoch),
       fact('options', `digest ${short(job.configuration)}`),
-      fact('begun by', job.incarnation),
+      fact('started by', job.incarnation),
       fact('an item is', job.items === 'named' ? 'a name and its content' : 'a content'),
     ],
   })),
@@ -278,7 +278,7 @@ export const RECORD_ROWS: readonly Row[] = [
       fact('job', revision.epoch),
       fact('command', revision.command),
       ...(revision.declared?.makes ?? []).map((path) => fact('makes', path)),
-      fact('begun by', revision.incarnation),
+      fact('started by', revision.incarnation),
     ],
   })),
   sealed('sources of a job', SOURCES, SOURCES_BYTES_MAX, ({ number, roots, tables }) => ({

@@ -125,6 +125,6 @@ const NAMES_SHOWN = 3;
 export function refuseAmbiguous(quoted: string, names: readonly string[]): never {
   const shown = names.slice(0, NAMES_SHOWN).map(printable).join(', ');
   refuseUsage(
-    `${names.length} items fit ${quoted}: ${shown}${names.length > NAMES_SHOWN ? ' …' : ''}`,
+    `${names.length} items match ${quoted}: ${shown}${names.length > NAMES_SHOWN ? ' …' : ''}`,
   );
 }

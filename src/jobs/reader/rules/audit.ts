@@ -90,7 +90,7 @@ const viewRefusal = (transaction: Transaction, views: ReadonlyMap<number, View>)
   if (first?.kind !== 'view') return null;
   const isSame =
     first.members.length === members.length && first.members.every((one) => members.includes(one));
-  return isSame ? null : `states other members than view ${transaction.view} has`;
+  return isSame ? null : `does not list the members of view ${transaction.view}`;
 };
 
 /** The files in a shard's directory. */

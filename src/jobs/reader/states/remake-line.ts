@@ -23,7 +23,7 @@ const lineOf = ({ directory, view }: JobReader, rerun: string): string | null =>
 
 /** Continues "to remake it, ". `name` is what the user calls the job. */
 export const remakeAdvice = (job: JobReader | null, name: string, state: Loss['state']): string => {
-  if (job === null) return `run all of ${name} anew`;
+  if (job === null) return `rerun ${name} from scratch`;
   const rerun = state === 'freed' ? 'all' : 'changed';
   const { output } = locateJob(job.directory.root);
   if (output !== null && hasCalls(output))
