@@ -74,7 +74,7 @@ test('what is announced fits the room, and each piece of mail is in exactly one 
   );
 });
 
-test('nobody starves: what came first has its place or its file whatever comes behind it', () => {
+test('early mail keeps its place or its file, so later mail cannot starve it', () => {
   fc.assert(
     fc.property(arbitraryMail, arbitraryMail, (first, later) => {
       const room = 400;
@@ -165,7 +165,7 @@ test('the text of an envelope survives its way through a frame byte for byte, or
   assert.ok(inside > 50, `${inside} of 100 travelled inside`);
 });
 
-test('sealed text always comes out as it went in: it may travel inside', () => {
+test('sealed text survives a round trip and may be sent inline', () => {
   fc.assert(
     fc.property(fc.dictionary(fc.string(), fc.jsonValue({ maxDepth: 4 })), (body) => {
       if (Object.hasOwn(body, 'digest')) return;
@@ -197,7 +197,7 @@ test('a frame with the text of its announcements is the frame with the announcem
   );
 });
 
-test('text that would come out otherwise does not travel inside', () => {
+test('text that would not survive a round trip is not sent inline', () => {
   for (const text of [
     '',
     'no json',

@@ -144,7 +144,7 @@ test('a damaged line in the middle costs the sessions it touched, wherever the d
   }
 });
 
-test('cut, empty, foreign: a line that is gone in any way is told by its successor', () => {
+test('the next line reveals a truncated, empty or foreign line', () => {
   const { lines } = write(base);
   const text = lines[3] as string;
   const damages = ['', text.slice(0, 30), '\0'.repeat(50), 'GARBAGE', '{}', '[1]', '"x"', 'null'];

@@ -89,7 +89,7 @@ test('a write ends a long sleep, because its answer is near', async () => {
   assert.deepEqual([world.nudges, world.looks], [1, [10]]);
 });
 
-test('news ends the wait of all', async () => {
+test('news wakes every waiter', async () => {
   const { world, waiting } = worldOf({ hasCalls: true });
   waiting.expect();
   world.newsAt = 7;

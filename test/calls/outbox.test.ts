@@ -46,7 +46,7 @@ test('an outbox gives back what was out, byte for byte', async () => {
   await world.close();
 });
 
-test('without its last settled line a call counts as out and is put again', async () => {
+test('a call whose settled line is missing counts as outstanding and is sent again', async () => {
   const { lines, world } = await written();
   const settled = lines.findIndex((line) => line.includes('call-outbox-settled'));
   const cut = lines.slice(0, settled);
@@ -222,7 +222,7 @@ test('after a restart nobody uses a slot that was given back', async () => {
   await world.close();
 });
 
-test('what has ended and still lies in the mailbox goes at the next start', async () => {
+test('finished calls are removed from the mailbox at the next start', async () => {
   const world = new MemoryWorld({ outbox: true });
   world.call(work('first'));
   await world.settle();

@@ -70,7 +70,7 @@ test('a reply that is too large for the cache is sent all the same', () =>
     assert.deepEqual(await exitCodes(callers), [0, 0]);
   }));
 
-test('what a call ends with: a no, an unknown procedure, arguments that do not fit', () =>
+test('a call reports a rejection, an unknown procedure or invalid arguments', () =>
   simulate({ seed: 'service-no', clients: 2 }, async (world) => {
     const { callers, effects } = startCallers(world, 2);
     const [calls] = await opened(callers);

@@ -155,7 +155,7 @@ describe('doctor under faults', { skip: shimMissing }, () => {
     assert.ok(record.findings.some(({ code }) => code === 'lock-not-kept'));
   });
 
-  it('a file system that stops answering: told by the probe, and what is left is named', async (test) => {
+  it('the probe reports an unresponsive file system and lists its leftover files', async (test) => {
     const { record, root, status } = await ask(
       test,
       ['fsync hang - * bulk'],
@@ -174,7 +174,7 @@ describe('doctor under faults', { skip: shimMissing }, () => {
     );
   });
 
-  it('a removal that fails: named', async (test) => {
+  it('a failed removal is reported', async (test) => {
     const { record, root } = await ask(test, ['rmdir fail EBUSY * flockstep-doctor']);
     const [left] = readdirSync(root);
     assert.equal(

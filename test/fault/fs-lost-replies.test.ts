@@ -151,7 +151,7 @@ describe('lost replies and late errors', { skip: shimMissing }, () => {
     assert.ok(!answer.ok && /sync directory .*views: EIO/.test(answer.message));
   });
 
-  it('writes all when the system takes half at a time', async (test) => {
+  it('completes a write after short writes', async (test) => {
     const root = await freshRoot(test);
     const text = `${'x'.repeat(3000)}\n`;
     const rules = [`write short - * ${root}`];
@@ -164,7 +164,7 @@ describe('lost replies and late errors', { skip: shimMissing }, () => {
     assert.match(register, /^frame 2 +\nframe 1 +\n\0\0$/);
   });
 
-  it('does not take a write for whole when space ends in its middle', async (test) => {
+  it('detects a partial write when the disk fills', async (test) => {
     const root = await freshRoot(test);
     const text = `${'x'.repeat(3000)}\n`;
     for (const [nth, call] of [

@@ -97,7 +97,7 @@ describe('local probes under faults', { skip: shimMissing }, () => {
     assert.deepEqual([...readdirSync(stateRoot), ...readdirSync(publicationRoot)], []);
   });
 
-  it('tells no space as such', (test) => {
+  it('reports a full disk as the cause', (test) => {
     const { answer } = probe(test, ['write fail ENOSPC * left/']);
     assert.ok(!answer.ok && answer.code === 'E_NO_SPACE');
     golden(test, answer.message);

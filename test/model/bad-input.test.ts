@@ -185,7 +185,7 @@ for (const { name, pattern, damages, isDispensable } of KINDS)
         await job.complete(1);
       }));
 
-test('an empty register of a dead master is in nobody’s way', () =>
+test('the empty register of a dead master blocks no other master', () =>
   withJob(async (job, { files }) => {
     await job.stopAfterFirstItem();
     files.put(job.lastLike(REGISTER), Buffer.alloc(0));

@@ -40,7 +40,7 @@ for (const { what, rewrites, seed } of rows)
       }
     }));
 
-test('who waits for a late record of another master shows signs of life, and stops when asked to', () =>
+test('a master that waits for a late record keeps sending heartbeats and can be stopped', () =>
   simulate({ seed: 4, clients: 2 }, async (world) => {
     world.files.put('input/1', Buffer.from('1'));
     const path = `shared/roster/test/${'a'.repeat(32)}.json`;

@@ -68,7 +68,7 @@ const run = (seed: number): Promise<Run> =>
     return { makespanMs: lastEndMs - firstMs, executions, tokens, moved };
   });
 
-test('what waits behind a long item goes to whoever is free', async (context: TestContext) => {
+test('items queued behind a long item move to a free worker', async (context: TestContext) => {
   for (const seed of [0, 1, 2]) {
     const { makespanMs, executions, tokens, moved } = await run(seed);
     context.diagnostic(`seed ${seed}: ${Math.round(makespanMs)} ms (${moved} items moved)`);

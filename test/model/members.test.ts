@@ -233,7 +233,7 @@ test('a member that is killed is dropped: what waited for it fails by name, its 
     },
   ));
 
-test('members join and leave; a pause shorter than the TTL is nothing', () =>
+test('members join and leave, and a pause shorter than the TTL has no effect', () =>
   withCluster({ masters: 1, join: true, options: { memberTtlMs: 4_000 } }, async (cluster) => {
     const [first] = cluster.members;
     assert.ok(first !== undefined);
@@ -321,7 +321,7 @@ test('messages of one sender arrive in order and once, whatever the file system 
   assert.deepEqual(await talk(3), await talk(3), 'one seed is one run');
 });
 
-test('an inbox is bounded: who sends to a full one waits until there is room', () =>
+test('an inbox is bounded, and a sender blocks while it is full', () =>
   withCluster({ masters: 2 }, async ({ members: [first, second], sleep }) => {
     assert.ok(first !== undefined && second !== undefined);
     const from = first.communicator();

@@ -11,7 +11,7 @@ const MASTERS = 3;
 const ITEMS = 80;
 const TTL_MS = 30_000;
 
-test('an overview tells totals, rate and signs of life, and goes with its view', () =>
+test('an overview has totals, rate and heartbeats, and is removed with its view', () =>
   simulate({ seed: 3, clients: MASTERS + 1 }, async (world) => {
     putInputs(world, ITEMS);
     const masters = startMasters(world, MASTERS, {

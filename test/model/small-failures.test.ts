@@ -86,7 +86,7 @@ const patient: SimulatedCommand = (input) =>
     ? { durationMs: Infinity }
     : { stdout: 'done', durationMs: 300 };
 
-test('what was lost twice with its master runs alone; only what kills masters fails', () =>
+test('an item that was lost twice runs alone, and fails only if it kills its master', () =>
   simulate({ seed: 'others', clients: 3 }, async (world) => {
     const stage = new Stage(world, [...innocents.slice(0, 3), 'deadly', ...innocents.slice(3)]);
     const options = { size: 6, maxAttempts: 2 };
@@ -135,7 +135,7 @@ test('nothing runs beside an item that was lost twice, neither what was begun be
     assert.deepEqual(stage.beside(again), []);
   }));
 
-test('the only master dies again and again, and the job comes to its end', () =>
+test('the job finishes although its only master dies repeatedly', () =>
   simulate({ seed: 'alone', clients: 1 }, async (world) => {
     const stage = new Stage(world, ['deadly 1', ...innocents.slice(0, 6), 'deadly 2']);
     const options = { size: 1, maxAttempts: 3 };

@@ -45,7 +45,7 @@ const provers = ({ files, locks }: SimulatedWorld, view = 1): string[] => {
   });
 };
 
-test('P-185: who sleeps with the cluster lock in its hand keeps nobody from the next view', () =>
+test('P-185: a master that stalls while holding the cluster lock does not block the next view', () =>
   simulate({ seed: 14, clients: 3 }, async (world) => {
     const storm = storming(world);
     for (let rank = 0; rank < 3; rank += 1) storm.start({ size: 3, rank }, { client: rank });
@@ -63,7 +63,7 @@ test('P-185: who sleeps with the cluster lock in its hand keeps nobody from the 
     assertDone(storm);
   }));
 
-test('P-193: who is taken in while it sleeps, and dropped before it wakes, is not taken in again', () =>
+test('P-193: a master that is admitted and dropped during one stall is not readmitted', () =>
   simulate({ seed: 122, clients: 2 }, async (world) => {
     const storm = storming(world);
     for (let rank = 0; rank < 2; rank += 1) storm.start({ size: 2, rank }, { client: rank });

@@ -72,7 +72,7 @@ test('P-147 a killed master: register, roster, locks and stage go; the views sta
     assert.deepEqual(stages(), [], 'nothing is left of its attempts');
   }));
 
-test('P-147 a sleeper that was swept up after still finds out that it was dropped', () =>
+test('P-147 a stalled master learns that it was dropped even after its files were swept', () =>
   simulate({ seed: 2, clients: 3 }, async (world) => {
     put(world, 60_000);
     const masters = startMasters(world, 3, { command, options: { ...options, size: 3 } });
@@ -114,7 +114,7 @@ test('P-147 a candidate that sleeps for long is not swept, and is taken in when 
     }
   }));
 
-test('P-147 temporary files go when they have lain for long, foreign names do not', () =>
+test('P-147 old temporary files are removed, and foreign files are kept', () =>
   simulate({ seed: 4, clients: 1 }, async (world) => {
     put(world, 660_000);
     const old = `${layout.temporary}/${'a'.repeat(32)}`;

@@ -205,7 +205,7 @@ test('a list on standard input, with all options of the release at once', async 
   );
 });
 
-test('exit statuses of what cannot begin, and of an unproved lock', async (context) => {
+test('exit statuses for startup errors and for a failed lock proof', async (context) => {
   const fixture = makeFixture(context, 1);
   const { path, input, output } = fixture;
   const exits = async (words: readonly string[]): Promise<Ended> => flockstep(context, words).ended;

@@ -171,7 +171,7 @@ test('all rules, and the base except `ports` and `async`, are pure', () => {
   assert.deepEqual(importsWhere(pure, isImpure), []);
 });
 
-test('the checks themselves see what they must', () => {
+test('the checks detect planted violations', () => {
   const text = `import a from 'node:fs';\nimport {\n  b,\n} from '../c.ts';\nexport { c } from './d.ts';\nconst e = await import('commander');\nimport './f.ts';\n`;
   assert.deepEqual(importsOf(text), ['node:fs', '../c.ts', './d.ts', 'commander', './f.ts']);
   const ledger = 'src/runner/ledger/a.ts';

@@ -19,7 +19,7 @@ test('every catch looks at its error, or uses base/errors/expected-failures.ts',
   assert.deepEqual(found, []);
 });
 
-test('the check itself sees what it must', () => {
+test('the check detects planted violations', () => {
   for (const text of ['} catch {', '} catch (_) {', 'a.catch(() => null)', 'a.catch(\n  () => 1)'])
     assert.equal(text.match(BLIND)?.length, 1, text);
   assert.equal('} catch (error) { a.catch(onFailure(null)); }'.match(BLIND), null);

@@ -56,7 +56,7 @@ test('the project speaks of itself alone', () => {
   assert.deepEqual(offending(texts, FOREIGN), []);
 });
 
-test('the checks themselves see what they must', () => {
+test('the checks detect planted violations', () => {
   assert.match(`'${'x'.repeat(119)}'`, TOO_LONG);
   assert.match('// TODO: later', LEFTOVERS);
   assert.match('see /work/file', FOREIGN);

@@ -123,7 +123,7 @@ test('under a launcher the ranks are its own, and root alone prints the report',
   assert.match(peer.stderr, /unverified/);
 });
 
-test('what cannot be asked is refused in one line', async (context) => {
+test('invalid arguments are rejected in one line', async (context) => {
   const { path } = makeFixture(context, 0);
   const foreign = join(path, 'foreign');
   mkdirSync(foreign);

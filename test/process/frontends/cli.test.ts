@@ -97,7 +97,7 @@ test('a command that is not there is refused before anything is written', async 
   assert.match(oneLine(ended.stderr), /no-such-program.*\[E_COMMAND\]/);
 });
 
-test('run: data on standard output, words on standard error; a second run finds it done', async (t) => {
+test('run writes data to stdout and messages to stderr, and a second run has nothing to do', async (t) => {
   const fixture = makeFixture(t, 20);
   const words = ['run', '--input', fixture.input, '--output', fixture.output, '--masters', '2'];
   const run = [...words, '--workers', '2', '--json', '--', fixture.quick, '{}'];

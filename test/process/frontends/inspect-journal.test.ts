@@ -43,7 +43,7 @@ describe('journals of calls', () => {
       return made.line;
     });
   };
-  it('tells the table after its lines', async (context) => {
+  it('shows the table that results from its lines', async (context) => {
     const file = await lookedAt(context, segment(context, linesOf(changes)));
     assert.equal(file.exitCode, 0);
     assert.equal(file.kind, 'journal');
@@ -122,7 +122,7 @@ describe('outboxes', () => {
     });
   const posted = postedLine(SESSION, 3, 7, callOf().trimEnd());
 
-  it('tells the calls that are out', async (context) => {
+  it('lists the outstanding calls', async (context) => {
     const file = await lookedAt(context, segment(context, [session(false), posted]));
     assert.deepEqual([file.exitCode, file.kind], [0, 'outbox']);
     assert.equal(file.headline, 'of rank-1 for calls to rank-0: 1 call without a known outcome');

@@ -73,7 +73,7 @@ describe('calls and replies', () => {
     golden(context, stdout);
   });
 
-  it('a call whose work was changed and sealed again does not hold', async (context) => {
+  it('a call that was modified and sealed again is invalid', async (context) => {
     const path = join(temporaryDirectory(context), `${SESSION}.3.7.json`);
     const text = callOf().replace('"interval":60', '"interval":61');
     const { digest: _digest, ...body } = JSON.parse(text) as { digest: string };
@@ -83,7 +83,7 @@ describe('calls and replies', () => {
     golden(context, file.findings.join());
   });
 
-  it('a call under the name of another does not hold', async (context) => {
+  it('a call stored under the name of another is invalid', async (context) => {
     const path = join(temporaryDirectory(context), `${SESSION}.3.8.json`);
     writeFileSync(path, callOf());
     const file = await lookedAt(context, path);

@@ -10,7 +10,7 @@ import { golden } from '../../support/golden.ts';
 import { makeFixture } from '../cli-helpers.ts';
 import { CLI } from '../../support/processes.ts';
 
-test('what is needed grows with masters and workers', (t) => {
+test('the required limits grow with the number of masters and workers', (t) => {
   const plenty = { files: Infinity, processes: Infinity };
   assert.equal(whyTooLow({ masters: 64, workers: 64 }, plenty), '');
   const one = { masters: 1, workers: 1 };

@@ -5,7 +5,7 @@ import { flockstep, makeFixture, reportIn, waitUntil } from '../cli-helpers.ts';
 
 const MASTERS = 4;
 
-test('each tells its end in a few lines, and with --stopped-ok the status is 0', async (t) => {
+test('each master prints a short summary, and exits 0 with --stopped-ok', async (t) => {
   const fixture = makeFixture(t, 12);
   const master = (...more: string[]) =>
     flockstep(t, [

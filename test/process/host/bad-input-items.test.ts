@@ -22,7 +22,7 @@ const words = (fixture: { input: string; output: string; quick: string }): strin
   '--json',
 ];
 
-test('--quiet tells errors all the same, and --json names refused inputs of all masters', async (t) => {
+test('--quiet still prints errors, and --json lists the refused inputs of all masters', async (t) => {
   const fixture = makeFixture(t, 2);
   const names = Array.from({ length: 6 }, (_, index) => `gone-\u009b\u202e${index}`);
   for (const name of names) symlinkSync('nowhere', join(fixture.input, name));
@@ -39,7 +39,7 @@ test('--quiet tells errors all the same, and --json names refused inputs of all 
   assert.doesNotMatch(ended.stderr, /masters met|published|attempts/);
 });
 
-test('inputs that cannot be read are named, the others are done; mended, they are done too', async (t) => {
+test('unreadable inputs are reported without stopping the others, and run once they are fixed', async (t) => {
   const fixture = makeFixture(t, 3);
   const [broken, outside] = [join(fixture.input, 'broken'), join(fixture.path, 'outside')];
   symlinkSync(outside, broken);

@@ -177,7 +177,7 @@ test('a --setup that is under way ends with its master', async (context) => {
   assert.deepEqual([clean, deaths], [true, []]);
 });
 
-test('what is told to end has not failed, whatever it says', async (context) => {
+test('a command that is asked to terminate does not count as failed, whatever its status', async (context) => {
   const site = new Site(context);
   const { pool, run, results } = await start(site);
   const begun = join(site.place, 'begun');
@@ -188,7 +188,7 @@ test('what is told to end has not failed, whatever it says', async (context) => 
   assert.deepEqual([results[0]?.exitStatus, results[0]?.isStopped], [3, true]);
 });
 
-test('the kernel says when it has ended something for want of memory', (context) => {
+test('an out-of-memory kill is detected from the kernel', (context) => {
   const file = join(new Site(context).place, 'memory.events');
   const count = (kills: number): void => writeFileSync(file, `max 0\noom 1\noom_kill ${kills}\n`);
   count(3);

@@ -87,7 +87,7 @@ test('a list that a command writes, slowly, for one master and for several', asy
   }
 });
 
-test('a pipe that nobody writes to keeps nobody from stopping', async (t) => {
+test('a pipe without a writer does not block a stop', async (t) => {
   const fixture = makeFixture(t, 0);
   const pipe = join(fixture.path, 'pipe');
   assert.equal(spawnSync('mkfifo', [pipe]).status, 0);

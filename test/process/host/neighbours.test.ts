@@ -30,7 +30,7 @@ test('nobody gets what another one has, and what was given back is free', async 
   assert.equal(takeLowest(third), 1);
 });
 
-test('of a master that was killed nothing stays, once its commands have ended', async (context) => {
+test('a killed master leaves nothing behind once its commands exit', async (context) => {
   const place = temporaryDirectory(context);
   const left = newScratch(place);
   const foreign = join(place, 'foreign');
@@ -55,7 +55,7 @@ test('of a master that was killed nothing stays, once its commands have ended', 
   assert.ok(existsSync(foreign), 'no scratch directory');
 });
 
-test('a directory that two name goes with the last one', async (context) => {
+test('a shared directory is removed with its last user', async (context) => {
   const place = temporaryDirectory(context);
   const shared = newScratch(place);
   mkdirSync(shared);

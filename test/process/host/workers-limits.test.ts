@@ -55,7 +55,7 @@ test('a command of 70 000 arguments is run', async (t) => {
   assert.match(readFileSync(path, 'utf8'), /"text":"70001\\n"/);
 });
 
-test('what is too long for every item is one line at the start', async (t) => {
+test('a command that is too long for every item is rejected at startup', async (t) => {
   const fixture = makeFixture(t, 1);
   // Our own command line is bound as well, so only what is added to it can be too much.
   const long = 'x'.repeat(startLimits().textBytesMax - 10);

@@ -185,7 +185,7 @@ const withRetired = async (t: TestContext, files: number): Promise<Fixture> => {
   return fixture;
 };
 
-test('budgets end with 68 and are gone on with', async (t) => {
+test('an exhausted budget exits 68, and the next collection continues', async (t) => {
   const fixture = await withRetired(t, 1000);
   const retired = join(directoryOf(fixture), 'retired');
   const first = await gc(fixture, '--yes', '--max-files', '300');
@@ -245,7 +245,7 @@ test('retirement replaces nothing, and that of an earlier release is finished', 
   assert.equal((await run(fixture)).status, 0);
 });
 
-test('what cannot be removed is told, the rest is gone on with, and the exit status is 66', async (t) => {
+test('gc reports what it cannot remove, continues, and exits 66', async (t) => {
   const { path } = makeFixture(t, 2);
   const budget = new CollectionBudget({ filesMax: 1000, secondsMax: 1000 }, () => 0);
   // The kernel lets nobody remove this one.

@@ -244,7 +244,7 @@ describe('verify', () => {
     await run();
   });
 
-  it('finds nothing in a job that is as it was left', async (test) => {
+  it('finds no problem in an intact job', async (test) => {
     const job = copyFor(test);
     const prior = readdirSync(job.output, { recursive: true }).length;
     const ended = await flockstep(test, ['verify', job.dir, '--output', job.output, '--json'])
@@ -282,7 +282,7 @@ describe('verify', () => {
       );
     });
 
-  it('says so with exit 1 and a line for each', async (test) => {
+  it('exits 1 and prints one line per problem', async (test) => {
     const job = copyFor(test);
     rmSync(firstResult(job));
     const ended = await command(['verify', job.dir, '--output', job.output]);

@@ -49,7 +49,7 @@ test('two agents share the items of a directory and of each other, each done onc
   );
 });
 
-test('lines that are no requests cost one error each, and sixteen of them the agent', async (context) => {
+test('each invalid request gets an error, and sixteen of them terminate the agent', async (context) => {
   const fixture = makeFixture(context, 0);
   const agent = new AgentProcess(context, agentOptions(fixture, ['--size', '1', '--rank', '0']));
   const refusal = async (line: string): Promise<string> => {

@@ -111,7 +111,7 @@ test('a program that blocks its event loop for longer than the TTL stays a membe
   context.diagnostic(`blocked for ${blockedMs} ms with a member TTL of ${memberTtlMs} ms`);
 });
 
-test('what cannot be joined rejects with the code of the agent', async (context) => {
+test('a failed join rejects with the error code of the agent', async (context) => {
   const fixture = makeFixture(context, 0);
   const code = (expected: string) => (error: FlockstepError) => {
     assert.equal(error.code, expected, error.message);

@@ -67,7 +67,7 @@ test('two members in Python: items, calls, exchanges and messages', { skip }, as
   assert.equal(publishedResults(output).length, 6);
 });
 
-test('what cannot be joined raises the code of the agent', { skip }, async (context) => {
+test('a failed join raises the error code of the agent', { skip }, async (context) => {
   const fixture = makeFixture(context, 0);
   const options = { dir: join(fixture.path, 'absent'), output: fixture.output, size: 1, rank: 0 };
   assert.equal((await member(context, options)).error, 'E_DIRECTORY');

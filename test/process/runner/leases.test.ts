@@ -165,7 +165,7 @@ test('leases of a dead job: listed, decided ones kept, the others given back unc
   );
 });
 
-test('bad words and bad directories', async (t) => {
+test('invalid arguments and directories are rejected', async (t) => {
   const fixture = makeFixture(t, 1);
   const dir = directoryOf(fixture);
   const finished = await run(t, fixture, fixture.quick).ended;

@@ -190,7 +190,7 @@ describe('the table of findings', () => {
     assert.equal(new Set(rows.map(([, { cause }]) => cause)).size, rows.length);
   });
 
-  it('gives the worst one the say', () => {
+  it('reports the most severe diagnosis', () => {
     const worst = (...codes: DiagnosisCode[]): number =>
       STATUS_OF_SEVERITY[worstSeverity(codes.map((code) => ({ code, detail: '' })))];
     assert.equal(worst(), 0);

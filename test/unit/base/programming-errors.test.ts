@@ -25,7 +25,7 @@ test('a bug in a file operation is no E_STORE, and so is not retried', () => {
   assert.equal(storeError('read', 'file', failure).code, 'E_STORE');
 });
 
-test('a bug ends a master with E_INVARIANT', () => {
+test('a bug terminates a master with E_INVARIANT', () => {
   const first = new FirstError();
   first.set(BUG);
   assert.equal(first.error?.code, 'E_INVARIANT');

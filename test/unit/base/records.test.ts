@@ -63,7 +63,7 @@ test('an incomplete record is reported promptly', async () => {
   assert.ok(ports.clock.now() < 3_000);
 });
 
-test('what stays unreadable under a listed name is named as damaged', async () => {
+test('a listed record that stays unreadable is reported as damaged', async () => {
   const about = { listedMs: [0, Infinity] as [number, number], bytes: Buffer.from('{') };
   for (const read of [readRecord, readUnlessRemoved])
     for (const readableMs of [0, Infinity])

@@ -99,7 +99,7 @@ test('root tells how many workers of all masters are at work, or nothing', () =>
   assert.equal(busyOfAll(2, peersOf([1, 3])), null, 'one has said nothing yet');
 });
 
-test('a register that has no room leaves out what people are shown, and nothing else', () => {
+test('a full register omits only its display fields', () => {
   const capacity = registerCapacityBytes(2);
   const written: Uint8Array[] = [];
   const own = new OwnRegister({

@@ -23,7 +23,7 @@ test('requests need not be canonical text', () => {
     assert.equal(reason(line), '', line);
 });
 
-test('what is no request is refused by name', (t) => {
+test('an invalid request is rejected with its cause', (t) => {
   const cases = [
     null,
     '',

@@ -137,7 +137,7 @@ for (const [what, path] of [
     assert.equal(scene.pass(4_000), true);
   });
 
-test('a record that is half there is looked at again, and told once', () => {
+test('a partial record is read again, and reported once', () => {
   const scene = new Scene();
   scene.failing.set(RECORD, () => roster.subarray(0, 40));
   assert.equal(scene.pass(120_000), false);

@@ -77,7 +77,7 @@ describe('what a reader says of the two ways (P-16)', () => {
     assert.equal(carrierReport([sight], 10_001), 'unknown');
   });
 
-  it('nothing is proved by a look that hung', () => {
+  it('a read that hung proves nothing', () => {
     let sight = look(look(NO_MEASUREMENT, 'in-place', 1, 0), 'fresh-name', 2, 0);
     const hung = { beganMs: 1, endedMs: 9_000, sequence: 1, uses: 'both' as const };
     sight = recordRead(sight, { ...hung, way: 'in-place' });

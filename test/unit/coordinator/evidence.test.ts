@@ -224,7 +224,7 @@ test('evidence of clients that took turns still holds, also beside the new kind'
   assert.deepEqual(verifySeries(old.epoch, series), []);
 });
 
-test('a record of one client that claims more is found out', async (t) => {
+test('a single-client record that claims too much is rejected', async (t) => {
   const record = first(await recordsOf({ masters: ['a', 'a'] }));
   for (const change of [
     { verified: true, scope: 'cross-client-files-v1' },
@@ -240,7 +240,7 @@ test('a record of one client that claims more is found out', async (t) => {
   }
 });
 
-test('a failed record that claims more is found out', async (t) => {
+test('a failed record that claims too much is rejected', async (t) => {
   const record = first(
     await recordsOf({ masters: ['a', { client: 'b', faults: { lockErrno: 'EIO' } }] }),
   );
@@ -257,7 +257,7 @@ test('a failed record that claims more is found out', async (t) => {
   }
 });
 
-test('the server of a mount is told by its options, else by its source', () => {
+test('the server of a mount comes from its options, or else from its source', () => {
   for (const [source, options, server] of [
     ['files:/export', 'rw,addr=10.0.0.9,clientaddr=10.0.0.1', '10.0.0.9'],
     ['files:/export', 'rw,clientaddr=10.0.0.1', 'files'],

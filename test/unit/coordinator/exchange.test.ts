@@ -14,7 +14,7 @@ const ok = (phase: string, size: number) => ({
 });
 
 describe('an exchange', () => {
-  it('gives every master the words of all, phase after phase', async (test) => {
+  it('gives every master all contributions in each phase', async (test) => {
     const masters = await openMasters(test, 3);
     for (const phase of ['one', 'two'])
       for (const reported of await Promise.all(
@@ -35,7 +35,7 @@ describe('an exchange', () => {
     );
   });
 
-  it('takes words of its own phase and token alone', () => {
+  it('accepts only contributions with its own phase and token', () => {
     const contribution = { token: TOKEN, phase: 'one', payload: word(1, 'one'), ahead: [] };
     const frame = { contribution } as unknown as Frame;
     assert.deepEqual(contributionOf(frame, { token: TOKEN, phase: 'one' }), word(1, 'one'));

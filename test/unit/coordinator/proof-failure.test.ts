@@ -51,7 +51,7 @@ test('one local probe failure reaches everybody, without a lock round', async ()
   assert.equal(outcome.disk.files.size, 0);
 });
 
-test('of several failures the lowest rank is told, on all masters alike', async () => {
+test('all masters report the failure of the lowest rank', async () => {
   const broken = (text: string) => withInputs({ localError: text });
   const outcome = await runGeneration({
     masters: [

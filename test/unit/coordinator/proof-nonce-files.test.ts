@@ -48,7 +48,7 @@ test('the directory stays bounded over many generations, with kept nonce files',
   assert.deepEqual(disk.names(LITMUS), []);
 });
 
-test('what dead masters left is swept by the lowest master, and nothing else', async () => {
+test('the lowest master sweeps only the files of dead masters', async () => {
   const disk = new Disk();
   for (let index = 0; index < 50; index++) {
     disk.create(`${LITMUS}/${testRandom.hex(16)}.file`, Buffer.from('old'));
@@ -94,7 +94,7 @@ test('each generation writes in place with a changing length, and a nonce of its
   assert.deepEqual(disk.names(LITMUS), [`${name}.file`]);
 });
 
-test('a look takes only whole, current and own content for current', async () => {
+test('a read accepts only complete, current content from the expected writer', async () => {
   const disk = new Disk();
   const writer = filesOf(new Client(disk));
   const reader = filesOf(new Client(disk));

@@ -118,7 +118,7 @@ for (const [name, faults] of Object.entries(FAULTS))
       }
     });
 
-test('a master that does not come ends all the others alike', async (context) => {
+test('a missing master fails all the others with the same result', async (context) => {
   const { results } = await run(context, null, { isByRegisters: true, absent: [2] });
   assert.equal(results.length, 2);
   for (const { error } of results)

@@ -91,7 +91,7 @@ test('P-94: one renewal fits into a third of the member TTL', () => {
   assert.equal(renewalTiming({ ...options, memberTtlMs: 60_000 }, 45_000).timeoutSeconds, 45);
 });
 
-test('P-92: what does not ask for the next generation of this view is refused', () => {
+test('P-92: a request for any generation but the next one of this view is refused', () => {
   const state = renewed(started(), 20, 15);
   const request = nextRequest(state);
   assert.equal(request.generation, '2');
@@ -160,7 +160,7 @@ test('P-99: the failed generation that others tell of is counted if it is the ne
   assert.deepEqual(countsOf(failed(flying, 20)), countsOf(lost));
 });
 
-test('P-99: a root that is mounted with other options is told with what differs', (t) => {
+test('P-99: changed mount options of a root are reported with their differences', (t) => {
   const root = { ...ROOT, mount: 'nfs4 s:/x rw,hard' };
   assert.equal(bindingError([root], [{ ...root }]), '');
   assert.equal(

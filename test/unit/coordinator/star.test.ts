@@ -63,7 +63,7 @@ test('root reads all registers, every other master root’s', () => {
   assert.deepEqual(openPeers(2).look(100, [], true), [0, 1, 3], 'while a view is opened');
 });
 
-test('P-172: a master judges the silence of those alone that it looks at', () => {
+test('P-172: a master detects silence only in the registers that it reads', () => {
   const { peers, look } = openPeers(2);
   for (let atMs = 0; atMs <= 3 * TTL_MS; atMs += 500) look(atMs, [0]);
   assert.deepEqual(peers.watched, [0]);
@@ -118,7 +118,7 @@ const homeOf = (pendingIn: number[], failedIn: number[]): Partial<WorkReport> =>
   },
 });
 
-test('root says together what the members say', () => {
+test('root publishes a summary of the members', () => {
   const none = { calling: [], mailed: false };
   const words = [
     word({ ...homeOf([4, 0], []), hungry: 1, taken: 5 }),

@@ -85,7 +85,7 @@ test('each pair of clients is measured for each kind; others have no say', () =>
   assert.deepEqual(verifyVisibility(seen, [0, 2]), []);
 });
 
-test('what is not seen in time is late; what cannot be measured is a failure', () => {
+test('a write that is not seen in time is late, and a failed measurement is an error', () => {
   const late = visibilityOf(
     run([0, 1], 2, (rank, step) => honest(step.act === 'see' && rank === 1 ? null : 3)(rank, step)),
   );
@@ -129,7 +129,7 @@ test('words that are malformed or of another rank end it', () => {
     assert.equal(admitVisibility(beginVisibility([0, 1]), step, words).ok, false);
 });
 
-test('a kept measurement that cannot be one is named', (t) => {
+test('an impossible stored measurement is reported', (t) => {
   const whole = visibilityOf(run([0, 1], 2, honest(5)));
   const [first, ...others] = whole.measurements;
   assert.ok(first);

@@ -135,7 +135,7 @@ test('the end of a job says how it ended and where the results are', (t) => {
   golden(t, rowOf(failed, 'ended by master'));
 });
 
-test('what to do about a job that nobody works on is never cut', (t) => {
+test('the advice for a job without masters is never truncated', (t) => {
   const run = 'night-of-the-longest-name';
   const status: Status = { ...STATUS, run, state: 'resumable' };
   const [first, second] = textsOf(jobLines({ ...SCREEN, status }, SIZES[0]));
@@ -151,7 +151,7 @@ test('the heading above failures is whole, however short the names are', () => {
   assert.match(statusText(status, 80), /\n {2}failed item {2}/);
 });
 
-test('status says the same once', (t) => {
+test('status prints the same information once', (t) => {
   const text = statusText(STATUS, 100);
   assert.match(text, /\b500 done, 10 failed, 490 left of 1000\b/);
   golden(t, text);
@@ -162,7 +162,7 @@ test('status says the same once', (t) => {
   assert.equal(over.split('\n').length, 5, 'fifty masters that have left are one line');
 });
 
-test('what is decided counts as done, also when nobody works on the job', (t) => {
+test('committed items count as done, even without a running master', (t) => {
   const items = { items: 40, pending: 32, leased: 2, committing: 6, done: 0, failed: 0 };
   const status: Status = { ...STATUS, state: 'resumable', items };
   assert.match(statusText(status, 100), /\b6 done, 0 failed, 34 left of 40\b/);

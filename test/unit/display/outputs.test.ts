@@ -112,7 +112,7 @@ test('flags that do not fit together are refused', (t) => {
   assert.equal(requestedOutput({ joblog: 'log', json: true }, true)?.joblog, 'log');
 });
 
-test('an item is told once, when it has ended for good', () => {
+test('an item is reported once, after its final attempt', () => {
   const reported: EndedCommand[] = [];
   const listening = new EndedItems(
     { print: true, keepOrder: false, tag: false, joblog: null },

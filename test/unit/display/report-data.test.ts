@@ -82,7 +82,7 @@ test('a failure shows its message in place of the end of a backtrace', () => {
   );
 });
 
-test('causes are told by how often they occur, with an example each', () => {
+test('causes are listed by frequency, each with an example', () => {
   const data = reportData(
     facts([
       failure('one', 'no room for 1'),
@@ -283,7 +283,7 @@ const view = (number: number, hosts: readonly string[], cause: Partial<View['cau
 
 const dated = <T>(record: T, at: number | null): Dated<T> => ({ record, at });
 
-test('a master that is lost is told with what it had in hand', () => {
+test('a lost master is listed with the items that it held', () => {
   const history = new History();
   const transaction = (number: number, operations: Transaction['operations']): Transaction =>
     ({ shard: 0, view: number, incarnation: 'of b', operations }) as unknown as Transaction;
@@ -319,7 +319,7 @@ test('a master that is lost is told with what it had in hand', () => {
   assert.deepEqual(copied, [null, null, null], 'files of a copy say nothing of the job');
 });
 
-test('hosts that are alike are told together', () => {
+test('similar hosts are grouped', () => {
   const member = (host: string, source: string) => ({
     host,
     kernel: 'Linux 6',

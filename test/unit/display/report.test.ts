@@ -78,7 +78,7 @@ test('JSON for scripts has no character that a terminal obeys or that ends a lin
   assert.equal(jsonText(plain), JSON.stringify(plain), 'others are as they were');
 });
 
-test('every command prints its JSON so', () => {
+test('every command escapes its JSON in that way', () => {
   const folder = join(projectRoot, 'src/frontends/cli');
   const names = readdirSync(folder, { recursive: true, encoding: 'utf8' });
   for (const file of names.filter((name) => name.endsWith('.ts'))) {
@@ -336,14 +336,14 @@ test('names of refused inputs fit the report and the register; older reports are
   assert.ok(!('refused' in (report.perMaster[0] ?? {})));
 });
 
-test('without progress a refused input is told all the same', () => {
+test('a refused input is reported even without progress output', () => {
   const { progress, written } = watch('none');
   progress.onEvent({ ...JOINED, rank: 1 });
   progress.onEvent({ kind: 'refused-input', name: 'a\u001b', text: 'does not exist' });
   assert.deepEqual(written, ['flockstep: input refused: a?: does not exist\n']);
 });
 
-test('only root counts; anybody names an item that failed for good', () => {
+test('only root prints counts, but every master reports a final failure', () => {
   const { progress, written } = watch('lines');
   progress.onEvent({ ...JOINED, rank: 1 });
   progress.onEvent({ kind: 'quiescent', elapsedMs: 5 });

@@ -411,7 +411,7 @@ test('a command that is advised finds the job from where `why` was asked', (t) =
   golden(t, remedy);
 });
 
-test('a young job has no pace yet; one where nothing ends is told so', (t) => {
+test('a new job has no rate yet, and a job without progress is reported', (t) => {
   const textOf = (ms: number): string => {
     const [cause] = causesOf(seen({ recent: { ended: 0, ms } }));
     assert.ok(cause !== undefined);

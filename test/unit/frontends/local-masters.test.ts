@@ -40,7 +40,7 @@ const ended = (
 });
 const { rank: _rank, ...killed } = endOf(1, { status: null, signal: 'SIGKILL' }, null);
 
-test('root’s report is the run’s', () => {
+test('the run uses the report of root', () => {
   const run = runOf(ended(0, null), ended(0, null));
   assert.deepEqual(combinedReport(run), run.ends[0]?.report);
   assert.deepEqual(remarks(run, combinedReport(run)), []);
@@ -53,7 +53,7 @@ test('the printed exit status is the run’s, with the cause of whoever had it',
   assert.deepEqual(combined?.error?.message, 'broken');
 });
 
-test('a master that was killed at the very end is told, and the run is not done', () => {
+test('a master that is killed at the very end is reported, and the run is not done', () => {
   const run = runOf(ended(0, null), killed);
   const combined = combinedReport(run);
   assert.deepEqual([run.exitCode, combined?.exitCode], [75, 75]);
@@ -64,7 +64,7 @@ test('a master that was killed at the very end is told, and the run is not done'
   assert.deepEqual(remarks(run, combined), ['[master 1] was ended by SIGKILL']);
 });
 
-test('a cause that all masters share is told once', () => {
+test('a cause that all masters share is reported once', () => {
   const run = runOf(ended(65, 'E_NOT_QUALIFIED', 'x'), ended(65, 'E_NOT_QUALIFIED', 'x'));
   assert.deepEqual(remarks(run, combinedReport(run)), []);
   const other = runOf(ended(65, 'E_NOT_QUALIFIED', 'x'), ended(69, 'E_STORE', 'y\u0007'));
@@ -84,7 +84,7 @@ test('a master that ends by the signal it was sent was interrupted, not lost', (
   assert.equal(other.lost, 'was ended by SIGKILL');
 });
 
-test('nobody could report', () => {
+test('if no master reports, the error lists how each one exited', () => {
   const run = runOf(killed, { exitCode: 70, lost: '', report: null });
   assert.equal(combinedReport(run), null);
   assert.equal(nothingReported(run).message, 'master 0 was ended by SIGKILL; master 1 ended 70');

@@ -108,7 +108,7 @@ test('parts of a copy are those of the input’s own name', () => {
   assert.deepEqual(expandCommand(['{/}'], { ...copy, path: '/in/b', stored: false }), ['b']);
 });
 
-test('values stand for themselves, several as several arguments', () => {
+test('values are inserted literally, each as its own argument', () => {
   const parameters = [
     { name: '#', value: '7' },
     { name: 'id', value: 'a b' },
@@ -171,7 +171,7 @@ test('the environment of a command', () => {
   assert.deepEqual(Object.keys(after), ['alpha', ...before]);
 });
 
-test('a command that is none is told in one line', (t) => {
+test('an invalid command is rejected in one line', (t) => {
   golden(t, whyNotCommand([]));
   golden(t, whyNotCommand(['']));
   golden(t, whyNotCommand(['p', 'a\0b']));

@@ -309,7 +309,7 @@ test('two masters replay the same result: published for both', async (t) => {
   assert.deepEqual(outcomes, ['published', 'published', 'published']);
 });
 
-test('what may not be published is refused with its name', async (t) => {
+test('a file that cannot be published is rejected by name', async (t) => {
   const { master } = setUp(t);
   const inventoryOf = async (fill: (out: string) => void, more: Partial<CorpusOptions>) => {
     const corpus = master(more);
@@ -497,7 +497,7 @@ test('discarding an attempt takes the earlier ones of its item with it, and no l
   assert.deepEqual(outs.map(existsSync), [false, false, false, true, true]);
 });
 
-test('a fresh stage is empty whatever stood there', async (t) => {
+test('a new stage is empty, whatever was at its path', async (t) => {
   const { root, master } = setUp(t);
   const corpus = master();
   const stage = (): Promise<string> => corpus.stage(ITEM, 1);

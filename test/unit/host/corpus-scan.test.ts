@@ -181,7 +181,7 @@ test('a stored content that is damaged is named and refused, until a scan replac
   assert.deepEqual(await corpus(source).open(item), whole);
 });
 
-test('an input that changed since the import is told with what it is now; one that went is missing', async (t) => {
+test('a changed input is reported with its new content, and a removed one as missing', async (t) => {
   const { inputs, corpus } = setUp(t);
   writeFileSync(join(inputs, 'a'), 'before');
   const source = { kind: 'directory', path: inputs } as const;

@@ -14,7 +14,7 @@ const find = (
   about: { listing?: string; isAmd?: boolean } = {},
 ) => devicesIn(environment, { listing: () => about.listing ?? '', isAmd: about.isAmd ?? false });
 
-test('what the environment names is shared out under the same variables', () => {
+test('devices from the environment are assigned through the same variables', () => {
   const devices = find({ CUDA_VISIBLE_DEVICES: '2,3,5', GPU_DEVICE_ORDINAL: '2,3,5' });
   assert.deepEqual(devices?.ids, [':2', ':3', ':5']);
   assert.deepEqual(devices?.environment([0, 2]), {

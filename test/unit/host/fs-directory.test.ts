@@ -58,7 +58,7 @@ describe('changes that are made at once', () => {
 });
 
 describe('shared paths', () => {
-  it('refuses everything that could leave the root or is not plain', (test) => {
+  it('rejects paths that are not plain or could escape the root', (test) => {
     const directory = new RealDirectory(temporaryDirectory(test));
     for (const path of ['', '/a', 'a/', 'a//b', '..', '../a', 'a/../b', './a', 'a/.', 'a\0b', '.'])
       for (const call of [
@@ -317,7 +317,7 @@ describe('createOnce between processes', () => {
 });
 
 describe('directories, removal and appending', () => {
-  it('makes missing parents, minds nobody who was first, and no link on the way', async (test) => {
+  it('creates missing parents, tolerates a concurrent creator, and follows no link', async (test) => {
     const directory = await openFresh(test);
     await Promise.all([
       directory.makeDirectory('epochs/a/b/c'),

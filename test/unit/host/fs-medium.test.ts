@@ -166,7 +166,7 @@ describe('a register synced behind its writes', () => {
     assert.throws(() => fs.fstatSync(descriptor ?? -1), /EBADF/);
   });
 
-  it('tells a sync that failed at the next write', async (test) => {
+  it('reports a failed sync at the next write', async (test) => {
     const path = `${temporaryDirectory(test)}/register`;
     const held = heldSyncs(test);
     const register = createRegisterFile(path, { capacity: CAPACITY, syncMode: () => 'behind' });

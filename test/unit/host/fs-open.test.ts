@@ -85,7 +85,7 @@ describe('opening a coordination directory', () => {
     await assert.rejects(openCoordinationDirectory('/'), goldenError(test, 'E_DIRECTORY'));
   });
 
-  it('refuses what everybody may write', async (test) => {
+  it('refuses a world-writable directory', async (test) => {
     const path = join(temporaryDirectory(test), 'd');
     mkdirSync(path);
     for (const mode of [0o777, 0o1777, 0o702]) {
@@ -152,7 +152,7 @@ describe('opening a coordination directory', () => {
 });
 
 describe('opening an output directory', () => {
-  it('gives its absolute path and refuses what it must', async (test) => {
+  it('returns its absolute path and rejects unsuitable ones', async (test) => {
     const root = temporaryDirectory(test);
     assert.equal(await openOutputDirectory(`${root}/./out/`, { create: true }), `${root}/out`);
     assert.deepEqual(readdirSync(`${root}/out`), []);

@@ -14,7 +14,7 @@ const secondsUntilHung = (runningBytes: number, hostAt: (second: number) => Host
   return wait.waitedMs / 1000;
 };
 
-test('nobody is ended before the others count it as lost, nor because a machine is busy', () => {
+test('no master is killed before the others consider it lost, or because its machine is busy', () => {
   assert.equal(callDeadlineMs(30_000), 32_000);
   assert.equal(callDeadlineMs(2_000), 20_000);
 });

@@ -45,7 +45,7 @@ test('a new file, here or below, ends the wait', async (context) => {
   assert.ok(await hintOf(hints, made('later')), 'in a directory that came later');
 });
 
-test('what is not admitted gives no hint; time and an abort end the wait all the same', async (context) => {
+test('excluded files give no hint, but a timeout or an abort still ends the wait', async (context) => {
   const { root, hints } = await open(context, (path) => !path.endsWith('/own'));
   assert.ok(await hintOf(hints, (round) => writeFileSync(join(root, `new-${round}`), 'x')));
   const beganAt = performance.now();

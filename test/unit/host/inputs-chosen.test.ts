@@ -61,7 +61,7 @@ test('an excluded directory is not looked into', async (t) => {
   assert.deepEqual(remarks, ['--exclude "nothing" matches none of 2 files']);
 });
 
-test('a pattern that fits nothing is told; a job without inputs for that reason does not begin', async (t) => {
+test('a pattern without matches is reported, and a job left without inputs does not start', async (t) => {
   const { inputs, corpus, remarks } = fixture(t);
   put(inputs, TREE);
   const patterns = { include: ['*.cnf', '*.cfn'], exclude: ['nothing'] };

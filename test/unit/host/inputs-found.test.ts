@@ -261,7 +261,7 @@ test('names that are not UTF-8 are stored and run, and are told apart', async (t
   assert.deepEqual(namesOf(listed), ['in/é\\xff', 'in/d\\xe9/x']);
 });
 
-test('what is not a list of paths is refused in one short line', async (t) => {
+test('input that is not a list of paths is rejected in one short line', async (t) => {
   const { root, corpus } = fixture(t);
   const long = 'x'.repeat(70_000);
   put(root, { long, late: `in\n${long}\n`, 'in/a': 'a' });

@@ -48,7 +48,7 @@ for (const [title, bytes] of Object.entries(SAVED))
     assert.deepEqual(namesOf(entries), NAMES);
   });
 
-test('a line has no part of its end', () => {
+test('a line does not include its terminator', () => {
   const reported = (text: string): string[] =>
     [...linesOf(Buffer.from(text))].map(({ bytes, number }) => `${number} ${bytes.toString()}`);
   assert.deepEqual(reported('a \r\n\r\nb\n'), ['1 a ', '3 b']);
@@ -129,7 +129,7 @@ test('a path is found beside the list, else from the working directory, else tol
   assert.deepEqual(contents, ['1', '2', 'near']);
 });
 
-test('a listed file is opened where it is; who does not see it leaves it to others', async (t) => {
+test('a listed file is opened in place, and a master that cannot see it leaves it to others', async (t) => {
   const { root, inputs, corpus } = fixture(t);
   put(inputs, { 'x.gz': 'packed' });
   put(root, { list: 'in/x.gz\n', 'other/list': '' });

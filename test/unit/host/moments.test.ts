@@ -22,7 +22,7 @@ test('an input that a busy server did not give at once is read, a closed one is 
   assert.equal(closed.looks.count, 1);
 });
 
-test('what a server never gives is told after a while', async () => {
+test('a read that keeps failing is eventually reported', async () => {
   const gone = failing('EIO', Infinity);
   await assert.rejects(retryInputRead(gone.step), { code: 'EIO' });
   assert.ok(gone.looks.count > 3);

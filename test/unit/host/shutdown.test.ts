@@ -142,7 +142,7 @@ test('a grace of 0 is one poll', () => {
   );
 });
 
-test('an ended shutdown hears nothing more', () => {
+test('a finished shutdown ignores further messages', () => {
   const { state } = play([1, 2, 3], [{ kind: 'poll' }], { graceMs: 0 });
   const later: ShutdownEvent[] = [
     ack(1),

@@ -18,7 +18,7 @@ import { fixture, linesNamedIn, look, utf16, type Seen } from '../support/values
 
 const namesOf = ({ items }: Seen): (string | null)[] => items.map(({ name }) => name);
 
-test('lines as people and Windows save them are the same items', async (t) => {
+test('line endings and encodings do not change the items', async (t) => {
   const { lines } = fixture(t);
   const clean = await lines('über a\n/x/y z\n');
   assert.deepEqual(namesOf(clean), ['über a', '/x/y z']);
@@ -127,7 +127,7 @@ test('titles above a table are told, or refused with their line', async (t) => {
   for (const text of refusals) await assert.rejects(table(text), goldenError(t, 'E_USAGE'), text);
 });
 
-test('a table that may mean two things is refused in one line, with its line', async (t) => {
+test('an ambiguous table is rejected with its line number', async (t) => {
   const { table } = fixture(t);
   const refusals: string[] = [
     'a,b\n1,2,3\n',
@@ -167,7 +167,7 @@ test('JSON keeps its numbers as they are written, and what is nested as JSON', a
   golden(t, refused.join());
 });
 
-test('what a command says of columns fits the table, or it is told', async (t) => {
+test('columns that the command uses but the table lacks are reported', async (t) => {
   const { table } = fixture(t);
   const meant = table('Solver,x\na,1\n', ['p', '{solver}']);
   await assert.rejects(meant, goldenError(t, 'E_USAGE'));

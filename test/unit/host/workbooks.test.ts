@@ -184,7 +184,7 @@ test('only the chosen sheet is read', async (t) => {
   await assert.rejects(table(bytes, [], { sheet: '1' }), goldenError(t, 'E_USAGE'));
 });
 
-test('a refused workbook is told its own cause', async (t) => {
+test('a rejected workbook is reported with its specific cause', async (t) => {
   const { table } = fixture(t);
   const { 'xl/worksheets/sheet0.xml': _, ...withoutSheet } = partsOf({ S: '' });
   const chart = partsOf({ S: '<chartsheet/>' });

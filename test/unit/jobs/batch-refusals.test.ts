@@ -24,7 +24,7 @@ test('each batch system recognises its own refusals', () => {
     assert.equal(systemNamed(name).refusalKind(message), kind, message);
 });
 
-test('a missing program is told from a missing working directory', async () => {
+test('a missing program is distinguished from a missing working directory', async () => {
   const isNotInPath = (program: string, directory: string): Promise<unknown> =>
     runProgram([program], { environment: {}, directory, timeoutMs: 60_000 }).catch(
       (error: unknown) => (isFlockstepError(error) ? error.details.isNotInPath : error),

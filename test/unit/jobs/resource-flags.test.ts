@@ -27,7 +27,7 @@ test('one line says why fewer run than processors allow', () => {
   assert.equal(workersThatFit({ 'memory-per-item': GIB }, 16, room).notice, '');
 });
 
-test('where not even one can run there is one clear line', (t) => {
+test('a host that cannot run even one command reports that in one line', (t) => {
   const refusalOf = (values: Parameters<typeof workersThatFit>[0], place = room): string => {
     try {
       workersThatFit(values, 16, place);

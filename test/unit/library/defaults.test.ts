@@ -17,7 +17,7 @@ const fromCommandLine = (...flags: string[]) => {
   return settingsOf(result.parsed, { kind: 'none', run: null }, HOST).master;
 };
 
-test('what a program leaves out is as on the command line', () => {
+test('options that a program omits have the command-line defaults', () => {
   const master = fromCommandLine();
   const options = masterOptionsOf({ command: ['cat', '{}'], workers: 3 });
   const same = Object.keys(options).map((name) => [name, master[name as keyof typeof master]]);
@@ -25,7 +25,7 @@ test('what a program leaves out is as on the command line', () => {
   assert.equal(configurationDigest(options), configurationDigest(master));
 });
 
-test('what a program gives counts, and undefined is as good as left out', () => {
+test('options that a program passes apply, and undefined counts as omitted', () => {
   const options = masterOptionsOf({ command: ['cat'], size: 2, timeoutMs: undefined, steal: true });
   assert.deepEqual([options.size, options.timeoutMs], [2, 0]);
   assert.ok(!('steal' in options), 'an ignored option reaches no master');

@@ -55,14 +55,14 @@ test('with --feedback, a command that reaches its time limit has not failed', ()
   assert.match(late({}) ?? '', /--timeout/, 'the program of an agent has not answered');
 });
 
-test('the time limit is told as it is typed', () => {
+test('the time limit is printed in command-line notation', () => {
   assert.equal(
     judge({ timedOut: true, signal: 'SIGTERM' }),
     'exceeded its time of 10m (--timeout)',
   );
 });
 
-test('want of memory is told as that, with the option that helps', (t) => {
+test('running out of memory is reported with the option that helps', (t) => {
   const killed = { signal: 'SIGKILL', lackedMemory: true } as const;
   assert.match(judge(killed) ?? '', /--memory-per-item/);
   golden(t, judge(killed));

@@ -36,7 +36,7 @@ test('a claim that finds others’ shards emptied writes nothing and takes no lo
   assert.deepEqual(b.counters, again);
 });
 
-test('results wait for company while every worker is busy, until one is not', async () => {
+test('results are batched while every worker is busy', async () => {
   const world = new World(3);
   let isBusy = false;
   const ledger = world.ledger({

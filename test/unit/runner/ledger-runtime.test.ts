@@ -75,7 +75,7 @@ test('an item’s whole life, with both ways to be done, seen by a second master
   assert.deepEqual(world.guessed, []);
 });
 
-test('what is submitted together goes into few transactions', async () => {
+test('requests that are submitted together share few transactions', async () => {
   const world = new World(2);
   const ledger = world.ledger({ incarnation: first, shards: 1 });
   await ledger.recover();
@@ -302,7 +302,7 @@ test('P-51: writers that take turns wait only once for a lock that is held for e
   assert.deepEqual([ledger.counters.lockTimeouts, other.counters.lockTimeouts], [1, 1]);
 });
 
-test('a directory that says created though another transaction stands is not believed', async (t) => {
+test('a false report of creation is detected when another transaction has the name', async (t) => {
   const world = new World(14);
   const ports = world.ports();
   const honest = world.ledger({ incarnation: first, members, shards: 1 });
@@ -357,7 +357,7 @@ test('announced positions that show late are waited for', async () => {
   assert.equal(b.counts().items, 30);
 });
 
-test('stop rejects what waits and waits for what is being written', async (t) => {
+test('stop rejects queued requests and waits for the write in progress', async (t) => {
   const world = new World(11);
   const ledger = world.ledger({ incarnation: first, shards: 1 });
   await ledger.recover();

@@ -188,7 +188,7 @@ test('requests of one batch see each other', () => {
   assert.equal(checkState(state), null);
 });
 
-test('a commit said again is no new operation; another record is a conflict', () => {
+test('a repeated commit writes nothing, and a commit of another record is a conflict', () => {
   const state = started(1);
   const commit: Request = { kind: 'commit', item: itemOf(0), token: 1, record: 'a'.repeat(64) };
   const other: Request = { ...commit, record: 'b'.repeat(64) };

@@ -93,7 +93,7 @@ test('whatever happens in whatever order, a master publishes under a valid proof
   assert.ok(states > 200, `${states} states`);
 });
 
-test('the search finds what is wrong in rules that are', () => {
+test('the search detects deliberately broken rules', () => {
   const changed =
     (change: (state: MasterState, happening: LifecycleEvent) => MasterState | null): Step =>
     (state, happening) => {

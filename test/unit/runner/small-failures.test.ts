@@ -67,7 +67,7 @@ const found = (state: ShardState, index = 0) => {
   return { phase, attempts, losses };
 };
 
-test('who is lost twice runs alone, and only a loss while alone is an attempt', () => {
+test('an item that is lost twice runs alone, and only then does a loss count as an attempt', () => {
   const state = begun();
   const members = [second, third, first, second];
   for (const [index, member] of members.entries()) {
@@ -128,7 +128,7 @@ const note = (
   fitness.note({ incarnation, operations }, { items, atMs });
 };
 
-test('what failed here is for others, while one may do better and for a while', () => {
+test('an item that failed on this host is left to other hosts for a while', () => {
   const fitness = new HostHealth();
   const isForOthers = (members: string[], nowMs = 0): boolean =>
     fitness.isForOthers(itemOf(0), { incarnation: first, members }, nowMs);
@@ -144,7 +144,7 @@ test('what failed here is for others, while one may do better and for a while', 
   assert.ok(!isForOthers([first, second, third]), 'the third fails always');
 });
 
-test('only quick failures in a row tell of a host, more of them where items fail anyway', () => {
+test('only consecutive quick failures implicate a host, and more are needed if items fail anyway', () => {
   const fitness = new HostHealth();
   const fail = (count: number, durationMs = 5): boolean => {
     for (let item = 0; item < count; item += 1) note(fitness, first, { item, durationMs });
@@ -157,7 +157,7 @@ test('only quick failures in a row tell of a host, more of them where items fail
   assert.ok(!fail(9) && fail(1), 'five in a row were no sign');
 });
 
-test('who rests tries with growing pauses, and works where the others do nothing', () => {
+test('a failing host backs off with growing pauses, and resumes if the others are idle', () => {
   const rest = new FailureBackoff();
   const trouble = { failures: 5, last: null, othersWork: true };
   const look = (nowMs: number, othersWork = true) =>

@@ -131,7 +131,7 @@ test('difference names every field of every kind of item, and every scalar', () 
   }
 });
 
-test('what does not prove itself is refused with its reason', (t) => {
+test('an invalid snapshot is rejected with the reason', (t) => {
   const whole = bytesOf(busyShard());
   const end = whole.indexOf(10);
   const body = whole.subarray(end + 1);
@@ -211,7 +211,7 @@ const bufferBytesOf = (value: unknown): number => {
   return Object.values(value).reduce((sum: number, each) => sum + bufferBytesOf(each), 0);
 };
 
-test('the table of done items finds all of many, and tells what is not there', () => {
+test('the table of done items finds every stored item and no other', () => {
   const table = new DoneTable();
   const unnamed = { revision: 0, name: Buffer.alloc(16) };
   const idOf = (index: number): Buffer => Buffer.from(itemOf(index), 'hex');

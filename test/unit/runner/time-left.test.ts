@@ -57,7 +57,7 @@ for (const [name, job] of Object.entries({
       );
   });
 
-test('nothing is told before each worker has ended an item, nor once the last one is late', () => {
+test('there is no estimate before each worker has finished an item, or once the last one is late', () => {
   const said = play({
     workers: 4,
     durationsMs: [1000, 1000, 1000, ...varied(20, 60_000), 600_000],
@@ -68,7 +68,7 @@ test('nothing is told before each worker has ended an item, nor once the last on
   assert.equal(late?.reported, null);
 });
 
-test('it is told as coarsely as it is known', () => {
+test('the estimate is rounded to match its accuracy', () => {
   const minute = 60_000;
   assert.deepEqual(
     [0.4, 12.2, 33, 150, 13 * 60 + 20, 75 * 60].map((minutes) => leftText(minutes * minute)),

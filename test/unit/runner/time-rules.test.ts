@@ -11,7 +11,7 @@ import { stoppedEarly } from '../../../src/coordinator/members/events.ts';
 
 const MINUTE = 60_000;
 
-test('a minute is kept of hours, and half of little time', () => {
+test('the reserve is a minute for a long time limit, and half of a short one', () => {
   assert.deepEqual([120 * MINUTE, 10 * MINUTE, MINUTE, 4_000].map(reserveMs), [
     MINUTE,
     MINUTE / 2,
@@ -82,7 +82,7 @@ test('a master leaves when the next item might not end in time, and ends command
   dispose();
 });
 
-test('who is asked to leave before its time is up leaves for that', () => {
+test('a request to leave takes precedence over a later deadline', () => {
   const leave = new AbortController();
   const maxTime = { ms: MINUTE, why: 'the job ends' };
   const bound = withTimeLimit({ maxTime, timeoutMs: 0 }, clockOf(), controlOf(leave.signal));
@@ -118,7 +118,7 @@ test('the end of a batch job is read from its environment', () => {
   assert.equal(leftMs({}), null);
 });
 
-test('times are told as they are typed', () => {
+test('times are printed in command-line notation', () => {
   assert.deepEqual([7_200_000, 90_000, 5_400_000, 1_500, 86_400_000].map(timeText), [
     '2h',
     '90s',

@@ -50,13 +50,13 @@ test('a segment that this client does not see yet is waited for, after fresh lis
   assert.deepEqual(seen.listed[0], 'shard/segment');
 });
 
-test('one that is never seen is told after the patience', async () => {
+test('a segment that never appears is reported after the timeout', async () => {
   const { seen, create } = failing('ENOENT', Infinity);
   await assert.rejects(create(), hasErrno('ENOENT'));
   assert.ok(seen.nowMs >= TIMEOUT_MS && seen.nowMs < 2 * TIMEOUT_MS);
 });
 
-test('any other failure is asked again three times', async () => {
+test('any other failure is retried three times', async () => {
   const { seen, create } = failing('EIO', Infinity);
   await assert.rejects(create(), hasErrno('EIO'));
   assert.deepEqual([seen.attempts, seen.asked], [3, 3]);

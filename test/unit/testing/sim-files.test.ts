@@ -368,7 +368,7 @@ test('a crash undoes nothing that another client has seen', async () => {
     });
 });
 
-test('stop ends every fault, and what was late arrives within its bound', () =>
+test('stop clears every fault, and delayed changes arrive within their bound', () =>
   between(
     { ...visibility({ names: delayed(500) }), lostReplies: always(100), negativeEntryMs: 60_000 },
     async ({ world, writer, reader }) => {
@@ -381,7 +381,7 @@ test('stop ends every fault, and what was late arrives within its bound', () =>
     },
   ));
 
-test('a client that sees something does so for good: its view only moves on', () =>
+test('the view of a client never moves backwards', () =>
   between(visibility({ names: delayed(300) }), async ({ world, writer, reader }) => {
     const seen = new Set<string>();
     for (let round = 0; round < 60; round += 1) {

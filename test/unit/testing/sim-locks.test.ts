@@ -36,7 +36,7 @@ const within = (faults: Partial<FaultPlan>, body: (parts: Parts) => Promise<void
 
 const inMode = (mode: LockMode): Partial<FaultPlan> => ({ locks: [{ mode }] });
 
-test('always-grant lets everybody in, and the world knows', () =>
+test('always-grant grants every request, and the simulator records that', () =>
   within(inMode('always-grant'), async ({ world, open }) => {
     const locks = [await open(0), await open(1), await open(2)];
     for (const lock of locks) assert.deepEqual(await lock.tryExclusive(), acquired);

@@ -219,7 +219,7 @@ test('a list is stored by rank 0, and every master can open its contents', () =>
     assert.ok('path' in (await peer.open({ id, name: 'one', adopted: false })));
   }));
 
-test('an input that has changed since its import is told with its new content', () =>
+test('an input that changed after its import is reported with its new content', () =>
   simulate({ seed: 'changed' }, async (world) => {
     world.files.put(`${INPUT_ROOT}/x`, Buffer.from('old'));
     const corpus = world.createMaster({ client: 0 }).ports.corpus(EPOCH);
@@ -249,7 +249,7 @@ const recordOf = (token: number, files: readonly OutputFile[]): Uint8Array => {
   });
 };
 
-test('a staged result is published once, by whom it may be, with its contents', () =>
+test('any master can publish a staged result, exactly once and with its contents', () =>
   simulate({ seed: 'publish', clients: 2, faults: { drawn: { visibilityMsMax: 500 } } }, (world) =>
     publishTwice(world),
   ));
