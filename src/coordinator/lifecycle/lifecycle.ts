@@ -174,7 +174,7 @@ export class MasterLifecycle {
       // Checked first, so that a proof which expires meanwhile leads to a suspension and its wake-up.
       if (this.hasValidProof) return true;
       if (this.current.stage === 'working' && this.prover?.isProofValid !== true)
-        this.suspend(new FlockstepError('E_CONTROL', "the lock's proof has run out"));
+        this.suspend(new FlockstepError('E_CONTROL', 'the lock proof expired'));
       return false;
     });
   }

@@ -69,7 +69,7 @@ export const endOf = (
   report: Report | null,
 ): MasterEnd =>
   exit.status === null && exit.signal !== exit.asked
-    ? { rank, exitCode: 75, lost: `was ended by ${exit.signal ?? 'a signal'}`, report }
+    ? { rank, exitCode: 75, lost: `was killed by ${exit.signal ?? 'a signal'}`, report }
     : { rank, exitCode: exit.status ?? 75, lost: '', report };
 
 /**
@@ -282,6 +282,8 @@ export const remarks = (run: LocalRun, report: Report | null): string[] => {
 /** The error for a run in which no master printed a report. */
 export const nothingReported = (run: LocalRun): FlockstepError => {
   if (run.ends.every(({ exitCode, lost }) => exitCode === 75 && lost === '')) return stoppedEarly();
-  const ends = run.ends.map((end) => `master ${end.rank} ${end.lost || `ended ${end.exitCode}`}`);
+  const ends = run.ends.map(
+    (end) => `master ${end.rank} ${end.lost || `exited with status ${end.exitCode}`}`,
+  );
   return new FlockstepError('E_MEMBER_LOST', ends.join('; '));
 };

@@ -54,7 +54,7 @@ const PLAIN: Wanted = { has: (item) => !isMapCall(item) };
 const EMPTY = new Uint8Array(0);
 /** A program that has left its loop with `break` may still be about to end the item. */
 const ABANDONED_MS = 5_000;
-const ABANDONED = 'its loop was left before the item was ended; claim() keeps an item';
+const ABANDONED = 'its loop exited before the item was finished; claim() keeps an item';
 
 export class ClientPool implements WorkerPool {
   readonly size: number;

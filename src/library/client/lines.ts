@@ -199,7 +199,7 @@ export class Lines {
   private end(why: string): void {
     if (this.gone !== null) return;
     const { cause, failFastText } = this;
-    const text = failFastText ?? cause?.message ?? `the agent has ended: ${why}`;
+    const text = failFastText ?? cause?.message ?? `the agent exited: ${why}`;
     const error = new FlockstepError(cause?.code ?? 'E_CONTROL', text, {
       details: cause?.details ?? {},
     });

@@ -121,7 +121,7 @@ describe('killed processes', { concurrency: 3 }, () => {
       assert.equal(ended.status, 0, ended.stderr);
       const report = reportIn(ended);
       assert.deepEqual([report.published, report.failed, report.masters], [6, 0, 1], ended.stderr);
-      assert.match(ended.stderr, new RegExp(`\\[master ${rank}\\] was ended by SIGKILL`));
+      assert.match(ended.stderr, new RegExp(`\\[master ${rank}\\] was killed by SIGKILL`));
     }
   });
 
@@ -141,7 +141,7 @@ describe('killed processes', { concurrency: 3 }, () => {
       assert.equal(ended.status, 75, ended.stderr);
       const report = reportIn(ended);
       assert.deepEqual([report.exitCode, report.error?.code], [75, 'E_MEMBER_LOST'], ended.stderr);
-      assert.match(ended.stderr, new RegExp(`\\[master ${rank}\\] was ended by SIGKILL`));
+      assert.match(ended.stderr, new RegExp(`\\[master ${rank}\\] was killed by SIGKILL`));
       assert.equal(report.published, 0);
     }
     fixture.allow();
@@ -162,7 +162,10 @@ describe('killed processes', { concurrency: 3 }, () => {
     assert.equal(ended.status, 75, ended.stderr);
     const report = reportIn(ended);
     assert.deepEqual([report.exitCode, report.error?.code], [75, 'E_MEMBER_LOST']);
-    assert.match(report.error?.message ?? '', /master 0 was ended by SIGKILL; master 1 was ended/);
+    assert.match(
+      report.error?.message ?? '',
+      /master 0 was killed by SIGKILL; master 1 was killed/,
+    );
   });
 
   test('masters whose starting process was killed drain and end by themselves', async (t) => {

@@ -59,9 +59,9 @@ test('a master that is killed at the very end is reported, and the run is not do
   assert.deepEqual([run.exitCode, combined?.exitCode], [75, 75]);
   assert.deepEqual(combined?.error, {
     code: 'E_MEMBER_LOST',
-    message: 'master 1 was ended by SIGKILL',
+    message: 'master 1 was killed by SIGKILL',
   });
-  assert.deepEqual(remarks(run, combined), ['[master 1] was ended by SIGKILL']);
+  assert.deepEqual(remarks(run, combined), ['[master 1] was killed by SIGKILL']);
 });
 
 test('a cause that all masters share is reported once', () => {
@@ -81,11 +81,14 @@ test('a master that ends by the signal it was sent was interrupted, not lost', (
     assert.equal(late?.error?.code, 'E_INTERRUPTED');
   }
   const other = endOf(0, { status: null, signal: 'SIGKILL', asked: 'SIGINT' }, null);
-  assert.equal(other.lost, 'was ended by SIGKILL');
+  assert.equal(other.lost, 'was killed by SIGKILL');
 });
 
 test('if no master reports, the error lists how each one exited', () => {
   const run = runOf(killed, { exitCode: 70, lost: '', report: null });
   assert.equal(combinedReport(run), null);
-  assert.equal(nothingReported(run).message, 'master 0 was ended by SIGKILL; master 1 ended 70');
+  assert.equal(
+    nothingReported(run).message,
+    'master 0 was killed by SIGKILL; master 1 exited with status 70',
+  );
 });

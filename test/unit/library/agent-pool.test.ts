@@ -25,7 +25,7 @@ test('an abandoned item is revoked after five seconds, and its attempt fails', a
   await wait(4_900);
   assert.equal(results.length, 0);
   await wait(200);
-  assert.match(results[0]?.failed ?? '', /loop was left before the item was ended.*claim\(\)/);
+  assert.match(results[0]?.failed ?? '', /loop exited before the item was finished.*claim\(\)/);
   assert.equal(sent.at(-1)?.type, 'revoked');
 });
 

@@ -57,5 +57,5 @@ test('the end of a block warns of an agent that has died', async () => {
   const { member, agent, warnings } = await enter();
   agent.exit('SIGKILL');
   await member[Symbol.asyncDispose]();
-  assert.match(warnings.join(), /the agent has ended: SIGKILL/);
+  assert.match(warnings.join(), /the agent exited: SIGKILL/);
 });
