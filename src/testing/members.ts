@@ -135,7 +135,7 @@ class DirectChannel implements AgentChannel {
       toMember(() => this.onLine(line));
     };
     this.agent = new Agent({ ...world, send });
-    this.agent.room = () => toAgent(() => this.read());
+    this.agent.onRoom = () => toAgent(() => this.read());
     void this.agent.ended.then((status) => toMember(() => this.end(`exit status ${status}`)));
   }
 

@@ -7,7 +7,7 @@
  * because two copies of the package may be loaded.
  */
 import { constants } from 'node:os';
-import { bounded as boundedText } from '../strings/error-text.ts';
+import { boundedText } from '../strings/error-text.ts';
 
 export { boundedText };
 

@@ -6,7 +6,7 @@
  */
 import { isSlowText } from '../records/timeout-texts.ts';
 import { DIAGNOSES, severityOf, type Diagnosis, type DiagnosisCode } from './diagnoses.ts';
-import { bounded, TEXT_CHARACTERS_MAX } from '../strings/error-text.ts';
+import { boundedText, TEXT_CHARACTERS_MAX } from '../strings/error-text.ts';
 import { KERNEL_KINDS, type LockOption } from '../records/lock-kinds.ts';
 import { LOCK_TEXTS, lockHangs, isGrantedTwice } from '../records/lock-texts.ts';
 import { unescaped } from './escapes.ts';
@@ -240,7 +240,7 @@ const masterOn = (host: string, rank: number): string =>
 const causeWithRemedy = (code: DiagnosisCode, evidence: string): string =>
   `${LOCK_TEXTS.likelyCause}${DIAGNOSES[code].cause}${evidence} ${DIAGNOSES[code].remedy}`;
 
-const shortDetail = (detail: string): string => bounded(detail).slice(0, DETAIL_CHARACTERS_MAX);
+const shortDetail = (detail: string): string => boundedText(detail).slice(0, DETAIL_CHARACTERS_MAX);
 
 /** The cause with its remedy, or ''. `place` words where the suspected mount is. */
 export const suspicionText = (suspicion: Suspicion | null, place = masterOn): string => {
@@ -298,7 +298,7 @@ export const withLikelyCause = (text: string, facts: ReadonlyMap<number, HostFac
   if (!concernsLocks(text) || text.includes(LOCK_TEXTS.likelyCause) || isSlowText(text))
     return text;
   const cause = suspicionText(suspicionOf(facts, text));
-  const whole = `${bounded(text)}; ${cause}`;
+  const whole = `${boundedText(text)}; ${cause}`;
   return cause === '' || whole.length > TEXT_CHARACTERS_MAX ? text : whole;
 };
 

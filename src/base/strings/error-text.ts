@@ -2,7 +2,7 @@
 export const TEXT_CHARACTERS_MAX = 512;
 
 /** NUL becomes '?', line breaks become a space, the rest is cut to 512 characters. */
-export const bounded = (text: string): string => {
+export const boundedText = (text: string): string => {
   const cut = text
     .replaceAll('\0', '?')
     .replaceAll(/[\r\n]+/g, ' ')
@@ -28,10 +28,10 @@ export const lastLine = (text: string, charactersMax = LINE_CHARACTERS_MAX): str
 
 /** Joins `text` and `ending` within the bound. If they do not fit, only `text` is cut. */
 export const boundedWith = (text: string, ending: string): string => {
-  const whole = bounded(text) + ending;
-  if (whole.length <= TEXT_CHARACTERS_MAX) return bounded(whole);
+  const whole = boundedText(text) + ending;
+  if (whole.length <= TEXT_CHARACTERS_MAX) return boundedText(whole);
   const room = Math.max(0, TEXT_CHARACTERS_MAX - ending.length - 1);
-  return bounded(`${bounded(text.slice(0, room))}…${ending}`);
+  return boundedText(`${boundedText(text.slice(0, room))}…${ending}`);
 };
 
 /** The length of `text` in JSON, without the quotation marks. */

@@ -16,7 +16,7 @@ import {
 } from '../../base/mounts/diagnoses.ts';
 import { assertValid } from '../../base/records/envelope.ts';
 import { DOCTOR, type Doctor } from '../../base/records/generated/doctor.ts';
-import { bounded } from '../../base/strings/error-text.ts';
+import { boundedText } from '../../base/strings/error-text.ts';
 import { paint } from './format.ts';
 import { duration, printable } from '../../base/strings/words.ts';
 import {
@@ -67,7 +67,7 @@ const distinct = (diagnoses: readonly Diagnosis[], lock: LockKind | null): Docto
       code,
       ...DIAGNOSES[code],
       severity: severityWith(lock, code),
-      detail: bounded(detail),
+      detail: boundedText(detail),
     }))
     .toSorted((a, b) => order.indexOf(a.severity) - order.indexOf(b.severity));
 };

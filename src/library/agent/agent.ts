@@ -116,7 +116,7 @@ export class Agent {
   /** Resolves to the exit status once `ended` has been sent. */
   readonly ended: Promise<number>;
   /** Called when `hasRoom` becomes true again. */
-  room = (): void => {};
+  onRoom = (): void => {};
   private readonly world: AgentWorld;
   private readonly lifetime = new Lifetime();
   private readonly pool: ClientPool;
@@ -410,7 +410,7 @@ export class Agent {
     const wasFull = !this.hasRoom;
     if (!this.openRequests.remove(id)) return;
     this.world.send(answer);
-    if (wasFull) this.room();
+    if (wasFull) this.onRoom();
   }
 
   private async publish(request: AgentRequestOf<'publish'>): Promise<AgentMessage> {

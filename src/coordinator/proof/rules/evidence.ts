@@ -28,7 +28,7 @@ import { EVIDENCE_KEPT_MAX } from '../../../base/records/limits.ts';
 import { EVIDENCE } from '../../../base/records/record-kinds.ts';
 import { isClient, type ProofResult, COUNT_NAMES } from './result.ts';
 import { operationsFor } from '../../../base/ports/identity.ts';
-import { bounded } from '../../../base/strings/error-text.ts';
+import { boundedText } from '../../../base/strings/error-text.ts';
 import { verifyVisibility, type Visibility } from './visibility.ts';
 import type { HostFacts } from '../../../base/mounts/mount-diagnoses.ts';
 import { legacyProofPlan } from '../../../base/records/legacy/evidence.ts';
@@ -43,8 +43,8 @@ export const NO_FACTS: HostFacts = {
 const FACT_BYTES_MAX = { name: 100, path: 200, options: 400 };
 
 const withinBytes = (text: string, bytesMax: number): string => {
-  let cut = bounded(text);
-  while (Buffer.byteLength(JSON.stringify(cut)) > bytesMax) cut = bounded(cut.slice(0, -1));
+  let cut = boundedText(text);
+  while (Buffer.byteLength(JSON.stringify(cut)) > bytesMax) cut = boundedText(cut.slice(0, -1));
   return cut;
 };
 
@@ -113,13 +113,13 @@ export const evidenceOf = (sources: EvidenceSources): Omit<Evidence, 'digest'> =
         rank,
         client,
         synthetic,
-        host: bounded(host),
-        kernel: bounded(kernel),
+        host: boundedText(host),
+        kernel: boundedText(kernel),
         mount: {
-          type: bounded(mount.type),
-          source: bounded(mount.source),
-          options: bounded(mount.options),
-          server: bounded(serverOf(mount)),
+          type: boundedText(mount.type),
+          source: boundedText(mount.source),
+          options: boundedText(mount.options),
+          server: boundedText(serverOf(mount)),
         },
       };
     }),

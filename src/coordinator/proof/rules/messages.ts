@@ -5,7 +5,7 @@ import type { PayloadMembership } from '../../../base/records/generated/payload-
 import type { PayloadPhase } from '../../../base/records/generated/payload-phase.ts';
 import type { PayloadTranscript } from '../../../base/records/generated/payload-transcript.ts';
 import type { Token } from '../../../base/records/ids.ts';
-import { bounded } from '../../../base/strings/error-text.ts';
+import { boundedText } from '../../../base/strings/error-text.ts';
 import { LOCK_TEXTS } from '../../../base/records/lock-texts.ts';
 
 /** Reports that this master's part of a phase succeeded. */
@@ -24,7 +24,7 @@ export const passedMessage = (
 /** Reports that this master's part of a phase failed, which ends the proof on every master. */
 export const failedMessage = (rank: number, error: string): PayloadPhase => {
   check(error !== '', 'a failure has a reason');
-  return { ...passedMessage(rank), ok: false, error: bounded(error) };
+  return { ...passedMessage(rank), ok: false, error: boundedText(error) };
 };
 
 export const membershipMessage = (
@@ -36,7 +36,7 @@ export const membershipMessage = (
   client: member.client,
   synthetic: member.synthetic,
   localProbeOk: localError === '',
-  localError: bounded(localError),
+  localError: boundedText(localError),
 });
 
 export const transcriptMessage = (
@@ -47,7 +47,7 @@ export const transcriptMessage = (
   schema: 'flockstep-payload-transcript-v1',
   rank,
   ok: 'transcript' in outcome,
-  error: 'error' in outcome ? bounded(outcome.error) : '',
+  error: 'error' in outcome ? boundedText(outcome.error) : '',
   generation: generation.toString(),
   transcript: 'transcript' in outcome ? outcome.transcript : '',
 });

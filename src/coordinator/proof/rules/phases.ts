@@ -28,7 +28,7 @@ import type { Generation } from './digest.ts';
 import { INCOMPLETE_RESPONSE } from '../../members/rules/exchange.ts';
 import type { Token } from '../../../base/records/ids.ts';
 import { LOCK_HOLDERS_MAX } from '../../../base/records/limits.ts';
-import { bounded } from '../../../base/strings/error-text.ts';
+import { boundedText } from '../../../base/strings/error-text.ts';
 import type { LockKind } from '../../../base/records/lock-kinds.ts';
 import { phaseFailure } from '../../../base/records/lock-texts.ts';
 import { NAME_WON_TWICE } from './messages.ts';
@@ -235,7 +235,7 @@ export interface Progress {
 type Refusal = { readonly ok: false; readonly error: string };
 export type Admission<T> = ({ readonly ok: true } & T) | Refusal;
 
-const refuse = (error: string): Refusal => ({ ok: false, error: bounded(error) });
+const refuse = (error: string): Refusal => ({ ok: false, error: boundedText(error) });
 const malformed = (rank: number): Refusal =>
   refuse(`malformed cluster exchange from master ${rank}`);
 

@@ -20,7 +20,7 @@ import {
   type Topology,
   type Way,
 } from './phases.ts';
-import { bounded } from '../../../base/strings/error-text.ts';
+import { boundedText } from '../../../base/strings/error-text.ts';
 import { type RootIdentity, type Capability, operationsFor } from '../../../base/ports/identity.ts';
 import type { LockKind } from '../../../base/records/lock-kinds.ts';
 import { LOCK_TEXTS } from '../../../base/records/lock-texts.ts';
@@ -59,7 +59,7 @@ export interface Preconditions {
 export const preconditionError = (given: Preconditions): string => {
   if (!isToken(given.epoch)) return 'invalid work epoch';
   if (!isGeneration(given.generation)) return 'invalid cluster lock generation';
-  if (given.localError !== '') return bounded(given.localError);
+  if (given.localError !== '') return boundedText(given.localError);
   if (!isClient(given.client)) return 'invalid client identity';
   const { capability } = given;
   if (capability === null || capability === undefined)
@@ -67,7 +67,7 @@ export const preconditionError = (given: Preconditions): string => {
   if (!isCapability(capability)) return 'filesystem capability input is invalid';
   const missing = operationsFor(given.lock).filter((name) => !capability.operations.includes(name));
   if (missing.length > 0)
-    return bounded(`local filesystem operations are not qualified: ${missing.join(', ')}`);
+    return boundedText(`local filesystem operations are not qualified: ${missing.join(', ')}`);
   return '';
 };
 
@@ -90,13 +90,13 @@ export const bindingError = (
     const current = observed.find(({ label }) => label === root.label);
     if (current?.device === root.device && current.inode === root.inode) {
       if ((current.mount ?? '') === (root.mount ?? '')) continue;
-      return bounded(
+      return boundedText(
         `${root.label} ${LOCK_TEXTS.remounted}: ${changedOptions(root.mount ?? '', current.mount ?? '')}`,
       );
     }
     const text = (identity: RootIdentity | undefined): string =>
       identity === undefined ? 'nothing' : `${identity.device}/${identity.inode}`;
-    return bounded(
+    return boundedText(
       `${root.label} filesystem identity changed: expected device/inode=${text(root)}, observed=${text(current)}`,
     );
   }
@@ -276,7 +276,7 @@ export const failedResult = (
   holders: failure.holders ?? [],
   ways: failure.ways ?? [],
   ...UNPROVED,
-  error: bounded(failure.error === '' ? 'qualification failed' : failure.error),
+  error: boundedText(failure.error === '' ? 'qualification failed' : failure.error),
 });
 
 /**
@@ -285,5 +285,5 @@ export const failedResult = (
 export const rejectedResult = (result: ProofResult, error: string): ProofResult => ({
   ...result,
   ...UNPROVED,
-  error: bounded(result.error || error || 'qualification rejected'),
+  error: boundedText(result.error || error || 'qualification rejected'),
 });

@@ -15,7 +15,7 @@ import {
   type PayloadVisibility,
 } from '../../../base/records/generated/payload-visibility.ts';
 import { VISIBILITY_DEADLINE_MS } from '../../../base/records/limits.ts';
-import { bounded } from '../../../base/strings/error-text.ts';
+import { boundedText } from '../../../base/strings/error-text.ts';
 import type { Admission } from './phases.ts';
 
 /**
@@ -60,7 +60,7 @@ export const visibilityMessage = (
   name: message.name ?? '',
   nonce: message.nonce ?? '',
   delayMs: message.delayMs ?? null,
-  error: bounded(message.error ?? ''),
+  error: boundedText(message.error ?? ''),
 });
 
 /** The state of the test, which is equal on all masters. */
@@ -107,7 +107,7 @@ export const admitVisibility = (
   const writerError = errors.get(step.writer) ?? '';
   const measured = readers.map((reader): VisibilityMeasurement => {
     const own = errors.get(reader) ?? '';
-    const error = writerError === '' ? own : bounded(`the writer: ${writerError}`);
+    const error = writerError === '' ? own : boundedText(`the writer: ${writerError}`);
     const delayMs = error === '' ? (messages[reader]?.delayMs ?? null) : null;
     return { kind: step.kind, writer: step.writer, reader, delayMs, error };
   });
@@ -124,7 +124,7 @@ export const visibilityOf = (progress: VisibilityProgress, error = ''): Visibili
     verdict: isFailed ? 'failed' : isLate ? 'late' : 'seen',
     deadlineMs: VISIBILITY_DEADLINE_MS,
     measurements: measurements.map((each) => ({ ...each })),
-    error: bounded(error),
+    error: boundedText(error),
   };
 };
 

@@ -139,7 +139,7 @@ const readLines = (
   const resume = (): void => {
     if (agent.hasRoom && !output.isBehind) stdin.resume();
   };
-  agent.room = resume;
+  agent.onRoom = resume;
   process.stdout.on('drain', resume);
   stdin.once('data', () => program.watch(died));
   stdin.on('data', (chunk: Buffer) => {
