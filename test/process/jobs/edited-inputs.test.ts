@@ -75,6 +75,16 @@ test('a deleted line outdates no result, but an edited one does', async (context
   assert.deepEqual(await outdatedIn(shell, 'a'), ['bob']);
 });
 
+test('a row that is edited into an invalid or a repeated row outdates its result', async (context) => {
+  const shell = new Shell(context);
+  shell.write('t.csv', 'name,n\nann,1\nbob,2\n');
+  await shell.expect(0, 'run --table t.csv --output a', 'echo {name} {n}');
+  for (const row of ['bob,2,5', 'ann,1']) {
+    shell.write('t.csv', `name,n\nann,1\n${row}\n`);
+    assert.deepEqual(await outdatedIn(shell, 'a'), ['bob 2'], row);
+  }
+});
+
 test('an exported function is compared like a script', async (context) => {
   const shell = new Shell(context);
   const withHelper = async (text: string, line: string): Promise<string> => {

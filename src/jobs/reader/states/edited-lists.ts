@@ -54,6 +54,8 @@ const keyOf = (cells: Parameters): string =>
 
 interface Rows {
   readonly keys: ReadonlySet<string>;
+  /** Whether a row is refused or repeated, so that `keys` does not represent it. */
+  readonly hasOtherRows: boolean;
   /** The key of the row from which an item with these values was made. */
   readonly keyOfItem: (cells: Parameters) => string;
 }
@@ -71,7 +73,9 @@ const readRows = async (job: JobReader, { files, values }: Lists): Promise<Rows 
   if (loaded === null) return null;
   const { columns, entries } = loaded;
   const keys = new Set<string>();
+  let count = 0;
   for (const entry of entries()) {
+    count += 1;
     if ('why' in entry) continue;
     const cells = entry.values.map((value, at) => ({ name: columns[at] as string, value }));
     keys.add(keyOf([...cells, ...(entry.beside ?? [])]));
@@ -82,7 +86,7 @@ const readRows = async (job: JobReader, { files, values }: Lists): Promise<Rows 
     (spec.kind === 'combinations' && spec.multiplies === 'files');
   const keyOfItem = (cells: Parameters): string =>
     keyOf(isCombined ? cells.filter(({ name }) => columns.includes(name)) : cells);
-  return { keys, keyOfItem };
+  return { keys, hasOtherRows: count > keys.size, keyOfItem };
 };
 
 /**
@@ -101,7 +105,7 @@ export const editedRows = async (job: JobReader, lists: EditedLists): Promise<Ed
     if (rows?.keys.has(key) === true) newRows.delete(key);
     else if (cells.length > 0) edits.push(...names.map((name) => ({ item, token, name })));
   });
-  if (rows === null || edits.length === 0) return edits;
+  if (rows === null || rows.hasOtherRows || edits.length === 0) return edits;
   // The values of an unfinished item are in its state.
   for (const { items, selection } of (await job.ledger()).states)
     for (const [, state] of items.notDone === 0 ? [] : items)
