@@ -179,9 +179,9 @@ export class Stage {
     if (old === undefined) return;
     const siblings = await this.#listings.add(parentOf(attempt));
     if (siblings.includes(baseName(attempt))) return;
-    // An empty listing may mean that the directory was removed after this master created it.
-    if (siblings.length === 0) this.#directories.forget();
     // The stage may hold the only copy of a result, so its new parent must be durable first.
+    // Another master may have recreated that directory since this one synced it.
+    this.#directories.forget();
     await this.#directories.make(parentOf(attempt));
     await this.#directories.sync();
     await this.#files.move(old, attempt);

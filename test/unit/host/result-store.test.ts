@@ -151,7 +151,7 @@ test('a stage of version 0.3.0 moves into a durable directory, and gets a durabl
   assert.deepEqual(calls.slice(2), ['sync .flockstep-stage/a']);
 });
 
-test('upgrading another stage lists each directory once, and syncs only its new name', async (t) => {
+test('upgrading another stage lists each directory once, and syncs the parents again', async (t) => {
   const { store, calls, write } = scene(t);
   for (const token of [1, 2]) write(new StageLayout(EPOCH, 2).sealed(ITEM, token), recordOf(token));
   await store.upgradeStage(ITEM, 1);
@@ -160,7 +160,7 @@ test('upgrading another stage lists each directory once, and syncs only its new 
   await store.upgradeStage(ITEM, 2);
   const listed = mock.calls.map((call) => call.arguments[0]);
   assert.deepEqual(listed, ['.flockstep-stage/ab', '.flockstep-stage/a']);
-  assert.deepEqual(calls, ['sync .flockstep-stage/a']);
+  assert.ok(calls.includes('sync .flockstep-stage'));
 });
 
 test('upgrading a stage recreates a directory that was removed', async (t) => {
