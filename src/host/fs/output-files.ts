@@ -239,12 +239,17 @@ export class RealOutputFiles implements OutputFiles {
       visited += names.size;
       if (visited > entriesMax) return null;
       if (folder.status !== undefined) onDirectory?.(placeOf(folder), attributesOf(folder.status));
-      const children = [...names].map((name) => childOf(folder, Buffer.from(name, 'latin1')));
-      const examined = await examineEach(children, STATUSES_AT_ONCE, (each) => statusOf(each.path));
-      for (const [child, status] of examined) {
-        if (status?.isDirectory() === true) folders.push({ ...child, status });
+      // A directory may have a million files, so their statuses are not kept.
+      const examined = await examineEach([...names], STATUSES_AT_ONCE, async (name) => {
+        const child = childOf(folder, Buffer.from(name, 'latin1'));
+        const status = await statusOf(child.path);
+        if (status?.isDirectory() === true) return { ...child, status };
         // A name that cannot be examined counts as a file, because opening it reports the cause.
-        else entries.push({ ...placeOf(child), kind: status === null ? 'file' : kindOf(status) });
+        return { ...placeOf(child), kind: status === null ? 'file' : kindOf(status) };
+      });
+      for (const [, found] of examined) {
+        if ('kind' in found) entries.push(found);
+        else folders.push(found);
       }
     }
     return entries.sort(byName);
