@@ -21,7 +21,13 @@ import type { Procedure } from './rules/procedure.ts';
 import { admit, refusalWithdrawn } from './rules/replier/admission.ts';
 import { expire } from './rules/replier/leases.ts';
 import { enforce, setTarget } from './rules/replier/resize.ts';
-import type { Answer, GoneSession, ReplierRules, Run } from './rules/replier/state.ts';
+import type {
+  Answer,
+  GoneSession,
+  ReplierCounters,
+  ReplierRules,
+  Run,
+} from './rules/replier/state.ts';
 import type { Change, PendingEffect } from './rules/replier/table.ts';
 import { beginReplierLife, type ReplierLife } from './replier-life.ts';
 import { Inbox, type Picked } from './inbox.ts';
@@ -49,6 +55,7 @@ const isTransient = (error: unknown): boolean =>
 
 /** A replier's counters and sizes, for diagnostics and for tests of its limits. */
 export interface ReplierStatistics {
+  readonly counters: ReplierCounters | null;
   readonly clients: number;
   readonly sessions: number;
   /** Total size of the reply cache. */
@@ -185,8 +192,9 @@ export class Replier {
   }
 
   statistics(): ReplierStatistics {
-    const table = this.life?.state.table;
+    const { table, counters = null } = this.life?.state ?? {};
     return {
+      counters: counters && { ...counters },
       clients: table?.clients.size ?? 0,
       sessions: table?.sessions.size ?? 0,
       cachedBytes: table?.cachedBytes ?? 0,

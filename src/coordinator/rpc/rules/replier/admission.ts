@@ -66,7 +66,11 @@ interface Admitted {
 }
 
 const answerWith = (answer: Answer): Admission => ({ kind: 'answer', answer });
-const noise = (reason: string): Admission => ({ kind: 'noise', reason });
+
+const noise = (state: ReplierState, reason: string): Admission => {
+  state.counters.noise += 1;
+  return { kind: 'noise', reason };
+};
 
 /** Counts a refusal that belongs to no slot. Returns false if its sender is at STRAY_REFUSALS_MAX. */
 const allowRefusal = (state: ReplierState, mailName: MailName, { to, name }: Answer): boolean => {
@@ -193,6 +197,7 @@ const replay = (
 ): Admission => {
   if (isApplyingFor(state, admitted.addressee.name))
     return { kind: 'silent', reason: 'its effect is being applied' };
+  state.counters.replayed += 1;
   const steps = admitted.call.steps.slice(1);
   const body =
     decision.kind === 'replay'
@@ -298,21 +303,23 @@ const admitMail = (
   const call = callOf(arrival.mail);
   if (call === null) {
     const saved = salvage(arrival.mail.text);
-    if (saved === null) return noise('a record of another kind');
+    if (saved === null) return noise(state, 'a record of another kind');
     const addressee = { from: arrival.from, name: arrival.name, ...saved };
     // The file may just be incomplete, so the driver should wait before it refuses.
     return answerWith({ ...acceptedWith(state, addressee, ACCEPT.GARBAGE_ARGS), mayGrow: true });
   }
-  if (call.epoch !== state.rules.epoch) return noise('a call of another job');
-  if (call.to !== state.rules.endpoint) return noise('a call to another endpoint');
+  if (call.epoch !== state.rules.epoch) return noise(state, 'a call of another job');
+  if (call.to !== state.rules.endpoint) return noise(state, 'a call to another endpoint');
   return admitCall(state, arrival, mailName, call, nowMs);
 };
 
 /** Decides what to do with one piece of mail that was announced as a call to this replier. */
 export const admit = (state: ReplierState, arrival: Arrival, nowMs: number): Admission => {
   const mailName = parseMailName(arrival.name);
-  if (mailName === null) return noise('not a name of mail');
+  if (mailName === null) return noise(state, 'not a name of mail');
   const admission = admitMail(state, arrival, mailName, nowMs);
   if (admission.kind !== 'answer' || admission.answer.as === 'reply') return admission;
-  return allowRefusal(state, mailName, admission.answer) ? admission : noise('too many refusals');
+  if (allowRefusal(state, mailName, admission.answer)) return admission;
+  state.counters.unanswered += 1;
+  return { kind: 'noise', reason: 'too many refusals' };
 };

@@ -66,6 +66,14 @@ export interface ReplierRules extends ReplierLimits {
   readonly random: () => string;
 }
 
+/** Programs read these through `calls.statistics()`. */
+export interface ReplierCounters {
+  noise: number;
+  /** Refusals that were suppressed because their sender had too many. */
+  unanswered: number;
+  replayed: number;
+}
+
 /** The part of a session's state that is kept only in memory. */
 export interface LiveSession {
   usedAtMs: number;
@@ -82,7 +90,8 @@ export interface ReplierState {
   readonly live: Map<string, LiveSession>;
   /** For each sender, the names of published refusals that belong to no slot of its sessions. */
   readonly strayRefusals: Map<string, Set<string>>;
-  /** While true, requests for new sessions get DELAY. */
+  readonly counters: ReplierCounters;
+  /** While true, requests for new sessions get DELAY. Only the conformance tests set it. */
   isDelaying: boolean;
 }
 
@@ -179,6 +188,7 @@ export const newReplierState = (table: CallTable, rules: ReplierRules): ReplierS
   leases: new Map(),
   live: new Map(),
   strayRefusals: new Map(),
+  counters: { noise: 0, unanswered: 0, replayed: 0 },
   isDelaying: false,
 });
 
