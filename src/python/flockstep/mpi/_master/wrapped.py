@@ -36,7 +36,10 @@ class Wrapped(NamedTuple):
 
 
 def has_real_mpi4py(leader: int) -> bool:
-    """A real launcher within the rank gives its own ranks other process groups."""
+    """Detects the real mpi4py in a rank whose command dropped the path to ours.
+
+    A real launcher within the rank gives its own ranks other process groups.
+    """
     pids = [leader]
     while pids:
         pid = pids.pop()

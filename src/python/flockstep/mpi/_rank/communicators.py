@@ -129,7 +129,7 @@ class Comm(Messages, PersistentMessages, ObjectCollectives, BufferCollectives, A
         os._exit(status)
 
     def Dup(self, info: object = None) -> Comm:
-        """As in mpi4py, only a duplicate keeps the class that a program has derived."""
+        # As in mpi4py, only a duplicate keeps the class that a program has derived.
         duplicate = self._for(self._context.duplicate())
         if info:
             Comm.Set_info(duplicate, info)

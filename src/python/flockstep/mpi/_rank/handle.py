@@ -18,7 +18,7 @@ class Handle(Refusing):
     @classmethod
     def _for(cls: type[_H], shared: object) -> _H:
         """Bypasses the constructor, which a program's subclass may have replaced."""
-        handle = object.__new__(cls)
+        handle = super().__new__(cls)
         handle._shared = shared
         return handle
 

@@ -143,16 +143,29 @@ def _fold(combine: Callable[[Sequence[Bytes]], Bytes], values: Sequence[Bytes]) 
 
 
 def _by_program(function: Callable[..., Any], datatype: Datatype, values: Sequence[Bytes]) -> Bytes:
-    """The function gets the elements as they lie in the program's memory, a whole extent each."""
     from .memory import buffer
 
+    def combine(left: Bytes, total: Bytes) -> None:
+        function(buffer(left), buffer(total), datatype)
+
+    if not definition_of(datatype).is_dense:
+        return _by_program_with_gaps(combine, datatype, values)
+    total = bytearray(values[0])
+    for value in values[1:]:
+        left, total = total, bytearray(value)
+        combine(left, total)
+    return total
+
+
+def _by_program_with_gaps(
+    combine: Callable[[Bytes, Bytes], None], datatype: Datatype, values: Sequence[Bytes]
+) -> Bytes:
+    """The function gets the elements as they lie in the program's memory, a whole extent each."""
     count = len(values[0]) // datatype.size
     layout = layout_of(datatype).repeated(count)
     origin, length = max(0, -layout.true_lb), max(0, count * datatype.extent, layout.true_ub)
 
     def unpacked(value: Bytes) -> memoryview:
-        if definition_of(datatype).is_dense:
-            return memoryview(bytearray(value))
         memory = memoryview(bytearray(origin + length))
         layout.unpack(memory, value, origin)
         return memory
@@ -160,7 +173,7 @@ def _by_program(function: Callable[..., Any], datatype: Datatype, values: Sequen
     total = unpacked(values[0])
     for value in values[1:]:
         left, total = total, unpacked(value)
-        function(buffer(left[origin:]), buffer(total[origin:]), datatype)
+        combine(left[origin:], total[origin:])
     return layout.pack(total, origin)
 
 
