@@ -16,7 +16,6 @@ import { enteredJob, knownTo, newItemOf } from '../../../runner/scheduler/input-
 import { masterOptionsOf } from '../defaults.ts';
 import { corpusOptions } from '../master.ts';
 import type { HostOptions } from '../../options/host-options.ts';
-import { scanInputs } from '../../../host/inputs/preview.ts';
 
 /** The job that the inputs are for. */
 export interface TargetJob {
@@ -69,6 +68,9 @@ const checkColumns = (
     );
 };
 
+/** Added items queue behind those that the job has, whatever their place in this list. */
+const withoutPosition = ({ position: _, ...input }: FoundInput): FoundInput => input;
+
 export const findInputs = async (
   target: TargetJob,
   host: HostOptions,
@@ -78,13 +80,16 @@ export const findInputs = async (
   const log: Log = { ...silentLog, info: (_, text) => say(text), warn: (_, text) => say(text) };
   const corpus = await openCorpus(target, { ...host, log });
   const tables = selector === null ? [] : (await readSources(ports, epoch)).tables;
-  const known = selector === null ? undefined : knownTo(selector, selector.count);
+  const known = selector === null ? {} : { known: knownTo(selector, selector.count) };
   const items: NewItem[] = [];
+  let refused = 0;
   if (selector !== null) corpus.enterJob(enteredJob(selector));
-  // Added items queue behind those that the job has, whatever their place in this list.
-  const take = ({ position: _, ...input }: FoundInput): void => void items.push(newItemOf(input));
-  const refused = await scanInputs(corpus, take, known);
-  for (const { name, text } of refused) say(`input refused: ${name}: ${text}`);
+  for await (const entry of corpus.scan({ rank: 0, size: 1, ...known })) {
+    if (entry.kind === 'input') items.push(newItemOf(withoutPosition(entry.input)));
+    if (entry.kind !== 'refused') continue;
+    refused += 1;
+    say(`input refused: ${entry.name}: ${entry.text}`);
+  }
   checkColumns(items, tables.flat(), command);
-  return { items, refused: refused.length };
+  return { items, refused };
 };
