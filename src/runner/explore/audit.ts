@@ -31,7 +31,7 @@ type Open = (path: string) => CoverageEntry | string | null;
 const faultOf = (entry: CoverageEntry, map: CoverageMap, epoch: string): string => {
   const { number, before, program, features } = entry;
   if (entry.epoch !== epoch) return `is of epoch ${entry.epoch}`;
-  if (number !== map.number + 1) return 'says another number than its name';
+  if (number !== map.number + 1) return 'has a number that does not match its name';
   if (startsSegment(number) && (before === undefined || !map.isCapturedBy(before)))
     return 'lacks the state that the entries before it add up to';
   const isRepeated = program === map.program && features.some((feature) => map.has(feature));

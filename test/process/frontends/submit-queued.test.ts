@@ -137,7 +137,7 @@ test('every reader takes a queued job for a job', async (context) => {
   assert.match(await call('flockstep report -o -'), /Queued: 0 done, 2 left/);
   assert.match(
     await call('flockstep logs 2', 1),
-    /no master has started yet, and nothing was run on "2"/,
+    /no master has started yet, and no command ran for "2"/,
   );
   assert.match(await call('flockstep why'), /^It is waiting for its nodes.*2 left of 2/s);
   await call('flockstep gc');

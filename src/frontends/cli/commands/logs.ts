@@ -343,7 +343,7 @@ const queryItem = async (job: Job, query: string): Promise<LogQuery> => {
   const found = file === null || job.states === null ? named : findItems(job.states, file);
   const quoted = JSON.stringify(printable(query));
   const nothing =
-    `nothing was run on ${quoted}: ` +
+    `no command ran for ${quoted}: ` +
     `specify an item's name, the last part of it, its id, #N or the path of its input`;
   const [item, ...more] = found;
   if (item === undefined) {
@@ -366,7 +366,7 @@ const queryItem = async (job: Job, query: string): Promise<LogQuery> => {
     entries:
       more.length > 0 ? extractLog(job.directory, job.epoch, query) : job.logs.entriesOf(item.item),
     ...(more.length === 0 && { item: item.item }),
-    nothing: `nothing was run on ${quoted}${hasFailed(item.state) ? ', which counts as failed' : ' yet'}`,
+    nothing: `no command ran for ${quoted}${hasFailed(item.state) ? ', which counts as failed' : ' yet'}`,
     remark: more.length > 0 ? `${found.length} items match ${quoted}; specify more of the id` : '',
   };
 };
@@ -407,7 +407,7 @@ const queryQueued = async (
   if (queued.job !== null && !found.some(({ item }) => item === '')) return null;
   const quoted = JSON.stringify(printable(query));
   const rest =
-    found.length === 0 ? `no item ${quoted} was submitted` : `nothing was run on ${quoted}`;
+    found.length === 0 ? `no item ${quoted} was submitted` : `no command ran for ${quoted}`;
   return { ...empty, nothing: `${NOT_BEGUN}, and ${rest}` };
 };
 
