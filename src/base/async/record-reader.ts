@@ -101,19 +101,26 @@ export const readRecord = async <T extends { digest: string }>(
   kind: RecordKind<T>,
   waiting: WaitOptions = {},
 ): Promise<T> => {
-  const record = await readUnlessRemoved(ports, path, kind, { ...waiting, isRemovable: false });
+  const record = await pollRecord(ports, path, kind, { ...waiting, isRemovable: false });
   if (record === null) throw damagedRecord(ports.directory, path, ABSENT);
   return record;
 };
 
-/** Like `readRecord`, but returns null once a removable record is no longer listed. */
-export const readUnlessRemoved = async <T extends { digest: string }>(
+/** Like `readRecord`, but returns null once the record is no longer listed. */
+export const readUnlessRemoved = <T extends { digest: string }>(
+  ports: ReadPorts,
+  path: string,
+  kind: RecordKind<T>,
+  waiting: WaitOptions = {},
+): Promise<T | null> => pollRecord(ports, path, kind, { ...waiting, isRemovable: true });
+
+const pollRecord = async <T extends { digest: string }>(
   { directory, clock }: ReadPorts,
   path: string,
   kind: RecordKind<T>,
-  about: WaitOptions & { readonly isRemovable?: boolean } = {},
+  about: WaitOptions & { readonly isRemovable: boolean },
 ): Promise<T | null> => {
-  const { isRemovable = true, meanwhile, absentMs = VISIBILITY_TIMEOUT_MS } = about;
+  const { isRemovable, meanwhile, absentMs = VISIBILITY_TIMEOUT_MS } = about;
   const sinceMs = clock.now();
   const slash = path.lastIndexOf('/');
   for (;;) {

@@ -249,7 +249,7 @@ export class Inbox {
     const { rosters, clock } = this.context;
     const mayFail = (filter: Filter): boolean => senders.failureIfAllIdle(filter) !== null;
     // A member that polls may be working on a task, unless it has answered the last message to it.
-    const hasAnswered = (id: string): boolean => !senders.owing.has(id);
+    const hasAnswered = (id: string): boolean => !senders.owes(id);
     if (rosters.current === rosters.first) return;
     this.isWatchingIdle = true;
     do {
@@ -277,7 +277,7 @@ export class Inbox {
     if (sequence <= state.sequence) return true;
     if (!this.tryPlace({ ...sent, sender, rank, oldSince: Infinity }, state)) return false;
     state.sequence = sequence;
-    this.senders.owing.delete(sender);
+    this.senders.noteArrived(sender);
     return true;
   }
 

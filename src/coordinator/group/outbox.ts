@@ -42,7 +42,7 @@ export class Outbox {
       // The member may have left before, or may be yet to join.
       throw view === undefined ? groupFailure('view', messageOf(error)) : error;
     }
-    this.senders.owing.add(id);
+    this.senders.noteSent(id);
     const queue = this.queues.get(id) ?? new SendQueue(this.context, id);
     this.queues.set(id, queue);
     const { signal } = wait;

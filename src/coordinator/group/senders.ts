@@ -33,12 +33,24 @@ export const recoveringFailure = (what: string, roster: Roster, id: string): Err
 export class Senders {
   private readonly context: GroupContext;
   /** The members to which this member has sent a message, and from which it has received none since. */
-  readonly owing = new Set<string>();
+  private readonly owing = new Set<string>();
   /** The probes for members that have left, since the program last looked for a message that can come. */
   private readonly probesForDeparted = new Set<string>();
 
   constructor(context: GroupContext) {
     this.context = context;
+  }
+
+  owes(id: string): boolean {
+    return this.owing.has(id);
+  }
+
+  noteSent(id: string): void {
+    this.owing.add(id);
+  }
+
+  noteArrived(id: string): void {
+    this.owing.delete(id);
   }
 
   /** Call this when the program has got a message, or has probed for one that may yet come. */

@@ -96,8 +96,7 @@ const configOf = (options: RequesterOptions): RequesterConfig => {
 export class Requester {
   readonly config: RequesterConfig;
   private readonly options: RequesterOptions;
-  /** Other code may read it, but must not replace it. */
-  state: RequesterState;
+  private currentState: RequesterState;
   private wakeAt = Infinity;
   private lastId = 0;
   private readonly waiting = new Map<number, (outcome: CallOutcome) => void>();
@@ -122,12 +121,16 @@ export class Requester {
   constructor(options: RequesterOptions) {
     this.options = options;
     this.config = configOf(options);
-    this.state = initialRequester(this.draw());
+    this.currentState = initialRequester(this.draw());
     this.ready = options.outbox === undefined ? null : this.open(options.outbox);
     // `call` rethrows this error. Without a call, it must not count as an unhandled rejection.
     this.ready?.catch((error: unknown) => {
       this.lastError = `outbox: ${messageOf(error)}`;
     });
+  }
+
+  get state(): RequesterState {
+    return this.currentState;
   }
 
   /** Rejects only if the outbox cannot be opened. */
@@ -191,7 +194,7 @@ export class Requester {
       await outbox.journal.setAside(contents.lines);
     }
     const { state, resumed } = resumeRequester(this.draw(), recovered);
-    this.state = state;
+    this.currentState = state;
     for (const call of resumed) this.resumed.set(call.id, call);
     await outbox.journal.replace(snapshotLines(this.config, state));
     // Withdraw finished calls before posting new ones, so that a slot never shows two sequence ids.
@@ -205,7 +208,7 @@ export class Requester {
     const step = stepRequester(this.config, this.state, event, this.options.clock.now());
     const resent = step.state.counters.repeats - this.state.counters.repeats;
     if (resent > 0) this.options.onResent?.(resent);
-    this.state = step.state;
+    this.currentState = step.state;
     this.wakeAt = step.wakeAt;
     for (const effect of step.effects) this.carryOut(effect);
     if (this.state.closed || this.wakeAt === Infinity) return;

@@ -277,7 +277,11 @@ export class StoredSubmission implements Reconcilable {
     return this.writeMark(this.path('unlisted'));
   }
 
-  async readEnd(path = this.path('end')): Promise<AllocationEnd | null> {
+  readEnd(): Promise<AllocationEnd | null> {
+    return this.readIfListed(this.path('end'));
+  }
+
+  private async readIfListed(path: string): Promise<AllocationEnd | null> {
     return isListed(this.directory, path) ? readRecord(this, path, ALLOCATION_END) : null;
   }
 
@@ -326,7 +330,7 @@ export class StoredSubmission implements Reconcilable {
   /** Null unless the batch system has refused the last submission of a batch job. */
   async lastRefusal(): Promise<AllocationEnd | null> {
     const { last } = await this.tickets.read();
-    return this.readEnd(`${this.path('tickets')}/${last}.refused.json`);
+    return this.readIfListed(`${this.path('tickets')}/${last}.refused.json`);
   }
 
   /** Whether the job's last masters were not its own, so that the job may have another command now. */

@@ -83,7 +83,7 @@ export class DeclaredOutputs {
     for (const places of declared.places) {
       const [path] = places;
       if (path !== undefined && !(await this.existsAtAny(places)))
-        return { name: declared.name ?? item, path, mayAppear: mayStillAppear(this.job, declared) };
+        return { name: declared.name, path, mayAppear: mayStillAppear(this.job, declared) };
     }
     return null;
   }

@@ -7,7 +7,7 @@ import type { OwnRegister } from '../../coordinator/members/register.ts';
 
 export const statisticsOf = (
   membership: Membership,
-  { refused: _, ...counts }: WorkCounters,
+  counters: WorkCounters,
   shutdownClean: boolean,
 ): PayloadStatistics => ({
   schema: 'flockstep-payload-statistics-v1',
@@ -15,7 +15,15 @@ export const statisticsOf = (
   host: boundedText(membership.observation.identity?.host ?? ''),
   client: membership.observation.identity?.client ?? '',
   workers: membership.options.workers,
-  ...counts,
+  attempts: counters.attempts,
+  published: counters.published,
+  failed: counters.failed,
+  adopted: counters.adopted,
+  imported: counters.imported,
+  refusedInputs: counters.refusedInputs,
+  staleRefused: counters.staleRefused,
+  duplicatesRefused: counters.duplicatesRefused,
+  busyMs: counters.busyMs,
   shutdownClean,
 });
 

@@ -62,8 +62,7 @@ export const wait = async (parsed: Parsed): Promise<number> => {
   if (status.epoch !== null && (!quiet || exitCode !== 0)) {
     const hint = status.items.failed > 0 ? await failureHint(dir, parsed) : '';
     await printNotice(`${printable(countsText(status) + hint)} (exit ${exitCode})`);
-    for (const line of status.campaign ? campaignLines(status.campaign) : [])
-      await printMessage(`  ${line}\n`);
+    for (const line of campaignLines(status.campaign)) await printMessage(`  ${line}\n`);
     for (const line of status.campaign ? findingsHint(status.campaign, typedDirs(parsed)) : [])
       await printMessage(`${line}\n`);
   }

@@ -47,10 +47,8 @@ const digestAt = async (
     onStatus,
   });
   if (found.kind === 'content') return found.sha256;
-  return nullUnlessOutage(
-    'read',
-    path,
-  )(Object.assign(new Error(found.text), { code: found.errno }));
+  const error = Object.assign(new Error(found.text), { code: found.errno });
+  return nullUnlessOutage('read', path)(error);
 };
 
 /**

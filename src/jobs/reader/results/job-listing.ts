@@ -240,6 +240,7 @@ export const listingOfJob = async (job: JobReader, options: ListOptions): Promis
   // A stored listing would not notice these, because they change without a transaction.
   const isStorable = corrected.size + republished.size === 0;
   const usesStored = isStorable && options.ignoresStored !== true;
+  // The stored listing is a cache, so failing to read or write it is not an error.
   const stored = usesStored ? await readStoredListing(job, needed).catch(onFailure(null)) : null;
   if (stored !== null) {
     const { onTransaction: applied } = options;

@@ -527,7 +527,10 @@ const prepareAccept = (
   const isOpen = state?.phase === 'pending' && isSelected(state, draft.selection);
   if (!(isDone || isOpen) || nextToken(state) !== token)
     return { kind: 'refused', refusal: 'stale' };
-  if (isDone) draft.append({ kind: 'again', item, ...inputOf(input), token: state.grants });
+  if (isDone) {
+    const refusal = draft.append({ kind: 'again', item, ...inputOf(input), token: state.grants });
+    check(refusal === null, 'a done item can be run again');
+  }
   appendClaim(draft, item, token, revision);
   return prepareMove(draft, ending);
 };

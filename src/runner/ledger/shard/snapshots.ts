@@ -102,7 +102,10 @@ export class Snapshots {
     const path = layout.snapshot(epoch, this.#shard, captured.header.number);
     const bytes = await this.inSlices(encodeSnapshot(captured, incarnation));
     if (bytes.length > SNAPSHOT_BYTES_MAX)
-      throw new FlockstepError('E_BUDGET', `${path} would have ${bytes.length} bytes`);
+      throw new FlockstepError(
+        'E_BUDGET',
+        `${ports.directory.hostPath(path)} would have ${bytes.length} bytes`,
+      );
     for (const capability of captured.header.requires ?? [])
       await ports.directory.makeDirectory(capabilityMark(capability));
     await ports.directory.createOnce(path, bytes, { maxBytes: SNAPSHOT_BYTES_MAX });
