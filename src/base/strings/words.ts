@@ -68,3 +68,6 @@ const NAMES_SHOWN = 3;
 export const fewNames = (names: readonly string[]): string =>
   printable(names.slice(0, NAMES_SHOWN).join(', ')) +
   (names.length > NAMES_SHOWN ? ` and ${names.length - NAMES_SHOWN} more` : '');
+
+export const sentence = (text: string): string =>
+  `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;

@@ -1,6 +1,6 @@
 /** Says what the members of a group do, for `status`, `top` and `why`. */
 import { fit, widthOf } from '../../base/strings/columns.ts';
-import { plural } from '../../base/strings/words.ts';
+import { plural, sentence } from '../../base/strings/words.ts';
 import type { Status } from '../../base/records/generated/status.ts';
 import { isRound } from '../../base/records/member-state.ts';
 import type { Group, Member, Wait } from '../../jobs/reader/rules/group.ts';
@@ -36,8 +36,6 @@ const withHosts = ({ members }: Group, ranks: readonly number[]): string => {
   const names = listOf([...new Set(hosts)]);
   return `${ranksText(ranks)}${names === '' ? '' : ` (${names})`}`;
 };
-
-const sentence = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
 
 const messagesText = ({ count, tag }: { count: number; tag?: number }): string =>
   `${count === 1 ? 'a message' : `${count} messages`}${tag === undefined ? '' : ` with tag ${tag}`}`;

@@ -43,7 +43,8 @@ const NOT_IN_EXPLORATION = '--touch cannot be used in an exploration';
 export const lineOfTouch = (parsed: Parsed): Parsed => {
   const { values, flags } = parsed;
   const other = (['rerun', 'watch', 'feedback'] as const).find((name) => values[name]);
-  if (other !== undefined) refuseUsage(`--touch cannot be used with --${other}`);
+  if (other !== undefined)
+    refuseUsage(`--touch cannot be used with --${other}: repeat the command without --${other}`);
   if (isExploring(parsed)) refuseUsage(NOT_IN_EXPLORATION);
   const ignored = Object.fromEntries(IGNORED.map((name) => [name, undefined]));
   return { ...parsed, values: { ...values, ...ignored }, flags: { ...flags, touch: undefined } };

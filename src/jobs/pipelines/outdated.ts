@@ -35,10 +35,16 @@ type InputLimit = (job: JobReader) => Promise<number | undefined> | number | und
 interface Notice {
   readonly text: string;
   readonly isDoubt?: true;
+  /** The step whose output was edited by hand. */
+  readonly editedStep?: string | undefined;
 }
 
-export const withRemedy = ({ text, isDoubt }: Notice): string =>
-  printable(isDoubt ? text : `${text}; run the steps again in order, with --rerun changed`);
+export const remedyOfSteps = ({ editedStep }: Notice): string =>
+  'run the steps again in order, with --rerun changed' +
+  (editedStep === undefined ? '' : `; to keep the edit, first run ${editedStep} with --touch`);
+
+export const withRemedy = (notice: Notice): string =>
+  printable(notice.isDoubt ? notice.text : `${notice.text}; ${remedyOfSteps(notice)}`);
 
 const outdatedIn = async (earlier: NamedJob, limit: InputLimit): Promise<Notice[]> => {
   const job = await endedJobIn(earlier.directory);
@@ -50,7 +56,6 @@ const outdatedIn = async (earlier: NamedJob, limit: InputLimit): Promise<Notice[
     const reason = edited.length === 0 ? 'the command has changed' : editText(edited);
     return `${reason} since ${plural(finished, 'item')} ran`;
   });
-  reasons.push(...states.lossNotices().map(({ text }) => text));
   reasons.push(...states.otherLists.map((name) => `${name} has changed`));
   const outdated = [...(await changedShared(earlier.directory)), ...reasons];
   const { doubted, gone } = states.doubts();
@@ -63,6 +68,10 @@ const outdatedIn = async (earlier: NamedJob, limit: InputLimit): Promise<Notice[
   ];
   return [
     ...outdated.map((reason) => ({ text: isOutdatedText(earlier.name, reason) })),
+    ...states.lossNotices().map(({ kind, text }) => ({
+      text: isOutdatedText(earlier.name, text),
+      editedStep: kind === 'edited' ? earlier.name : undefined,
+    })),
     ...doubts.map((text) => ({ text, isDoubt: true as const })),
   ];
 };
@@ -113,6 +122,10 @@ export const outdatedBefore = async (
 const textsOf = async (problems: Promise<readonly Problem[]>): Promise<string[]> => [
   ...new Set((await orUnreadable(problems)).map(({ text }) => text)),
 ];
+
+/** Whether this step, or one before it, has yet to read new results of an earlier step. */
+export const hasUnreadResults = async (directory: RealDirectory): Promise<boolean> =>
+  mayBeStep(directory) && (await orUnreadable(outdatedSteps(directory))).length > 0;
 
 /** If the earlier steps cannot be read, `reason` applies to every result. */
 const affectedItems = async (directory: RealDirectory, reason: string): Promise<WhyAffected> => {

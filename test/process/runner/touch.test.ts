@@ -53,6 +53,10 @@ test('a corrected output stays in place, and the next step reruns that item', as
   shell.write('text/a', 'the a\n');
   for (const line of [ONE, 'results one'])
     assert.match((await shell.expect(0, line)).stderr, /edited.*--rerun changed.*--touch/);
+  for (const line of ['results two', 'why two']) {
+    const { stdout, stderr } = await shell.expect(0, line);
+    assert.match((stdout + stderr).replaceAll(/\s+/g, ' '), /first run one with --touch/, line);
+  }
   const preview = await shell.expect(0, ONE.replace('run', 'run --touch --dry-run'));
   assert.match(preview.stderr, /would accept: a: text\/a has changed/);
   assert.deepEqual(await touch(shell, ONE), [1, 0, 1]);
@@ -65,6 +69,23 @@ test('a corrected output stays in place, and the next step reruns that item', as
   await shell.expect(0, again(ONE, 'all --clean'));
   assert.deepEqual(readdirSync(join(shell.path, 'text')).toSorted(), ['a', 'a.yours', 'b']);
   assert.deepEqual(shell.lines('text/a.yours'), ['the a']);
+});
+
+test('--touch is not suggested for a step whose earlier result was replaced', async (context) => {
+  const shell = new Shell(context);
+  const runFirst = (factor: number) => {
+    shell.write('t.csv', `name,k\nann,${factor}\n`);
+    const line = 'run --output one --table t.csv --name {name} --makes text/{name}';
+    return shell.expect(0, line, 'echo {k} >text/{name}');
+  };
+  await runFirst(1);
+  await shell.expect(0, TWO, 'cat text/{name}');
+  await runFirst(22);
+  for (const reader of ['results', 'why']) {
+    const { stdout, stderr } = await shell.start(`${reader} two`).ended;
+    assert.match(stdout + stderr, /text\/ann has changed/, reader);
+    assert.doesNotMatch(stdout + stderr, /--touch/, reader);
+  }
 });
 
 test('an accepted script reruns nothing in either step, until it is edited again', async (context) => {

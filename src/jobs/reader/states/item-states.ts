@@ -206,8 +206,9 @@ export const stateMarker = async (
       const { state: _state, stateReason: _reason, ...upToDate } = row;
       return upToDate;
     }
-    return found === null || found.state === 'up-to-date'
-      ? row
-      : { ...row, state: found.state, stateReason: found.reason, judged: found };
+    if (found === null || found.state === 'up-to-date') return row;
+    const isBehind = found.state === 'outdated' && earlier?.(row) !== undefined;
+    const verdict = isBehind ? { ...found, mayTouch: false } : found;
+    return { ...row, state: found.state, stateReason: found.reason, judged: verdict };
   };
 };

@@ -4,11 +4,15 @@ import { editedListText, readItemStates } from '../../../jobs/reader/states/item
 import type { Why } from '../../../base/records/generated/why.ts';
 import { hasCalls } from '../../../jobs/reader/states/python-files.ts';
 import { changeRemedy, changeText } from '../../../display/text/progress.ts';
-import { outdatedBefore } from '../../../jobs/pipelines/outdated.ts';
+import {
+  hasUnreadResults,
+  outdatedBefore,
+  remedyOfSteps,
+} from '../../../jobs/pipelines/outdated.ts';
 import { capabilityMark } from '../../../base/records/capabilities.ts';
 import { ADOPTED } from '../../../base/records/items/item.ts';
 import { compareNames } from '../../../base/strings/name-order.ts';
-import { fewNames, plural, printable } from '../../../base/strings/words.ts';
+import { fewNames, plural, printable, sentence } from '../../../base/strings/words.ts';
 import { searchEnded } from '../../../runner/ledger/ended-items.ts';
 import { hasResult, isSelected } from '../../../runner/ledger/rules/selection.ts';
 import type { LossKind } from '../../../runner/changes/lost-items.ts';
@@ -45,20 +49,27 @@ const readNotices = async (
   );
   const isOfCommands = output === null || !hasCalls(output);
   const remedyOf = (mayTouch: boolean): string => `${changeRemedy(mayTouch && isOfCommands)}.`;
-  const inOrder = 'Run the steps again in order, with --rerun changed.';
+  const changes = states.changes();
+  // New results of an earlier step become new items, which --touch does not accept.
+  const isBehind =
+    changes.length > 0 && (earlier.length > 0 || (await hasUnreadResults(job.directory)));
   return [
     ...states
       .lossNotices()
       .map(({ kind, text }) => noticeOf(kind, text, remedyOf(kind === 'edited'))),
-    ...states
-      .changes()
-      .map((change) =>
-        noticeOf('outdated', changeText(change), remedyOf(!change.misfits && !change.hasNewInputs)),
+    ...changes.map((change) =>
+      noticeOf(
+        'outdated',
+        changeText(change),
+        remedyOf(!change.misfits && !change.hasNewInputs && !isBehind),
       ),
+    ),
     ...states.otherLists.map((name) =>
       noticeOf('outdated', editedListText(name), 'Repeat the run.'),
     ),
-    ...earlier.map(({ text }) => noticeOf('outdated', printable(text), inOrder)),
+    ...earlier.map((notice) =>
+      noticeOf('outdated', printable(notice.text), sentence(printable(remedyOfSteps(notice)))),
+    ),
     ...(states.isComplete ? [] : [UNREAD_INPUTS]),
   ];
 };
