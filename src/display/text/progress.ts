@@ -141,7 +141,7 @@ export const eventLine = (event: MasterEvent): string | null => {
       return event.verified
         ? `lock verified across ${plural(event.clients, 'client')}${withKind(event.lock)} ` +
             `in ${duration(event.elapsedMs / 1000)}`
-        : `the masters are on one host: the lock needs no proof (${duration(event.elapsedMs / 1000)})`;
+        : `no lock proof needed on a single host (${duration(event.elapsedMs / 1000)})`;
     case 'renewed':
       return event.verified
         ? null

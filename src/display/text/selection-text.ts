@@ -8,7 +8,7 @@ export const outsideLines = (
   { setAside = 0, earlier = 0 }: Pick<LedgerCounts, 'setAside' | 'earlier'>,
   isIncomplete = false,
 ): string[] => {
-  const unlisted = isIncomplete ? 'that the last run has not listed so far' : null;
+  const unlisted = isIncomplete ? 'not yet listed by the last run' : null;
   const [items, results] = [plural(setAside, 'open or failed item'), plural(earlier, 'result')];
   return compact([
     setAside !== 0 && `set aside: ${items} ${unlisted ?? 'that the inputs no longer include'}`,

@@ -27,8 +27,8 @@ const STATES: Readonly<Record<Status['state'], string>> = {
   running: 'running',
   queued: 'waiting for allocations',
   done: 'done, nothing is left',
-  failed: 'ended by a failure; the command that started it resumes it',
-  resumable: 'no master is working on it; the command that started it resumes it',
+  failed: 'ended by a failure; repeat the original command to resume',
+  resumable: 'no master is working on it; repeat the original command to resume',
 };
 
 /** A sign of life younger than this is shown without its age. */
@@ -107,7 +107,7 @@ export const lockText = (
   if (proof.error !== '') return `the proof failed: ${printable(proof.error)}`;
   return proof.verified
     ? `proved between ${plural(proof.clients, 'host')}${withKind(proof.lock)}`
-    : 'the masters are on one host: it needs no proof';
+    : 'no proof needed on a single host';
 };
 
 const livenessText = ({ lifecycle, alive, silentSeconds, stopped }: Master): string => {

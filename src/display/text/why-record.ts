@@ -71,7 +71,7 @@ const figuresOf = ({ items: counts, readMs, causes }: Why): string[] => {
   }
   if (readMs !== null) {
     const time = readMs.toFixed(readMs < 10 ? 2 : 0);
-    figures.push(`the file system answers a small read in ${time} ms (measured)`);
+    figures.push(`file system read latency is ${time} ms (measured)`);
   }
   return figures;
 };

@@ -130,7 +130,7 @@ test(
     assert.equal((await first.ended).status, 75);
     assert.match(
       (await job.call(1, 'status out')).stdout,
-      /resumes it\n.* 0 left of[^]*fuzz +0 of 1 fuzzer running, [1-9]\d+ executions/,
+      /to resume\n.* 0 left of[^]*fuzz +0 of 1 fuzzer running, [1-9]\d+ executions/,
     );
     assert.deepEqual([job.fuzzers(), job.list('tmp')], [[], []]);
 

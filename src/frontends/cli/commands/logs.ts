@@ -350,7 +350,7 @@ const queryItem = async (job: Job, query: string): Promise<LogQuery> => {
     const isSpecific = file !== null || !/^[0-9a-f]*$/.test(query) || isIdPrefix(query);
     if (!isSpecific)
       refuseUsage(
-        `${quoted} is too short: specify at least ${ID_CHARACTERS_MIN} characters of the item's id`,
+        `no item is named ${quoted}, and an id needs at least ${ID_CHARACTERS_MIN} characters`,
       );
     return { entries: extractLog(job.directory, job.epoch, file ?? query), nothing, remark: '' };
   }

@@ -91,7 +91,7 @@ const noteOutside = async (chosen: Chosen): Promise<void> => {
   if (count > 0)
     await printNotice(
       `${count} of these ${count === 1 ? 'is' : 'are'} not among the inputs of the last run ` +
-        `(column current); --current leaves them out`,
+        `(column current); --current omits such rows`,
     );
 };
 

@@ -13,7 +13,7 @@ import { stopLaterSteps } from '../../../jobs/batch/later-steps.ts';
 
 const SILENT =
   'a master has been silent for the --member-ttl; if it only hangs, its commands may run until it wakes up and stops';
-const RESUMES = 'the command that started it resumes it';
+const RESUMES = 'repeat the original command to resume';
 
 const linesOf = ({ isLive, isSilent, hasEnded, trouble }: Confirmation, now: boolean): string[] => {
   if (trouble !== '') return [];
