@@ -18,7 +18,7 @@ test('a run names the paths that it does not compare, and notices an edit of the
   await shell.expect(0, line, ...command);
   const { stderr } = await shell.expect(0, line, ...command);
   assert.match(stderr, /done already/);
-  assert.match(stderr, /not compared: .*into over/);
+  assert.match(stderr, /not compared: .*inside over/);
   assert.doesNotMatch(stderr, /filled/);
   assert.match(stderr, /not compared: idx\/genome\.\*/);
   shell.write('filled/a', 'edited');
