@@ -100,7 +100,7 @@ test('a job takes no request once gc has retired it', async (t) => {
   add.child.stdin?.end();
   const { status, stderr } = await add.ended;
   assert.equal(status, 75, stderr);
-  assert.match(stderr, /retire/);
+  assert.match(stderr, /gc is retiring the job/);
 });
 
 test('a run that was refused before it opened its job does not count as done', async (t) => {
