@@ -38,6 +38,7 @@ export const describeOpened = <T>(
   context: InspectContext,
 ): Description | string => (opened.ok ? describe(opened.value, context) : opened.reason);
 
+/** Programs select facts by `name` in the output of `inspect --json`, so names must not change. */
 export const fact = (name: string, text: string): Fact => ({ name, text: printable(text) });
 
 /** The fact that a list of `count` entries was cut after `shown`. */

@@ -29,7 +29,7 @@ export const describeLife = (life: CallLife, context: InspectContext): Descripti
   const named = /^([1-9][0-9]{0,9})\.json$/.exec(context.name)?.[1];
   return {
     headline: `number ${life.life} of the writer of this journal`,
-    facts: [fact('started by', life.incarnation)],
+    facts: [fact('begun by', life.incarnation)],
     findings: named === undefined || Number(named) === life.life ? [] : [`is named life ${named}`],
   };
 };

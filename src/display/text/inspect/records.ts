@@ -95,7 +95,7 @@ const frameFacts = (frame: Frame, context: InspectContext): OptionalFact[] => {
     fact('job', frame.epoch === '' ? 'not known yet' : `${frame.epoch}, view ${frame.view}`),
     fact('heartbeat', String(frame.heartbeat)),
     fact('carrier', `uses ${frame.carrier.uses}, sees ${frame.carrier.sees}`),
-    word && fact('contribution', `phase ${word.phase} of exchange ${short(word.token)}`),
+    word && fact('its word', `phase ${word.phase} of exchange ${short(word.token)}`),
     decision &&
       fact(
         'decision',
@@ -189,7 +189,7 @@ export const describeProof = (bytes: Uint8Array, context: InspectContext): Descr
     headline: `the process that proves the lock for ${rankText(rank)} in view ${view}, sequence ${sequence}`,
     facts: [
       fact('exchange', token === '' ? 'none yet' : short(token)),
-      word !== undefined && fact('contribution', `up to phase ${word.phase}`),
+      word !== undefined && fact('its word', `up to phase ${word.phase}`),
       verdict &&
         fact(
           'verdict',
@@ -252,7 +252,7 @@ export const RECORD_ROWS: readonly Row[] = [
     facts: [
       fact('job', job.epoch),
       fact('options', `digest ${short(job.configuration)}`),
-      fact('started by', job.incarnation),
+      fact('begun by', job.incarnation),
       fact('an item is', job.items === 'named' ? 'a name and its content' : 'a content'),
     ],
   })),
@@ -278,7 +278,7 @@ export const RECORD_ROWS: readonly Row[] = [
       fact('job', revision.epoch),
       fact('command', revision.command),
       ...(revision.declared?.makes ?? []).map((path) => fact('makes', path)),
-      fact('started by', revision.incarnation),
+      fact('begun by', revision.incarnation),
     ],
   })),
   sealed('sources of a job', SOURCES, SOURCES_BYTES_MAX, ({ number, roots, tables }) => ({
