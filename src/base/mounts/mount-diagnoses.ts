@@ -4,12 +4,17 @@
  * This is only diagnosis: the proof alone decides whether a lock is trusted. An option may be in
  * force although it is not listed, because FUSE daemons do not report theirs to the kernel.
  */
-import { isSlowText } from '../records/timeout-texts.ts';
 import { DIAGNOSES, severityOf, type Diagnosis, type DiagnosisCode } from './diagnoses.ts';
 import { boundedText, TEXT_CHARACTERS_MAX } from '../strings/error-text.ts';
-import { KERNEL_KINDS, type LockOption } from '../records/lock-kinds.ts';
-import { LOCK_TEXTS, lockHangs, isGrantedTwice } from '../records/lock-texts.ts';
+import { type LockOption } from '../records/lock-kinds.ts';
 import { unescaped } from './escapes.ts';
+import { LOCK_TEXTS } from '../records/lock-texts.ts';
+import {
+  decodeFailure,
+  isSlow,
+  type FailureKind,
+  type ProofFailure,
+} from '../records/proof-failure.ts';
 
 export type MountDescription = HostFacts['mount'];
 
@@ -192,12 +197,11 @@ const likelyOfMount = (mount: MountDescription): Diagnosis | null => {
   return found.find(({ code }) => /^(gpfs|beegfs|plan9|afs)-locks$/.test(code)) ?? null;
 };
 
-/** The diagnosis that an errno or a hang in the error text points to. */
-const likelyOfText = (text: string): DiagnosisCode | null => {
-  if (/\bENOLCK\b/.test(text)) return 'lock-no-service';
-  if (/\b(ENOSYS|EOPNOTSUPP)\b/.test(text)) return 'lock-unsupported';
-  const hangs = [...KERNEL_KINDS.map(lockHangs), LOCK_TEXTS.notReturned];
-  return hangs.some((part) => text.includes(part)) ? 'lock-hangs' : null;
+/** The diagnoses that follow from the kind of a failure alone. */
+export const DIAGNOSIS_OF_FAILURE: Readonly<Partial<Record<FailureKind, DiagnosisCode>>> = {
+  'no-lock-service': 'lock-no-service',
+  'lock-unsupported': 'lock-unsupported',
+  'lock-call-hung': 'lock-hangs',
 };
 
 /** Leaves room for the failure itself within a bounded text. */
@@ -211,12 +215,11 @@ export interface Suspicion {
 }
 
 /**
- * `facts` are the hosts that the masters reported, and `text` is the failure. Masters with the same facts
- * have the same suspicion.
+ * `facts` are the hosts that the masters reported. Masters with the same facts have the same suspicion.
  */
 export const suspicionOf = (
   facts: ReadonlyMap<number, HostFacts>,
-  text: string,
+  { kind }: ProofFailure,
 ): Suspicion | null => {
   const hosts = new Set([...facts.values()].map(({ host }) => host));
   const byRank = [...facts].toSorted(([a], [b]) => a - b);
@@ -228,10 +231,10 @@ export const suspicionOf = (
   // An explicit mount option is stronger evidence than the file system's type.
   const byOption = suspects.find(({ code }) => !OF_KIND.has(code));
   if (byOption !== undefined) return byOption;
-  const code = likelyOfText(text);
-  if (code !== null) return { code };
+  const code = DIAGNOSIS_OF_FAILURE[kind];
+  if (code !== undefined) return { code };
   // Blame the file system's type only if a lock was actually granted twice.
-  return isGrantedTwice(text) ? (suspects[0] ?? null) : null;
+  return kind === 'granted-twice' ? (suspects[0] ?? null) : null;
 };
 
 const masterOn = (host: string, rank: number): string =>
@@ -254,20 +257,6 @@ export const suspicionText = (suspicion: Suspicion | null, place = masterOn): st
 export const whyAlone = (mount: MountDescription): string => {
   const found = mountDiagnoses(mount).find(({ code }) => code === 'overlay');
   return found === undefined ? '' : causeWithRemedy(found.code, ` (${shortDetail(found.detail)})`);
-};
-
-/**
- * Whether a mount can explain the failure: that of a lock, of data read under a lock, or after a
- * remount.
- */
-const concernsLocks = (text: string): boolean => {
-  const { wrongState, probe, taking, staleData, remounted } = LOCK_TEXTS;
-  return (
-    isGrantedTwice(text) ||
-    // The word boundaries exclude the directory name `.flockstep`.
-    /\b(flock|fcntl)\b/.test(text) ||
-    [wrongState, probe, taking, staleData, remounted].some((part) => text.includes(part))
-  );
 };
 
 /**
@@ -295,9 +284,10 @@ const OF_KIND: ReadonlySet<DiagnosisCode> = new Set<DiagnosisCode>([
  * cause is omitted if both do not fit into a bounded text.
  */
 export const withLikelyCause = (text: string, facts: ReadonlyMap<number, HostFacts>): string => {
-  if (!concernsLocks(text) || text.includes(LOCK_TEXTS.likelyCause) || isSlowText(text))
-    return text;
-  const cause = suspicionText(suspicionOf(facts, text));
+  const failure = decodeFailure(text);
+  const isUnrelated = isSlow(failure) || failure.kind === 'lock-process-lost';
+  if (!failure.concernsLocks || failure.hasLikelyCause || isUnrelated) return text;
+  const cause = suspicionText(suspicionOf(facts, failure));
   const whole = `${boundedText(text)}; ${cause}`;
   return cause === '' || whole.length > TEXT_CHARACTERS_MAX ? text : whole;
 };

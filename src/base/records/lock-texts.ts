@@ -1,5 +1,5 @@
 /**
- * The parts of a failed proof's text by which masters tell its causes apart.
+ * The parts of a failed proof's text by which proof-failure.ts tells its causes apart.
  *
  * They are part of the format and must not change: a peer reports its failure only as a text, that peer
  * may run another release, and `why` reads the text from stored evidence.
@@ -22,6 +22,8 @@ export const LOCK_TEXTS = {
   staleData: 'data was not current',
   remounted: 'was mounted anew',
   notReturned: 'did not return',
+  serviceHangs: 'the lock service of the mount hangs',
+  processEnded: 'the lock process ended',
   /** Stands for the errno if the process that held the descriptors has ended. */
   processGone: 'ELOCKGONE',
   /** Begins the explanation that a master appends to a failure. */
@@ -33,37 +35,6 @@ export const lockCallFailed = (call: string, errno: string): string =>
 
 export const lockHangs = (kind: LockKind): string => `${kind} hangs`;
 
-export const isGrantedTwice = (failure: string): boolean =>
-  failure.includes(LOCK_TEXTS.grantedToPeer) || failure.includes(LOCK_TEXTS.grantedLocally);
-
-const MISSING = new RegExp(
-  `\\b${lockCallFailed('(flock|fcntl)', '(ENOSYS|EOPNOTSUPP|ENOLCK)')}\\b`,
-);
-
-/**
- * Whether a failure says that a kind of lock is local or missing. A lock that hangs or fails in
- * another way is a fault of the mount, which another kind would only hide.
- */
-export const isLocalOrMissing = (failure: string): boolean =>
-  isGrantedTwice(failure) || MISSING.test(failure);
-
 /** The failure of one master in one phase of the proof. */
 export const phaseFailure = (rank: number, phase: string, said: string): string =>
   `master ${rank} ${phase} failed: ${said}`;
-
-/** The inverse of `phaseFailure`. Null for a failure that names no master and phase. */
-export const parsePhaseFailure = (
-  failure: string,
-): { rank: number; phase: string; said: string } | null => {
-  const [, rank, phase = '', said = ''] = /^master (\d+) (.+?) failed: (.*)$/s.exec(failure) ?? [];
-  return rank === undefined ? null : { rank: Number(rank), phase, said };
-};
-
-/** The threads of a lock process. */
-const TASKS_OF_LOCK_PROCESS = 8;
-
-/** Whether a lock process could not start for the limit of processes, which host/process/task-limits.ts names. */
-export const blamesTaskLimit = (text: string): boolean => {
-  const free = /only (\d+) of \d+ processes and threads are left here/.exec(text)?.[1];
-  return free !== undefined && (Number(free) < TASKS_OF_LOCK_PROCESS || text.includes('EAGAIN'));
-};

@@ -32,10 +32,10 @@ import { RetryPolicy, retryingPorts, withRetry } from '../../base/async/retry-po
 import { PeerRegister, peersOf, type Peers } from '../members/peers.ts';
 import { OwnRegister } from '../members/register.ts';
 import { rendezvous, type Joined } from '../members/rendezvous.ts';
-import { LOCK_TEXTS } from '../../base/records/lock-texts.ts';
 import { runHeartbeat } from './heartbeat.ts';
 import { failedOutcome } from './outcome.ts';
 import { latestView } from '../members/stored-view.ts';
+import { decodeFailure } from '../../base/records/proof-failure.ts';
 
 export interface Entry<O = MembershipOptions, P = ControlPorts> {
   readonly options: O;
@@ -183,7 +183,7 @@ const probeLocally = async (entry: Entry): Promise<LocalLock> => {
   // the mount.
   if (isAskedToStop(control)) throw stoppedEarly();
   // A joiner whose lock probe has failed still takes the probation, so that the members learn of it.
-  if (!local.observation.localError.includes(LOCK_TEXTS.probe))
+  if (!decodeFailure(local.observation.localError).isFromLockProbe)
     checkFitToJoin(options, local.observation);
   return local;
 };

@@ -8,13 +8,13 @@ import {
   knownCode,
   type ErrorCode,
 } from '../../base/errors/errors.ts';
-import { isTimeoutText } from '../../base/records/timeout-texts.ts';
 import type { Exchange } from '../../base/ports/exchange.ts';
 import {
   isPayloadBarrier,
   type PayloadBarrier,
 } from '../../base/records/generated/payload-barrier.ts';
 import type { FirstError } from './membership.ts';
+import { decodeFailure } from '../../base/records/proof-failure.ts';
 
 /** The values that root distributes at a barrier. */
 export type RootValues = Pick<PayloadBarrier, 'shards' | 'round' | 'selection'>;
@@ -58,7 +58,7 @@ export const exchangeError = (
   otherwise: ErrorCode,
 ): FlockstepError => {
   if (result.code !== undefined) return new FlockstepError(knownCode(result.code), result.error);
-  const isSlow = otherwise === 'E_CONTROL' && isTimeoutText(result.error);
+  const isSlow = otherwise === 'E_CONTROL' && decodeFailure(result.error).kind === 'timeout';
   return new FlockstepError(isSlow ? 'E_SLOW' : otherwise, result.error);
 };
 

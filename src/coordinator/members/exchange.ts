@@ -9,11 +9,7 @@ import { boundedText } from '../../base/errors/errors.ts';
 import type { Log } from '../../base/ports/log.ts';
 import { contentDigest } from '../../base/records/content.ts';
 import { contributionOf, decisionOf, type PhaseKey } from './rules/exchange.ts';
-import {
-  isTimeoutText,
-  timeoutTextOfRoot,
-  TIMEOUT_TEXT_OF_PEER,
-} from '../../base/records/timeout-texts.ts';
+import { timeoutTextOfRoot, TIMEOUT_TEXT_OF_PEER } from '../../base/records/timeout-texts.ts';
 import type { Exchange, ExchangeResult } from '../../base/ports/exchange.ts';
 import { layout } from '../../base/records/layout.ts';
 import { HEARTBEAT_MS, RECORD_BYTES_MAX } from '../../base/records/limits.ts';
@@ -24,6 +20,7 @@ import type { Peers } from './peers.ts';
 import type { OwnRegister } from './register.ts';
 import { prefetchRegisters } from './parallel-reads.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';
+import { decodeFailure } from '../../base/records/proof-failure.ts';
 
 export interface ExchangeContext extends Pick<ControlPorts, 'directory' | 'clock' | 'wakeup'> {
   readonly rank: number;
@@ -105,11 +102,12 @@ const failedPeer = (context: ExchangeContext, only?: number): Failed | null => {
  * Root's decision carries only a text, so the error code is read from the failed peer's register.
  */
 const failedDecision = (context: ExchangeContext, error: string): Failed => {
-  if (isTimeoutText(error)) context.peers.pollWatched();
+  const isTimeout = decodeFailure(error).kind === 'timeout';
+  if (isTimeout) context.peers.pollWatched();
   else context.peers.pollAll();
   const code = context.peers.failure(context.countsFailure)?.code;
   if (code !== undefined) return { ok: false, error, code };
-  return isTimeoutText(error) ? { ok: false, error, silent: true } : { ok: false, error };
+  return isTimeout ? { ok: false, error, silent: true } : { ok: false, error };
 };
 
 /**

@@ -10,12 +10,10 @@ import {
   knownCode,
   type ErrorCode,
 } from '../../base/errors/errors.ts';
-import { isFullDisk } from '../../base/errors/file-failure.ts';
-import { blamesTaskLimit } from '../../base/records/lock-texts.ts';
-import { isSlowText } from '../../base/records/timeout-texts.ts';
 import { HEARTBEAT_MS } from '../../base/records/limits.ts';
 import type { ProofResult } from './rules/result.ts';
 import type { ViewMembership } from '../members/membership.ts';
+import { decodeFailure, isSlow } from '../../base/records/proof-failure.ts';
 
 /**
  * All masters share one deadline, so a peer that knows the real cause reports it within this time
@@ -36,7 +34,8 @@ export const failedProof = async (
   /** Whether a peer's failure with this code ends all masters. By default every failure does. */
   counts?: (code: string) => boolean,
 ): Promise<FlockstepError> => {
-  const isTimeout = isSlowText(result.error);
+  const failure = decodeFailure(result.error);
+  const isTimeout = isSlow(failure);
   if (isTimeout) await ports.clock.sleep(PEER_REPORT_MS);
   const polled = peers.pollWatched();
   const now = ports.clock.now();
@@ -47,9 +46,9 @@ export const failedProof = async (
   if (isTimeout && observation.localCode === undefined && !hasPeerFailed && !polled.some(isSilent))
     return slow(result, options.clusterTimeoutMs);
   const isFirst = view.cause.kind === 'founded';
-  const atStart = blamesTaskLimit(result.error) ? 'E_LIMIT' : 'E_NOT_QUALIFIED';
+  const atStart = failure.kind === 'task-limit' ? 'E_LIMIT' : 'E_NOT_QUALIFIED';
   const failed: ErrorCode = isFirst ? atStart : 'E_CONTROL';
-  const otherwise = isFullDisk(result.error) ? 'E_NO_SPACE' : failed;
+  const otherwise = failure.kind === 'full-disk' ? 'E_NO_SPACE' : failed;
   const code = observation.localCode ?? (hasPeerFailed ? peerFailure.code : otherwise);
   const where = isFirst ? '' : 'proving the lock again failed: ';
   const text =

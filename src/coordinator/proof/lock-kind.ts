@@ -3,13 +3,12 @@
  * proof by trying flock and then fcntl [P-103, P-104].
  *
  * Guarantee: each kind that is tried gets the complete proof. All masters decide by the same failure
- * text (base/records/lock-texts.ts), so they try the same kinds. Masters that do not can never agree on
+ * text (base/records/proof-failure.ts), so they try the same kinds. Masters that do not can never agree on
  * a transcript.
  */
 import { boundedWith } from '../../base/strings/error-text.ts';
 import { kindsToTry, type LockKind, type LockOption } from '../../base/records/lock-kinds.ts';
 import type { View } from '../../base/records/record-kinds.ts';
-import { isSlowText } from '../../base/records/timeout-texts.ts';
 import { retryOutcome, withRetry } from '../../base/async/retry-policy.ts';
 import { momentaryErrnoIn } from '../../base/errors/file-failure.ts';
 import { mustPropagate } from '../../base/async/containment.ts';
@@ -17,11 +16,12 @@ import type { SharedDirectory } from '../../base/ports/directory.ts';
 import type { Exchange } from '../../base/ports/exchange.ts';
 import type { LocalObservation } from '../../base/ports/identity.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';
-import { LOCK_TEXTS, isLocalOrMissing } from '../../base/records/lock-texts.ts';
+import { LOCK_TEXTS } from '../../base/records/lock-texts.ts';
 import { LockChoice } from '../members/lock-choice.ts';
 import { newestEvidence } from './evidence.ts';
 import { observeHost } from './observation.ts';
 import { failedResult, type ProofResult } from './rules/result.ts';
+import { decodeFailure, isLocalOrMissing, isUnanswered } from '../../base/records/proof-failure.ts';
 
 /** Leaves room for the advice after it, and for the rank that the peers put before it. */
 const LOCAL_ERROR_CHARACTERS_MAX = 400;
@@ -72,7 +72,8 @@ export const probeAtStart = async (
     return { lock, observation: await probe(ports, lock.kind) };
   };
   const first = await asking(option);
-  if (option !== 'auto' || !isLocalOrMissing(first.observation.localError)) return first;
+  if (option !== 'auto' || !isLocalOrMissing(decodeFailure(first.observation.localError)))
+    return first;
   if (await joinsByNames()) return asking('names');
   const second = await asking('fcntl');
   if (second.observation.localError === '') return second;
@@ -123,10 +124,11 @@ export const proveSomeKind = async (
     return failedResult({ generation: 0n, capability: null, phases: [], elapsedMs: 0 }, { error });
   }
   const first = await run(kind);
+  const failure = decodeFailure(first.error);
   // A host whose own probes failed has tried fcntl already.
-  const hasTriedBoth = first.error.includes(LOCK_TEXTS.bothFailed);
-  if (fallback === undefined || hasTriedBoth || !isLocalOrMissing(first.error)) return first;
+  if (fallback === undefined || failure.hasTriedBothLocks || !isLocalOrMissing(failure))
+    return first;
   const second = await run(fallback);
-  if (second.clean || isSlowText(second.error)) return second;
+  if (second.clean || isUnanswered(decodeFailure(second.error))) return second;
   return { ...first, error: boundedWith(first.error, LOCK_TEXTS.bothFailed) };
 };

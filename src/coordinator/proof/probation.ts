@@ -26,6 +26,7 @@ import {
 } from './rules/probation.ts';
 import { proveSomeKind } from './lock-kind.ts';
 import type { ViewMembership } from '../members/membership.ts';
+import { decodeFailure } from '../../base/records/proof-failure.ts';
 
 /** Root may examine many candidates at once, and each poll blocks its event loop. */
 const POLL_MS = 20;
@@ -119,7 +120,8 @@ const examine = async (side: ProbationSide): Promise<ProbationVerdict> => {
     );
     const facts = { hosts, clients: terms.clients, wish, failedClients: 1 };
     const verdict = probationVerdict(result, isSilent, facts);
-    if (verdict.kind !== 'refused' || !mayBeRootsFault(facts, result.error)) return verdict;
+    if (verdict.kind !== 'refused' || !mayBeRootsFault(facts, decodeFailure(result.error)))
+      return verdict;
     // Silence in this exchange cannot undo the refusal.
     const failedClients = await exchangeFailures(exchange, side);
     return probationVerdict(result, false, { ...facts, failedClients });

@@ -14,7 +14,6 @@ import {
   type Generation,
   type RenewalTiming,
 } from './rules/digest.ts';
-import { isTimeoutText } from '../../base/records/timeout-texts.ts';
 import type { Exchange } from '../../base/ports/exchange.ts';
 import { layout } from '../../base/records/layout.ts';
 import {
@@ -41,6 +40,7 @@ import { measureVisibility } from './visibility.ts';
 import type { RenewalMetrics } from '../../base/records/generated/renewal-metrics.ts';
 import type { Visibility } from './rules/visibility.ts';
 import { proveSomeKind, type Attempt } from './lock-kind.ts';
+import { decodeFailure } from '../../base/records/proof-failure.ts';
 
 /** The totals of a master's renewals, reported once. */
 export interface RenewalTotals {
@@ -192,7 +192,7 @@ export class Prover {
     // A kind that one member insists on is decided too, so that no probation passes with another.
     const isDecided = outcome.verified || reported.some((wish) => wish !== 'auto');
     if (outcome.clean) this.context.membership.lock.adopt(lock, isDecided);
-    if (isTimeoutText(outcome.error)) this.hasTimedOut = true;
+    if (decodeFailure(outcome.error).kind === 'timeout') this.hasTimedOut = true;
     const result = this.withCause(outcome);
     this.first = result;
     this.latest = result;

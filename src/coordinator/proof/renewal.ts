@@ -9,7 +9,6 @@
  */
 import { boundedText, FlockstepError } from '../../base/errors/errors.ts';
 import type { Generation, RenewalTiming } from './rules/digest.ts';
-import { isTimeoutText } from '../../base/records/timeout-texts.ts';
 import type { Exchange } from '../../base/ports/exchange.ts';
 import type { RenewalMetrics } from '../../base/records/generated/renewal-metrics.ts';
 import { rejectedResult, type ProofResult } from './rules/result.ts';
@@ -33,11 +32,11 @@ import { boundedBy, describe, mustPropagate } from '../../base/async/containment
 import { observedExchange } from '../members/exchange.ts';
 import type { ProvedFiles } from './descriptors.ts';
 import { observeHost } from './observation.ts';
-import { isFullDisk } from '../../base/errors/file-failure.ts';
 import { prove } from './prove.ts';
 import type { ViewMembership } from '../members/membership.ts';
 import type { NonceFiles } from './nonce-files.ts';
 import { isObservedChange, ROOT_CHANGE_CODES, rootChange, UNOBSERVED } from './root-change.ts';
+import { decodeFailure } from '../../base/records/proof-failure.ts';
 
 export interface RenewalContext {
   readonly membership: ViewMembership;
@@ -216,10 +215,12 @@ export class Renewal {
     this.state = failed(this.state, result.elapsedMs);
     this.failure = refusal;
     const text = `proving the lock again failed (renewal ${generation}): ${refusal}`;
-    const error = isFullDisk(refusal)
-      ? new FlockstepError('E_NO_SPACE', boundedText(text))
-      : controlError(text);
-    const fault = isSilent || isTimeoutText(refusal) ? await this.faultBehind(error) : error;
+    const failure = decodeFailure(refusal);
+    const error =
+      failure.kind === 'full-disk'
+        ? new FlockstepError('E_NO_SPACE', boundedText(text))
+        : controlError(text);
+    const fault = isSilent || failure.kind === 'timeout' ? await this.faultBehind(error) : error;
     // Report the failure before storing it, so that an operation refused meanwhile does not become
     // the first cause.
     this.end(error, fault);

@@ -11,10 +11,10 @@ import {
 import { ERRORS, knownCode } from '../../base/errors/errors.ts';
 import { leftText } from '../../runner/master/rules/time-left.ts';
 import { duration, plural, shellWords } from '../../base/strings/words.ts';
-import { isLocalOrMissing } from '../../base/records/lock-texts.ts';
 import { groupText, interruptionText } from './group.ts';
 import { abridged } from './format.ts';
 import { compact } from '../../base/records/collections.ts';
+import { decodeFailure, isLocalOrMissing } from '../../base/records/proof-failure.ts';
 
 interface CauseText {
   readonly text: string;
@@ -97,7 +97,7 @@ const proofRemedy = ({ hosts, lock, evidence }: FailedProof, said: string, dir: 
   const size = String(Math.max(2, hosts.length));
   const where =
     hosts.length > 1 ? `each of the hosts (${someOf(hosts)})` : 'two hosts or through two mounts';
-  const isLocal = isLocalOrMissing(said);
+  const isLocal = isLocalOrMissing(decodeFailure(said));
   return [
     'Have the lock of the file system repaired, or the proof may fail again. ',
     ...(isLocal ? [] : [`This checks the mount of one host:${commandLine('doctor', dir)}`]),

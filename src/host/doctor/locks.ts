@@ -18,7 +18,6 @@ import {
 import { fileStatusOf } from '../fs/file-stamp.ts';
 import { deviceNumbers } from '../fs/mount/identity.ts';
 import type { DiagnosisCode } from '../../base/mounts/diagnoses.ts';
-import { lockHangs } from '../../base/records/lock-texts.ts';
 import { releaseFlock, tryFlock } from '../fs/locks/flock.ts';
 import { LockProcess } from '../fs/locks/lock-process.ts';
 import { answerText, askUntilFree, type WitnessAnswer } from '../fs/locks/lock-witness.ts';
@@ -27,13 +26,11 @@ import { found, ProbeFailure, milliseconds, type Measured } from './examination.
 import type { LocalContext, Probe } from './local.ts';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
 import { withFileSync } from '../fs/descriptors.ts';
+import { decodeFailure } from '../../base/records/proof-failure.ts';
+import { DIAGNOSIS_OF_FAILURE } from '../../base/mounts/mount-diagnoses.ts';
 
-/** Classifies a failed lock call by its message. */
-export const lockFailureCode = (text: string): DiagnosisCode => {
-  if (/\bENOLCK\b/.test(text)) return 'lock-no-service';
-  if (/\b(ENOSYS|EOPNOTSUPP|ENOTSUP)\b/.test(text)) return 'lock-unsupported';
-  return text.includes(lockHangs('flock')) ? 'lock-hangs' : 'lock-failed';
-};
+export const lockFailureCode = (text: string): DiagnosisCode =>
+  DIAGNOSIS_OF_FAILURE[decodeFailure(text).kind] ?? 'lock-failed';
 
 /**
  * A lock process for files below `root`. Its timeout is doubled, so that the witness reports a hang

@@ -21,6 +21,7 @@ import {
   withLikelyCause,
 } from '../../../src/base/mounts/mount-diagnoses.ts';
 import { golden } from '../../support/golden.ts';
+import { decodeFailure } from '../../../src/base/records/proof-failure.ts';
 
 const NFS = 'rsize=1048576,wsize=1048576,namlen=255';
 const NFS_TIMES = 'proto=tcp,timeo=600,retrans=2,sec=sys';
@@ -241,7 +242,7 @@ describe('the likely cause of a refused lock', () => {
 
   it('is not made up where the mounts say nothing', () => {
     assert.equal(withLikelyCause(ACQUIRED, factsOf(FINE, FINE)), ACQUIRED);
-    assert.equal(suspicionOf(new Map(), ACQUIRED), null);
+    assert.equal(suspicionOf(new Map(), decodeFailure(ACQUIRED)), null);
   });
 
   it('is not that a disk is local, when all masters are on that host', (t) => {

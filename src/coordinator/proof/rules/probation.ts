@@ -4,7 +4,6 @@
  * Guarantee: a candidate is refused only for a failure that one side has observed and reported.
  * Silence, a full disk, a lost lock process and a file error of root leave the probation undecided.
  */
-import { isFullDisk } from '../../../base/errors/file-failure.ts';
 import { optionThatKeepsLocal } from '../../../base/mounts/lock-advice.ts';
 import {
   suspicionOf,
@@ -13,10 +12,9 @@ import {
   type HostFacts,
 } from '../../../base/mounts/mount-diagnoses.ts';
 import { type LockKind, type LockOption } from '../../../base/records/lock-kinds.ts';
-import { isSlowText } from '../../../base/records/timeout-texts.ts';
-import { LOCK_TEXTS, isGrantedTwice, parsePhaseFailure } from '../../../base/records/lock-texts.ts';
 import { ATTESTATION } from './phases.ts';
 import type { ProofResult } from './result.ts';
+import { decodeFailure, isSlow, type ProofFailure } from '../../../base/records/proof-failure.ts';
 
 /**
  * The ranks within a probation. The lowest failing rank supplies the error of a proof, so the
@@ -51,20 +49,20 @@ const hostOf = ({ hosts }: ProbationFacts, rank: number): string =>
 const suspicionBy = (
   { hosts }: ProbationFacts,
   ranks: readonly number[],
-  error: string,
+  failure: ProofFailure,
 ): Suspicion | null =>
-  suspicionOf(new Map([...hosts].filter(([rank]) => ranks.includes(rank))), error);
+  suspicionOf(new Map([...hosts].filter(([rank]) => ranks.includes(rank))), failure);
 
 /** A rank within the probation is not one of a view, so it is shown only for a host without a name. */
 const onHost = (host: string, rank: number): string =>
   host === '' ? `master ${rank}` : `on ${host}`;
 
 /** With one client among the members, two mounts disagree and no third one decides between them. */
-const causeBetweenTwo = (facts: ProbationFacts, error: string): string => {
+const causeBetweenTwo = (facts: ProbationFacts, failure: ProofFailure): string => {
   const [ofCandidate, ofRoot] = [CANDIDATE, EXAMINER].map(
-    (rank) => suspicionBy(facts, [rank], error)?.code,
+    (rank) => suspicionBy(facts, [rank], failure)?.code,
   );
-  const suspicion = suspicionBy(facts, [CANDIDATE, EXAMINER], error);
+  const suspicion = suspicionBy(facts, [CANDIDATE, EXAMINER], failure);
   return suspicionText(suspicion, ofCandidate === ofRoot ? () => 'on either host' : onHost);
 };
 
@@ -74,36 +72,36 @@ const isLocalByOption = ({ hosts, wish }: ProbationFacts, rank: number): boolean
 };
 
 /** True if two mounts do not exclude each other, and nothing shows that the candidate's is at fault. */
-export const mayBeRootsFault = (facts: ProbationFacts, error: string): boolean =>
-  facts.clients === 1 && isGrantedTwice(error) && !isLocalByOption(facts, CANDIDATE);
+export const mayBeRootsFault = (facts: ProbationFacts, failure: ProofFailure): boolean =>
+  facts.clients === 1 && failure.kind === 'granted-twice' && !isLocalByOption(facts, CANDIDATE);
 
 /**
  * Which of the two mounts to suspect if all members are on one client. Root keeps working in any case: if
  * every mount keeps its locks local, any successor would fail in the same way.
  */
-const suspectOfTwo = (facts: ProbationFacts, error: string): string => {
+const suspectOfTwo = (facts: ProbationFacts, failure: ProofFailure): string => {
   const root = hostOf(facts, EXAMINER);
   const remedy = 'stop the job and start it without that host';
   if (isLocalByOption(facts, CANDIDATE))
     return isLocalByOption(facts, EXAMINER) ? 'both mounts are at fault' : 'its mount is at fault';
   if (isLocalByOption(facts, EXAMINER)) return `the mount of ${root} is at fault: ${remedy}`;
-  if (mayBeRootsFault(facts, error) && facts.failedClients > 1)
+  if (mayBeRootsFault(facts, failure) && facts.failedClients > 1)
     return `${facts.failedClients} clients have failed against ${root}: unless all are mounted alike, ${remedy}`;
   return 'either mount may be at fault, as the running masters use only one';
 };
 
-const refusalText = (facts: ProbationFacts, error: string, detail: string): string => {
+const refusalText = (facts: ProbationFacts, failure: ProofFailure, detail: string): string => {
   const refused = `host ${hostOf(facts, CANDIDATE)} may not join`;
   const parts =
     facts.clients > 1
       ? [
           `${refused}: its lock fails against the running masters, whose locks are proved (${detail})`,
-          suspicionText(suspicionBy(facts, [CANDIDATE], error), onHost),
+          suspicionText(suspicionBy(facts, [CANDIDATE], failure), onHost),
         ]
       : [
           `${refused}: it shares no working lock with host ${hostOf(facts, EXAMINER)} (${detail})`,
-          suspectOfTwo(facts, error),
-          causeBetweenTwo(facts, error),
+          suspectOfTwo(facts, failure),
+          causeBetweenTwo(facts, failure),
         ];
   return parts.filter((part) => part !== '').join('; ');
 };
@@ -115,12 +113,13 @@ export const probationVerdict = (
   facts: ProbationFacts,
 ): ProbationVerdict => {
   if (clean) return { kind: 'passed', lock };
-  const { rank, phase = '', said = error } = parsePhaseFailure(error) ?? {};
+  const failure = decodeFailure(error);
+  const { rank, phase = '' } = failure.origin ?? {};
   const isOfRoot = rank === EXAMINER;
   const isRootsOwn = isOfRoot && !SHARED_PHASES.has(phase);
-  const hasLostLocks = phase === ATTESTATION || said.includes(LOCK_TEXTS.processGone);
-  if (isSilent || isSlowText(error) || isFullDisk(error) || hasLostLocks || isRootsOwn)
+  const hasLostLocks = phase === ATTESTATION || failure.kind === 'lock-process-lost';
+  if (isSilent || isSlow(failure) || failure.kind === 'full-disk' || hasLostLocks || isRootsOwn)
     return { kind: 'undecided', why: error };
-  const detail = `${isOfRoot ? 'a member reported: ' : ''}${said.replace(/ \(master \d[^)]*\)/, '')}`;
-  return { kind: 'refused', text: refusalText(facts, error, detail) };
+  const detail = `${isOfRoot ? 'a member reported: ' : ''}${failure.detail.replace(/ \(master \d[^)]*\)/, '')}`;
+  return { kind: 'refused', text: refusalText(facts, failure, detail) };
 };

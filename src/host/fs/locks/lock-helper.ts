@@ -276,7 +276,7 @@ export class LockHelper {
       this.giveUp(`was not ready within ${boundMs} ms`);
       return;
     }
-    const text = `${call.what} ${LOCK_TEXTS.notReturned} within ${boundMs} ms: the lock service of the mount hangs`;
+    const text = `${call.what} ${LOCK_TEXTS.notReturned} within ${boundMs} ms: ${LOCK_TEXTS.serviceHangs}`;
     this.giveUp(`was ended because ${text}`, failure(HUNG, text));
   }
 }

@@ -41,7 +41,8 @@ import { closeQuietly, readRegularFile } from '../read.ts';
 import { operationsFor, type LocalOperation } from '../../../base/ports/identity.ts';
 import type { LockKind } from '../../../base/records/lock-kinds.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
-import { blamesTaskLimit, LOCK_TEXTS } from '../../../base/records/lock-texts.ts';
+import { LOCK_TEXTS } from '../../../base/records/lock-texts.ts';
+import { decodeFailure } from '../../../base/records/proof-failure.ts';
 
 export interface ProbeOptions {
   /** The host path of the epoch's state root. Created if missing. */
@@ -94,11 +95,15 @@ type Stage = LocalOperation | 'setup';
 
 const failure = (stage: Stage, error: unknown): FlockstepError => {
   ignoreFailure(error);
-  if (blamesTaskLimit(messageOf(error))) {
+  const { kind } = decodeFailure(messageOf(error));
+  if (kind === 'task-limit') {
     const reason = messageOf(error).replace(/^.*(?=the lock process )/, '');
     return new FlockstepError('E_LIMIT', reason, { cause: error });
   }
-  const remedy = (REMEDIES as Readonly<Record<string, string>>)[stage] ?? null;
+  const remedy =
+    kind === 'lock-process-lost'
+      ? null
+      : ((REMEDIES as Readonly<Record<string, string>>)[stage] ?? null);
   const cause = isFlockstepError(error) ? error.details.errno : errnoOf(error);
   const errno = typeof cause === 'string' ? cause : undefined;
   const full = errno !== undefined && NO_SPACE_ERRNOS.has(errno);

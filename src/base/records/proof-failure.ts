@@ -1,0 +1,109 @@
+/**
+ * Decodes the text of a failed proof or probe into typed facts. Masters exchange and store a failure
+ * only as text, possibly across releases. No other module inspects that text.
+ */
+import { isFullDisk } from '../errors/file-failure.ts';
+import { KERNEL_KINDS } from './lock-kinds.ts';
+import { LOCK_TEXTS, lockCallFailed, lockHangs } from './lock-texts.ts';
+import { BEGAN_LATE, NOT_RETURNED, TIMED_OUT } from './timeout-texts.ts';
+
+export type FailureKind =
+  /** A master did not answer in time, or earlier steps used up the time. */
+  | 'timeout'
+  /** A file call was still running at the deadline. */
+  | 'file-call-hung'
+  /** A call on a lock file was still running at the deadline. */
+  | 'lock-call-hung'
+  /** Two processes held the same lock. */
+  | 'granted-twice'
+  /** The mount does not implement this type of lock. */
+  | 'lock-unsupported'
+  | 'no-lock-service'
+  /** The limit on processes and threads kept the lock process from starting. */
+  | 'task-limit'
+  /** The lock process exited, which says nothing about the mount. */
+  | 'lock-process-lost'
+  | 'full-disk'
+  | 'other';
+
+export interface ProofFailure {
+  readonly kind: FailureKind;
+  /** The master and the phase that failed, if the text names them. */
+  readonly origin: { readonly rank: number; readonly phase: string } | null;
+  /** The text without its origin. */
+  readonly detail: string;
+  /** It comes from a local probe that makes a lock call. */
+  readonly isFromLockProbe: boolean;
+  /** Both flock and fcntl have failed. */
+  readonly hasTriedBothLocks: boolean;
+  /** It involves a lock, data read under a lock, or a remount, so mount options may explain it. */
+  readonly concernsLocks: boolean;
+  /** A master has already appended the likely cause. */
+  readonly hasLikelyCause: boolean;
+}
+
+const THREADS_OF_LOCK_PROCESS = 8;
+
+const ORIGIN = /^master (\d+) (.+?) failed: (.*)$/s;
+/** Written by host/process/task-limits.ts. */
+const FREE_TASKS = /only (\d+) of \d+ processes and threads are left here/;
+const UNSUPPORTED = new RegExp(`\\b${lockCallFailed('(flock|fcntl)', '(ENOSYS|EOPNOTSUPP)')}\\b`);
+const NO_SERVICE = new RegExp(`\\b${lockCallFailed('(flock|fcntl)', 'ENOLCK')}\\b`);
+/** The word boundaries exclude the directory name `.flockstep`. */
+const LOCK_CALL = /\b(flock|fcntl)\b/;
+
+const includesAny = (text: string, ...parts: string[]): boolean =>
+  parts.some((part) => text.includes(part));
+
+const isAtTaskLimit = (text: string): boolean => {
+  const free = FREE_TASKS.exec(text)?.[1];
+  return free !== undefined && (Number(free) < THREADS_OF_LOCK_PROCESS || text.includes('EAGAIN'));
+};
+
+/** Definite failures are tested first, so that a text with several causes never passes for a timeout. */
+const kindOf = (text: string): FailureKind => {
+  const { grantedToPeer, grantedLocally, lockFile, serviceHangs, processEnded } = LOCK_TEXTS;
+  if (includesAny(text, grantedToPeer, grantedLocally)) return 'granted-twice';
+  if (NO_SERVICE.test(text)) return 'no-lock-service';
+  if (UNSUPPORTED.test(text)) return 'lock-unsupported';
+  if (isFullDisk(text)) return 'full-disk';
+  if (isAtTaskLimit(text)) return 'task-limit';
+  if (text.startsWith(TIMED_OUT) || text.endsWith(BEGAN_LATE)) return 'timeout';
+  const hangs = [`${lockFile} ${NOT_RETURNED}`, serviceHangs, ...KERNEL_KINDS.map(lockHangs)];
+  if (includesAny(text, ...hangs)) return 'lock-call-hung';
+  if (text.endsWith(NOT_RETURNED)) return 'file-call-hung';
+  return includesAny(text, processEnded, LOCK_TEXTS.processGone) ? 'lock-process-lost' : 'other';
+};
+
+export const decodeFailure = (text: string): ProofFailure => {
+  const { wrongState, probe, taking, staleData, remounted } = LOCK_TEXTS;
+  const [, rank, phase = '', detail = text] = ORIGIN.exec(text) ?? [];
+  const kind = kindOf(text);
+  return {
+    kind,
+    origin: rank === undefined ? null : { rank: Number(rank), phase },
+    detail,
+    isFromLockProbe: text.includes(probe),
+    hasTriedBothLocks: text.includes(LOCK_TEXTS.bothFailed),
+    concernsLocks:
+      kind === 'granted-twice' ||
+      LOCK_CALL.test(text) ||
+      includesAny(text, wrongState, probe, taking, staleData, remounted),
+    hasLikelyCause: text.includes(LOCK_TEXTS.likelyCause),
+  };
+};
+
+/** Whether a longer deadline could help. A lock call is excluded, because it may hang forever. */
+export const isSlow = ({ kind }: ProofFailure): boolean =>
+  kind === 'timeout' || kind === 'file-call-hung';
+
+/** Whether a master or the server gave no answer, as opposed to a wrong one. */
+export const isUnanswered = (failure: ProofFailure): boolean =>
+  isSlow(failure) || failure.kind === 'lock-call-hung';
+
+/**
+ * Whether this type of lock is local or missing. A lock that hangs or fails in another way is a fault
+ * of the mount, which another type would only hide.
+ */
+export const isLocalOrMissing = ({ kind }: ProofFailure): boolean =>
+  kind === 'granted-twice' || kind === 'lock-unsupported' || kind === 'no-lock-service';
