@@ -17,6 +17,7 @@ import type { CorpusPort } from './corpus.ts';
 import type { Log } from './log.ts';
 import type { LockKind } from '../records/lock-kinds.ts';
 import type { StorePort } from './store.ts';
+import type { OutagePort } from './outages.ts';
 
 /** The ports that a master needs to enter a view and prove the lock. */
 export interface ControlPorts {
@@ -46,6 +47,8 @@ export interface ControlPorts {
   readonly readsQuickly?: () => boolean;
   /** Returns a message if the coordination directory is nearly full, and '' otherwise. */
   readonly lacksRoom?: () => string;
+  /** Without it, the master still rides out an outage, but reports no events about it. */
+  readonly outages?: OutagePort;
   /** Whether the member ran on this host and its process no longer exists. */
   readonly isMissing?: (member: { readonly host: string; readonly pid: number }) => boolean;
 }

@@ -234,6 +234,12 @@ export interface WorkerPool {
    * cancelled item runs to its end.
    */
   kill?(lease: Pick<Assignment, 'item' | 'token'>): void;
+  /**
+   * Lets the commands run for this much longer. When the time is up, the pool suspends them without the
+   * master's help, until the next call. It kills suspended commands without resuming them. There is no
+   * limit before the first call, which may precede `start`.
+   */
+  permitRunning?(forMs: number): void;
   /** With `queuesAssignments`: returns each assignment that has not started as `released`. */
   releaseQueued?(): void;
   /**

@@ -128,3 +128,10 @@ export const HOST_NAME_BYTES_MAX = 255;
 
 /** A directory that a command names is compared if it has at most this many names below it. */
 export const DIRECTORY_NAMES_MAX = 1000;
+
+/**
+ * A file call or a gap between heartbeats that lasts this long counts as an outage. It is twice the
+ * longest interval between heartbeats.
+ */
+export const OUTAGE_MS_MIN = 10_000;
+export const OUTAGE_TIMEOUT_MS = { least: 1_000, fallback: 30 * 60_000, most: 7 * 86_400_000 };

@@ -14,6 +14,7 @@ import {
   CALL_ROOM_BYTES,
   MASTERS_INLINE_MAX,
   registerCapacityBytes,
+  HEARTBEAT_MS,
 } from '../../base/records/limits.ts';
 import { whyAlone } from '../../base/mounts/mount-diagnoses.ts';
 import { newFrameState } from '../members/rules/register.ts';
@@ -36,6 +37,7 @@ import { runHeartbeat } from './heartbeat.ts';
 import { failedOutcome } from './outcome.ts';
 import { latestView } from '../members/stored-view.ts';
 import { decodeFailure } from '../../base/records/proof-failure.ts';
+import { within } from '../../base/async/waiting.ts';
 
 export interface Entry<O = MembershipOptions, P = ControlPorts> {
   readonly options: O;
@@ -175,10 +177,24 @@ const withMountHint = (
 export const isAskedToStop = ({ drain, now, leave }: LifecycleControl): boolean =>
   drain.aborted || now.aborted || leave?.aborted === true;
 
+/** Probes normally finish and clean up before a stop takes effect, but an outage may last too long. */
+const unlessStoppedInOutage = async (
+  { ports, control }: Entry,
+  probing: Promise<LocalLock>,
+): Promise<LocalLock> => {
+  if (ports.outages === undefined) return probing;
+  for (;;) {
+    const local = await within(ports.clock, HEARTBEAT_MS, probing);
+    if (local !== undefined) return local;
+    if (ports.outages.sinceLastMs === 0 && isAskedToStop(control)) throw stoppedEarly();
+  }
+};
+
 /** A failed probe does not end a founding master yet, so that its peers learn the cause in the proof. */
 const probeLocally = async (entry: Entry): Promise<LocalLock> => {
   const { options, ports, control } = entry;
-  const local = await probeAtStart(ports, options.lock ?? 'auto', () => joinsByNames(entry));
+  const probing = probeAtStart(ports, options.lock ?? 'auto', () => joinsByNames(entry));
+  const local = await unlessStoppedInOutage(entry, probing);
   // A signal to the process group may have killed the probe processes, which says nothing about
   // the mount.
   if (isAskedToStop(control)) throw stoppedEarly();

@@ -3,7 +3,7 @@
  * publishes its state in the register and owns everything that outlives a view.
  *
  * Guarantee: a result is published only under a valid proof, and a command starts only while this
- * master cannot have been evicted. Both waits are bounded only by the deadline of a suspension.
+ * master cannot have been evicted. Both waits are bounded only by the outage timeout.
  */
 import { invariant } from '../../base/errors/assert.ts';
 import { FlockstepError } from '../../base/errors/errors.ts';
@@ -17,6 +17,7 @@ import {
   type LifecycleEvent,
   type MasterState,
   type StopRequest,
+  isEnding,
 } from './rules/lifecycle.ts';
 import { isAskedToStop } from './enter.ts';
 import { noFiles, type ProvedFiles } from '../proof/descriptors.ts';
@@ -28,6 +29,9 @@ import { PastMembers } from '../members/candidates.ts';
 import type { MemberContext } from './context.ts';
 import type { MemberWork } from './work.ts';
 import { Condition } from '../../base/async/waiting.ts';
+import { outageTimeoutOf, ridesOutOutages, suspensionTimeoutOf } from '../members/rules/outage.ts';
+import { ProofRetries } from './proof-retries.ts';
+import { OUTAGE_MS_MIN } from '../../base/records/limits.ts';
 
 export type WorkFactory = (lifecycle: MasterLifecycle) => MemberWork;
 
@@ -56,13 +60,20 @@ export class MasterLifecycle {
   private current: MasterState;
   /** That of the view under whose proof the master currently works. */
   private prover: Prover | null = null;
+  /** Null unless a proof has gone unanswered since the last successful one. */
+  private retries: ProofRetries | null = null;
+  /** Why this master may have been evicted. Null once a later view has been proved. */
+  private silence: { readonly cause: FlockstepError; isBetweenViews: boolean } | null = null;
+  /** Until when the commands may run, on this master's clock. */
+  private permittedUntilMs = Number.POSITIVE_INFINITY;
   private readonly changed = new Condition();
 
   constructor(firstMembership: MemberContext, failure: FirstError, workOf: WorkFactory) {
     this.firstMembership = firstMembership;
     this.failure = failure;
     this.current = initialState({
-      mayChange: firstMembership.options.failFast !== true,
+      mayChange:
+        firstMembership.options.failFast !== true || ridesOutOutages(firstMembership.options),
       isFounded: firstMembership.view.cause.kind === 'founded',
     });
     this.work = workOf(this);
@@ -76,8 +87,23 @@ export class MasterLifecycle {
     failure.listen((cause) => this.dispatch({ kind: 'failed', cause }));
     firstMembership.own.silenceListener = {
       holdsWork: () => holdsWork(this.current),
-      onSilence: (cause) => this.suspend(cause),
+      onSilence: (cause) => {
+        this.silence = { cause, isBetweenViews: this.current.stage === 'changing' };
+        this.suspend(cause);
+      },
+      onWritten: (safeForMs) => this.renewRunPermit(safeForMs),
     };
+  }
+
+  /** Lets the commands run for as long as no peer can take over their items [P-332]. */
+  private renewRunPermit(safeForMs: number): void {
+    const { options, ports } = this.firstMembership;
+    if (!ridesOutOutages(options) || this.silence !== null) return;
+    const nowMs = ports.clock.now();
+    // A master that is exiting no longer checks its membership.
+    if (isEnding(this.current) && nowMs > this.permittedUntilMs) return;
+    this.permittedUntilMs = nowMs + safeForMs;
+    this.work.permitRunning?.(safeForMs);
   }
 
   get state(): MasterState {
@@ -123,9 +149,24 @@ export class MasterLifecycle {
     this.failure.set(error);
   }
 
+  /** Called when this master has moved to the next view. */
+  onEntered(): void {
+    this.dispatch({ kind: 'entered' });
+    const { silence } = this;
+    if (silence?.isBetweenViews !== true || !ridesOutOutages(this.firstMembership.options)) return;
+    // This view was read before the silence, so it does not show that the master is still a member.
+    silence.isBetweenViews = false;
+    this.suspend(silence.cause);
+  }
+
   /** Called when the lock is proved and the job is open in a view. */
   onProved(prover: Prover): void {
     this.prover = prover;
+    this.firstMembership.own.checkSilence();
+    if (this.current.stage === 'opening') {
+      this.retries = null;
+      this.silence = null;
+    }
     this.dispatch({ kind: 'proved' });
     if (!this.hasBegun) this.work.begin();
     this.hasBegun = true;
@@ -136,21 +177,51 @@ export class MasterLifecycle {
    */
   suspend(cause: FlockstepError, expectsViewChange = true): void {
     const { options, ports } = this.firstMembership;
-    const timeoutMs = 2 * options.memberTtlMs + options.clusterTimeoutMs;
+    const outageTimeoutMs = outageTimeoutOf(options);
     const { stage } = this.current;
     this.dispatch({
       kind: 'proof-lost',
       cause,
-      untilMs: ports.clock.now() + timeoutMs,
-      expectsViewChange,
+      untilMs: ports.clock.now() + suspensionTimeoutOf(options),
+      expectsViewChange: expectsViewChange || outageTimeoutMs !== null,
     });
-    if (stage !== 'suspended' && this.current.stage === 'suspended')
-      ports.log.warn(
-        { error: cause.message },
-        this.current.mayStart
-          ? 'commands keep running, but their results wait until the lock of the shared directory is proved again'
-          : 'no command starts until the lock of the shared directory is proved again',
-      );
+    if (stage === 'suspended' || this.current.stage !== 'suspended') return;
+    const isReported =
+      this.retries !== null || (ports.outages?.sinceLastMs ?? Infinity) < OUTAGE_MS_MIN;
+    ports.log[isReported ? 'info' : 'warn'](
+      { error: cause.message },
+      this.current.mayStart
+        ? 'commands keep running, but their results wait until the lock of the shared directory is proved again'
+        : 'no command starts until the lock of the shared directory is proved again',
+    );
+    if (outageTimeoutMs !== null)
+      this.retries ??= ProofRetries.untilOutageTimeout(outageTimeoutMs, cause);
+  }
+
+  /** Like `suspend`, for a view that did not open within `proofMs`. */
+  suspendUnopened(cause: FlockstepError, expectsViewChange: boolean, proofMs: number): void {
+    this.suspend(cause, expectsViewChange);
+    if (!this.current.isFounded) this.retries ??= ProofRetries.forQuickFailure(proofMs, cause);
+  }
+
+  /** Called periodically while a view opens. Throws if this master must stop waiting for a proof. */
+  checkRetries(elapsedMs: number): void {
+    const { retries } = this;
+    if (retries === null || this.current.stage !== 'opening') return;
+    retries.spend(elapsedMs);
+    if (retries.spentMs >= OUTAGE_MS_MIN && this.mayStopWithoutProof)
+      throw new FlockstepError('E_INTERRUPTED', 'stopped while waiting for the file server');
+  }
+
+  /** True if a stop is immediate, or has no result to wait for. */
+  private get mayStopWithoutProof(): boolean {
+    const { control, options } = this.firstMembership;
+    const { stopRequest } = this.current;
+    if (!ridesOutOutages(options)) return false;
+    if (control.now.aborted || stopRequest === 'now') return true;
+    // An agent that leaves may still owe its peers answers.
+    const isIdle = control.member === undefined && this.work.isSettled;
+    return isIdle && (isAskedToStop(control) || stopRequest !== 'none');
   }
 
   /**

@@ -125,6 +125,7 @@ const withoutStatistics = ({ summary }: MasterOutcome): MasterOutcome['summary']
 /** Runs the incarnations of one master until one of them ends for good. Never rejects. */
 export const runIncarnations = async (entry: MemberEntry): Promise<MasterOutcome> => {
   const { options, ports, control } = entry;
+  const unsubscribe = ports.outages?.subscribe(control.onEvent);
   try {
     let outcome = await runIncarnation(entry);
     let futile = 0;
@@ -141,6 +142,7 @@ export const runIncarnations = async (entry: MemberEntry): Promise<MasterOutcome
     }
     return outcome;
   } finally {
+    unsubscribe?.();
     await closePorts(ports);
   }
 };

@@ -100,7 +100,7 @@ export class Session {
     next.control.member?.onView(view);
     lifecycle.memberCalls?.enter(view, next.peers);
     lifecycle.partners?.enter(next.peers);
-    lifecycle.dispatch({ kind: 'entered' });
+    lifecycle.onEntered();
     this.viewRun = new ViewRun(next, lifecycle, viewRun);
     const nameOf = (incarnation: string): string => {
       const all = [...membership.view.members, ...view.members];

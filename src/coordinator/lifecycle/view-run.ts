@@ -5,7 +5,7 @@
  * Guarantee: no work relies on a view before all its members have proved the lock in it, and no
  * publication after that proof has expired. Exchanges of a superseded view are interrupted and void
  * [P-176]. Not guaranteed: that a view gets proved. If its members cannot hear each other, the next view
- * is tried, and the job ends after several such views.
+ * is tried, until the limit in proof-retries.ts ends the job.
  */
 import {
   boundedText,
@@ -15,7 +15,7 @@ import {
   hasCode,
 } from '../../base/errors/errors.ts';
 import { largeViewBeatMs } from '../members/rules/pace.ts';
-import { HEARTBEAT_MS } from '../../base/records/limits.ts';
+import { HEARTBEAT_MS, OUTAGE_MS_MIN } from '../../base/records/limits.ts';
 import type { View } from '../../base/records/record-kinds.ts';
 import { isLeaving, stopOf } from './rules/lifecycle.ts';
 import { endsJob } from '../members/rules/view-change.ts';
@@ -71,23 +71,22 @@ export class ViewRun {
     const { options, own } = membership;
     this.membership = membership;
     this.lifecycle = lifecycle;
-    this.change =
-      options.failFast === true
-        ? null
-        : new ViewChange({
-            membership,
-            isGroup: membership.control.member !== undefined,
-            settled: () => lifecycle.work.isSettled,
-            mayJoin: () =>
-              this.loop?.mayJoin === true &&
-              lifecycle.state.stage === 'working' &&
-              this.prover.renewal?.inFlight !== true,
-            mayJoinWithChange: () => this.loop?.mayJoin === true,
-            isRenewing: () => this.prover.renewal?.inFlight === true,
-            examination: () => this.examiner,
-            past: lifecycle.past,
-            checkRoots: () => this.checkRoots(),
-          });
+    this.change = !lifecycle.state.mayChange
+      ? null
+      : new ViewChange({
+          membership,
+          isGroup: membership.control.member !== undefined,
+          settled: () => lifecycle.work.isSettled,
+          mayJoin: () =>
+            this.loop?.mayJoin === true &&
+            lifecycle.state.stage === 'working' &&
+            this.prover.renewal?.inFlight !== true,
+          mayJoinWithChange: () => this.loop?.mayJoin === true,
+          isRenewing: () => this.prover.renewal?.inFlight === true,
+          examination: () => this.examiner,
+          past: lifecycle.past,
+          checkRoots: () => this.checkRoots(),
+        });
     this.monitor = new ViewMonitor(membership, this.change, before?.monitor.checkedAtMs);
     this.prover = new Prover({
       membership,
@@ -104,8 +103,8 @@ export class ViewRun {
       interrupted: () => this.interruptReason(),
       ...(this.change && {
         onTimeout: (error) => this.isCurrent && lifecycle.suspend(error),
-        countsFailure: endsJob,
       }),
+      ...(options.failFast !== true && { countsFailure: endsJob }),
     });
   }
 
@@ -197,10 +196,15 @@ export class ViewRun {
       POLL_MS,
       largeViewBeatMs(view.members.length, paceOf(this.membership)),
     );
+    let checkedAtMs = ports.clock.now();
     while (!signal.aborted && this.isCurrent && this.lifecycle.failure.error === null) {
       try {
         await this.pollUnread(pauseMs);
         this.move(await this.monitor.check({ opening: this.lifecycle.state.stage === 'opening' }));
+        const elapsedMs = ports.clock.now() - checkedAtMs;
+        checkedAtMs += elapsedMs;
+        // A longer gap is a hung call, which has its own deadline, or a stop of this process.
+        this.lifecycle.checkRetries(elapsedMs < OUTAGE_MS_MIN ? elapsedMs : 0);
       } catch (error) {
         this.lifecycle.fatal(error);
       }
@@ -263,12 +267,12 @@ export class ViewRun {
 
   private async prove(): Promise<void> {
     const result = await this.prover.proveFirst();
-    const counts = this.change === null ? undefined : endsJob;
+    const counts = this.membership.options.failFast === true ? undefined : endsJob;
     if (!result.clean) throw await failedProof(this.membership, result, counts);
   }
 
   /**
-   * True if opening failed only because a member did not answer, so that another view may succeed.
+   * True if opening failed only for lack of an answer, so that another view may succeed.
    */
   private hasTimedOut(): boolean {
     const { lifecycle, prover } = this;
@@ -287,7 +291,8 @@ export class ViewRun {
       ? cause
       : new FlockstepError('E_CONTROL', messageOf(cause));
     // In a large view only root knows whether all members are alive; the others expect a change.
-    lifecycle.suspend(error, near.length < peers.ranks.length || near.some(isSilent));
+    const expectsViewChange = near.length < peers.ranks.length || near.some(isSilent);
+    lifecycle.suspendUnopened(error, expectsViewChange, this.prover.firstProofMs);
     while (this.isCurrent && lifecycle.failure.error === null) {
       await ports.clock.sleep(POLL_MS);
       lifecycle.dispatch({ kind: 'time', nowMs: ports.clock.now() });
@@ -295,7 +300,8 @@ export class ViewRun {
   }
 
   private async work(): Promise<ViewRunEnd> {
-    const { membership, lifecycle, prover, monitor, change } = this;
+    const { membership, lifecycle, prover, monitor } = this;
+    const change = membership.options.failFast === true ? null : this.change;
     prover.renewal?.restart();
     const hasMailboxes = (): boolean => this.calls?.hasMailboxes === true;
     const parts = { renewal: prover.renewal, change, hasMailboxes };

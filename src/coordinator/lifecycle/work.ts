@@ -21,6 +21,8 @@ export interface MemberWork {
   readonly isSettled: boolean;
   /** Starts, pauses or stops the work when the master's state has changed. */
   apply(effect: MasterEffect): void;
+  /** Called after each heartbeat. Running commands must be suspended unless it is called again in time. */
+  permitRunning?(forMs: number): void;
   /** The items in progress that another master also took. Any of them fails a renewal [P-93]. */
   contestedItems(): string[];
 

@@ -4,6 +4,7 @@ import type { RenewalMetrics } from '../../base/records/generated/renewal-metric
 import type { Campaign, NewBugs } from '../../base/records/exploration/entry.ts';
 import { FlockstepError, type DeclaredDetails, type ErrorCode } from '../../base/errors/errors.ts';
 import type { LockKind } from '../../base/records/lock-kinds.ts';
+import type { OutageEvent } from '../../base/ports/outages.ts';
 
 /** What a running master reports to `onEvent`. `kind` distinguishes the events. */
 export type MasterEvent =
@@ -58,6 +59,7 @@ export type MasterEvent =
       /** The cause of the last failure in any view, or ''. */
       readonly lastFailure: string;
     }
+  | OutageEvent
   | { readonly kind: 'refused-input'; readonly name: string; readonly text: string }
   /** Totals of all masters, emitted once all have scanned their inputs. */
   | { readonly kind: 'imported'; readonly found: number; readonly added: number }

@@ -32,6 +32,11 @@ export interface MembershipOptions {
   readonly memberTtlMs: number;
   /** How long one proof of the lock may take. Default: 30 s. */
   readonly clusterTimeoutMs: number;
+  /**
+   * How long to wait for a file server that does not respond. Default: 30 minutes, but about one
+   * `memberTtlMs` with `failFast` or a shortened `memberTtlMs` or `clusterTimeoutMs`.
+   */
+  readonly outageTimeoutMs?: number;
   /** The time between two proofs of the lock. 0 turns these renewals off. Default: 60 s. */
   readonly renewIntervalMs: number;
   /** Delays each renewal by up to this fraction of the interval, from 0 to 0.5. Default: 0.1. */

@@ -28,6 +28,12 @@ const FRAME_FILES_MAX = 512;
 /** In a large view with a silent root, each member first polls this many predecessors [P-186]. */
 const PREDECESSORS = 3;
 
+/**
+ * After an outage, the first new frame may predate it, and the second may be the write that hung. The
+ * third shows that the peer is running again.
+ */
+const FRAMES_AFTER_OUTAGE = 3;
+
 const BLANK: LineReading = { kind: 'blank' };
 
 /** Ignores a damaged register: if it stays damaged, it counts as one that is no longer written. */
@@ -56,6 +62,7 @@ export class PeerRegister {
   private readonly lines: [LineReading, LineReading] = [BLANK, BLANK];
   private moves = 0;
   private readonly watchedFromMs: number;
+  private reconnection = { untilMs: Number.NEGATIVE_INFINITY, moves: 0 };
   private damagedSinceMs: number | null = null;
   private damage = '';
   private readInPlaceAtMs = Number.NEGATIVE_INFINITY;
@@ -119,6 +126,18 @@ export class PeerRegister {
   /** Restarts the silence timer, for an observer that was itself stalled [P-172]. */
   restartClock(): void {
     this.movedAt = this.clock.now();
+  }
+
+  /** Gives the peer extra time, for an observer that has just recovered from an outage [P-333]. */
+  allowReconnection(forMs: number): void {
+    this.restartClock();
+    this.reconnection = { untilMs: this.movedAt + forMs, moves: this.moves + FRAMES_AFTER_OUTAGE };
+  }
+
+  /** The silence after which the peer is lost: the TTL, and longer while it may be reconnecting. */
+  allowedSilenceMs(ttlMs: number): number {
+    const { untilMs, moves } = this.reconnection;
+    return this.moves < moves ? ttlMs + Math.max(0, untilMs - this.movedAt) : ttlMs;
   }
 
   /**
@@ -430,7 +449,8 @@ export class Peers {
   /** The lowest watched rank that has been silent for `ttlMs` and has not left, or null. */
   lost(now: number, ttlMs: number): number | null {
     const isLost = (register: PeerRegister): boolean =>
-      register.frame?.lifecycle !== 'left' && register.silentForMs(now) > ttlMs;
+      register.frame?.lifecycle !== 'left' &&
+      register.silentForMs(now) > register.allowedSilenceMs(ttlMs);
     return this.watched.find((rank) => isLost(this.get(rank))) ?? null;
   }
 }

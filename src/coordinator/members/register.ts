@@ -78,6 +78,8 @@ interface RegisterOptions {
 export interface SilenceListener {
   readonly holdsWork: () => boolean;
   readonly onSilence: (cause: FlockstepError) => void;
+  /** Called after each successful write. No peer can evict this master for another `safeForMs`. */
+  readonly onWritten?: (safeForMs: number) => void;
 }
 
 export class OwnRegister {
@@ -253,17 +255,25 @@ export class OwnRegister {
       // heartbeat.
       this.encode({ ...withShortTexts(this.state), decision: null }, sequence, this.line);
     invariant(line !== null, 'a frame with short texts fits its register');
-    try {
-      this.send(line, sequence, goesInPlace);
-      this.announced = this.state.carrier.uses;
-      this.writtenAtMs = beganAtMs;
-      this.failure = null;
-      this.failures = 0;
-    } catch (error) {
-      this.onWriteError(error);
-    }
     // A failed write also consumes its number, because readers may have seen it.
     this.sequence = sequence;
+    try {
+      this.send(line, sequence, goesInPlace);
+    } catch (error) {
+      return this.onWriteError(error);
+    }
+    this.onWritten(beganAtMs);
+  }
+
+  private onWritten(beganAtMs: number): void {
+    const { clock, memberTtlMs } = this.options;
+    this.announced = this.state.carrier.uses;
+    this.failure = null;
+    this.failures = 0;
+    // A write that began in time may have reached the server after an eviction.
+    this.checkSilence();
+    this.writtenAtMs = Math.max(this.writtenAtMs, beganAtMs);
+    this.silenceListener?.onWritten?.(this.writtenAtMs + memberTtlMs * FENCE_SHARE - clock.now());
   }
 
   /**

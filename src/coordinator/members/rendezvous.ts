@@ -7,7 +7,7 @@
  */
 import { FlockstepError, knownCode } from '../../base/errors/errors.ts';
 import { sealRecord } from '../../base/records/envelope.ts';
-import { MASTERS_INLINE_MAX } from '../../base/records/limits.ts';
+import { MASTERS_INLINE_MAX, OUTAGE_MS_MIN } from '../../base/records/limits.ts';
 import type { Roster, View } from '../../base/records/record-kinds.ts';
 import { foundedBy, rankIn, type Member } from './rules/view.ts';
 import { layout } from '../../base/records/layout.ts';
@@ -26,6 +26,7 @@ import { isStopAnnounced } from './rules/register.ts';
 import { removeFrameFiles } from './frame-files.ts';
 import { parentOf } from '../../base/strings/paths.ts';
 import { latestView } from './stored-view.ts';
+import { reconnectMsOf } from './rules/outage.ts';
 
 export interface Joined {
   readonly view: View;
@@ -114,6 +115,7 @@ export const rendezvous = async (given: RendezvousContext): Promise<Joined> => {
   const { clock, own, directory, probation, options } = given;
   const anyRun = options.join?.anyRun === true;
   let deadline = clock.now() + options.joinTimeoutMs;
+  let polledAtMs = clock.now();
   let context = given;
   if (anyRun) context = ofRun(given, (await latestView(given, withHeartbeat(given)))?.run);
   let reader = new RosterReader(context, await announce(context));
@@ -125,6 +127,12 @@ export const rendezvous = async (given: RendezvousContext): Promise<Joined> => {
   for (;;) {
     const turnAtMs = clock.now();
     await withRetry(directory, () => reader.poll());
+    const reconnectMs = reconnectMsAfterOutage(given, clock.now() - polledAtMs);
+    polledAtMs = clock.now();
+    if (reconnectMs > 0) {
+      reader.allowReconnection(reconnectMs);
+      deadline = Math.max(deadline, polledAtMs + reconnectMs + options.joinTimeoutMs);
+    }
     const latest = reader.previous;
     if (anyRun && latest !== null && latest.run !== context.roster.run) {
       context = ofRun(given, latest.run);
@@ -154,12 +162,22 @@ export const rendezvous = async (given: RendezvousContext): Promise<Joined> => {
     if (judgement.why !== why) context.onWait((why = judgement.why));
     await context.onTurn();
     checkStopped(context);
-    if (clock.now() >= deadline) throw timeoutError(context, why + reader.startedText);
+    if (polledAtMs >= deadline) throw timeoutError(context, why + reader.startedText);
     await pace.sleep(reader);
     // These waits have their own bounds, so they do not count towards the join timeout [P-19].
     if (judgement.untilGone === true || reader.isOpening || probation.isAwaited)
       deadline += clock.now() - turnAtMs;
   }
+};
+
+/** The extra time for the other masters if this one has just had an outage, or else 0 [P-333]. */
+const reconnectMsAfterOutage = (
+  { options, outages }: RendezvousContext,
+  sincePollMs: number,
+): number => {
+  // The outage may also have held up the probes, before the first poll.
+  const isRecent = (outages?.sinceLastMs ?? Infinity) < OUTAGE_MS_MIN;
+  return isRecent || sincePollMs >= OUTAGE_MS_MIN ? reconnectMsOf(options) : 0;
 };
 
 const ofRun = (context: RendezvousContext, run = context.roster.run): RendezvousContext => {

@@ -53,6 +53,7 @@ import type { OwnRegister } from './register.ts';
 import type { LockKind } from '../../base/records/lock-kinds.ts';
 import { stoppedEarly } from './events.ts';
 import type { MembershipOptions } from './options.ts';
+import { ridesOutOutages } from './rules/outage.ts';
 
 /** The candidate's side of its probations [P-196]. */
 export interface CandidateProbation {
@@ -226,11 +227,22 @@ export class RosterReader {
   }
 
   /**
-   * True while a large view proves its lock, which has its own deadline and during which it admits
-   * no candidate.
+   * True while a proof keeps root from admitting candidates for long: in a large view, or during an
+   * outage. Both have their own deadlines.
    */
   get isOpening(): boolean {
-    return this.joinsLargeView && this.root?.frame?.lifecycle === 'qualifying';
+    const { options, clock } = this.context;
+    const { root } = this;
+    const lifecycle = root?.frame?.lifecycle;
+    if (this.joinsLargeView && lifecycle === 'qualifying') return true;
+    const isRootAlive = root !== undefined && root.silentForMs(clock.now()) < options.memberTtlMs;
+    const lacksProof = lifecycle === 'qualifying' || lifecycle === 'suspended';
+    return ridesOutOutages(options) && isRootAlive && lacksProof;
+  }
+
+  /** Gives the members extra time, after this candidate has recovered from an outage [P-333]. */
+  allowReconnection(forMs: number): void {
+    for (const register of this.registersOf(this.members)) register.allowReconnection(forMs);
   }
 
   /** Reads the register if no poll has done so. */
@@ -498,7 +510,8 @@ export class RosterReader {
     if (register === undefined) return { member, state: 'unknown' };
     const { memberTtlMs } = this.context.options;
     const isMissing = (): boolean => this.context.isMissing?.(member) === true;
-    const isSilent = isLost(register.silentForMs(this.context.clock.now()), memberTtlMs, isMissing);
+    const allowedMs = register.allowedSilenceMs(memberTtlMs);
+    const isSilent = isLost(register.silentForMs(this.context.clock.now()), allowedMs, isMissing);
     if (!isSilent && register.hasMoved && register.movedAfterMs >= aliveAfterMs(memberTtlMs))
       return { member, state: 'alive' };
     if (!isSilent) return { member, state: 'unknown' };

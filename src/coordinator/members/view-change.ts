@@ -120,6 +120,7 @@ export class ViewChange {
   async step(now: number): Promise<boolean> {
     const { membership } = this.context;
     const { view, incarnation, options, own, peers } = membership;
+    if (options.failFast === true) return this.repeatView(now);
     if (this.context.mayJoin()) this.openSinceMs ??= now;
     // Fast path: while root is active, no other member proposes.
     const [root] = view.members;
@@ -151,6 +152,17 @@ export class ViewChange {
     if (own.isSilent) return false;
     await this.propose(change);
     return true;
+  }
+
+  /** With fixed membership, the only change is a view in which the same members prove the lock again. */
+  private async repeatView(now: number): Promise<boolean> {
+    const { view, rank, own } = this.context.membership;
+    if (rank !== 0 || own.isSilent) return false;
+    const members = view.members.map((member): MemberStatus => ({ member, state: 'here' }));
+    const needsProof = this.needsProof(now, members) && !this.context.isRenewing();
+    const change = neededChange({ members, joiners: [], needsProof });
+    if (change !== null) await this.propose(change);
+    return change !== null;
   }
 
   /**
@@ -235,7 +247,8 @@ export class ViewChange {
     if (register === null || hasEnded(frame)) return 'gone';
     if (!peers.watched.includes(member.rank)) return 'here';
     const isMissing = (): boolean => ports.isMissing?.(member) === true;
-    if (isLost(register.silentForMs(now), options.memberTtlMs, isMissing)) {
+    const allowedMs = register.allowedSilenceMs(options.memberTtlMs);
+    if (isLost(register.silentForMs(now), allowedMs, isMissing)) {
       // A damaged register is an error, not evidence that its master is dead.
       register.throwIfDamaged();
       return 'lost';

@@ -8,7 +8,7 @@
  */
 import { FlockstepError, knownCode, hasCode } from '../../base/errors/errors.ts';
 import { layout } from '../../base/records/layout.ts';
-import { OWN_NAME_TIMEOUT_MS } from '../../base/records/limits.ts';
+import { OWN_NAME_TIMEOUT_MS, OUTAGE_MS_MIN } from '../../base/records/limits.ts';
 import { ABORT, VIEW, type View } from '../../base/records/record-kinds.ts';
 import { endsJob, EVICTED_TEXT } from './rules/view-change.ts';
 import { latestViewNumber, rankIn, viewFault, nameOfRank } from './rules/view.ts';
@@ -18,6 +18,7 @@ import { PolledRead } from '../../base/async/retry-policy.ts';
 import { damagedRecord, readRecord } from '../../base/async/record-reader.ts';
 import type { ViewChange } from './view-change.ts';
 import type { PeerFailure } from './peers.ts';
+import { reconnectMsOf } from './rules/outage.ts';
 
 /** If two checks are this much further apart than expected, this master itself was stalled. */
 const SELF_STOPPED_MS = 2_000;
@@ -39,7 +40,7 @@ export class ViewMonitor {
   private readonly views: PolledRead;
   private readonly aborts: PolledRead;
 
-  /** Without `change`, membership is fixed and a lost member ends this master too [P-183]. */
+  /** Without `change`, no further view follows. */
   constructor(
     membership: ViewMembership,
     change: ViewChange | null = null,
@@ -54,12 +55,21 @@ export class ViewMonitor {
     this.aborts = new PolledRead(directory);
   }
 
+  /** If membership is fixed, a lost member ends this master too [P-183]. */
+  private get isFixed(): boolean {
+    return this.membership.options.failFast === true;
+  }
+
   /**
-   * Restarts the silence timers of all peers, after a time in which this master did not poll them.
+   * Restarts the silence timers of all peers, after a time in which this master did not poll them. If
+   * that was an outage, the peers may not have recovered yet.
    */
   restart(): void {
-    const { peers, ports } = this.membership;
-    for (const rank of peers.ranks) peers.get(rank).restartClock();
+    const { peers, ports, options } = this.membership;
+    const wasOutage = ports.clock.now() - this.checkedAtMs >= OUTAGE_MS_MIN;
+    for (const register of peers.ranks.map((rank) => peers.get(rank)))
+      if (wasOutage) register.allowReconnection(reconnectMsOf(options));
+      else register.restartClock();
     this.checkedAtMs = ports.clock.now();
   }
 
@@ -89,10 +99,8 @@ export class ViewMonitor {
       if (next !== null) return next;
       if (!opening) await this.checkAborts();
     }
-    if (this.change === null) {
-      this.checkLost(now);
-      return null;
-    }
+    if (this.isFixed) this.checkLost(now);
+    if (this.change === null) return null;
     return (await this.change.step(now)) ? this.newerView() : null;
   }
 
@@ -109,7 +117,7 @@ export class ViewMonitor {
 
   private checkFailures(): void {
     const { peers, view } = this.membership;
-    const failure = peers.failure(this.change === null ? undefined : endsJob);
+    const failure = peers.failure(this.isFixed ? undefined : endsJob);
     if (failure !== null) throw peerFailure(view, failure);
   }
 

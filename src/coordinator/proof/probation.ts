@@ -27,6 +27,8 @@ import {
 import { proveSomeKind } from './lock-kind.ts';
 import type { ViewMembership } from '../members/membership.ts';
 import { decodeFailure } from '../../base/records/proof-failure.ts';
+import { isInconclusive } from '../members/rules/outage.ts';
+import { OUTAGE_MS_MIN } from '../../base/records/limits.ts';
 
 /** Root may examine many candidates at once, and each poll blocks its event loop. */
 const POLL_MS = 20;
@@ -119,9 +121,11 @@ const examine = async (side: ProbationSide): Promise<ProbationVerdict> => {
       }),
     );
     const facts = { hosts, clients: terms.clients, wish, failedClients: 1 };
-    const verdict = probationVerdict(result, isSilent, facts);
-    if (verdict.kind !== 'refused' || !mayBeRootsFault(facts, decodeFailure(result.error)))
-      return verdict;
+    const failure = decodeFailure(result.error);
+    const wasStalled = ports.clock.now() - deadlineMs >= OUTAGE_MS_MIN;
+    const hasNoAnswer = isSilent || isInconclusive(failure, options, wasStalled);
+    const verdict = probationVerdict(result, hasNoAnswer, facts);
+    if (verdict.kind !== 'refused' || !mayBeRootsFault(facts, failure)) return verdict;
     // Silence in this exchange cannot undo the refusal.
     const failedClients = await exchangeFailures(exchange, side);
     return probationVerdict(result, false, { ...facts, failedClients });

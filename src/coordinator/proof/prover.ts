@@ -20,6 +20,7 @@ import {
   LOCK_HOLDERS_MAX,
   RECORD_BYTES_MAX,
   VISIBILITY_DEADLINE_MS,
+  OUTAGE_MS_MIN,
 } from '../../base/records/limits.ts';
 import { proofMs, reachOf } from './rules/phases.ts';
 import { failedAtFirst, renewalMetrics, renewalOf, renewalTiming } from './rules/renewal.ts';
@@ -41,6 +42,7 @@ import type { RenewalMetrics } from '../../base/records/generated/renewal-metric
 import type { Visibility } from './rules/visibility.ts';
 import { proveSomeKind, type Attempt } from './lock-kind.ts';
 import { decodeFailure } from '../../base/records/proof-failure.ts';
+import { isInconclusive, outageTimeoutOf } from '../members/rules/outage.ts';
 
 /** The totals of a master's renewals, reported once. */
 export interface RenewalTotals {
@@ -91,7 +93,7 @@ export class Prover {
   facts: ReadonlyMap<number, HostFacts> = new Map();
   /** Null unless the measurement was requested and the lock was verified. */
   visibility: Visibility | null = null;
-  /** True if an exchange ended because a master did not answer in time. */
+  /** True if a master or the server did not answer in time. */
   hasTimedOut = false;
   private readonly context: ProverContext;
   private first: ProofResult | null = null;
@@ -135,6 +137,12 @@ export class Prover {
     );
   }
 
+  /** The time limit of generation 0. */
+  get firstProofMs(): number {
+    const { options, view } = this.context.membership;
+    return Math.max(options.clusterTimeoutMs, this.neededMs(view.members.length));
+  }
+
   /** Creates an exchange with its own deadline. */
   exchange(timeoutMs: number, generation: Generation = 0n): Exchange {
     const { membership, interrupted, countsFailure } = this.context;
@@ -171,8 +179,7 @@ export class Prover {
     const { localCode, localError } = observation;
     const beganMs = clock.now();
     await this.exchangeFacts(this.exchange(options.clusterTimeoutMs));
-    const neededMs = this.neededMs(view.members.length);
-    const budgetMs = Math.max(options.clusterTimeoutMs, neededMs);
+    const budgetMs = this.firstProofMs;
     // Membership messages carry no error code, so publish it in the register for the peers to
     // adopt.
     if (localCode !== undefined) {
@@ -192,7 +199,11 @@ export class Prover {
     // A kind that one member insists on is decided too, so that no probation passes with another.
     const isDecided = outcome.verified || reported.some((wish) => wish !== 'auto');
     if (outcome.clean) this.context.membership.lock.adopt(lock, isDecided);
-    if (decodeFailure(outcome.error).kind === 'timeout') this.hasTimedOut = true;
+    const wasStalled = outcome.elapsedMs - budgetMs >= OUTAGE_MS_MIN;
+    const failure = decodeFailure(outcome.error);
+    // The probes run only once, and have already waited for the outage timeout.
+    if (!outcome.clean && !failure.isFromLockProbe && isInconclusive(failure, options, wasStalled))
+      this.hasTimedOut = true;
     const result = this.withCause(outcome);
     this.first = result;
     this.latest = result;
@@ -251,7 +262,9 @@ export class Prover {
     const beganMs = clock.now();
     try {
       directory.readFresh(layout.marker, RECORD_BYTES_MAX);
-      return Math.ceil(clock.now() - beganMs);
+      const elapsedMs = clock.now() - beganMs;
+      // The duration of an outage would stretch the deadline and the validity of each proof to hours.
+      return elapsedMs < OUTAGE_MS_MIN ? Math.ceil(elapsedMs) : 0;
     } catch (error) {
       if (mustPropagate(error)) throw error;
       return 0;
@@ -300,8 +313,10 @@ export class Prover {
     if (rank !== 0) return;
     // No work starts before the first record is stored, so a disk that syncs slowly can be given
     // more time.
-    const { clusterTimeoutMs } = this.context.membership.options;
-    const storeMs = result.generation === 0n ? clusterTimeoutMs : this.generationMs;
+    const { options } = this.context.membership;
+    const storeMs =
+      outageTimeoutOf(options) ??
+      (result.generation === 0n ? options.clusterTimeoutMs : this.generationMs);
     const bounded = boundedBy(ports.clock, ports.clock.now() + storeMs);
     await bounded('storing the evidence', () => evidence.store(result, visibility));
   }

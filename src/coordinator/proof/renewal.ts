@@ -37,6 +37,8 @@ import type { ViewMembership } from '../members/membership.ts';
 import type { NonceFiles } from './nonce-files.ts';
 import { isObservedChange, ROOT_CHANGE_CODES, rootChange, UNOBSERVED } from './root-change.ts';
 import { decodeFailure } from '../../base/records/proof-failure.ts';
+import { isInconclusive } from '../members/rules/outage.ts';
+import { OUTAGE_MS_MIN } from '../../base/records/limits.ts';
 
 export interface RenewalContext {
   readonly membership: ViewMembership;
@@ -58,7 +60,7 @@ export interface RenewalContext {
   readonly fatal: (error: unknown) => void;
   /**
    * Called if a renewal times out without any reported failure. Work must then pause until the next
-   * view is proved [P-180]. Null if membership is fixed, which makes a timeout fatal.
+   * view is proved [P-180]. Null if no further view can follow, which makes a timeout fatal.
    */
   readonly onTimeout: ((error: FlockstepError) => void) | null;
   readonly changed: () => void;
@@ -220,7 +222,9 @@ export class Renewal {
       failure.kind === 'full-disk'
         ? new FlockstepError('E_NO_SPACE', boundedText(text))
         : controlError(text);
-    const fault = isSilent || failure.kind === 'timeout' ? await this.faultBehind(error) : error;
+    const wasStalled = clock.now() - deadlineMs >= OUTAGE_MS_MIN;
+    const mayRepeat = isSilent || isInconclusive(failure, options, wasStalled);
+    const fault = mayRepeat ? await this.faultBehind(error) : error;
     // Report the failure before storing it, so that an operation refused meanwhile does not become
     // the first cause.
     this.end(error, fault);

@@ -13,6 +13,7 @@ import { withinSelection } from './selection-text.ts';
 import { paint } from './format.ts';
 import { duration, fewNames, plural, printable } from '../../base/strings/words.ts';
 import { withKind } from '../../base/records/lock-kinds.ts';
+import { outageText, recoveryText } from '../../base/strings/outage-text.ts';
 
 export type ProgressMode = 'live' | 'lines' | 'none';
 
@@ -174,6 +175,10 @@ export const eventLine = (event: MasterEvent): string | null => {
           : `a command on ${printable(host)} failed`;
       return `${what} (${cause}): other hosts continue, and this one occasionally tries an item`;
     }
+    case 'outage':
+      return outageText(event);
+    case 'recovered':
+      return recoveryText(event.durationMs);
     case 'new-bugs':
       return newBugsText(event.bugs);
     case 'draining':
@@ -275,6 +280,8 @@ export class Progress {
 
   #isShown(event: MasterEvent): boolean {
     if (event.kind === 'refused-input' || event.kind === 'resting') return true;
+    // The guard prints these, because it can do so while the event loop is blocked.
+    if (event.kind === 'outage' || event.kind === 'recovered') return false;
     if (isDetail(event) && this.#options.isVerbose !== true) return false;
     if (event.kind === 'draining') return this.#isRoot && this.#isNewStop(event);
     if (event.kind !== 'attempt-failed') return this.#isRoot;

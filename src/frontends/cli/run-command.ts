@@ -99,7 +99,8 @@ const codeOf = async (commands: Commands, words: readonly string[]): Promise<num
     }
     if (NEEDS_LINUX.test(result.parsed.command.name)) requireLinux();
     const { parsed } = result;
-    if (RUNS_MASTERS.test(parsed.command.name)) guardJob(parsed.values);
+    if (RUNS_MASTERS.test(parsed.command.name))
+      guardJob(parsed.values, { isDiagnostic: parsed.command.name === 'qualify' });
     if (withUserCommand === undefined) return await begin(perform, parsed, unusedOptions(parsed));
     return await withUserCommand(parsed, (meant, warnings) => begin(perform, meant, warnings));
   } catch (error) {

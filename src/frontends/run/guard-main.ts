@@ -1,35 +1,73 @@
-/** The thread of guard.ts. It ends the process when neither the event loop nor a file call moves. */
+/**
+ * The thread of guard.ts. It acts while the event loop cannot: it warns of an outage, and ends the process
+ * at the deadline or on a second stop request.
+ */
 import { workerData } from 'node:worker_threads';
+import { OUTAGE_MS_MIN } from '../../base/records/limits.ts';
 import { BlockingCall } from '../../host/fs/hangs/blocking-call.ts';
 import { hangText, TICK_MS } from '../../host/fs/hangs/deadline.ts';
-import { killForHang, SLOTS, type GuardData } from './guard-shared.ts';
+import { killForHang, SLOTS, warnOfOutage, type GuardData } from './guard-shared.ts';
+import { SignalCounter } from './signal-counter.ts';
+
+/** How long an immediate stop may take during an outage, beyond the grace of the commands. */
+const STOP_MS_MAX = 3_000;
 
 const { slots, blockingCall: memory } = workerData as GuardData;
 const blockingCall = new BlockingCall(memory);
 const read = (slot: keyof typeof SLOTS): number => Atomics.load(slots, SLOTS[slot]);
 
-const causeOfEnd = (quietMs: number, overdueMs: number): string | null => {
-  const deadlineMs = read('deadlineMs');
-  const seconds = Math.floor(deadlineMs / 1000);
+let lastProgress = 0;
+/** The time for which the event loop has been blocked. */
+let blockedMs = 0;
+/** The time since the program of this agent exited. */
+let orphanedMs = 0;
+/** The time since the second stop request. */
+let stoppingMs = 0;
+/** Null unless the event loop is blocked. */
+let signals: SignalCounter | null = null;
+
+/** The blocking call, unless it may legitimately wait, as for the input of a process without a master. */
+const guardedCall = (): BlockingCall['current'] => {
   const call = blockingCall.current;
-  if (quietMs >= deadlineMs && call !== null && (call.target.isWatched || read('masters') > 0))
-    return hangText(call.name, call.target.path, quietMs);
-  if (quietMs >= deadlineMs && read('masters') > 0)
-    return `this master has been stuck for ${seconds} s`;
-  if (overdueMs < deadlineMs) return null;
-  const pending = call === null ? '' : `, and ${hangText(call.name, call.target.path, quietMs)}`;
-  return `the program of this agent exited ${seconds} s ago${pending}`;
+  return call?.target.isWatched === true || read('masters') > 0 ? call : null;
 };
 
-const never = new Int32Array(new SharedArrayBuffer(4));
-let [seen, quietMs, overdueMs] = [0, 0, 0];
-let cause: string | null = null;
-while (cause === null) {
-  Atomics.wait(never, 0, 0, TICK_MS);
+const followOutage = (): void => {
+  const call = guardedCall();
+  if (blockedMs > 0 && (call !== null || read('masters') > 0)) signals ??= new SignalCounter();
+  else {
+    signals?.close();
+    signals = null;
+  }
+  const stopRequests = read('stopRequests') + (signals?.count ?? 0);
+  stoppingMs = stopRequests >= 2 ? stoppingMs + TICK_MS : 0;
+  if (call === null || blockedMs < OUTAGE_MS_MIN) return;
+  blockingCall.markSlow(blockedMs);
+  warnOfOutage(slots, { call: call.name, path: call.target.path, waitedMs: blockedMs });
+};
+
+const reasonToKill = (): string | null => {
+  const deadlineMs = read('deadlineMs');
+  const call = blockingCall.current;
+  const hang = call && hangText(call.name, call.target.path, blockedMs);
+  if (blockedMs >= deadlineMs && guardedCall() !== null) return hang;
+  if (blockedMs >= deadlineMs && read('masters') > 0)
+    return `this master has been stuck for ${Math.floor(deadlineMs / 1000)} s`;
+  const isBlocked = blockedMs >= OUTAGE_MS_MIN;
+  const isStopOverdue = stoppingMs >= read('killGraceMs') + STOP_MS_MAX;
+  if (isBlocked ? stoppingMs > 0 : read('isOutage') === 1 && isStopOverdue)
+    return 'stopped while waiting for the file server';
+  if (orphanedMs === 0 || orphanedMs < read('exitWithinMs')) return null;
+  const exited = `the program of this agent exited ${Math.floor(orphanedMs / 1000)} s ago`;
+  return hang === null ? exited : `${exited}, and ${hang}`;
+};
+
+setInterval(() => {
   const progress = read('beats') + blockingCall.begun;
-  quietMs = progress === seen ? quietMs + TICK_MS : 0;
-  seen = progress;
-  if (read('mustExit') === 1) overdueMs += TICK_MS;
-  cause = causeOfEnd(quietMs, overdueMs);
-}
-killForHang(cause, blockingCall.hold());
+  blockedMs = progress === lastProgress ? blockedMs + TICK_MS : 0;
+  lastProgress = progress;
+  if (read('exitWithinMs') > 0) orphanedMs += TICK_MS;
+  if (read('ridesOutOutages') === 1) followOutage();
+  const reason = reasonToKill();
+  if (reason !== null) killForHang(reason, blockingCall.hold());
+}, TICK_MS);

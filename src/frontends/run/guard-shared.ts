@@ -1,17 +1,34 @@
-/** What guard.ts and its thread share: their counters, and the way to end the process. */
-import { close, closeSync, readdirSync, readlinkSync, writeSync } from 'node:fs';
-import { isMainThread, Worker } from 'node:worker_threads';
+/** What guard.ts and its thread share: their counters, the warning, and how to end the process. */
+import { close, closeSync, readdirSync, readlinkSync } from 'node:fs';
+import { isMainThread } from 'node:worker_threads';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
+import { printInBackground } from './background-print.ts';
+import { outageText, waitingText } from '../../base/strings/outage-text.ts';
+import type { SlowCall } from '../../host/fs/hangs/outages.ts';
+import { isatty } from 'node:tty';
 
-/** The meaning of each element of `GuardData.slots`. */
-export const SLOTS = { beats: 0, deadlineMs: 1, masters: 2, mustExit: 3 } as const;
+/** The meaning of each element of `GuardData.slots`. Conditions are 0 or 1. */
+export const SLOTS = {
+  beats: 0,
+  /** The limit for one file call. */
+  deadlineMs: 1,
+  masters: 2,
+  /** How long the process may still live once its program is gone, or 0 until then. */
+  exitWithinMs: 3,
+  ridesOutOutages: 4,
+  /** The user has been warned of an outage that has not ended yet. */
+  isOutage: 5,
+  /** The number of stop requests that the event loop has handled. */
+  stopRequests: 6,
+  /** How long commands may take to exit after TERM. */
+  killGraceMs: 7,
+} as const;
 
 export interface GuardData {
   readonly slots: Int32Array;
   readonly blockingCall: SharedArrayBuffer;
 }
 
-const KILL_SOON = `setTimeout(() => process.kill(process.pid, 'SIGKILL'), 2000)`;
 /** The time in which the thread pool begins the closes. */
 const CLOSE_MS = 300;
 
@@ -37,9 +54,7 @@ const beginClosingFiles = (): void => {
  */
 export const killWith = (text: string, isHeld = isMainThread): void => {
   try {
-    // Standard error may be a file on the server that hangs.
-    unlessFailing(() => new Worker(KILL_SOON, { eval: true, execArgv: [], env: {} }));
-    unlessFailing(() => writeSync(2, text));
+    printInBackground(text).waitBriefly();
     if (isHeld) beginClosingFiles();
   } finally {
     process.kill(process.pid, 'SIGKILL');
@@ -52,3 +67,14 @@ export const killForHang = (cause: string, isHeld?: boolean): void =>
       'Stored results are safe, and other masters or the next run take over. [E_CONTROL]\n',
     isHeld,
   );
+
+/** On a terminal, the line replaces the live progress line. */
+export const noticeLine = (text: string): string =>
+  `${isatty(2) ? '\r\x1b[K' : ''}flockstep: ${text}\n`;
+
+/** Warns once for each outage, whichever thread notices it first. */
+export const warnOfOutage = (slots: Int32Array, call: SlowCall): void => {
+  if (Atomics.exchange(slots, SLOTS.isOutage, 1) === 1) return;
+  const remainingMs = Atomics.load(slots, SLOTS.deadlineMs) - call.waitedMs;
+  printInBackground(noticeLine(`warning: ${outageText(call)}; ${waitingText(remainingMs)}`));
+};

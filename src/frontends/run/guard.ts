@@ -1,5 +1,5 @@
 /**
- * Ends a process whose file call hangs, and names that call. A hung blocking call stops the event
+ * Reports a file call that hangs, and ends the process once its deadline has passed. A hung blocking call stops the event
  * loop, and a hung call in the thread pool keeps the process from exiting; neither can be cancelled.
  *
  * The guard lasts from the parsed command line to the exit. The event loop watches the thread pool
@@ -23,7 +23,20 @@ import { withTaskLimit } from '../../host/process/task-limits.ts';
 import { workingDirectory } from '../../host/process/raw-bytes.ts';
 import type { FlagValues } from '../../library/options/flags.ts';
 import { MEMBERSHIP_DEFAULTS } from '../../coordinator/members/options.ts';
-import { killForHang, killWith, SLOTS, type GuardData } from './guard-shared.ts';
+import {
+  killForHang,
+  killWith,
+  SLOTS,
+  type GuardData,
+  noticeLine,
+  warnOfOutage,
+} from './guard-shared.ts';
+import { outages } from '../../host/fs/hangs/outages.ts';
+import { outageTimeoutOf } from '../../coordinator/members/rules/outage.ts';
+import { recoveryText } from '../../base/strings/outage-text.ts';
+import type { StopRequests } from '../terminal/stop-requests.ts';
+import { printMessage } from '../terminal/output.ts';
+import { COMMAND_DEFAULTS } from '../../host/workers/command/options.ts';
 
 /** How long an exit waits for calls that its outcome does not depend on. */
 export const EXIT_MS = 2_000;
@@ -37,7 +50,8 @@ const startThread = (workerData: GuardData): Worker => {
   try {
     return new Worker(packageFile('guardThread'), {
       workerData,
-      execArgv: [],
+      // For signal-counter.ts. These options apply to the thread alone.
+      execArgv: ['--expose-internals', '--no-warnings'],
       // Node aborts if it copies an environment in which a name is not UTF-8.
       env: {},
       // The thread only reads counters.
@@ -64,17 +78,40 @@ export const guardDirectories = (directories: readonly string[], deadlineMs: num
   // If the thread cannot start, only the thread pool is watched.
   worker.on('error', () => undefined);
   setInterval(beat, TICK_MS).unref();
-  watchPool(() => Atomics.load(slots, SLOTS.deadlineMs), killForHang);
+  watchPool(() => Atomics.load(slots, SLOTS.deadlineMs), {
+    onHang: killForHang,
+    onSlow: (call) => outages.report(pooledCallsInProgress, call),
+  });
+};
+
+/** Prints the start and the end of each outage, also with --quiet, and lets a stop cut it short. */
+const reportOutages = (): void => {
+  if (Atomics.exchange(slots, SLOTS.ridesOutOutages, 1) === 1) return;
+  outages.subscribe((event) => {
+    if (event.kind === 'outage') return warnOfOutage(slots, event);
+    Atomics.store(slots, SLOTS.isOutage, 0);
+    void printMessage(noticeLine(recoveryText(event.durationMs)));
+  });
 };
 
 /** Call this before the first look at the directories that the flags name. */
-export const guardJob = (flags: FlagValues): void => {
+export const guardJob = (flags: FlagValues, { isDiagnostic = false } = {}): void => {
   const current = workingDirectory();
   const journals = flags['call-journal'] === 'state' ? undefined : flags['call-journal'];
   const directories = [flags.output, flags.dir, journals].filter((path) => path !== undefined);
+  const memberTtlMs = flags['member-ttl'] ?? MEMBERSHIP_DEFAULTS.memberTtlMs;
+  const outageTimeoutMs = isDiagnostic
+    ? null
+    : outageTimeoutOf({
+        memberTtlMs,
+        clusterTimeoutMs: flags['cluster-timeout'] ?? MEMBERSHIP_DEFAULTS.clusterTimeoutMs,
+        failFast: flags['fail-fast'],
+        outageTimeoutMs: flags['outage-timeout'],
+      });
+  if (outageTimeoutMs !== null) reportOutages();
   guardDirectories(
     directories.map((path) => resolve(current, path)),
-    callDeadlineMs(flags['member-ttl'] ?? MEMBERSHIP_DEFAULTS.memberTtlMs),
+    outageTimeoutMs ?? callDeadlineMs(memberTtlMs),
   );
 };
 
@@ -87,8 +124,21 @@ export const guardEventLoop = (): (() => void) => {
   return () => void Atomics.sub(slots, SLOTS.masters, 1);
 };
 
-/** Kills the process unless it exits within the deadline, however its calls progress. */
-export const guardExit = (): void => void Atomics.store(slots, SLOTS.mustExit, 1);
+/** Kills the process if an outage keeps it from obeying the second stop request. */
+export const guardStop = (
+  { drain, now }: StopRequests,
+  killGraceMs = COMMAND_DEFAULTS.killGraceMs,
+): void => {
+  const update = (): void =>
+    void Atomics.store(slots, SLOTS.stopRequests, Number(drain.aborted) + Number(now.aborted));
+  Atomics.store(slots, SLOTS.killGraceMs, killGraceMs);
+  for (const signal of [drain, now]) signal.addEventListener('abort', update);
+  update();
+};
+
+/** Kills the process unless it exits within this time, however its calls progress. */
+export const guardExit = (withinMs: number): void =>
+  void Atomics.store(slots, SLOTS.exitWithinMs, withinMs);
 
 const hasCalls = (): boolean =>
   pooledCallsInProgress.size > 0 ||
@@ -103,6 +153,7 @@ const hasGuardedCalls = (): boolean =>
  */
 export const exitWith = async (code: number): Promise<never> => {
   while (code <= 1 && hasGuardedCalls()) await sleep(EXIT_POLL_MS);
+  outages.announceRecovery();
   const untilMs = performance.now() + EXIT_MS;
   while (hasCalls() && performance.now() < untilMs) await sleep(EXIT_POLL_MS);
   if (!hasCalls()) process.exit(code);

@@ -41,6 +41,7 @@ import { streams } from '../terminal/streams.ts';
 import { NEWLINE, printStream } from '../terminal/item-output.ts';
 import type { Report } from '../../jobs/reader/report-record.ts';
 import { COORDINATION_DIRECTORY } from '../../host/inputs/files/job-directories.ts';
+import { outageTimeoutOf } from '../../coordinator/members/rules/outage.ts';
 
 const WAITING_BYTES_MAX = 16 * 1024 * 1024;
 
@@ -144,7 +145,8 @@ export class Outputs {
     if (this.joblog === null || epoch === null || first === null) return;
     this.epochOfJoblog = null;
     const { dir, master } = this.context;
-    const locks = new LockProcess({ root: dir, callTimeoutMs: master.clusterTimeoutMs });
+    const callTimeoutMs = outageTimeoutOf(master) ?? master.clusterTimeoutMs;
+    const locks = new LockProcess({ root: dir, callTimeoutMs });
     const ports = {
       // The master has checked the directory. A file call here would be outside every retry.
       directory: new RealDirectory(resolve(dir)),

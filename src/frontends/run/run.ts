@@ -62,7 +62,7 @@ import { undoDefaultBinding } from '../../jobs/site/binding.ts';
 import { processorsHere, withTasksOfBlaunch } from '../../jobs/site/processors.ts';
 import { checkResources } from '../../jobs/site/process-limits.ts';
 import { settingsOf, type Settings } from '../../library/options/settings.ts';
-import { guardEventLoop } from './guard.ts';
+import { guardEventLoop, guardStop } from './guard.ts';
 import { stopRequests, type StopRequests } from '../terminal/stop-requests.ts';
 import { EndedItems, type OutputWishes } from '../../display/monitoring/ended-items.ts';
 import { suspendWithCommands } from './suspension.ts';
@@ -281,6 +281,7 @@ const runOne = async (
   );
   const stop = stopRequests(settings.parent, master.killGraceMs !== undefined);
   const progress = progressOn(terminal, { ...settings, mayLead: (master.rank ?? 0) === 0 });
+  guardStop(stop, master.killGraceMs);
   const releaseEventLoop = guardEventLoop();
   const endSuspensions = suspendWithCommands(settings.parent);
   const notes = new Notes(settings);

@@ -50,6 +50,7 @@ import { createRegisterFile } from './registers/register.ts';
 import { createFrameFiles } from './registers/frame-files.ts';
 import { Batcher, SerialQueue } from '../../base/async/queues.ts';
 import { BoundedMap } from '../../base/async/bounded-map.ts';
+import { timeBlocking } from './hangs/watched-calls.ts';
 
 export interface RealDirectoryOptions {
   /**
@@ -99,7 +100,18 @@ export class RealDirectory implements SharedDirectory {
 
   readFresh(path: SharedPath, maxBytes: number, known?: Uint8Array | null): Uint8Array | null {
     const hostPath = this.hostPath(path);
-    if (!path.startsWith(REGISTERS)) return readRegularFile(hostPath, maxBytes, known);
+    return timeBlocking('read', hostPath, () =>
+      path.startsWith(REGISTERS)
+        ? this.readRegister({ path, hostPath }, maxBytes, known)
+        : readRegularFile(hostPath, maxBytes, known),
+    );
+  }
+
+  private readRegister(
+    { path, hostPath }: Readonly<Record<'path' | 'hostPath', string>>,
+    maxBytes: number,
+    known?: Uint8Array | null,
+  ): Uint8Array | null {
     const { medium } = this;
     const read = (before?: Uint8Array | null): Uint8Array | null => {
       const startedMs = performance.now();
@@ -142,8 +154,9 @@ export class RealDirectory implements SharedDirectory {
   }
 
   listFresh(path: SharedPath): string[] | null {
+    const hostPath = this.hostPath(path);
     // Open the directory anew: on NFS, a handle that is kept and rewound shows old names for 29 s.
-    return listNames(this.hostPath(path))?.sort() ?? null;
+    return timeBlocking('readdir', hostPath, () => listNames(hostPath))?.sort() ?? null;
   }
 
   existsNow(path: SharedPath): boolean {

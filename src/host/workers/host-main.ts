@@ -3,7 +3,8 @@
  *
  * It keeps process creation off the master's event loop, and owns the log of command output. When
  * the pipe to the master closes, the host sends TERM to all groups, sends KILL after the grace, and
- * exits. TSTP suspends all commands, and CONT continues them.
+ * exits. TSTP suspends all commands, and CONT continues them. They are also suspended while the master's
+ * permit has expired (run-permit.ts).
  *
  * Guarantee: while the host lives, no process group outlives its command, and no command outlives
  * the master by more than the grace and about a second. If the host is killed, the master's pool
@@ -57,6 +58,8 @@ import { watchPool } from '../fs/hangs/pool-watch.ts';
 import { pooledCallsInProgress, watchDirectory } from '../fs/hangs/watched-calls.ts';
 import type { CommandOptions } from './command/options.ts';
 import type { WorkerNotice } from '../../base/records/generated/worker-notice.ts';
+import { RunPermit } from './run-permit.ts';
+import type { SlowCall } from '../fs/hangs/outages.ts';
 
 mapUncaughtErrors();
 
@@ -139,6 +142,7 @@ class Host {
   private runCount = 0;
   private isSuspended = false;
   private isMasterGone = false;
+  private readonly permit: RunPermit;
   private readonly hung = deferred<string>();
 
   constructor(configuration: HostConfiguration, socket: Socket) {
@@ -151,6 +155,7 @@ class Host {
     this.starter = new PythonStarter(this.environment, configuration.mark);
     this.starter.onSignal = (signal) => this.noteSignal(signal);
     this.outbox = new Outbox(socket);
+    this.permit = new RunPermit(configuration.guard?.directories[0], () => this.applySuspension());
     this.log = new LogWriter(configuration.logPath, (text) => this.notice('log-failed', text));
     if (configuration.guard !== undefined) this.watchCalls(configuration.guard);
     const pipes = createCapturePipes(2 * configuration.workers);
@@ -171,8 +176,20 @@ class Host {
 
   private watchCalls({ directories, deadlineMs }: HostGuard): void {
     for (const directory of directories) watchDirectory(directory);
-    watchPool(() => deadlineMs, this.hung.resolve);
+    watchPool(() => deadlineMs, {
+      onHang: this.hung.resolve,
+      onSlow: (call) => this.reportSlow(call),
+    });
     void this.hung.promise.then((text) => this.notice('call-hung', text));
+  }
+
+  private reportSlow(slow: SlowCall | null): void {
+    const slowCall = slow && {
+      ...slow,
+      path: boundedText(slow.path),
+      waitedMs: Math.round(slow.waitedMs),
+    };
+    this.outbox.send({ schema: 'flockstep-worker-outage-v1', ...(slowCall && { slowCall }) });
   }
 
   /**
@@ -197,8 +214,13 @@ class Host {
 
   setSuspended(isSuspended: boolean): void {
     this.isSuspended = isSuspended && !this.isMasterGone;
+    this.applySuspension();
+  }
+
+  private applySuspension(): void {
     for (const { run } of this.workers) {
-      if (this.isSuspended) run?.suspend();
+      if (this.permit.hasExpired) run?.fence();
+      else if (this.isSuspended) run?.suspend();
       else run?.resume();
     }
   }
@@ -231,6 +253,9 @@ class Host {
             worker.run?.terminate(message.graceMs);
         }
         return;
+      case 'flockstep-worker-permit-v1':
+        for (const { run } of this.workers) run?.noteHeartbeat(this.permit.isOutage);
+        return this.permit.renew(message);
       case 'flockstep-worker-environment-v1':
         this.environment = withChanges(this.environment, message.changes);
         return;
@@ -326,6 +351,8 @@ class Host {
         stderr: worker.stderr,
       },
       timeoutMs: message.timeoutMs,
+      checkForOutage: () => this.permit.checkForOutage(),
+      isFenced: this.permit.hasExpired,
       memoryBytes: message.memoryBytes,
       commands: this.configuration.commands,
       onStart: (pid) => queueMicrotask(() => this.follow(worker, message, pid)),

@@ -19,9 +19,25 @@ import { WORKER_STARTED } from '../../base/records/generated/worker-started.ts';
 import { WORKER_STOP } from '../../base/records/generated/worker-stop.ts';
 import { WORKER_STOP_ACK } from '../../base/records/generated/worker-stop-ack.ts';
 import { parseJson } from '../../base/strings/json.ts';
+import { WORKER_PERMIT } from '../../base/records/generated/worker-permit.ts';
+import { WORKER_OUTAGE } from '../../base/records/generated/worker-outage.ts';
 
-const TO_HOST = [WORKER_ASSIGN, WORKER_STOP, WORKER_RELEASE, WORKER_KILL, WORKER_ENVIRONMENT];
-const FROM_HOST = [WORKER_READY, WORKER_STARTED, WORKER_RESULT, WORKER_STOP_ACK, WORKER_NOTICE];
+const TO_HOST = [
+  WORKER_ASSIGN,
+  WORKER_STOP,
+  WORKER_RELEASE,
+  WORKER_KILL,
+  WORKER_ENVIRONMENT,
+  WORKER_PERMIT,
+];
+const FROM_HOST = [
+  WORKER_READY,
+  WORKER_STARTED,
+  WORKER_RESULT,
+  WORKER_STOP_ACK,
+  WORKER_NOTICE,
+  WORKER_OUTAGE,
+];
 
 type MessageOf<Kind> = Kind extends RecordKind<infer Message> ? Message : never;
 export type ToHost = MessageOf<(typeof TO_HOST)[number]>;

@@ -55,6 +55,7 @@ import { isProgrammingError } from '../../base/errors/expected-failures.ts';
 import { deferred, type Deferred } from '../../base/async/queues.ts';
 import { COMMAND_DEFAULTS, type CommandOptions } from './command/options.ts';
 import { TIMER_MS_MAX } from '../process/clock.ts';
+import { outages } from '../fs/hangs/outages.ts';
 
 const START_MS_MAX = 30_000;
 /** How long the host may take to exit after a shutdown, in addition to the kill grace. */
@@ -67,6 +68,9 @@ const KILL_ANSWER_MS_MAX = 10_000;
 const POLL_MS_MAX = 50;
 /** The host returns an assignment that arrives later than this. A busy turn of the master is shorter. */
 const ASSIGNMENT_LIFE_MS = 250;
+/** A permit is sent only if it extends the last one by this fraction, because frames can be frequent. */
+const PERMIT_STEP_SHARE = 1 / 20;
+const PERMIT_STEP_MS_MAX = 1_000;
 
 export interface PoolOptions {
   readonly size: number;
@@ -151,6 +155,8 @@ export class HostedWorkerPool implements WorkerPool {
   /** Deadlines for replies of the host, cleared when it is gone. */
   private readonly hostTimers: NodeJS.Timeout[] = [];
   private dead = false;
+  /** Null if the master does not ride out outages, and so gives no permits. */
+  private permittedUntilMs: number | null = null;
 
   constructor(options: PoolOptions) {
     invariant(Number.isSafeInteger(options.size) && options.size >= 1, 'a pool has a worker');
@@ -183,10 +189,9 @@ export class HostedWorkerPool implements WorkerPool {
     this.events = events;
     this.starting = deferred();
     const started = this.starting.promise;
-    const timer = setTimeout(() => {
+    this.expectReplyWithin(START_MS_MAX, () => {
       if (this.starting !== null) this.fail(`worker host was not ready within ${START_MS_MAX} ms`);
-    }, START_MS_MAX);
-    this.hostTimers.push(timer.unref());
+    });
     this.spawnHost();
     this.resources?.open(this.hostPid);
     await started;
@@ -267,12 +272,42 @@ export class HostedWorkerPool implements WorkerPool {
     this.outbox?.send({ schema: 'flockstep-worker-kill-v1', graceMs });
     const asked = new Set(this.assigned.flat());
     const boundMs = graceMs + KILL_ANSWER_MS_MAX;
-    const timer = setTimeout(() => {
+    this.expectReplyWithin(boundMs, () => {
       const workers = this.assigned
         .flatMap((assigned, index) => (assigned.some((each) => asked.has(each)) ? [index + 1] : []))
         .join(', ');
       if (workers === '') return;
       this.fail(`the commands of worker ${workers} were not terminated within ${boundMs / 1000} s`);
+    });
+  }
+
+  permitRunning(forMs: number): void {
+    const untilMs = Math.max(0, Math.floor(monotonicMs() + forMs));
+    const stepMs = Math.min(PERMIT_STEP_MS_MAX, PERMIT_STEP_SHARE * forMs);
+    if (this.permittedUntilMs !== null && untilMs < this.permittedUntilMs + stepMs) return;
+    this.permittedUntilMs = untilMs;
+    this.sendPermit();
+  }
+
+  private sendPermit(): void {
+    const { permittedUntilMs: untilMs } = this;
+    if (untilMs === null || this.dead) return;
+    const isOutage = outages.sinceLastMs === 0;
+    this.outbox?.send({ schema: 'flockstep-worker-permit-v1', untilMs, isOutage });
+    // The master's next file call may block the event loop.
+    this.outbox?.flush();
+  }
+
+  /** The clock of the shutdown. It stands still during an outage, which delays the host too. */
+  private now(): number {
+    return performance.now() - (this.permittedUntilMs === null ? 0 : outages.totalMs);
+  }
+
+  /** Calls `check` after a period of `boundMs` that no outage has interrupted. */
+  private expectReplyWithin(boundMs: number, check: () => void): void {
+    const timer = setTimeout(() => {
+      if (this.permittedUntilMs !== null && outages.sinceLastMs < boundMs) timer.refresh();
+      else check();
     }, boundMs);
     this.hostTimers.push(timer.unref());
   }
@@ -286,7 +321,7 @@ export class HostedWorkerPool implements WorkerPool {
   private async runShutdown(options: { seed: string; graceMs: number }): Promise<ShutdownOutcome> {
     this.resources?.cancel();
     if (this.onSetupResult !== null) this.killAll();
-    const startedAt = performance.now();
+    const startedAt = this.now();
     // Until a worker has been ready, none has a command, and none needs to be stopped.
     const workers = this.startsOnDemand && this.unstarted.size === this.size ? 0 : this.size;
     this.perform(beginShutdown({ ...options, workers, ready: new Set(this.idle) }, startedAt));
@@ -297,7 +332,7 @@ export class HostedWorkerPool implements WorkerPool {
     const timer = this.pollFrom(startedAt + options.graceMs);
     await this.shutdownEnded.promise;
     clearInterval(timer);
-    const outcome = shutdownOutcome(this.shutdownState as ShutdownState, performance.now());
+    const outcome = shutdownOutcome(this.shutdownState as ShutdownState, this.now());
     await this.endHost(outcome.clean);
     await this.resources?.close();
     return outcome;
@@ -306,10 +341,10 @@ export class HostedWorkerPool implements WorkerPool {
   /** Polls at the deadline, and again if the timer fired early. */
   private pollFrom(deadlineMs: number): NodeJS.Timeout {
     const poll = (): void => {
-      if (performance.now() >= deadlineMs) this.feed({ kind: 'poll' });
+      if (this.now() >= deadlineMs) this.feed({ kind: 'poll' });
     };
     poll();
-    return setInterval(poll, Math.min(POLL_MS_MAX, Math.max(1, deadlineMs - performance.now())));
+    return setInterval(poll, Math.min(POLL_MS_MAX, Math.max(1, deadlineMs - this.now())));
   }
 
   private spawnHost(): void {
@@ -338,6 +373,7 @@ export class HostedWorkerPool implements WorkerPool {
     const pipe = host.process.stdio[3] as Socket;
     pipe.write(`${JSON.stringify(configuration)}\n`);
     this.outbox = new Outbox(pipe);
+    this.sendPermit();
     const splitter = new LineSplitter((line) => this.receive(line));
     pipe.on('data', (chunk: Buffer) => splitter.push(chunk));
     pipe.on('error', () => this.feed({ kind: 'communication-error' }));
@@ -369,6 +405,8 @@ export class HostedWorkerPool implements WorkerPool {
       case 'flockstep-worker-stop-ack-v1':
         this.feed({ kind: 'ack', source: message.worker, ack: message });
         return;
+      case 'flockstep-worker-outage-v1':
+        return outages.report(this, message.slowCall ?? null);
       case 'flockstep-worker-notice-v1':
         // During a shutdown, nothing else reports why the pool has failed.
         if (message.kind !== 'call-hung' || this.shutdownState !== null)
@@ -435,7 +473,7 @@ export class HostedWorkerPool implements WorkerPool {
 
   private feed(event: ShutdownEvent): void {
     if (this.shutdownState === null) return;
-    this.perform(stepShutdown(this.shutdownState, event, performance.now()));
+    this.perform(stepShutdown(this.shutdownState, event, this.now()));
   }
 
   private perform(step: ShutdownStep): void {
@@ -465,6 +503,7 @@ export class HostedWorkerPool implements WorkerPool {
   private fail(reason: string): void {
     if (this.dead) return;
     this.dead = true;
+    outages.abandon(this);
     for (const timer of this.hostTimers) clearTimeout(timer);
     this.host?.signal('SIGKILL');
     for (const group of this.groups.values()) signalGroup(group, 'SIGKILL');

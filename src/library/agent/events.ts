@@ -76,6 +76,8 @@ export const messageOfEvent = (
       return notice(event.kind, `${event.name ?? event.item}: ${event.reason}`);
     case 'resting':
       return notice(event.kind, `${event.failures} items in a row failed here: ${event.reason}`);
+    case 'outage':
+    case 'recovered':
     case 'imported':
     case 'new-bugs':
     case 'command-changed':

@@ -23,6 +23,7 @@ import { companionsOf } from '../../jobs/pipelines/shared/files.ts';
 import { deferred } from '../../base/async/queues.ts';
 import { openJobPorts } from './host.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
+import { outageTimeoutOf } from '../../coordinator/members/rules/outage.ts';
 
 /** For `checkCommand`. With a setup, each pool looks for the program afterwards. */
 export const searchPathOf = ({ equipment }: HostOptions): null | undefined =>
@@ -119,7 +120,7 @@ export const openCommandPorts = async (
         logPath: directory.hostPath(layout.log(epoch, incarnation)),
         guard: {
           directories: [directory.hostPath(layout.epochs), realOutput],
-          deadlineMs: callDeadlineMs(options.memberTtlMs),
+          deadlineMs: outageTimeoutOf(options) ?? callDeadlineMs(options.memberTtlMs),
         },
         onNotice: (kind, text) => log.warn({ kind }, text),
         onCrash: (trace) => log.error({ trace }, 'the process that runs the commands crashed'),

@@ -31,7 +31,7 @@ import { refuseUsage } from '../../base/errors/errors.ts';
 import {
   ITEM_BYTES_MAX_DEFAULT,
   OUTPUT_FILES_MAX,
-  PROBE_TIMEOUT_MS_DEFAULT,
+  OUTAGE_TIMEOUT_MS,
 } from '../../base/records/limits.ts';
 import type { JournalFiles } from '../../base/ports/journal.ts';
 import type { RootObserver } from '../../base/ports/locks.ts';
@@ -51,6 +51,8 @@ import { forgetRenewedNames, renewDirectoryAsync } from '../../host/fs/name-cach
 import { declarationsOf } from '../../base/template/declared-paths.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import type { OwnDirectories } from '../../jobs/pipelines/step.ts';
+import { outages } from '../../host/fs/hangs/outages.ts';
+import { outageTimeoutOf } from '../../coordinator/members/rules/outage.ts';
 
 export const directoriesOf = ({ output, dir }: HostOptions): OwnDirectories => ({
   directory: resolve(dir ?? join(output, COORDINATION_DIRECTORY)),
@@ -82,16 +84,17 @@ export interface QualificationHostOptions {
 type HostSettings = QualificationHostOptions & { readonly output: string };
 
 const controlPorts = (
-  { dir, output, probeTimeoutMs = PROBE_TIMEOUT_MS_DEFAULT, log = silentLog }: HostSettings,
+  { dir, output, probeTimeoutMs, log = silentLog }: HostSettings,
   directory: RealDirectory,
-  options: { clusterTimeoutMs: number; size: number },
+  options: { clusterTimeoutMs: number },
+  outageTimeoutMs: number | null,
 ): ControlPorts & Required<Pick<MasterPorts, 'nextIncarnation'>> => {
   const clock = new RealClock();
   let incarnation = realRandom.hex(16);
   const { medium } = directory;
   const locks = new LockProcess({
     root: dir,
-    callTimeoutMs: options.clusterTimeoutMs,
+    callTimeoutMs: outageTimeoutMs ?? options.clusterTimeoutMs,
     onLate: (what) =>
       log.info({ isLateCall: true }, `a lock call has not returned for some seconds: ${what}`),
   });
@@ -115,6 +118,7 @@ const controlPorts = (
     readsQuickly: () => medium.isQuick,
     lacksRoom: () => whyNoRoom(dir),
     isMissing: isMissingHere,
+    ...(outageTimeoutMs !== null && { outages }),
     random: realRandom,
     identity: new RealIdentity(dir),
     probes: (kind = 'flock') => {
@@ -125,6 +129,7 @@ const controlPorts = (
         publicationRoot: output,
         locks,
         timeoutMs: probeTimeoutMs,
+        outageTimeoutMs,
         kind,
       });
     },
@@ -154,7 +159,7 @@ export const openQualificationHost = async (
     dir: resolve(host.dir),
     output: output === null ? directory.hostPath(layout.temporary) : resolve(output),
   };
-  return controlPorts(settings, directory, qualificationOptionsOf(options));
+  return controlPorts(settings, directory, qualificationOptionsOf(options), null);
 };
 
 /** A job's records hold these paths as UTF-8 text. */
@@ -163,6 +168,12 @@ export const checkPaths = ({ input, output, dir, values }: HostOptions): void =>
   for (const file of values ? filesOf(values) : []) requireUtf8('the file', file);
   requireUtf8RealPath('--output', output);
   if (dir !== undefined) requireUtf8RealPath('--dir', dir);
+};
+
+const checkOutageTimeout = ({ outageTimeoutMs: ms }: MasterOptions): void => {
+  const { least, most } = OUTAGE_TIMEOUT_MS;
+  if (ms !== undefined && !(Number.isFinite(ms) && ms >= least && ms <= most))
+    refuseUsage(`outageTimeoutMs must be a number from ${least} to ${most}`);
 };
 
 /** Only the last component of each path counts, because mount points and scratch copies differ. */
@@ -191,6 +202,7 @@ export const fileCorpusOptions = async (
   const { log = silentLog, maxItemBytes = ITEM_BYTES_MAX_DEFAULT } = host;
   if ((host.maxOutFiles ?? 0) > OUTPUT_FILES_MAX)
     refuseUsage(`maxOutFiles must be at most ${OUTPUT_FILES_MAX}`);
+  checkOutageTimeout(options);
   checkPaths(host);
   const { directory, output } = directoriesOf(host);
   forgetRenewedNames();
@@ -300,6 +312,7 @@ export const openJobPorts = async (
     { ...host, dir: corpus.directory, output: corpus.output },
     directory,
     options,
+    outageTimeoutOf(options),
   );
   const { corpusOf, nextIncarnation } = corpusPorts(corpus, ports, draw);
   return {

@@ -81,6 +81,11 @@ const OPTIONS = {
   /** How long one proof of the lock may take. Default: 30 s. */
   clusterTimeoutMs: flag<number>('cluster-timeout', seconds),
   /**
+   * How long to wait for a file server that does not respond. Default: 30 minutes, but about one
+   * `memberTtlMs` with `failFast` or a shortened `memberTtlMs` or `clusterTimeoutMs`.
+   */
+  outageTimeoutMs: flag<number>('outage-timeout', seconds),
+  /**
    * The time between two proofs of the lock. With 0, the lock is proved only at the start and when the
    * members change. Default: 60 s.
    */

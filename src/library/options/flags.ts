@@ -12,6 +12,7 @@ import {
   OUTPUT_FILES_MAX,
   OUTPUT_FILES_MAX_DEFAULT,
   SHARDS_MAX,
+  OUTAGE_TIMEOUT_MS,
 } from '../../base/records/limits.ts';
 import {
   allocationTime,
@@ -460,8 +461,7 @@ const MASTERS = {
   }),
   'member-ttl': flag(
     seconds((8 * HEARTBEAT_MS) / 1000, 3600),
-    'a master that writes no heartbeat for this long counts as lost, and the others run its items; ' +
-      'a process kills itself if a file call hangs for 2 s longer than this, and at least 20 s',
+    'a master that writes no heartbeat for this long counts as lost, and the others run its items',
     { option: 'memberTtlMs', fallback: String(MASTER_DEFAULTS.memberTtlMs / 1000) },
   ),
   steal: toggle('ignored: a master always releases items that it cannot start soon', {
@@ -486,6 +486,12 @@ const FILE_SYSTEM = {
     seconds(0.1, CLUSTER_TIMEOUT_MS_MAX / 1000),
     'time limit for each proof of the lock',
     { option: 'clusterTimeoutMs', fallback: String(MASTER_DEFAULTS.clusterTimeoutMs / 1000) },
+  ),
+  'outage-timeout': flag(
+    seconds(OUTAGE_TIMEOUT_MS.least / 1000, OUTAGE_TIMEOUT_MS.most / 1000),
+    'how long to wait for a file server that does not respond (default: 30m, but about one ' +
+      '--member-ttl with --fail-fast or a shortened --member-ttl or --cluster-timeout)',
+    { option: 'outageTimeoutMs' },
   ),
   'renew-interval': flag(
     seconds(0, 86_400),

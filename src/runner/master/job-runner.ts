@@ -64,6 +64,10 @@ export class JobRunner implements MemberWork {
     if (kind === 'fail' && !job.isReady && error !== null) job.opened?.ledger.abandon(error);
   }
 
+  permitRunning(forMs: number): void {
+    this.job.pool?.permitRunning?.(forMs);
+  }
+
   contestedItems(): string[] {
     return this.job.opened?.work.lostLeases() ?? [];
   }

@@ -104,7 +104,7 @@ describe('a hung call', { concurrency: true, timeout: 120_000 }, () => {
   });
 
   it('cannot keep an agent beyond the deadline after its program', async (t) => {
-    const script = `guard.guardExit(); for (;;) fs.statSync('job')`;
+    const script = `guard.guardExit(3000); for (;;) fs.statSync('job')`;
     const { end, stderr } = await start(t, directories(t), script).ended;
     assert.equal(end, 'SIGKILL');
     assert.match(stderr, /the program of this agent exited 3 s ago/);

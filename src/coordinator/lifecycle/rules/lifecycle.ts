@@ -42,7 +42,7 @@ export interface Cause {
 
 export interface MasterState {
   readonly stage: Stage;
-  /** False with `--fail-fast`, where the failure of one master ends all [P-183]. */
+  /** False if no further view can follow: with `--fail-fast` and no outage timeout [P-183]. */
   readonly mayChange: boolean;
   /** True if the current view came from a rendezvous, not from a view change. */
   readonly isFounded: boolean;
@@ -53,8 +53,6 @@ export interface MasterState {
   readonly mayStart: boolean;
   /** True while results may be published, for as long as the last proved view's proof is valid. */
   readonly mayPublish: boolean;
-  /** Number of consecutive views that failed to open because a member did not answer. */
-  readonly timedOutViews: number;
   /** The cause of the suspension, and the deadline for the next view. */
   readonly suspension: { readonly cause: Cause; readonly untilMs: number } | null;
 }
@@ -63,8 +61,8 @@ export type LifecycleEvent =
   | { readonly kind: 'proved' }
   /**
    * The proof is not valid, although the lock has not failed: a member did not answer, the proof
-   * expired or this master was stalled. `expectsViewChange` is true if a member may be dead, so that a view
-   * change can be expected. The cause E_EVICTED means that this master may have lost its leases.
+   * expired or this master was stalled. `expectsViewChange` is true if a member may be dead or the server
+   * may return, so that another view can succeed. The cause E_EVICTED means that this master may have lost its leases.
    */
   | {
       readonly kind: 'proof-lost';
@@ -98,9 +96,6 @@ export interface MasterStep {
   readonly effects: readonly MasterEffect[];
 }
 
-/** The master fails if more consecutive views than this fail to open for lack of an answer. */
-export const TIMED_OUT_VIEWS_MAX = 3;
-
 export const initialState = (about: { mayChange: boolean; isFounded: boolean }): MasterState => ({
   ...about,
   stage: 'opening',
@@ -108,7 +103,6 @@ export const initialState = (about: { mayChange: boolean; isFounded: boolean }):
   hasWorked: false,
   mayStart: false,
   mayPublish: false,
-  timedOutViews: 0,
   suspension: null,
 });
 
@@ -174,12 +168,11 @@ const suspend = (
     return unchanged(state.mayPublish ? { ...state, mayPublish: false } : state);
   if (!state.mayChange) return fail(state, cause);
   const isUnopened = state.stage === 'opening';
-  const timedOutViews = state.timedOutViews + (isUnopened && !state.isFounded ? 1 : 0);
   // If all founding members are alive and still failed to open the view, another view will not
   // help.
   const isRetryUseless = isUnopened && state.isFounded && !expectsViewChange;
-  if (isRetryUseless || timedOutViews > TIMED_OUT_VIEWS_MAX) return fail(state, cause);
-  return unchanged({ ...state, stage: 'suspended', mayPublish: false, timedOutViews, suspension });
+  if (isRetryUseless) return fail(state, cause);
+  return unchanged({ ...state, stage: 'suspended', mayPublish: false, suspension });
 };
 
 const stopEffects = (stopRequest: StopRequest): readonly MasterEffect[] => {
@@ -205,7 +198,6 @@ export const stepMaster = (state: MasterState, event: LifecycleEvent): MasterSte
           hasWorked: true,
           mayStart: true,
           mayPublish: true,
-          timedOutViews: 0,
         },
         // A stop request may have arrived before there was any work to stop.
         effects: [...stopEffects(state.stopRequest), { kind: 'work' }],

@@ -33,6 +33,7 @@ import type { LockKind } from '../../../base/records/lock-kinds.ts';
 import { phaseFailure } from '../../../base/records/lock-texts.ts';
 import { NAME_WON_TWICE } from './messages.ts';
 import type { Reach } from '../../../base/ports/reach.ts';
+import { decodeFailure, isUnanswered } from '../../../base/records/proof-failure.ts';
 
 /**
  * Methods of reading another client's write: reopen a known name, or find a fresh name by listing.
@@ -280,7 +281,7 @@ const reason = (error: string): string => (error === '' ? 'no reason given' : er
 
 /**
  * The verdict of a phase. A malformed message takes precedence, then the failure of the lowest
- * rank.
+ * rank. A call that hangs on one master must not hide a wrong answer on another.
  */
 export const admitPhase = (
   progress: Progress,
@@ -302,7 +303,8 @@ export const admitPhase = (
     if (message.ways.length > 0 !== (message.ok && read.has(rank))) return malformed(rank);
     messages.push(message);
   }
-  const failed = messages.find(({ ok }) => !ok);
+  const failures = messages.filter(({ ok }) => !ok);
+  const failed = failures.find(({ error }) => !isUnanswered(decodeFailure(error))) ?? failures[0];
   if (failed !== undefined) return refuse(phaseFailure(failed.rank, phase, reason(failed.error)));
   return advance(progress, phase, messages);
 };

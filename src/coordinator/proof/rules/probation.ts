@@ -106,7 +106,7 @@ const refusalText = (facts: ProbationFacts, failure: ProofFailure, detail: strin
   return parts.filter((part) => part !== '').join('; ');
 };
 
-/** `isSilent`: an exchange ended without an answer. */
+/** `isSilent`: the other master or the server did not answer. */
 export const probationVerdict = (
   { clean, error, lock = 'flock' }: Pick<ProofResult, 'clean' | 'error' | 'lock'>,
   isSilent: boolean,

@@ -4,8 +4,8 @@
  * Guarantees:
  * - Standard output carries only protocol messages.
  * - Input is paused while too much input or output is queued.
- * - Once its input is closed, the process ends within the shutdown grace plus a margin, and once the
- *   program has died, within the deadline of a file call. That holds even if the directory hangs.
+ * - Once its input is closed, the process ends within the shutdown grace plus a margin, not counting an
+ *   outage. Once the program has died, it ends within about the member TTL, even during an outage.
  * - Informational events are dropped while the program does not read. Answers are never dropped.
  */
 import { randomBytes } from 'node:crypto';
@@ -36,13 +36,15 @@ import { DATA, errorLine, printJson, printMessage, printWarning } from '../../te
 import type { Parsed } from '../../../library/options/parse.ts';
 import { settingsOf, withJoinByDefault, type Settings } from '../../../library/options/settings.ts';
 import { callDeadlineMs } from '../../../host/fs/hangs/deadline.ts';
-import { EXIT_MS, exitWith, guardEventLoop, guardExit } from '../../run/guard.ts';
+import { EXIT_MS, exitWith, guardEventLoop, guardExit, guardStop } from '../../run/guard.ts';
 import { stopRequests } from '../../terminal/stop-requests.ts';
 import { LineSplitter } from '../../../base/strings/lines.ts';
 import { workingDirectory } from '../../../host/process/raw-bytes.ts';
 import { version } from '../version.ts';
 import { writeWithParents } from '../../../host/fs/user-files.ts';
 import { failureLog } from '../../run/agent-failures.ts';
+import { outages } from '../../../host/fs/hangs/outages.ts';
+import { reconnectMsOf, ridesOutOutages } from '../../../coordinator/members/rules/outage.ts';
 
 /** Above this much unread output, input is paused. Above the second limit, events are dropped. */
 const BACKLOG_BYTES_MAX = 1024 * 1024;
@@ -186,7 +188,23 @@ const openAndRun = (
   };
 };
 
-const exitAfter = (delayMs: number): NodeJS.Timeout => setTimeout(() => void exitWith(70), delayMs);
+/** An orderly leave needs the file server and the other members, so it may wait for both. */
+const exitUnlessLeftInTime = (options: Settings['master']): NodeJS.Timeout => {
+  const boundMs = options.shutdownGraceMs + GONE_MARGIN_MS;
+  const timer = setTimeout(() => {
+    const isRecovering = outages.sinceLastMs < boundMs + reconnectMsOf(options);
+    if (ridesOutOutages(options) && isRecovering) timer.refresh();
+    else void exitWith(70);
+  }, boundMs);
+  return timer;
+};
+
+const exitAsOrphan = ({ memberTtlMs }: Settings['master']): void => {
+  const withinMs = callDeadlineMs(memberTtlMs);
+  // The guard steps in if the event loop is too slow for this timer.
+  guardExit(withinMs);
+  setTimeout(() => void exitWith(70), withinMs - 2 * EXIT_MS);
+};
 
 export const agent = async (parsed: Parsed): Promise<number> => {
   const launched = memberPlacementOf(process.env);
@@ -233,16 +251,15 @@ export const agent = async (parsed: Parsed): Promise<number> => {
     reportOf: (outcome) =>
       settings.json ? reportOf(outcome, { run, elapsedMs: performance.now() - startedMs }) : null,
   });
+  guardStop(stop);
   const releaseEventLoop = guardEventLoop();
   let bound: NodeJS.Timeout | null = null;
   const gone = (): void => {
-    bound ??= exitAfter(settings.master.shutdownGraceMs + GONE_MARGIN_MS);
+    bound ??= exitUnlessLeftInTime(settings.master);
     subject.clientGone();
   };
   const died = (): void => {
-    // The guard steps in if the event loop is too slow for this timer.
-    guardExit();
-    exitAfter(callDeadlineMs(settings.master.memberTtlMs) - 2 * EXIT_MS);
+    exitAsOrphan(settings.master);
     gone();
   };
   readLines(subject, output, program, { gone, died });

@@ -19,8 +19,8 @@ export interface Target {
 
 const NUMBERS = new Map(CALL_NAMES.map((name, index) => [name, index]));
 const NO_CALL = -1;
-const [BEGUN, NAME, IS_WATCHED, PATH_LENGTH, IS_HELD] = [0, 1, 2, 3, 4];
-const HEADER_BYTES = 20;
+const [BEGUN, NAME, IS_WATCHED, PATH_LENGTH, IS_HELD, SLOW_MS] = [0, 1, 2, 3, 4, 5];
+const HEADER_BYTES = 24;
 const PATH_BYTES_MAX = 4096;
 
 /** `begin` makes plain stores, because the reader acts only on values that have stood for seconds. */
@@ -48,9 +48,15 @@ export class BlockingCall {
     this.header[NAME] = NUMBERS.get(name) ?? NO_CALL;
   }
 
-  end(): void {
+  /** Returns the time that was last passed to `markSlow` during the call, or 0. */
+  end(): number {
     Atomics.store(this.header, NAME, NO_CALL);
     if (Atomics.load(this.header, IS_HELD) === 1) Atomics.wait(this.header, IS_HELD, 1);
+    return Atomics.exchange(this.header, SLOW_MS, 0);
+  }
+
+  markSlow(waitedMs: number): void {
+    Atomics.store(this.header, SLOW_MS, waitedMs);
   }
 
   /** Stops the main thread for good when a call returns. True if it is in a call now. */

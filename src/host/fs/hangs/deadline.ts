@@ -8,7 +8,7 @@ const MARGIN_MS = 2_000;
 /** The watchers count ticks instead of reading a clock, so a suspension of the process does not count. */
 export const TICK_MS = 500;
 
-/** After the member TTL, the other masters have dropped a master that waits for its call. */
+/** The deadline without an outage timeout: by then, the other masters have evicted the caller. */
 export const callDeadlineMs = (memberTtlMs: number): number =>
   Math.max(memberTtlMs + MARGIN_MS, DEADLINE_MS_MIN);
 

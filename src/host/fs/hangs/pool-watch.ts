@@ -19,10 +19,12 @@ import { poolThreads } from '../../process/thread-pool.ts';
 import type { CallName } from './blocking-call.ts';
 import { hangText, TICK_MS } from './deadline.ts';
 import { pooledCallsInProgress, type PooledCall } from './watched-calls.ts';
+import type { SlowCall } from './outages.ts';
+import { OUTAGE_MS_MIN } from '../../../base/records/limits.ts';
 
 /** 1 MiB a second. */
 const BYTES_PER_MS_MIN = 1024 ** 2 / 1000;
-/** A call is examined only after this part of its deadline, so that a healthy master pays nothing. */
+/** A call is examined only after this part of its first limit, so that a healthy master pays nothing. */
 const SLOW_SHARE = 1 / 4;
 
 /** The calls whose duration grows with the size of their file or directory. */
@@ -90,8 +92,23 @@ export class Wait {
   }
 }
 
-/** Calls `onHang` at each tick while a call in the job's directories hangs. */
-export const watchPool = (deadlineMs: () => number, onHang: (text: string) => void): void => {
+interface PoolListener {
+  /** Called at each tick while a call has exceeded the deadline. */
+  readonly onHang: (text: string) => void;
+  /** Called at each tick while a call takes long enough for an outage, and then once with null. */
+  readonly onSlow: (call: SlowCall | null) => void;
+}
+
+/** Watches the calls in the job's directories. */
+export const watchPool = (deadlineMs: () => number, { onHang, onSlow }: PoolListener): void => {
+  let hasReported = false;
+  const reportOldest = (calls: ReadonlyMap<PooledCall, Wait>): void => {
+    const [call, wait] = [...calls].find(([, each]) => each.exceeds(OUTAGE_MS_MIN)) ?? [];
+    if (call !== undefined && wait !== undefined)
+      onSlow({ call: call.name, path: call.target.path, waitedMs: wait.waitedMs });
+    else if (hasReported) onSlow(null);
+    hasReported = call !== undefined;
+  };
   const waits = new WeakMap<PooledCall, Wait>();
   let tickedAtMs = performance.now();
   const tick = (): void => {
@@ -99,12 +116,14 @@ export const watchPool = (deadlineMs: () => number, onHang: (text: string) => vo
     tickedAtMs = performance.now();
     // The pool takes its calls in order, so the later ones have not begun.
     const running = [...pooledCallsInProgress].slice(0, poolThreads);
+    const examinedFromMs = SLOW_SHARE * Math.min(deadlineMs(), OUTAGE_MS_MIN);
     const slow = new Map<PooledCall, Wait>();
     for (const call of running.filter(({ target }) => target.isWatched)) {
       const wait = waits.get(call);
       if (wait === undefined) waits.set(call, new Wait());
-      else if ((wait.waitedMs += elapsedMs) >= SLOW_SHARE * deadlineMs()) slow.set(call, wait);
+      else if ((wait.waitedMs += elapsedMs) >= examinedFromMs) slow.set(call, wait);
     }
+    reportOldest(slow);
     if (slow.size === 0) return;
     const runningBytes = [...slow.values()].reduce((sum, { bytes }) => sum + (bytes ?? 0), 0);
     const host = hostLoad();

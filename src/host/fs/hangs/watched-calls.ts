@@ -9,6 +9,8 @@ import { resolve } from 'node:path';
 import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 import { isAtOrBelow } from '../../../base/strings/paths.ts';
 import { BlockingCall, FS_CALL_NAMES, type CallName, type Target } from './blocking-call.ts';
+import { outages } from './outages.ts';
+import { OUTAGE_MS_MIN } from '../../../base/records/limits.ts';
 
 export interface PooledCall {
   readonly name: CallName;
@@ -22,7 +24,10 @@ export const pooledCallsInProgress = new Set<PooledCall>();
 export const blockingCall = new BlockingCall();
 
 const jobDirectories = new Set<string>();
-const openFiles = new Map<number, Target>();
+const openFiles = new Map<number, Target>([
+  [1, { path: 'standard output', isWatched: false }],
+  [2, { path: 'standard error', isWatched: false }],
+]);
 const UNKNOWN: Target = { path: 'a descriptor', isWatched: false };
 const THROUGH_DESCRIPTOR = /^\/proc\/self\/fd\/(\d+)(\/.*)$/s;
 let isInstalled = false;
@@ -75,7 +80,8 @@ const blocking = (name: CallName, target: Target, call: () => unknown): unknown 
   try {
     return noteOpened(name, target, call());
   } finally {
-    blockingCall.end();
+    const waitedMs = blockingCall.end();
+    if (waitedMs > 0) outages.reportBlocked({ call: name, path: target.path, waitedMs });
   }
 };
 
@@ -149,6 +155,21 @@ export const watchPooled = (
   descriptor: number,
   call: () => unknown,
 ): Promise<unknown> => pooled({ name, target: targetOf(descriptor), given: [descriptor] }, call);
+
+/**
+ * Times a blocking call that a master makes constantly. That reveals outages to a program that embeds a
+ * master, where `node:fs` is not wrapped.
+ */
+export const timeBlocking = <T>(name: CallName, path: string, call: () => T): T => {
+  if (isInstalled) return call();
+  const beganMs = performance.now();
+  try {
+    return call();
+  } finally {
+    const waitedMs = performance.now() - beganMs;
+    if (waitedMs >= OUTAGE_MS_MIN) outages.reportBlocked({ call: name, path, waitedMs });
+  }
+};
 
 export const wrapPooledCalls = (): void => {
   isInstalled = true;

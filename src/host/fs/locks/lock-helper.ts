@@ -27,6 +27,7 @@ import {
 } from './lock-messages.ts';
 import { packageFile } from '../../process/package-files.ts';
 import { withTaskLimit } from '../../process/task-limits.ts';
+import { outages } from '../hangs/outages.ts';
 
 /** A busy host may take seconds to start a process, which says nothing about its locks. */
 const START_TIMEOUT_MS = 60_000;
@@ -62,6 +63,8 @@ export interface Call {
   readonly request: LockRequest;
   /** The operation and its file, for messages. */
   readonly what: string;
+  /** The same in parts, for the report of an outage. The path is relative to the root. */
+  readonly target: { readonly call: string; readonly path: string };
   /** `helper` is the process that answered. A handle is valid only in that process. */
   readonly resolve: (value: LockValues[LockRequest['call']], helper: LockHelper) => void;
   readonly reject: (error: unknown) => void;
@@ -184,6 +187,7 @@ export class LockHelper {
     this.#endReason = this.#isReady ? reason : withTaskLimit(reason);
     if (this.#watchdog !== null) clearInterval(this.#watchdog);
     starting.delete(this.#child);
+    outages.abandon(this);
     this.#child.abandon();
     const calls = this.#queue;
     this.#queue = [];
@@ -227,6 +231,7 @@ export class LockHelper {
       starting.delete(this.#child);
     } else {
       const call = this.#inFlight.shift();
+      outages.report(this, null);
       this.#sinceMs = performance.now();
       if (answer.kind === 'value') call?.resolve(answer.value, this);
       // An error without a call is the reason why the process could not start.
@@ -252,12 +257,15 @@ export class LockHelper {
     }
     const sinceMs = this.#sinceMs;
     const ageMs = performance.now() - sinceMs;
+    // Node itself may be installed on the server that is not responding.
+    if (!this.#isReady && outages.sinceLastMs < START_TIMEOUT_MS) return;
     const boundMs = this.#isReady ? this.#options.callTimeoutMs : START_TIMEOUT_MS;
     const [late] = this.#inFlight;
     if (late !== undefined && ageMs >= LATE_MS && this.#lateSinceMs !== sinceMs) {
       this.#lateSinceMs = sinceMs;
       this.#options.onLate?.(late.what);
     }
+    if (late !== undefined && ageMs >= LATE_MS) setImmediate(() => this.reportOutage(late, ageMs));
     if (ageMs >= boundMs) {
       // This event loop may itself have been blocked, so first read any answer that has already
       // arrived.
@@ -268,6 +276,13 @@ export class LockHelper {
       const free = this.takeWaiting();
       if (free.length > 0) this.#options.onDisplaced(free);
     }
+  }
+
+  /** Does nothing if the answer had already arrived, and was only waiting for this event loop. */
+  private reportOutage(late: Call, waitedMs: number): void {
+    if (this.#inFlight[0] !== late) return;
+    const { call, path } = late.target;
+    outages.report(this, { call, path: `${this.#options.root}/${path}`, waitedMs });
   }
 
   #expire(boundMs: number): void {

@@ -52,13 +52,20 @@ interface Answered<V> {
 const ask = <R extends LockRequest>(
   submit: (call: Call) => void,
   request: R,
+  target: Call['target'],
   what: string,
 ): Promise<Answered<LockValues[R['call']]>> =>
   new Promise((resolve, reject) => {
     const answered = (value: LockValues[LockRequest['call']], helper: LockHelper): void =>
       resolve({ value: value as LockValues[R['call']], helper });
-    submit({ request, what, resolve: answered, reject, moves: 0 });
+    submit({ request, target, what, resolve: answered, reject, moves: 0 });
   });
+
+const askToOpen = (
+  submit: (call: Call) => void,
+  request: Extract<LockRequest, { call: 'open' | 'anchor' | 'openLock' }>,
+  path: string,
+): Promise<Answered<Opened>> => ask(submit, request, { call: 'open', path }, `opening ${path}`);
 
 class Remote {
   readonly identity: FileIdentity;
@@ -89,14 +96,17 @@ class Remote {
   async close(): Promise<void> {
     if (!this.#isOpen) return;
     this.#isOpen = false;
-    await ask(this.submit, { call: 'close', handle: this.#handle }, `closing ${this.name}`);
+    const target = { call: 'close', path: this.name };
+    await ask(this.submit, { call: 'close', handle: this.#handle }, target, `closing ${this.name}`);
   }
 }
 
 class RemoteLock extends Remote implements LockDescriptor {
   async tryExclusive(): Promise<LockOutcome> {
     try {
-      return (await ask(this.submit, { call: 'flock', handle: this.handle }, this.kind)).value;
+      const request = { call: 'flock', handle: this.handle } as const;
+      return (await ask(this.submit, request, { call: this.kind, path: this.name }, this.kind))
+        .value;
     } catch (error) {
       const own = ownFailure(error);
       if (own === null) throw error;
@@ -106,7 +116,13 @@ class RemoteLock extends Remote implements LockDescriptor {
 
   async read(): Promise<Uint8Array> {
     const { handle } = this;
-    const { value } = await ask(this.submit, { call: 'read', handle }, `reading ${this.name}`);
+    const target = { call: 'read', path: this.name };
+    const { value } = await ask(
+      this.submit,
+      { call: 'read', handle },
+      target,
+      `reading ${this.name}`,
+    );
     return Buffer.from(value, 'base64');
   }
 }
@@ -115,14 +131,15 @@ class RemoteAnchor extends Remote implements DirectoryAnchor {
   async openLock(name: string): Promise<LockDescriptor> {
     const { handle } = this;
     const path = `${this.name}/${name}`;
-    const opened = await ask(this.submit, { call: 'openLock', handle, name }, `opening ${path}`);
+    const opened = await askToOpen(this.submit, { call: 'openLock', handle, name }, path);
     return new RemoteLock(opened, path, this.kind);
   }
 
   async prepareLock(name: string, record: Uint8Array): Promise<'wrote' | 'same' | 'different'> {
     const base64 = Buffer.from(record).toString('base64');
     const request = { call: 'prepareLock', handle: this.handle, name, record: base64 } as const;
-    return (await ask(this.submit, request, `preparing ${this.name}/${name}`)).value;
+    const path = `${this.name}/${name}`;
+    return (await ask(this.submit, request, { call: this.kind, path }, `preparing ${path}`)).value;
   }
 }
 
@@ -155,12 +172,12 @@ export class LockProcess implements LockPort {
     { create, kind = 'flock' }: OpenLockOptions,
   ): Promise<LockDescriptor> {
     const request = { call: 'open', path, create, kind } as const;
-    return new RemoteLock(await ask(this.#dispatch, request, `opening ${path}`), path, kind);
+    return new RemoteLock(await askToOpen(this.#dispatch, request, path), path, kind);
   }
 
   async anchor(path: SharedPath, kind: LockKind = 'flock'): Promise<DirectoryAnchor> {
     const request = { call: 'anchor', path, kind } as const;
-    return new RemoteAnchor(await ask(this.#dispatch, request, `opening ${path}`), path, kind);
+    return new RemoteAnchor(await askToOpen(this.#dispatch, request, path), path, kind);
   }
 
   close(): void {

@@ -61,11 +61,13 @@ const RELEASE_POLL_MS = 5;
 export const askUntilFree = async (
   witness: LockWitness,
   timeoutMs: number,
+  releaseTimeoutMs = timeoutMs,
 ): Promise<WitnessAnswer> => {
-  const untilMs = performance.now() + timeoutMs;
+  const untilMs = performance.now() + releaseTimeoutMs;
   for (;;) {
+    const isLastTry = performance.now() >= untilMs;
     const answer = await witness.ask(timeoutMs);
-    if (answer !== 'contended' || performance.now() >= untilMs) return answer;
+    if (answer !== 'contended' || isLastTry) return answer;
     await sleep(RELEASE_POLL_MS);
   }
 };

@@ -52,7 +52,9 @@ export interface ProbeOptions {
   /** The helper process that competes for the lock. Its paths are relative to the state root. */
   readonly locks: LockProcess;
   /** The timeout for each answer of the helper. Clamped to between 1 ms and 60 s. */
-  readonly timeoutMs?: number;
+  readonly timeoutMs?: number | undefined;
+  /** Without `timeoutMs`, the helper may take this long to answer. */
+  readonly outageTimeoutMs?: number | null;
   /** Default: flock. With `names`, the two probes of the lock are left out. */
   readonly kind?: LockKind;
 }
@@ -87,6 +89,8 @@ export interface ProbeContext {
   /** Another process, which tries the lock while it is held and after its release. */
   readonly witness: LockWitness;
   readonly timeoutMs: number;
+  /** How long a released lock may still be refused. Default: `timeoutMs`. */
+  readonly releaseTimeoutMs?: number;
   /** The witness's kind of lock. Default: flock. */
   readonly kind?: LockKind;
 }
@@ -188,8 +192,8 @@ const checkExclusion = async (context: ProbeContext): Promise<void> => {
 };
 
 /** `checkExclusion` has closed its descriptor, so the lock must be free. */
-const checkRelease = async ({ witness, timeoutMs }: ProbeContext): Promise<void> => {
-  const answer = await askUntilFree(witness, timeoutMs);
+const checkRelease = async (context: ProbeContext): Promise<void> => {
+  const answer = await askUntilFree(context.witness, context.timeoutMs, context.releaseTimeoutMs);
   if (answer !== 'acquired')
     throw new Error(`another process cannot take a lock that was released: ${answerText(answer)}`);
 };
@@ -229,13 +233,15 @@ export const probeCapabilities = async (options: ProbeOptions): Promise<void> =>
   });
   const name = `${PROBE_DIRECTORY}${randomBytes(8).toString('hex')}`;
   const state = `${stateRoot}/${name}`;
+  const timeoutMs = clamp(options.timeoutMs ?? PROBE_TIMEOUT_MS_DEFAULT);
   const context: ProbeContext = {
     left: `${state}/left`,
     right: `${state}/right`,
     publication: `${publicationRoot}/${name}-p`,
     lockFile: `${state}/${LOCK_FILE}`,
     witness: witnessBy(locks, `${name}/${LOCK_FILE}`, kind),
-    timeoutMs: clamp(options.timeoutMs ?? PROBE_TIMEOUT_MS_DEFAULT),
+    timeoutMs: options.timeoutMs === undefined ? (options.outageTimeoutMs ?? timeoutMs) : timeoutMs,
+    releaseTimeoutMs: timeoutMs,
     kind,
   };
   const { left, right, publication } = context;

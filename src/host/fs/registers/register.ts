@@ -20,6 +20,7 @@ import { REGISTER_PAGE_BYTES, REGISTER_TAIL_MODULUS } from '../../../base/record
 import type { SyncMode } from '../mount/medium.ts';
 import { createOwnFile, writeAllAt, unlinkQuietlySync } from '../durable.ts';
 import { closeQuietly, openFresh } from '../read.ts';
+import { timeBlocking } from '../hangs/watched-calls.ts';
 
 const NEWLINE = 0x0a;
 const SPACE = 0x20;
@@ -50,6 +51,10 @@ class RegisterFile implements RegisterWriter {
   }
 
   write(line: Uint8Array, sequence: number): void {
+    timeBlocking('write', this.#path, () => this.writeLine(line, sequence));
+  }
+
+  private writeLine(line: Uint8Array, sequence: number): void {
     const capacity = this.#capacity;
     invariant(this.#descriptor !== null, 'a register is written only before it is closed');
     invariant(Number.isSafeInteger(sequence) && sequence >= 0, 'register sequence is a count');

@@ -28,6 +28,7 @@ import { RunClock, type RunTimer } from './run-clock.ts';
 import { makeWorkingDirectory, whyNotStarted } from './start-errors.ts';
 import type { Starter, StartRequest } from './starter.ts';
 import type { CommandOptions } from './options.ts';
+import { TimeLimit } from './time-limit.ts';
 
 /**
  * How long to wait for a killed group. Only a member in uninterruptible sleep takes noticeable
@@ -60,8 +61,12 @@ export interface RunOptions {
   readonly request: StartRequest;
   /** Only this command has the mark in its environment. */
   readonly mark: string;
+  /** The command does not start before `resume`. See `fence`. */
+  readonly isFenced?: boolean;
   /** 0 means no timeout. */
   readonly timeoutMs: number;
+  /** Asked when the timeout expires. See `TimeLimit`. */
+  readonly checkForOutage?: () => Promise<boolean>;
   /** Above this resident memory, the command and its descendants are killed. */
   readonly memoryBytes?: number | undefined;
   /** Without `memoryBytes`: `onAbove` is called once if the resident memory exceeds `bytes`. */
@@ -106,7 +111,9 @@ export class CommandRun {
   private usage: Usage | null = null;
   /** A signal has reached other processes too, which the leader may not have waited for. */
   private isUsagePartial = false;
-  private timeoutTimer: RunTimer | undefined;
+  private timeLimit: TimeLimit | undefined;
+  /** Set while another master may be running the same item. */
+  private isFenced = false;
   private stopMemoryWatch: (() => void) | undefined;
   private interruption: Interruption | null = null;
   /** The latest warning. It becomes the interruption if the command ends soon after it. */
@@ -124,6 +131,7 @@ export class CommandRun {
       this.signal(0);
       return this.isGroupEmpty ? null : this.pid;
     });
+    if (options.isFenced === true) this.fence();
     const { directory } = options.request;
     if (directory === undefined) this.start();
     else
@@ -135,6 +143,7 @@ export class CommandRun {
 
   private start(): void {
     const { starter, request } = this.options;
+    if (this.isFenced) return this.startAfterFence();
     starter.start(request, {
       started: (pid) => this.started(pid),
       failed: (error) => this.failToStart(whyNotStarted(request, error)),
@@ -154,6 +163,11 @@ export class CommandRun {
     });
   }
 
+  private startAfterFence(): void {
+    if (this.state.termination === null) this.clock.after(0, () => this.start());
+    else this.failToStart('stopped during a file server outage');
+  }
+
   private step(event: RunEvent): void {
     this.state = stepRun(this.state, event);
   }
@@ -163,11 +177,16 @@ export class CommandRun {
   }
 
   private setTimed(isTimed: boolean): void {
-    const { timeoutMs } = this.options;
+    const { timeoutMs, checkForOutage } = this.options;
     const { killGraceMs } = this.options.commands;
-    this.clock.cancel(this.timeoutTimer);
-    if (isTimed && timeoutMs > 0)
-      this.timeoutTimer = this.clock.after(timeoutMs, () => this.terminate(killGraceMs, 'timeout'));
+    this.timeLimit?.cancel();
+    if (!isTimed || timeoutMs <= 0) return;
+    const onExceeded = (): void => this.terminate(killGraceMs, 'timeout');
+    this.timeLimit = new TimeLimit({ clock: this.clock, timeoutMs, checkForOutage, onExceeded });
+  }
+
+  noteHeartbeat(wasOutage: boolean): void {
+    this.timeLimit?.noteHeartbeat(wasOutage);
   }
 
   private started(pid: number): void {
@@ -207,12 +226,29 @@ export class CommandRun {
 
   /** Sends TERM now and KILL after the grace. A later call can only bring the KILL forward. */
   terminate(graceMs: number, cause: StopCause = 'stop'): void {
+    if (this.isFenced) return this.killFenced(cause);
     const before = this.state.termination;
     this.step({ kind: 'terminate', cause, killAtMs: this.clock.now() + graceMs });
     if (this.state.termination === before) return;
     if (before === null) this.interrupt(cause === 'memory' ? 'SIGKILL' : 'SIGTERM');
     this.clock.cancel(this.killTimer);
     this.killTimer = this.clock.after(graceMs, () => this.kill());
+  }
+
+  /** There is no TERM, because even a signal handler could damage the output of the item's new holder. */
+  private killFenced(cause: StopCause): void {
+    const isFirst = this.state.termination === null;
+    this.step({ kind: 'terminate', cause, killAtMs: this.clock.now() });
+    if (isFirst) this.interrupt('SIGKILL');
+    this.kill();
+    this.clock.resume();
+  }
+
+  /** Like `suspend`, but the command is killed without running again if it is terminated before `resume`. */
+  fence(): void {
+    this.isFenced = true;
+    this.suspend();
+    if (this.state.termination !== null) this.killFenced('stop');
   }
 
   /** Until `resume`, the command does not run, and no time counts towards its limits. */
@@ -223,6 +259,7 @@ export class CommandRun {
   }
 
   resume(): void {
+    this.isFenced = false;
     this.descendants.resume();
     this.clock.resume();
   }
@@ -303,7 +340,7 @@ export class CommandRun {
     this.durationMs = this.clock.now() - this.startedAt;
     if (this.warning !== null && performance.now() < this.warning.at + this.warning.lastsMs)
       this.interruption ??= this.warning;
-    this.clock.cancel(this.timeoutTimer);
+    this.timeLimit?.cancel();
     if (!mayBeLeft) this.isGroupEmpty = true;
     this.step({ kind: 'leader-ended' });
   }
@@ -359,7 +396,7 @@ export class CommandRun {
   private end(): void {
     if (this.hasEnded) return;
     this.step({ kind: 'ended' });
-    this.clock.cancel(this.timeoutTimer);
+    this.timeLimit?.cancel();
     this.clock.cancel(this.killTimer);
     // No later `resume` reaches a process that outlives this run.
     this.descendants.resume();

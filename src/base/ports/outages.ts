@@ -1,0 +1,19 @@
+/** What a host has noticed of file server outages. It informs the user, and decides no membership. */
+
+export type OutageEvent =
+  /** A file call or lock request has not returned for some seconds. */
+  | {
+      readonly kind: 'outage';
+      readonly call: string;
+      readonly path: string;
+      readonly waitedMs: number;
+    }
+  /** All slow calls have returned. */
+  | { readonly kind: 'recovered'; readonly durationMs: number };
+
+export interface OutagePort {
+  /** Returns a function that delivers a pending `recovered` event, and removes the listener. */
+  subscribe(listener: (event: OutageEvent) => void): () => void;
+  /** The time since the last outage ended: 0 during one, and Infinity before the first. */
+  readonly sinceLastMs: number;
+}

@@ -1,0 +1,39 @@
+/**
+ * Limits the total time that a master spends on repeating an unanswered proof in one view after another
+ * [P-331]. Waits between views do not count, because each suspension has its own deadline.
+ */
+import { FlockstepError } from '../../base/errors/errors.ts';
+import { boundedWith, timeText } from '../../base/strings/error-text.ts';
+
+/** With quick failure, the retries may take as long as this many proofs. */
+const QUICK_RETRIES = 3;
+
+export class ProofRetries {
+  /** The time spent in repeated proofs so far. */
+  spentMs = 0;
+  private readonly limitMs: number;
+  private readonly failure: FlockstepError;
+
+  private constructor(limitMs: number, failure: FlockstepError) {
+    this.limitMs = limitMs;
+    this.failure = failure;
+  }
+
+  static untilOutageTimeout(timeoutMs: number, cause: FlockstepError): ProofRetries {
+    // A master that takes part in later views was not evicted after all.
+    const code = cause.code === 'E_EVICTED' ? 'E_CONTROL' : cause.code;
+    const suffix = `; no proof succeeded within --outage-timeout (${timeText(timeoutMs)})`;
+    const failure = new FlockstepError(code, boundedWith(cause.message, suffix), { cause });
+    return new ProofRetries(timeoutMs, failure);
+  }
+
+  static forQuickFailure(proofMs: number, cause: FlockstepError): ProofRetries {
+    return new ProofRetries(QUICK_RETRIES * proofMs, cause);
+  }
+
+  /** Throws the failure that started the retries once the time is used up. */
+  spend(elapsedMs: number): void {
+    this.spentMs += elapsedMs;
+    if (this.spentMs >= this.limitMs) throw this.failure;
+  }
+}

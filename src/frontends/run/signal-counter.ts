@@ -1,0 +1,58 @@
+/**
+ * Counts stop signals while the main thread is blocked in a file call, so that a second Ctrl-C can end the
+ * process. The main thread still gets each signal when its call returns.
+ *
+ * Node offers signals only to the main thread, although libuv delivers them to every event loop. So the
+ * guard's thread uses Node's internal binding. If a release of Node lacks it, the count stays at 0.
+ */
+import { createRequire } from 'node:module';
+import { constants } from 'node:os';
+import { callForeign } from '../../base/errors/expected-failures.ts';
+import { textOrEmpty } from '../../host/process/small-file.ts';
+
+interface SignalHandle {
+  onsignal: () => void;
+  start(signal: number): number;
+  close(): void;
+}
+
+interface Internals {
+  internalBinding(name: 'signal_wrap'): { readonly Signal: new () => SignalHandle };
+}
+
+/** Shorter than the time between two key presses, because equal pending signals merge. */
+const POLL_MS = 50;
+
+const listen = (signal: NodeJS.Signals, onSignal: () => void): SignalHandle | undefined =>
+  callForeign(() => {
+    const internals = createRequire(process.execPath)('internal/test/binding') as Internals;
+    const handle = new (internals.internalBinding('signal_wrap').Signal)();
+    handle.onsignal = onSignal;
+    handle.start(constants.signals[signal]);
+    return handle;
+  }).value;
+
+/**
+ * Linux assigns a signal to the main thread even if that cannot be interrupted. The next signal goes to
+ * another thread, which then handles all pending ones. CHLD serves for that, because it is harmless.
+ */
+const deliverPendingSignals = (): void => {
+  if (/^ShdPnd:\s*0*[1-9a-f]/m.test(textOrEmpty('/proc/self/status')))
+    process.kill(process.pid, 'SIGCHLD');
+};
+
+export class SignalCounter {
+  count = 0;
+  private readonly handles = [
+    listen('SIGINT', () => this.count++),
+    listen('SIGTERM', () => this.count++),
+    // The kernel discards a CHLD that has no handler.
+    listen('SIGCHLD', () => undefined),
+  ];
+  private readonly poll = setInterval(deliverPendingSignals, POLL_MS);
+
+  close(): void {
+    clearInterval(this.poll);
+    for (const handle of this.handles) handle?.close();
+  }
+}

@@ -1,0 +1,101 @@
+/**
+ * Merges the slow calls of this process into outages, so that the user gets one warning for each. The
+ * calls are reported by the watchers of the event loop, the thread pool, the lock processes and the worker
+ * host.
+ */
+import type { OutageEvent, OutagePort } from '../../../base/ports/outages.ts';
+
+export type SlowCall = Omit<Extract<OutageEvent, { kind: 'outage' }>, 'kind'>;
+
+/** A restarted NFS server accepts writes before it opens files, so the next call may hang again. */
+const CONFIRM_RECOVERY_MS = 2_000;
+
+export class OutageTracker implements OutagePort {
+  private readonly now: () => number;
+  private readonly listeners = new Set<(event: OutageEvent) => void>();
+  /** The watchers that have a slow call. */
+  private readonly waiting = new Set<object>();
+  /** The current outage, until its end is announced. */
+  private current: { readonly beganAtMs: number; readonly call: SlowCall } | null = null;
+  private endedAtMs = Number.NEGATIVE_INFINITY;
+  private earlierMs = 0;
+  private confirmation: NodeJS.Timeout | undefined;
+
+  constructor(now = (): number => performance.now()) {
+    this.now = now;
+  }
+
+  get sinceLastMs(): number {
+    return this.waiting.size > 0 ? 0 : this.now() - this.endedAtMs;
+  }
+
+  /** The total duration of all outages so far. */
+  get totalMs(): number {
+    return this.earlierMs + this.currentMs;
+  }
+
+  private get currentMs(): number {
+    if (this.current === null) return 0;
+    return (this.waiting.size > 0 ? this.now() : this.endedAtMs) - this.current.beganAtMs;
+  }
+
+  /** A listener that is added during an outage is told of it at once. */
+  subscribe(listener: (event: OutageEvent) => void): () => void {
+    this.listeners.add(listener);
+    if (this.current !== null)
+      listener({ kind: 'outage', ...this.current.call, waitedMs: this.currentMs });
+    return () => {
+      this.announceRecovery();
+      this.listeners.delete(listener);
+    };
+  }
+
+  /** Each watcher calls this periodically with its slowest call, and with null once that has returned. */
+  report(watcher: object, call: SlowCall | null): void {
+    if (call === null) return this.noteReturned(watcher);
+    const sinceEndMs = this.now() - this.endedAtMs;
+    // Reports that were queued while the event loop was blocked describe the outage that just ended.
+    if (sinceEndMs < CONFIRM_RECOVERY_MS) return;
+    this.waiting.add(watcher);
+    if (this.current !== null) return;
+    this.current = { beganAtMs: this.now() - Math.min(call.waitedMs, sinceEndMs), call };
+    this.emit({ kind: 'outage', ...call });
+  }
+
+  /** Forgets a watcher that has given up. That is no recovery, so nothing is announced. */
+  abandon(watcher: object): void {
+    if (!this.waiting.delete(watcher) || this.waiting.size > 0) return;
+    this.endedAtMs = this.now();
+    this.earlierMs += this.currentMs;
+    this.current = null;
+  }
+
+  /** Reports a call that blocked the event loop, and has just returned. */
+  reportBlocked(call: SlowCall): void {
+    this.report(call, call);
+    this.report(call, null);
+  }
+
+  /** Announces the end of an outage now, if all its calls have returned. */
+  announceRecovery(): void {
+    if (this.current === null || this.waiting.size > 0) return;
+    clearTimeout(this.confirmation);
+    const durationMs = this.currentMs;
+    this.earlierMs += durationMs;
+    this.current = null;
+    this.emit({ kind: 'recovered', durationMs });
+  }
+
+  private noteReturned(watcher: object): void {
+    if (!this.waiting.delete(watcher) || this.waiting.size > 0) return;
+    this.endedAtMs = this.now();
+    clearTimeout(this.confirmation);
+    this.confirmation = setTimeout(() => this.announceRecovery(), CONFIRM_RECOVERY_MS).unref();
+  }
+
+  private emit(event: OutageEvent): void {
+    for (const listener of this.listeners) listener(event);
+  }
+}
+
+export const outages = new OutageTracker();

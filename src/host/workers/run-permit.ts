@@ -1,0 +1,59 @@
+/**
+ * The worker host's permission to run commands, which the master renews with its heartbeats [P-332].
+ *
+ * The host times the permit itself, because a master that waits for the file server cannot act. The gaps
+ * between renewals also tell the host of an outage, which does not count towards a command's time limit.
+ */
+import { open } from 'node:fs/promises';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
+import type { WorkerPermit } from '../../base/records/generated/worker-permit.ts';
+import { OUTAGE_MS_MIN } from '../../base/records/limits.ts';
+import { monotonicMs } from './messages.ts';
+
+export class RunPermit {
+  /** True while another master may be running the same items. */
+  hasExpired = false;
+  private readonly directory: string | undefined;
+  private readonly onChange: () => void;
+  private latest: { readonly receivedAtMs: number; readonly isOutage: boolean } | null = null;
+  private expiry: NodeJS.Timeout | undefined;
+
+  /** `directory` is on the job's file server. `onChange` is called when `hasExpired` changes. */
+  constructor(directory: string | undefined, onChange: () => void) {
+    this.directory = directory;
+    this.onChange = onChange;
+  }
+
+  /** Whether the time since the last renewal belongs to an outage. */
+  get isOutage(): boolean {
+    const { latest } = this;
+    if (latest === null) return false;
+    return latest.isOutage || monotonicMs() - latest.receivedAtMs >= OUTAGE_MS_MIN;
+  }
+
+  /**
+   * Like `isOutage`, but first waits for an answer from the server, because an outage may only just have
+   * begun. Opening a directory makes a client revalidate it.
+   */
+  async checkForOutage(): Promise<boolean> {
+    if (this.latest === null || this.directory === undefined) return false;
+    await open(this.directory)
+      .then((handle) => handle.close())
+      .catch(ignoreFailure);
+    return this.isOutage;
+  }
+
+  renew({ untilMs, isOutage }: WorkerPermit): void {
+    this.latest = { receivedAtMs: monotonicMs(), isOutage };
+    const remainingMs = untilMs - monotonicMs();
+    clearTimeout(this.expiry);
+    if (remainingMs > 0) this.expiry = setTimeout(() => this.setExpired(true), remainingMs);
+    this.setExpired(remainingMs <= 0);
+  }
+
+  private setExpired(hasExpired: boolean): void {
+    if (hasExpired === this.hasExpired) return;
+    this.hasExpired = hasExpired;
+    this.onChange();
+  }
+}
