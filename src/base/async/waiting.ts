@@ -2,6 +2,7 @@
 import { setMaxListeners } from 'node:events';
 import type { Clock } from '../ports/clock.ts';
 import { deferred } from './queues.ts';
+import type { OutagePort } from '../ports/outages.ts';
 
 /** Settles as `work` does, or rejects with the signal's reason before that. */
 export const unlessAborted = async <T>(work: Promise<T>, signal?: AbortSignal): Promise<T> => {
@@ -28,6 +29,19 @@ export const within = async <T>(
   } finally {
     timer.abort('ended');
   }
+};
+
+/** Like `clock.sleep`, but the time of a file server outage does not count. */
+export const sleepExcludingOutages = async (
+  { clock, outages }: { readonly clock: Clock; readonly outages?: OutagePort | undefined },
+  ms: number,
+  signal?: AbortSignal,
+): Promise<void> => {
+  const now = (): number => clock.now() - (outages?.totalMs ?? 0);
+  const untilMs = now() + ms;
+  await clock.sleep(ms, signal);
+  if (outages === undefined) return;
+  while (signal?.aborted !== true && now() < untilMs) await clock.sleep(untilMs - now(), signal);
 };
 
 /** Each call of the result gives the next pause: twice the one before, up to `mostMs`. */

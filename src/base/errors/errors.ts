@@ -106,7 +106,7 @@ export const ERRORS = {
     exitCode: 70,
     cause:
       'The masters could not continue safely: the lock failed, or they disagreed about the job. ' +
-      'Or a file call hung, as when the file server does not respond, and the process killed itself (exit status 137).',
+      'Or the file server did not respond within --outage-timeout, and the process killed itself (exit status 137).',
     remedy:
       'Fix the cause, then run the same command again. If the lock failed, `flockstep why DIR` suggests what to try.',
   },

@@ -16,4 +16,6 @@ export interface OutagePort {
   subscribe(listener: (event: OutageEvent) => void): () => void;
   /** The time since the last outage ended: 0 during one, and Infinity before the first. */
   readonly sinceLastMs: number;
+  /** The total duration of all outages so far. */
+  readonly totalMs: number;
 }

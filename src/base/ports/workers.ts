@@ -105,6 +105,11 @@ export interface CommandResult {
   /** The command left processes running that outlasted the grace period and were killed. */
   readonly leftoversKilled?: true;
   /**
+   * The command's permit expired while it was in a system call or had a file open for writing. That
+   * write may reach the server although the command never resumed.
+   */
+  readonly mayWriteLate?: true;
+  /**
    * The command was ended by SIGKILL just when the kernel's out-of-memory killer ended a process.
    */
   readonly lackedMemory?: true;

@@ -167,6 +167,9 @@ export const layout = {
   /** A master's notable events, for people to read. */
   notes: (epoch: string, incarnation: string): SharedPath =>
     `epochs/${epoch}/logs/${incarnation}.notes`,
+  /** Notes on the outages that a master has met. Most masters have no such file. */
+  outageNotes: (epoch: string, incarnation: string): SharedPath =>
+    `epochs/${epoch}/logs/${incarnation}.outages`,
   /** The files that coordinate the writers of `--print` and `--joblog`. */
   outputs: (epoch: string): SharedPath => `epochs/${epoch}/outputs`,
   outputMarker: (epoch: string, incarnation: string, flag: 'print' | 'joblog'): SharedPath =>

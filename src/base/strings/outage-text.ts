@@ -2,13 +2,23 @@
 import { timeText } from './error-text.ts';
 import { printable } from './words.ts';
 
-const inWholeSeconds = (ms: number): string => timeText(1000 * Math.max(0, Math.round(ms / 1000)));
+/** For example 45s, 2m or 29m 50s. */
+export const outageDurationText = (ms: number): string => {
+  const seconds = Math.max(0, Math.round(ms / 1000));
+  const restSeconds = seconds % 60;
+  if (seconds < 60 || restSeconds === 0) return timeText(1000 * seconds);
+  return `${timeText(1000 * (seconds - restSeconds))} ${restSeconds}s`;
+};
 
-export const outageText = ({ call, path }: Readonly<Record<'call' | 'path', string>>): string =>
-  `file server not responding (${call} on ${printable(path)})`;
+type Call = Readonly<Record<'call' | 'path', string>>;
+
+export const slowCallText = ({ call, path }: Call): string => `${call} on ${printable(path)}`;
+
+export const outageText = (call: Call): string =>
+  `file server not responding (${slowCallText(call)})`;
 
 export const waitingText = (remainingMs: number): string =>
-  `waiting up to ${inWholeSeconds(remainingMs)} more (--outage-timeout)`;
+  `waiting up to ${outageDurationText(remainingMs)} more (--outage-timeout)`;
 
 export const recoveryText = (durationMs: number): string =>
-  `file server responding again after an outage of ${inWholeSeconds(durationMs)}`;
+  `file server responding again after an outage of ${outageDurationText(durationMs)}`;

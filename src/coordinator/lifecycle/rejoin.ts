@@ -2,7 +2,7 @@
  * Lets a master that the others have dropped join again as a new incarnation [P-198].
  *
  * Guarantee: a returning master never starts the job again. It founds a view only if all members of
- * its own run have vanished, and then continues their selection. It gives up after several
+ * its own run have vanished or its work has results to check, and then continues their selection. It gives up after several
  * incarnations in a row that finished nothing.
  */
 import { FlockstepError } from '../../base/errors/errors.ts';
@@ -23,6 +23,8 @@ import type { MemberWork } from './work.ts';
 export interface MemberEntry extends Entry<MemberContext['options'], MemberPorts> {
   /** Creates the work of each incarnation. */
   readonly workOf: (membership: MemberContext, lifecycle: MasterLifecycle) => MemberWork;
+  /** Called if the others have finished the job. True if this master still has results to check. */
+  readonly reopensFinishedJob?: () => boolean;
   /** Whether the last run of this job ended before it had listed all its inputs. */
   readonly lacksInputs?: (epoch: string) => Promise<boolean>;
 }
@@ -87,7 +89,7 @@ const rejoin = async (
       throw refusal('another run took over the job');
     const end = endOfView(ports, latest);
     if (typeof end === 'string') throw refusal(end);
-    if (end !== null) {
+    if (end !== null && entry.reopensFinishedJob?.() !== true) {
       const summary = finalReportOfOthers(latest, end, dropped.summary);
       const exitCode = summary.failed > 0 ? 1 : 0;
       finished = { ...dropped, exitCode, error: null, summary, othersGoOn: true };

@@ -49,7 +49,7 @@ export interface Cause {
 export interface JobEvent {
   /** Milliseconds since `ReportData.from`; null if unknown. */
   readonly at: number | null;
-  readonly kind: 'view' | 'proof' | 'loss' | 'end';
+  readonly kind: 'view' | 'proof' | 'loss' | 'outage' | 'end';
   readonly text: string;
 }
 

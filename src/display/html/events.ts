@@ -1,5 +1,5 @@
 /**
- * Events of the masters of a job, in words: views, proofs of the lock, losses, ends by a failure.
+ * Events of the masters of a job, in words: views, proofs of the lock, losses, outages, ends by a failure.
  * Pure.
  */
 import { lockText } from '../text/status-text.ts';
@@ -9,6 +9,7 @@ import type { JobEvent, Machines } from './data.ts';
 import { hostsText } from './headline.ts';
 import type { Dated, JobRecords } from '../../jobs/reader/records.ts';
 import { compact } from '../../base/records/collections.ts';
+import { describeOutage } from '../text/outages.ts';
 
 const viewEvents = (
   { views, losses }: JobRecords,
@@ -62,7 +63,13 @@ export const eventsOf = (records: JobRecords, endedAt: number): JobEvent[] => {
   ];
   const isCopied = events.every(({ at }) => at === null || at > endedAt + COPIED_MS);
   const dated = isCopied ? events.map((event) => ({ ...event, at: null })) : events;
-  return dated.toSorted((a, b) => (a.at ?? Infinity) - (b.at ?? Infinity));
+  // These have times of their own, which a copy preserves.
+  const outages = (records.outages ?? []).map((outage): JobEvent => ({
+    at: outage.beganAt,
+    kind: 'outage',
+    text: describeOutage(outage),
+  }));
+  return [...dated, ...outages].toSorted((a, b) => (a.at ?? Infinity) - (b.at ?? Infinity));
 };
 
 /** Where the masters ran, from the newest evidence that has each host. */

@@ -15,6 +15,7 @@ import { groupText, interruptionText } from './group.ts';
 import { abridged } from './format.ts';
 import { compact } from '../../base/records/collections.ts';
 import { decodeFailure, isLocalOrMissing } from '../../base/records/proof-failure.ts';
+import { describeOutage } from './outages.ts';
 
 interface CauseText {
   readonly text: string;
@@ -348,6 +349,10 @@ const SENTENCES: { readonly [K in Cause['kind']]: Describe<K> } = {
           ? '; that time is over, and it starts when a worker is free.'
           : `, of which ${seconds(leftMs)} are left.`),
     remedy: `${command('logs', ...typed, word)} shows what it printed.`,
+  }),
+  outage: ({ latest, count }) => ({
+    text: `It had a ${describeOutage(latest)}, starting ${seconds(latest.agoMs)} ago.`,
+    remedy: count > 1 ? `\`flockstep report\` lists all ${count} outages.` : '',
   }),
   'slow-files': ({ readMs }, { dir }) => ({
     text: `The file system is slow: a small read takes ${readMs.toFixed(0)} ms from here (measured).`,

@@ -1,5 +1,4 @@
 /** Runs an executor's calls in batch jobs, which are submitted when the first call has to run. */
-import { setTimeout as sleep } from 'node:timers/promises';
 import { StoredSubmission } from '../../jobs/batch/submission.ts';
 import { awaitEnd } from '../../library/api/status/wait.ts';
 import { askForNodes } from '../../library/api/steering/nodes.ts';
@@ -17,10 +16,22 @@ import { submit } from '../submit/command.ts';
 import { attachedPath } from '../run/hold.ts';
 import { writeJobFile, type JobLine } from './job-line.ts';
 import type { Runner, RunnerEvents } from './runner.ts';
+import { outages } from '../../host/fs/hangs/outages.ts';
+import { sleepExcludingOutages } from '../../base/async/waiting.ts';
+import { RealClock } from '../../host/process/clock.ts';
 
 const ANSWER_MS = 120_000;
 /** The last results of a job that has ended may take this long to be seen and read. */
 const LAST_RESULTS_MS = 90_000;
+
+const sleep = (ms: number, signal: AbortSignal): Promise<void> =>
+  sleepExcludingOutages({ clock: new RealClock(), outages }, ms, signal);
+
+const withinAnswerTimeout = <T>(wait: (signal: AbortSignal) => Promise<T>): Promise<T> => {
+  const timeout = new AbortController();
+  void sleep(ANSWER_MS, timeout.signal).then(() => timeout.abort());
+  return wait(timeout.signal).finally(() => timeout.abort());
+};
 
 export class SubmittedNodes implements Runner {
   readonly isDetached = true;
@@ -72,7 +83,7 @@ export class SubmittedNodes implements Runner {
       {
         key: null,
         say: printWarning,
-        withinAnswerTimeout: (wait) => wait(AbortSignal.timeout(ANSWER_MS)),
+        withinAnswerTimeout,
       },
     );
     const { isLive } = await confirm(steerable, record);
@@ -96,7 +107,8 @@ export class SubmittedNodes implements Runner {
   private async failAtEnd(signal: AbortSignal): Promise<never> {
     const { error } = await awaitEnd(this.directory.root, { signal });
     if (error !== null) throw error;
-    await sleep(LAST_RESULTS_MS, undefined, { signal });
+    await sleep(LAST_RESULTS_MS, signal);
+    signal.throwIfAborted();
     throw new FlockstepError('E_INTERRUPTED', 'another run has set the calls aside');
   }
 

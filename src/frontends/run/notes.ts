@@ -18,6 +18,7 @@ import { LogWriter } from '../../host/workers/log-writer.ts';
 import type { Settings } from '../../library/options/settings.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { withinRealTime } from '../../host/process/clock.ts';
+import { OutageNotes } from './outage-notes.ts';
 
 const NOTES_MAX = 1_000;
 const TEXT_CHARACTERS_MAX = 1_000;
@@ -40,6 +41,7 @@ const kindOf = ({ isLateCall, isLockHeld }: Record<string, unknown>): Note['kind
 export class Notes {
   private readonly settings: Pick<Settings, 'dir' | 'watch' | 'master'>;
   private writer: LogWriter | null = null;
+  private readonly outages = new OutageNotes();
   private count = 0;
   private incarnation = '';
 
@@ -68,6 +70,7 @@ export class Notes {
 
   onEvent(event: MasterEvent): void {
     if (event.kind === 'joined') this.begin(event);
+    else if (event.kind === 'outage' || event.kind === 'recovered') this.outages.add(event);
     else if (event.kind in KINDS)
       this.add(KINDS[event.kind as keyof typeof KINDS], eventLine(event) ?? event.kind);
   }
@@ -79,6 +82,7 @@ export class Notes {
     this.count = 0;
     // Write errors are ignored: the master meets the same error in its other files.
     this.writer = new LogWriter(path, () => undefined);
+    this.outages.open(join(dir, layout.outageNotes(epoch, this.incarnation)));
     const { memberTtlMs } = master;
     this.add('begins', `master ${rank}`, { memberTtlMs, isWatching: watch });
   }
@@ -93,6 +97,7 @@ export class Notes {
   async end({ error }: MasterOutcome): Promise<void> {
     if (this.writer === null) return;
     this.add('ended', error?.message ?? NOTHING_LEFT, { code: error?.code ?? '' });
-    await withinRealTime(CLOSE_MS, this.writer.close().catch(ignoreFailure));
+    const closed = [this.writer.close().catch(ignoreFailure), this.outages.close()];
+    await withinRealTime(CLOSE_MS, Promise.all(closed));
   }
 }

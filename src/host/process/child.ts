@@ -42,6 +42,8 @@ export interface ChildEnd {
   readonly timedOut: boolean;
 }
 
+const LATE_TIMER_MS = 2_000;
+
 export class Child {
   readonly process: ChildProcess;
   /** Resolves when the process no longer exists, which can be before or long after `ended`. */
@@ -119,7 +121,11 @@ export class Child {
   setDeadline(timeoutMs: number, killWaitMs = 0): void {
     if (this.#resolveEnded === null || this.#timedOut) return;
     clearTimeout(this.#deadline);
+    const dueAtMs = performance.now() + timeoutMs;
     this.#deadline = setTimeout(() => {
+      // The event loop was blocked, so the child may have exited unnoticed, or have been blocked too.
+      if (performance.now() - dueAtMs >= LATE_TIMER_MS)
+        return this.setDeadline(timeoutMs, killWaitMs);
       this.#timedOut = true;
       if (killWaitMs === 0) return this.abandon();
       this.signal('SIGKILL');

@@ -445,6 +445,7 @@ class Host {
       ...(end.isStopped ? { isStopped: true } : {}),
       ...(end.interruptedBy === null ? {} : { interruptedBy: end.interruptedBy }),
       ...(end.leftoversKilled ? { leftoversKilled: true } : {}),
+      ...(end.mayWriteLate ? { mayWriteLate: true } : {}),
     });
     worker.output = null;
     worker.lease = '';

@@ -38,6 +38,8 @@ import { checkLiveness, type ViewLiveness } from './liveness.ts';
 import { locksOfKind } from '../../base/ports/locks.ts';
 import type { LockKind } from '../../base/records/lock-kinds.ts';
 import { purgeError, purgeSeenIn } from '../store/purge.ts';
+import { outages } from '../../host/fs/hangs/outages.ts';
+import type { OutagePort } from '../../base/ports/outages.ts';
 
 export interface JobLedger extends LeaseSurvey {
   readonly shards: number;
@@ -56,6 +58,7 @@ export interface JobPorts<D extends SharedDirectory = RealDirectory> extends Led
   readonly isStopped: (member: Member) => boolean;
   /** How far this host's clock is ahead of the one that sets file times; null if unknown. */
   readonly clockLeadMs: () => number | null;
+  readonly outages?: OutagePort;
 }
 
 /** Called before each part is read, so that a caller can name the step that hangs. */
@@ -82,6 +85,7 @@ export const portsOf = (directory: RealDirectory): JobPorts => ({
   log: silentLog,
   isMissing: isMissingHere,
   isStopped,
+  outages,
   clockLeadMs: () => clockLeadMs(directory),
 });
 

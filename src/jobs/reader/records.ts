@@ -15,6 +15,8 @@ import {
 import type { RecordKind } from '../../base/records/envelope.ts';
 import { auditEvidence } from '../../coordinator/proof/evidence.ts';
 import { readRecordOnce } from '../../base/async/record-reader.ts';
+import { readOutages } from './why/logs.ts';
+import type { JobOutage } from './rules/outages.ts';
 
 /** Records have no timestamps, so this uses the file's, which is by the file system's clock. */
 const writtenAt = (directory: RealDirectory, path: string): number | null =>
@@ -57,6 +59,7 @@ export const recordsOf = (
   views: numbered(directory, epoch, layout.views, VIEW),
   aborts: numbered(directory, epoch, layout.aborts, ABORT),
   evidence: evidenceOf(directory, epoch),
+  outages: readOutages(directory, epoch),
   commands: numbered(directory, epoch, layout.revisions(epoch), REVISION).map(
     ({ record }) => record.command,
   ),
@@ -73,6 +76,7 @@ export interface JobRecords {
   readonly views: readonly Dated<View>[];
   readonly evidence: readonly Dated<Evidence>[];
   readonly aborts: readonly Dated<Abort>[];
+  readonly outages?: readonly JobOutage[];
   /** Number of leases lost with a master, by view and incarnation. */
   readonly losses: ReadonlyMap<number, ReadonlyMap<string, number>>;
 }

@@ -49,9 +49,12 @@ import { bytesOf, type WriteFile } from './completion.ts';
 import { whyInexact } from '../../coordinator/wire/exact-json.ts';
 import { Wait, ignoreRefusal, type FailureReason } from '../../coordinator/wire/wait.ts';
 import { within } from '../../base/async/waiting.ts';
+import type { OutagePort } from '../../base/ports/outages.ts';
 
 export interface AgentWorld {
   readonly clock: Clock;
+  /** Outages do not count towards the time limit of an item. */
+  readonly outages?: OutagePort;
   /** The version and pid are reported in `hello`. */
   readonly version: string;
   readonly pid: number;
@@ -148,8 +151,8 @@ export class Agent {
 
   constructor(world: AgentWorld) {
     this.world = { ...world, clock: this.lifetime.clock(world.clock) };
-    const { clock, send, workers, writeFile } = this.world;
-    this.pool = new ClientPool({ size: workers, clock, send, writeFile });
+    const { clock, outages, send, workers, writeFile } = this.world;
+    this.pool = new ClientPool({ size: workers, clock, outages, send, writeFile });
     this.maps = new OpenMaps(this.pool, send);
     this.served = new Served(send);
     this.ended = this.ending.promise;

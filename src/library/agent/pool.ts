@@ -27,6 +27,8 @@ import type {
 } from '../../base/ports/workers.ts';
 import type { AgentMessage, AgentRequestOf } from '../../coordinator/wire/messages.ts';
 import { digestOf, resultOfCompletion, type WriteFile } from './completion.ts';
+import type { OutagePort } from '../../base/ports/outages.ts';
+import { sleepExcludingOutages } from '../../base/async/waiting.ts';
 
 type Lease = Pick<Assignment, 'item' | 'token'>;
 /** How an attempt ended. */
@@ -43,6 +45,7 @@ export interface ClientPoolOptions {
   /** Limit on open claims plus held items, without those of maps. */
   readonly size: number;
   readonly clock: Clock;
+  readonly outages?: OutagePort | undefined;
   readonly send: (message: AgentMessage) => void;
   readonly writeFile: WriteFile;
 }
@@ -294,7 +297,7 @@ export class ClientPool implements WorkerPool {
   }
 
   private async revokeAfter(held: Held, delayMs: number, why: string, how: Ending): Promise<void> {
-    await this.options.clock.sleep(delayMs, held.timer.signal);
+    await sleepExcludingOutages(this.options, delayMs, held.timer.signal);
     if (this.held.has(held)) this.revoke(held, why, how);
   }
 

@@ -104,6 +104,7 @@ export class JobRunner implements MemberWork {
   begin(): void {
     const { view, rank, peers } = this.membership;
     if (rank === 0) this.job.beginRun();
+    this.job.repairLateWrites();
     // A joiner may have inputs of its own, so it adds all that it sees. In a large view, one with
     // the same sources as root does not read them all again [P-184].
     const { sources } = this.job.parts.work.imports;

@@ -13,7 +13,7 @@ import type { Explorer, ExplorerContext } from '../explore/explorer.ts';
 import type { CorpusPort } from '../../base/ports/corpus.ts';
 import { DESPITE_QUIET } from '../../base/ports/log.ts';
 import type { HybridPort } from '../../base/ports/hybrid.ts';
-import type { WorkerEvents, WorkerPool } from '../../base/ports/workers.ts';
+import type { WorkerEvents, WorkerPool, CommandResult } from '../../base/ports/workers.ts';
 import type { View } from '../../base/records/record-kinds.ts';
 import type { JobRevision } from '../ledger/rules/revisions.ts';
 import { LatestFailures } from './latest-failures.ts';
@@ -41,7 +41,7 @@ import { locksOfKind } from '../../base/ports/locks.ts';
 import { handledElsewhere } from '../../base/errors/expected-failures.ts';
 import type { Share } from '../../base/records/items/input-share.ts';
 import type { MasterLifecycle } from '../../coordinator/lifecycle/lifecycle.ts';
-import { isLeaving, stopOf } from '../../coordinator/lifecycle/rules/lifecycle.ts';
+import { isLeaving, stopOf, isEnding } from '../../coordinator/lifecycle/rules/lifecycle.ts';
 import { ledgerOpener } from '../steering/ledger-opener.ts';
 
 type Bring = NonNullable<WorkerEvents['bring']>;
@@ -171,6 +171,7 @@ export class JobWork {
       recall: (worker) => this.opened?.work.slots.recall(worker) ?? false,
       result: (result) => {
         if (result.released !== true) control.onRan?.(result.durationMs);
+        if (result.mayWriteLate === true) this.noteLateWrite(result);
         this.opened?.work.workerResult(result);
       },
       bring: async (input) => (await this.bring.promise)(input),
@@ -183,6 +184,27 @@ export class JobWork {
           cause ?? new FlockstepError(code, `the process that runs the commands exited: ${reason}`),
         );
       },
+    });
+  }
+
+  /** Only declared paths are at risk, because each attempt has its own `{out}`. */
+  private noteLateWrite(result: CommandResult): void {
+    const { options, lateWrites } = this.firstMembership;
+    const lease = this.opened?.work.leaseOf(result);
+    if (lease === undefined || (options.makes?.length ?? 0) === 0) return;
+    // Once an item is done, only the lease still has its input.
+    lateWrites.add(lease.item, { parent: null, ...this.parts.ledger.item(lease.item), ...lease });
+  }
+
+  /** Checks the items that an earlier incarnation left, in the background [P-334]. */
+  repairLateWrites(): void {
+    const { lateWrites, ports } = this.firstMembership;
+    if (!lateWrites.isPending) return;
+    const isOver = (): boolean => isEnding(this.lifecycle.state);
+    this.queueBackgroundTask(async () => {
+      lateWrites.repair(this.parts.ledger, ports, isOver).catch((error: unknown) => {
+        if (!isOver() || isProgrammingError(error)) this.hooks.fatal(error);
+      });
     });
   }
 

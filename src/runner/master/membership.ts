@@ -7,12 +7,15 @@ import type { ShardState } from '../ledger/rules/ledger.ts';
 import type { MasterPorts } from '../../base/ports/master.ts';
 import type { RequestFollower } from '../steering/follower.ts';
 import type { MemberContext, LifecycleControl } from '../../coordinator/lifecycle/context.ts';
+import type { LateWrites } from './late-writes.ts';
 
 export interface Membership extends MemberContext {
   readonly options: MasterOptions;
   readonly ports: MasterPorts;
   readonly control: MasterControl;
   readonly requests: RequestFollower;
+  /** Shared by all incarnations of the master. */
+  readonly lateWrites: LateWrites;
 }
 
 /** A job whose inputs are all in the ledger. */

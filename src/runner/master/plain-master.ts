@@ -11,6 +11,7 @@ import { runIncarnations } from '../../coordinator/lifecycle/rejoin.ts';
 import { lastSelection } from '../ledger/selection/selections.ts';
 import type { CommandCode } from './job-work.ts';
 import { JobRunner } from './job-runner.ts';
+import { LateWrites } from './late-writes.ts';
 
 const withStops = (
   control: MasterControl,
@@ -22,6 +23,12 @@ const withStops = (
   now: AbortSignal.any([control.now, now]),
 });
 
+/** The finished run has already done these reruns. */
+const withoutReruns = ({ rerun: _, ...options }: MasterOptions): MasterOptions => ({
+  ...options,
+  retryFailed: false,
+});
+
 /** Runs a master from start to end. Never rejects. */
 export const runPlainMaster = (
   options: MasterOptions,
@@ -31,6 +38,8 @@ export const runPlainMaster = (
 ): Promise<MasterOutcome> => {
   const bound = withTimeLimit(options, ports.clock, control);
   const requests = new RequestFollower(options.submission);
+  const lateWrites = new LateWrites(ports);
+  let hasReopenedJob = false;
   return runIncarnations({
     options,
     ports,
@@ -38,14 +47,22 @@ export const runPlainMaster = (
     requests,
     workOf: (member, lifecycle) => {
       // The member has the options and ports of this incarnation, which replace the given ones.
+      const merged = { ...options, ...member.options };
       const own = {
-        options: { ...options, ...member.options },
+        options: hasReopenedJob ? withoutReruns(merged) : merged,
         ports: { ...ports, ...member.ports },
       };
-      return new JobRunner({ ...member, ...own, requests }, lifecycle, commands);
+      return new JobRunner({ ...member, ...own, requests, lateWrites }, lifecycle, commands);
+    },
+    reopensFinishedJob: () => {
+      hasReopenedJob ||= lateWrites.isPending;
+      return lateWrites.isPending;
     },
     lacksInputs: async (epoch) => (await lastSelection(ports.directory, epoch)).isIncomplete,
     configuration: configurationDigest(options),
     clusterKey: keyFingerprint(ports.calls.clusterKey),
-  }).finally(bound.dispose);
+  }).finally(() => {
+    bound.dispose();
+    lateWrites.warnOfUnchecked();
+  });
 };

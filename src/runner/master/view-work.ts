@@ -147,8 +147,8 @@ export class JobInView implements ViewWork {
   }
 
   private get hasNoWork(): boolean {
-    const { job, steering } = this.context;
-    if (steering.hasPending) return false;
+    const { job, steering, membership } = this.context;
+    if (steering.hasPending || membership.lateWrites.isPending) return false;
     return job.isReady && this.work.idle && !job.isBusy && !this.catchingUp;
   }
 

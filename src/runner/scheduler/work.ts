@@ -579,6 +579,10 @@ export class Work {
   }
 
   /** A result for a lease that its worker does not hold shows a faulty pool, and is fatal. */
+  leaseOf(result: CommandResult): Lease | undefined {
+    return this.running.get(leaseKey(result))?.lease;
+  }
+
   workerResult(result: CommandResult): void {
     const key = leaseKey(result);
     const running = this.running.get(key);

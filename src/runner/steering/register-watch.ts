@@ -29,7 +29,7 @@ const RECENT_MS = 2_000;
 
 type Member = View['members'][number];
 
-export interface LivenessPorts extends Pick<ControlPorts, 'directory' | 'clock'> {
+export interface LivenessPorts extends Pick<ControlPorts, 'directory' | 'clock' | 'outages'> {
   /** Whether the member's process is known to be gone. */
   readonly isMissing?: (member: Member) => boolean;
   readonly isStopped?: (member: Member) => boolean;
@@ -124,6 +124,9 @@ export class RegisterWatch {
   private isLost(now: number): boolean {
     const { register, ttlMs } = this;
     if (ttlMs === undefined) return false;
+    // After an outage, the master's host may reach the server later than this one [P-333].
+    const sinceOutageMs = this.ports.outages?.sinceLastMs ?? Infinity;
+    if (sinceOutageMs < RECONNECT_MS_MAX + ttlMs && !this.isMissing) return false;
     const watchedMs = register.silentForMs(now);
     // A live master shows itself within this time, even if file times are wrong.
     const isWatched = watchedMs > paceFor(ttlMs, false).beatMs + VISIBILITY_DEADLINE_MS;
@@ -145,18 +148,19 @@ export class RegisterWatch {
   }
 }
 
-/** Calls `poll` after each pause, until `isEnough` or for `limitMs`. */
+/** Calls `poll` after each pause, until `isEnough` or for `limitMs`. An outage restarts the wait. */
 export const watchUntil = async (
   clock: Clock,
   poll: () => void,
   isEnough: (waitedMs: number) => boolean,
   limitMs = Infinity,
 ): Promise<void> => {
-  const sinceMs = clock.now();
+  let sinceMs = clock.now();
   let waitedMs = 0;
   while (waitedMs < limitMs && !isEnough(waitedMs)) {
     const pauseMs = Math.min(POLL_MS.max, Math.max(POLL_MS.first, waitedMs));
     await clock.sleep(Math.min(pauseMs, Math.ceil(limitMs - waitedMs)));
+    if (clock.now() - sinceMs - waitedMs >= OUTAGE_MS_MIN) sinceMs = clock.now();
     waitedMs = clock.now() - sinceMs;
     poll();
   }

@@ -229,6 +229,7 @@ export const agent = async (parsed: Parsed): Promise<number> => {
   const { run } = settings.master;
   const subject = new Agent({
     clock: new RealClock(),
+    outages,
     version: version(),
     pid: process.pid,
     workers: settings.master.workers,

@@ -29,7 +29,6 @@ export class OutageTracker implements OutagePort {
     return this.waiting.size > 0 ? 0 : this.now() - this.endedAtMs;
   }
 
-  /** The total duration of all outages so far. */
   get totalMs(): number {
     return this.earlierMs + this.currentMs;
   }

@@ -75,10 +75,22 @@ const replace = (owner: object, key: string, name: CallName, wrap: Wrap): void =
     calls[key] = Object.defineProperties(wrap(name, call), Object.getOwnPropertyDescriptors(call));
 };
 
+const timed = <T>(name: CallName, path: string, call: () => T): T => {
+  const beganMs = performance.now();
+  try {
+    return call();
+  } finally {
+    const waitedMs = performance.now() - beganMs;
+    if (waitedMs >= OUTAGE_MS_MIN) outages.reportBlocked({ call: name, path, waitedMs });
+  }
+};
+
 const blocking = (name: CallName, target: Target, call: () => unknown): unknown => {
   blockingCall.begin(name, target);
   try {
-    return noteOpened(name, target, call());
+    // A command that only reads a job has no guard whose thread would time the call.
+    const result = jobDirectories.size === 0 ? timed(name, target.path, call) : call();
+    return noteOpened(name, target, result);
   } finally {
     const waitedMs = blockingCall.end();
     if (waitedMs > 0) outages.reportBlocked({ call: name, path: target.path, waitedMs });
@@ -160,16 +172,8 @@ export const watchPooled = (
  * Times a blocking call that a master makes constantly. That reveals outages to a program that embeds a
  * master, where `node:fs` is not wrapped.
  */
-export const timeBlocking = <T>(name: CallName, path: string, call: () => T): T => {
-  if (isInstalled) return call();
-  const beganMs = performance.now();
-  try {
-    return call();
-  } finally {
-    const waitedMs = performance.now() - beganMs;
-    if (waitedMs >= OUTAGE_MS_MIN) outages.reportBlocked({ call: name, path, waitedMs });
-  }
-};
+export const timeBlocking = <T>(name: CallName, path: string, call: () => T): T =>
+  isInstalled ? call() : timed(name, path, call);
 
 export const wrapPooledCalls = (): void => {
   isInstalled = true;

@@ -29,6 +29,7 @@ import { makeWorkingDirectory, whyNotStarted } from './start-errors.ts';
 import type { Starter, StartRequest } from './starter.ts';
 import type { CommandOptions } from './options.ts';
 import { TimeLimit } from './time-limit.ts';
+import { mayHavePendingWrites } from '../../process/pending-writes.ts';
 
 /**
  * How long to wait for a killed group. Only a member in uninterruptible sleep takes noticeable
@@ -49,6 +50,9 @@ const DETACHED_WAIT_MS = 250;
 const SIGNAL_SPREAD_MS = 1000;
 /** A memory warning is not urgent, and at this pace a quick command is never sampled. */
 const RESERVED_PAUSE_MS = 1_000;
+
+/** A process that has not stopped this long after STOP is waiting in a system call. */
+const STOP_MS = 500;
 
 /** The signals with which batch systems announce a limit (frontends/terminal/stop-requests.ts). */
 export const WARNINGS = ['SIGUSR1', 'SIGUSR2', 'SIGXCPU'] as const;
@@ -86,6 +90,8 @@ export interface RunEnd {
   readonly interruptedBy: string | null;
   /** Leftovers outlasted the wait, and were killed or lost their output streams. */
   readonly leftoversKilled: boolean;
+  /** See `CommandResult`. */
+  readonly mayWriteLate: boolean;
   /** Both pipes were read to their end. */
   readonly isOutputClosed: boolean;
   readonly startError: string | null;
@@ -114,6 +120,7 @@ export class CommandRun {
   private timeLimit: TimeLimit | undefined;
   /** Set while another master may be running the same item. */
   private isFenced = false;
+  private mayWriteLate = false;
   private stopMemoryWatch: (() => void) | undefined;
   private interruption: Interruption | null = null;
   /** The latest warning. It becomes the interruption if the command ends soon after it. */
@@ -246,9 +253,17 @@ export class CommandRun {
 
   /** Like `suspend`, but the command is killed without running again if it is terminated before `resume`. */
   fence(): void {
+    if (this.isFenced) return;
     this.isFenced = true;
+    setTimeout(() => this.checkPendingWrites(), STOP_MS).unref();
     this.suspend();
     if (this.state.termination !== null) this.killFenced('stop');
+  }
+
+  private checkPendingWrites(): void {
+    if (!this.isFenced || this.hasEnded) return;
+    // A command whose start hangs runs for a moment before its process is known.
+    this.mayWriteLate = this.pid === null || this.descendants.sample().some(mayHavePendingWrites);
   }
 
   /** Until `resume`, the command does not run, and no time counts towards its limits. */
@@ -260,6 +275,7 @@ export class CommandRun {
 
   resume(): void {
     this.isFenced = false;
+    this.mayWriteLate = false;
     this.descendants.resume();
     this.clock.resume();
   }
@@ -406,6 +422,7 @@ export class CommandRun {
       signal: this.leader?.signal ?? null,
       ...terminationFlagsOf(this.state),
       interruptedBy: this.interruption?.signal ?? null,
+      mayWriteLate: this.mayWriteLate,
       isOutputClosed: this.isOutputClosed,
       startError: this.startError,
       durationMs: this.durationMs,

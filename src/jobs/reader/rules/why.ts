@@ -12,6 +12,7 @@ import type { LockKind } from '../../../base/records/lock-kinds.ts';
 import type { Group } from './group.ts';
 import { slowClientsOf, type MeasuredDelays, type SlowClients } from './slow-clients.ts';
 import { hasEnded } from '../../../coordinator/members/rules/register.ts';
+import type { JobOutage } from './outages.ts';
 
 /** State of a master's process; `unknown` if it runs on another host or may not be inspected. */
 export type ProcessState = 'absent' | 'stopped' | 'in-call' | 'there' | 'unknown';
@@ -51,6 +52,8 @@ export interface AbsentHost {
   /** The message of a refused master. */
   readonly said: string;
 }
+
+type PastOutage = JobOutage & { readonly agoMs: number };
 
 export interface NoteFacts {
   readonly rank: number;
@@ -136,6 +139,8 @@ export interface JobDiagnosis {
   readonly usualMs: number | null;
   /** Newest first. */
   readonly notes: readonly NoteFacts[];
+  /** Oldest first. */
+  readonly outages?: readonly PastOutage[];
   readonly proof: ProofFacts | null;
   /** Of the recent proofs of the latest view, newest first. */
   readonly delays?: readonly MeasuredDelays[];
@@ -210,6 +215,7 @@ export type Cause =
     }
   | { readonly kind: 'retry-delay'; readonly item: DelayedItem; readonly count: number }
   | { readonly kind: 'lost-hosts' | 'refused-hosts'; readonly hosts: readonly AbsentHost[] }
+  | { readonly kind: 'outage'; readonly latest: PastOutage; readonly count: number }
   | { readonly kind: 'slow-files'; readonly readMs: number }
   | { readonly kind: 'no-new-files'; readonly done: number }
   | { readonly kind: 'waits-for-inputs'; readonly items: number }
@@ -233,6 +239,7 @@ const HARMLESS: ReadonlySet<Cause['kind']> = new Set([
   'long-item',
   'retry-delay',
   'no-new-files',
+  'outage',
   'ending',
   'paused',
   'waits-for-inputs',
@@ -482,8 +489,7 @@ const causesWhileRunning = ({ readMs }: WhyFacts, job: JobDiagnosis): Cause[] =>
   return [...main, ...(slow.length > 0 ? [] : slowClients(job)), ...absences(job)];
 };
 
-/** Returns at least one cause, the main one first. */
-export const causesOf = (facts: WhyFacts): readonly Cause[] => {
+const presentCauses = (facts: WhyFacts): readonly Cause[] => {
   const { job, isRetired = false } = facts;
   const first = [...fullDisks(facts), ...arrivals(facts)];
   if (job === null)
@@ -512,3 +518,12 @@ export const causesOf = (facts: WhyFacts): readonly Cause[] => {
     ...absences(job),
   ];
 };
+
+const pastOutages = (outages: readonly PastOutage[] = []): Cause[] =>
+  outages.slice(-1).map((latest) => ({ kind: 'outage', latest, count: outages.length }));
+
+/** Returns at least one cause, the main one first. */
+export const causesOf = (facts: WhyFacts): readonly Cause[] => [
+  ...presentCauses(facts),
+  ...pastOutages(facts.job?.outages),
+];

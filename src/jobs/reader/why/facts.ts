@@ -27,7 +27,7 @@ import type {
 import type { LeaseSurvey } from '../../../runner/ledger/leases.ts';
 import { findJobOver, portsOf, type JobReader, type OnStep } from '../open.ts';
 import type { JobDirs } from '../locate.ts';
-import { commandsOf, notesOf, type RecentCommands } from './logs.ts';
+import { commandsOf, notesOf, type RecentCommands, readOutages } from './logs.ts';
 import { arrivedMasters, isGoneHere, masterFacts, watchMembers } from './masters.ts';
 import { recentDelays } from '../../../coordinator/proof/delays.ts';
 import { evidenceName } from '../../../coordinator/proof/rules/evidence.ts';
@@ -189,6 +189,10 @@ const jobFacts = async (job: JobReader, onStep: OnStep): Promise<JobDiagnosis> =
     delayed: delayedItem(ledger),
     usualMs: medianOf(durations),
     notes: recentNotes(view, logs),
+    outages: readOutages(directory, view.epoch).map((outage) => ({
+      ...outage,
+      agoMs: Math.max(0, Date.now() - outage.beganAt),
+    })),
     proof: proof && { ...proof, isFirst: proof.generation === '0' },
     delays: recentDelays(directory, view, PROOFS_READ),
     failedProof: failedProofOf(job, state),

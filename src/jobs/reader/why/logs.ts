@@ -8,6 +8,8 @@ import { isNote, type Note } from '../../../base/records/generated/note.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { lastLine } from '../../../base/strings/error-text.ts';
 import { parseJson } from '../../../base/strings/json.ts';
+import { mergeOutages, type JobOutage } from '../rules/outages.ts';
+import type { SharedDirectory } from '../../../base/ports/directory.ts';
 
 const NOTES_BYTES = 64 * 1024;
 const LOG_BYTES = 1024 * 1024;
@@ -39,8 +41,18 @@ interface Job {
   readonly epoch: string;
 }
 
+const readNotes = (path: string): Note[] => recordsIn(lastLinesOf(path, NOTES_BYTES), isNote);
+
 export const notesOf = ({ root, epoch }: Job, incarnation: string): Note[] =>
-  recordsIn(lastLinesOf(`${root}/${layout.notes(epoch, incarnation)}`, NOTES_BYTES), isNote);
+  readNotes(`${root}/${layout.notes(epoch, incarnation)}`);
+
+/** The outages of all runs of a job, oldest first. */
+export const readOutages = (directory: SharedDirectory, epoch: string): JobOutage[] =>
+  mergeOutages(
+    (directory.listFresh(layout.logs(epoch)) ?? [])
+      .filter((name) => name.endsWith('.outages'))
+      .map((name) => readNotes(directory.hostPath(`${layout.logs(epoch)}/${name}`))),
+  );
 
 const failureOf = (end: End | undefined, lastError: string): string => {
   if (end === undefined) return '';

@@ -91,6 +91,8 @@ class Master(Messages):
         run_id: The name by which the members of one run find each other. The default is the
             launcher's job and step, or else `"default"`.
         member_ttl: A member that is silent for this long counts as lost. The default is 30 s.
+        outage_timeout: How long to wait for a file server that does not respond. The default is
+            30 minutes, but about one `member_ttl` with `fail_fast` or a shortened `member_ttl`.
         join_timeout: How long to wait for the other members to start. The default is 60 s.
         renew_interval: The interval between proofs that the file lock works. The default is 60 s.
             With 0, the lock is proved only when the membership changes.
@@ -142,6 +144,7 @@ class Master(Messages):
         fail_fast: bool = False,
         run_id: str | None = None,
         member_ttl: _Seconds | None = None,
+        outage_timeout: _Seconds | None = None,
         join_timeout: _Seconds | None = None,
         renew_interval: _Seconds | None = None,
         lock: str | None = None,
@@ -157,6 +160,7 @@ class Master(Messages):
             fail_fast=fail_fast, run_id=run_id, member_ttl=member_ttl, join_timeout=join_timeout,
             renew_interval=renew_interval, lock=lock, input=input, workers=workers,
             timeout=timeout, max_attempts=max_attempts, feedback=feedback,
+            outage_timeout=outage_timeout,
         )
         self._dir = os.path.realpath(dir)
         if size in (None, 1):

@@ -13,9 +13,11 @@ from typing import Callable, TypeVar
 
 from ..._inference.notices import printable
 from ..._member.file_calls import FileCall, calls_in_progress
+from .options import Options, seconds_in
 
-_TTL_DEFAULT = "30"
-_UNIT_SECONDS = {"s": 1, "m": 60, "h": 3600, "d": 86400}
+_TTL_SECONDS_DEFAULT = 30
+_CLUSTER_TIMEOUT_SECONDS_DEFAULT = 30
+_OUTAGE_TIMEOUT_SECONDS_DEFAULT = 30 * 60
 _DEADLINE_SECONDS_MIN = 20
 _MARGIN_SECONDS = 2
 _BYTES_PER_SECOND_MIN = 1024 * 1024
@@ -39,19 +41,24 @@ def remove_tree(directory: str) -> None:
         guarded(os.rmdir, directory)
 
 
-def _seconds_in(text: str) -> float:
-    """Reads 30, 10m or 0:10:00. The agent refuses anything else."""
-    seconds = 0.0
-    with contextlib.suppress(ValueError):
-        for part in text.rstrip("smhd").split(":"):
-            seconds = 60 * seconds + float(part)
-    return seconds * _UNIT_SECONDS.get(text[-1:], 1)
+def _setting(given: str | None, variable: str) -> float | None:
+    """None if it is not set, or if it is invalid, which the agent reports."""
+    return seconds_in(given or os.environ.get(variable, ""))
 
 
-def watch_file_calls(member_ttl: str | None) -> None:
+def call_deadline_seconds(options: Options) -> float:
+    """The agent's own deadline, as in coordinator/members/rules/outage.ts."""
+    if outage_timeout := _setting(options.outage_timeout, "FLOCKSTEP_OUTAGE_TIMEOUT"):
+        return outage_timeout
+    ttl = _setting(options.member_ttl, "FLOCKSTEP_MEMBER_TTL") or _TTL_SECONDS_DEFAULT
+    proof = _setting(None, "FLOCKSTEP_CLUSTER_TIMEOUT") or _CLUSTER_TIMEOUT_SECONDS_DEFAULT
+    if ttl < _TTL_SECONDS_DEFAULT or proof < _CLUSTER_TIMEOUT_SECONDS_DEFAULT:
+        return max(ttl + _MARGIN_SECONDS, _DEADLINE_SECONDS_MIN)
+    return max(_OUTAGE_TIMEOUT_SECONDS_DEFAULT, 2 * ttl + proof)
+
+
+def watch_file_calls(deadline: float) -> None:
     """Never returns. It counts ticks, so that a suspension of the process does not count."""
-    ttl = _seconds_in(member_ttl or os.environ.get("FLOCKSTEP_MEMBER_TTL") or _TTL_DEFAULT)
-    deadline = max(ttl + _MARGIN_SECONDS, _DEADLINE_SECONDS_MIN)
     # For each call, the time that it has waited, and the most data that was in progress meanwhile.
     waits: dict[FileCall, tuple[float, int]] = {}
     while True:

@@ -100,9 +100,10 @@ class Link:
             for outbox in (self._shared, *self._outboxes.values()):
                 outbox.clear()
 
-    def flush(self) -> None:
+    def flush(self, outage_seconds: float) -> None:
+        seconds = max(_FLUSH_SECONDS, outage_seconds)
         with self._lock:
-            self._outbox_emptied.wait_for(lambda: not self._outboxes, _FLUSH_SECONDS)
+            self._outbox_emptied.wait_for(lambda: not self._outboxes, seconds)
 
     def _send(self, master: int, frame: bytes) -> None:
         with self._lock:

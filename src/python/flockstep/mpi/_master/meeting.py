@@ -19,7 +19,7 @@ from .._frames import Json
 from .._name_cache import refresh_path
 from .._notices import PROTOCOL
 from .._rank.variables import is_checking
-from .guard import guarded, remove_tree, watch_file_calls
+from .guard import call_deadline_seconds, guarded, remove_tree, watch_file_calls
 from .options import Options, usage_error
 from .placement import Placement
 from .processors import Site, own_site
@@ -39,7 +39,8 @@ class Meeting:
     def __init__(self, options: Options, placement: Placement, blocks: Blocks) -> None:
         self.placement = placement
         self._coordination = os.path.join(placement.directory, ".flockstep")
-        in_background(watch_file_calls, options.member_ttl)
+        self.call_deadline_seconds = call_deadline_seconds(options)
+        in_background(watch_file_calls, self.call_deadline_seconds)
         self._make_private_directory()
         self.master = self._join(options)
         try:
@@ -82,6 +83,7 @@ class Meeting:
                 run_id="mpi" if by_hand else None,
                 join_timeout=options.join_timeout,
                 member_ttl=options.member_ttl,
+                outage_timeout=options.outage_timeout,
             )
         except FlockstepError as error:
             ended = events.get("ended")

@@ -22,6 +22,8 @@ PROGRAM is a Python file, or any command that ends up running Python.
   --dir DIR            shared directory (default under a launcher: a new subdirectory)
   --join-timeout TIME  how long a master waits for the others, as in 10m (default: 60s)
   --member-ttl TIME    how long a host may be silent before it counts as lost (default: 30s)
+  --outage-timeout TIME
+                       how long to wait for a file server that does not respond (default: 30m)
   --check              fail on mistakes that may hang or corrupt data under a real MPI
   --env                print shell commands that set up mpiexec, mpirun and mpi4py
 """
@@ -29,9 +31,18 @@ PROGRAM is a Python file, or any command that ends up running Python.
 _RANKS_MAX = 1_000_000
 # As in base/records/limits.ts.
 _MASTERS_MAX = 1024
+_OUTAGE_TIMEOUT_SECONDS_MAX = 7 * 86400
+_UNIT_SECONDS = {"s": 1, "m": 60, "h": 3600, "d": 86400}
+# The forms of sbatch's --time, as days, hours, minutes and seconds.
+_CLOCK_TIMES = (r"(\d+)-(\d+)(?::(\d+))?(?::(\d+))?", r"()(?:(\d+):)?(\d+):(\d+)")
 
 _COUNTS = {"-n": "ranks", "-np": "ranks", "--masters": "masters"}
-_TEXTS = {"--dir": "directory", "--join-timeout": "join_timeout", "--member-ttl": "member_ttl"}
+_TEXTS = {
+    "--dir": "directory",
+    "--join-timeout": "join_timeout",
+    "--member-ttl": "member_ttl",
+    "--outage-timeout": "outage_timeout",
+}
 # The agent's messages mention these options, which a master takes only from the environment.
 _VARIABLES = {
     "--lock": "FLOCKSTEP_LOCK",
@@ -49,6 +60,7 @@ class Options:
     directory: str | None = None
     join_timeout: str | None = None
     member_ttl: str | None = None
+    outage_timeout: str | None = None
     checks: bool = False
     # The rest is only for `mpiexec`.
     is_mpiexec: bool = False
@@ -102,6 +114,23 @@ def count_of(flag: str, value: str) -> int:
     return int(found[1])
 
 
+def seconds_in(text: str) -> float | None:
+    """Reads a duration such as 30, 10m or 0:10:00. Returns None for anything else."""
+    if found := re.fullmatch(r"(\d+(?:\.\d+)?)([smhd]?)", text):
+        return float(found[1]) * _UNIT_SECONDS.get(found[2], 1)
+    for form in _CLOCK_TIMES:
+        if found := re.fullmatch(form, text):
+            parts = zip(found.groups("0"), "dhms")
+            return sum(int(number or 0) * _UNIT_SECONDS[unit] for number, unit in parts)
+    return None
+
+
+def _check_outage_timeout(value: str | None) -> None:
+    """A single master starts no agent that would check the value."""
+    if value is not None and not 1 <= (seconds_in(value) or 0) <= _OUTAGE_TIMEOUT_SECONDS_MAX:
+        raise usage_error(f"--outage-timeout needs a time from 1s to 7d, not {value[:40]!r}")
+
+
 def parse(arguments: Sequence[str]) -> Options | str:
     """A text is the whole answer. The options end at the program."""
     words = list(arguments)
@@ -135,4 +164,5 @@ def parse(arguments: Sequence[str]) -> Options | str:
             setattr(options, _TEXTS[flag], value)
         else:
             setattr(options, _COUNTS[flag], count_of(flag, value))
+    _check_outage_timeout(options.outage_timeout)
     return options

@@ -1,0 +1,10 @@
+/** Describes a job's past outages, for `why` and the report. */
+import { outageDurationText } from '../../base/strings/outage-text.ts';
+import { fewNames, printable } from '../../base/strings/words.ts';
+import type { JobOutage } from '../../jobs/reader/rules/outages.ts';
+
+export const describeOutage = ({ beganAt, endedAt, hosts, call }: JobOutage): string => {
+  const length =
+    endedAt === null ? 'with no recovery recorded' : `of ${outageDurationText(endedAt - beganAt)}`;
+  return printable(`file server outage ${length} on ${fewNames(hosts)} (${call})`);
+};

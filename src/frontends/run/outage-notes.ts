@@ -1,0 +1,43 @@
+/**
+ * Records the outages of a master for `why` and `report`. They have a file of their own, so that one
+ * listing finds them among the logs of all masters that a job has ever had.
+ */
+import { hostname } from 'node:os';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
+import type { OutageEvent } from '../../base/ports/outages.ts';
+import type { Note } from '../../base/records/generated/note.ts';
+import { boundedText } from '../../base/strings/error-text.ts';
+import { recoveryText, slowCallText } from '../../base/strings/outage-text.ts';
+import { LogWriter } from '../../host/workers/log-writer.ts';
+
+export class OutageNotes {
+  private writer: LogWriter | null = null;
+  /** The notes from before the master had joined a job. */
+  private readonly unwritten: Note[] = [];
+  private beganAt = 0;
+
+  /** A master that rejoins keeps its first file, which may hold the start of the outage. */
+  open(path: string): void {
+    this.writer ??= new LogWriter(path, () => undefined);
+    for (const note of this.unwritten.splice(0)) this.writer.append(note);
+  }
+
+  add(event: OutageEvent): void {
+    if (event.kind === 'outage') this.beganAt = Date.now() - event.waitedMs;
+    const note: Note = {
+      schema: 'flockstep-note-v1',
+      at: Math.round(this.beganAt + (event.kind === 'outage' ? 0 : event.durationMs)),
+      kind: event.kind,
+      text: boundedText(
+        event.kind === 'outage' ? slowCallText(event) : recoveryText(event.durationMs),
+      ),
+      host: hostname(),
+    };
+    if (this.writer === null) this.unwritten.push(note);
+    else this.writer.append(note);
+  }
+
+  async close(): Promise<void> {
+    await this.writer?.close().catch(ignoreFailure);
+  }
+}

@@ -1,0 +1,26 @@
+/** Tells whether a process that was sent STOP can still change a file. It never waits for a file server. */
+import { constants, readdirSync, readlinkSync } from 'node:fs';
+import { unlessFailing } from '../../base/errors/expected-failures.ts';
+import { processState } from './process-table.ts';
+import { textOrEmpty } from './small-file.ts';
+
+const namesIn = (path: string): string[] => unlessFailing(() => readdirSync(path)) ?? [];
+
+/** A thread stops only after its system call has completed. */
+const isInSystemCall = (thread: string): boolean => {
+  const letter = processState(Number(thread))?.letter;
+  return letter === 'D' || letter === 'S';
+};
+
+/** The page cache may hold data of such a file, which reaches the server even after a kill. */
+const isOpenForWriting = (pid: number, descriptor: string): boolean => {
+  const path = unlessFailing(() => readlinkSync(`/proc/${pid}/fd/${descriptor}`));
+  if (path === null || !path.startsWith('/') || /^\/dev\/| \(deleted\)$/.test(path)) return false;
+  const [, flags = '0'] =
+    /^flags:\s+([0-7]+)$/m.exec(textOrEmpty(`/proc/${pid}/fdinfo/${descriptor}`)) ?? [];
+  return (Number.parseInt(flags, 8) & (constants.O_WRONLY | constants.O_RDWR)) !== 0;
+};
+
+export const mayHavePendingWrites = (pid: number): boolean =>
+  namesIn(`/proc/${pid}/task`).some(isInSystemCall) ||
+  namesIn(`/proc/${pid}/fd`).some((descriptor) => isOpenForWriting(pid, descriptor));

@@ -1,0 +1,124 @@
+/**
+ * Repairs the declared paths that the commands of an evicted master may have damaged [P-334].
+ *
+ *   this master                                 another master
+ *   a command hangs in open(O_TRUNC) of X
+ *   the command is suspended                    takes the item over, and writes X
+ *   the server returns, and truncates X
+ *   the command is killed
+ *
+ * No signal cancels a request that the kernel has already sent. So the master remembers such items, and
+ * its next incarnation runs each again, unless the other attempt had finished and its paths are unchanged.
+ */
+import { DESPITE_QUIET } from '../../base/ports/log.ts';
+import type { MasterPorts } from '../../base/ports/master.ts';
+import { inputOf, type ItemInput } from '../../base/records/items/item-input.ts';
+import type { AttemptResult } from '../../base/records/items/item.ts';
+import { fewNames } from '../../base/strings/words.ts';
+import { visitEnded } from '../ledger/ended-items.ts';
+import type { Ledger } from '../ledger/ledger.ts';
+import type { NewItem } from '../ledger/rules/requests.ts';
+
+const POLL_MS = 2_000;
+/** Allows for the clocks of two hosts, and for the time between a command's end and the stamps of its paths. */
+const MARGIN_MS = 5_000;
+
+type Ports = Pick<MasterPorts, 'directory' | 'clock' | 'log' | 'outages' | 'versions'>;
+
+interface Suspect {
+  readonly input: NewItem;
+  /** When this host reached the server again, in Unix milliseconds. */
+  readonly reconnectedAt: number;
+  /** The token of the other master's attempt, once the ledger has been read. */
+  token: number | null;
+}
+
+const nameOf = ({ input }: Suspect): string => input.name ?? input.item.slice(0, 12);
+
+export class LateWrites {
+  private readonly ports: Ports;
+  private readonly suspects = new Map<string, Suspect>();
+
+  constructor(ports: Ports) {
+    this.ports = ports;
+  }
+
+  get isPending(): boolean {
+    return this.suspects.size > 0;
+  }
+
+  add(item: string, input: ItemInput): void {
+    const { clock, outages } = this.ports;
+    const reconnectedAt = clock.wall() - (outages?.sinceLastMs ?? Infinity);
+    this.suspects.set(item, { input: { item, ...inputOf(input) }, reconnectedAt, token: null });
+  }
+
+  /**
+   * Resolves once each item is checked, which may mean waiting for another master's command, or once
+   * `isOver`. `ports` are those of the incarnation that owns the ledger.
+   */
+  async repair(
+    ledger: Ledger,
+    ports: Ports & Pick<MasterPorts, 'incarnation'>,
+    isOver: () => boolean,
+  ): Promise<void> {
+    while (this.isPending && !isOver()) {
+      const items = [...this.suspects.keys()];
+      const isFirstRead = [...this.suspects.values()].some(({ token }) => token === null);
+      await ledger.readShards(
+        (shard) => isFirstRead || items.some((item) => shard.items.has(item)),
+      );
+      const intact = isFirstRead ? await this.findIntact(ledger, ports) : null;
+      for (const [item, suspect] of this.suspects) {
+        if (isOver()) return;
+        if (intact?.has(item) === true || (await this.settle(suspect, ledger, ports.incarnation)))
+          this.suspects.delete(item);
+      }
+      if (this.isPending) await ports.clock.sleep(POLL_MS);
+    }
+  }
+
+  /** For a master that exits before it could check the items. */
+  warnOfUnchecked(): void {
+    if (!this.isPending) return;
+    const names = fewNames([...this.suspects.values()].map(nameOf));
+    this.ports.log.warn(
+      DESPITE_QUIET,
+      `a write delayed by the outage may have changed the output of ${names}; rerun any that another host has finished`,
+    );
+  }
+
+  /** Returns false while the other master's attempt is still running. */
+  private async settle(suspect: Suspect, ledger: Ledger, incarnation: string): Promise<boolean> {
+    const state = ledger.item(suspect.input.item);
+    if (state === null || state.owner === incarnation) return true;
+    suspect.token ??= state.grants;
+    // A later attempt starts after the last write of the killed command.
+    if (state.grants !== suspect.token) return true;
+    if (state.phase === 'leased' || state.phase === 'committing') return false;
+    if (state.phase !== 'done') return true;
+    const text = `${nameOf(suspect)} runs again, because a write delayed by the outage may have changed its output`;
+    this.ports.log.warn(DESPITE_QUIET, text);
+    await ledger.selector.repeat(suspect.input);
+    return true;
+  }
+
+  private async findIntact(ledger: Ledger, ports: Ports): Promise<Set<string>> {
+    const intact = new Set<string>();
+    await visitEnded(ports, ledger.states(), async ({ ending: { item, result }, state }) => {
+      const suspect = this.suspects.get(item);
+      if (suspect && state?.phase === 'done' && (await this.isIntact(suspect, result)))
+        intact.add(item);
+    });
+    return intact;
+  }
+
+  private async isIntact({ reconnectedAt }: Suspect, result: AttemptResult): Promise<boolean> {
+    const { startedAt = Infinity, durationMs, made = [] } = result;
+    // Stamps that were taken after the late write include its damage.
+    if (startedAt + durationMs + MARGIN_MS > reconnectedAt) return false;
+    for (const path of made)
+      if ((await this.ports.versions?.faultOfMade(path)) !== null) return false;
+    return true;
+  }
+}
