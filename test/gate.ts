@@ -54,6 +54,8 @@ const MECHANISMS: Readonly<Record<string, Entry>> = {
   'a partition': ['fault/partition-mounts', /joins again once it is healed/],
   'the guard': ['process/frontends/guard'],
   'a file call that hangs': ['fault/hung-calls'],
+  'a paused server': ['fault/paused-mounts'],
+  'the permit to run commands': ['process/host/run-permit'],
   'a master of another release': ['process/coordinator/another-release', /a master that meets/],
   'a group without a ledger': ['process/coordinator/without-ledger'],
   'a crash during a call': ['process/coordinator/calls', /killed before its reply/],

@@ -82,6 +82,7 @@ export const WAITING: readonly string[] = [
   'process/python/mpi-ending',
   'fault/renewal-files',
   'fault/hung-calls',
+  'fault/paused-mounts',
   'process/jobs/scenarios-grid-engine',
   'process/host/afl-campaign',
   'process/library/join',

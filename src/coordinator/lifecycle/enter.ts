@@ -104,6 +104,7 @@ export const enterView = async <O extends MembershipOptions, P extends ControlPo
       decision: null,
     });
     const peers = followPeers(ports, own, view);
+    for (const each of peers.ranks) peers.get(each).allowReconnection(joined.reconnectMs);
     const membership = {
       options,
       ports,

@@ -200,14 +200,20 @@ export class MasterLifecycle {
 
   /** Like `suspend`, for a view that did not open within `proofMs`. */
   suspendUnopened(cause: FlockstepError, expectsViewChange: boolean, proofMs: number): void {
+    const isFirst = this.retries === null;
     this.suspend(cause, expectsViewChange);
-    if (!this.current.isFounded) this.retries ??= ProofRetries.forQuickFailure(proofMs, cause);
+    if (!ridesOutOutages(this.firstMembership.options)) {
+      if (!this.current.isFounded) this.retries ??= ProofRetries.forQuickFailure(proofMs, cause);
+    } else if (this.retries !== null) {
+      this.retries.awaitsMember = expectsViewChange;
+      if (isFirst && !expectsViewChange) this.retries.spentMs = proofMs;
+    }
   }
 
   /** Called periodically while a view opens. Throws if this master must stop waiting for a proof. */
   checkRetries(elapsedMs: number): void {
     const { retries } = this;
-    if (retries === null || this.current.stage !== 'opening') return;
+    if (retries === null || (this.current.stage !== 'opening' && retries.awaitsMember)) return;
     retries.spend(elapsedMs);
     if (retries.spentMs >= OUTAGE_MS_MIN && this.mayStopWithoutProof)
       throw new FlockstepError('E_INTERRUPTED', 'stopped while waiting for the file server');

@@ -1,6 +1,6 @@
 /**
  * Limits the total time that a master spends on repeating an unanswered proof in one view after another
- * [P-331]. Waits between views do not count, because each suspension has its own deadline.
+ * [P-331]. The wait for a silent member does not count, because it ends with that member's eviction.
  */
 import { FlockstepError } from '../../base/errors/errors.ts';
 import { boundedWith, timeText } from '../../base/strings/error-text.ts';
@@ -11,6 +11,8 @@ const QUICK_RETRIES = 3;
 export class ProofRetries {
   /** The time spent in repeated proofs so far. */
   spentMs = 0;
+  /** True if a member was silent when the last proof timed out. */
+  awaitsMember = true;
   private readonly limitMs: number;
   private readonly failure: FlockstepError;
 

@@ -33,6 +33,8 @@ export interface Joined {
   readonly rank: number;
   /** True if the epoch existed before this view. */
   readonly resumed: boolean;
+  /** The extra time that is left for the other members, after an outage in the rendezvous [P-333]. */
+  readonly reconnectMs: number;
 }
 
 const announce = async (context: RendezvousContext): Promise<Roster> => {
@@ -116,6 +118,7 @@ export const rendezvous = async (given: RendezvousContext): Promise<Joined> => {
   const anyRun = options.join?.anyRun === true;
   let deadline = clock.now() + options.joinTimeoutMs;
   let polledAtMs = clock.now();
+  let reconnectUntilMs = polledAtMs;
   let context = given;
   if (anyRun) context = ofRun(given, (await latestView(given, withHeartbeat(given)))?.run);
   let reader = new RosterReader(context, await announce(context));
@@ -131,7 +134,8 @@ export const rendezvous = async (given: RendezvousContext): Promise<Joined> => {
     polledAtMs = clock.now();
     if (reconnectMs > 0) {
       reader.allowReconnection(reconnectMs);
-      deadline = Math.max(deadline, polledAtMs + reconnectMs + options.joinTimeoutMs);
+      reconnectUntilMs = polledAtMs + reconnectMs;
+      deadline = Math.max(deadline, reconnectUntilMs + options.joinTimeoutMs);
     }
     const latest = reader.previous;
     if (anyRun && latest !== null && latest.run !== context.roster.run) {
@@ -143,7 +147,8 @@ export const rendezvous = async (given: RendezvousContext): Promise<Joined> => {
     if (latest !== null && rank !== null) {
       const isFounder = rank === 0 && latest.cause.kind === 'founded';
       if (isFounder && previous !== null) await sweepPrevious(directory, previous, reader);
-      return { view: latest, rank, resumed: latest.previous !== '' };
+      const resumed = latest.previous !== '';
+      return { view: latest, rank, resumed, reconnectMs: reconnectUntilMs - polledAtMs };
     }
     pace.answer(reader);
     previous = latest;

@@ -68,9 +68,12 @@ export const killForHang = (cause: string, isHeld?: boolean): void =>
     isHeld,
   );
 
+/** Asked at the start, because the question itself would wait for the server of a log file. */
+const isTerminal = isatty(2);
+
 /** On a terminal, the line replaces the live progress line. */
 export const noticeLine = (text: string): string =>
-  `${isatty(2) ? '\r\x1b[K' : ''}flockstep: ${text}\n`;
+  `${isTerminal ? '\r\x1b[K' : ''}flockstep: ${text}\n`;
 
 /** Warns once for each outage, whichever thread notices it first. */
 export const warnOfOutage = (slots: Int32Array, call: SlowCall): void => {

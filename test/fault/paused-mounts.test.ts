@@ -1,0 +1,157 @@
+/**
+ * Real masters on bindfs mounts whose daemons are stopped. The TTL is shortened to save time;
+ * rig/server-pauses uses the default options.
+ */
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { describe, it, type TestContext } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { processState } from '../../src/host/process/process-table.ts';
+import { bindfsMissing, MountFixture } from '../support/mounts.ts';
+import {
+  capture,
+  cleanEnvironment,
+  CLI,
+  isRunning,
+  processesWith,
+  signalEach,
+  withDescendants,
+  type Running,
+} from '../support/processes.ts';
+import { waitUntil } from '../support/wait.ts';
+
+const TIMING = '--member-ttl 12 --outage-timeout 1h';
+const WAIT_MS = 120_000;
+
+/** Each command logs its pid and item on the local disk, and waits for its host's file `go-HOST`. */
+const siteOf = (t: TestContext) => {
+  const daemons = new Map<string, number[]>();
+  const started: Running[] = [];
+  t.after(async () => {
+    signalEach([...daemons.values()].flat(), 'SIGCONT');
+    for (const { child } of started)
+      if (child.pid !== undefined && child.exitCode === null && child.signalCode === null)
+        signalEach(withDescendants(child.pid), 'SIGKILL');
+    await Promise.all(started.map(({ ended }) => ended));
+  });
+  const fixture = new MountFixture(t);
+  const { root } = fixture;
+  mkdirSync(`${root}/disk`);
+  for (const host of ['a', 'b']) {
+    const point = fixture.bindfs('disk', host, ['--multithreaded', '--enable-lock-forwarding']);
+    daemons.set(host, processesWith(point));
+  }
+  writeFileSync(
+    `${root}/work.sh`,
+    `echo $$ $1 >>${root}/starts
+     until [ -e ${root}/go-$HOST ] || [ ! -d ${root} ]; do sleep 0.2; done
+     echo whole >$1.txt`,
+  );
+  const starts = (): string[] =>
+    existsSync(`${root}/starts`) ? readFileSync(`${root}/starts`, 'utf8').trim().split('\n') : [];
+  return {
+    root,
+    starts,
+    command: `-- sh ${root}/work.sh {}`,
+    start: (host: string, line: string): Running => {
+      const options = { cwd: `${root}/${host}`, env: { ...cleanEnvironment, HOST: host } };
+      const running = capture(
+        spawn('sh', ['-c', `exec ${process.execPath} ${CLI} ${line}`], options),
+      );
+      started.push(running);
+      return running;
+    },
+    awaitStarts: (count: number) =>
+      waitUntil(() => starts().length >= count, `${count} starts`, WAIT_MS),
+    signalServer: (host: string, signal: NodeJS.Signals) =>
+      signalEach(daemons.get(host) ?? [], signal),
+    release: (host: string) => writeFileSync(`${root}/go-${host}`, ''),
+  };
+};
+
+const awaitWarning = ({ words }: Running): Promise<void> =>
+  waitUntil(() => words().includes('not responding'), 'the warning', WAIT_MS);
+
+describe('a paused mount', { skip: bindfsMissing, concurrency: true, timeout: 300_000 }, () => {
+  it('suspends the command, and is reported once, also by why', async (t) => {
+    const site = siteOf(t);
+    const run = site.start('a', `run --quiet ${TIMING} ${site.command} ::: x`);
+    await site.awaitStarts(1);
+    site.signalServer('a', 'SIGSTOP');
+    await awaitWarning(run);
+    const pid = Number.parseInt(site.starts().join());
+    await waitUntil(
+      () => withDescendants(pid).some((each) => processState(each)?.isStopped),
+      'the suspension',
+    );
+    site.signalServer('a', 'SIGCONT');
+    site.release('a');
+    const { status, stderr } = await run.ended;
+    assert.deepEqual([status, site.starts().length], [0, 1], stderr);
+    assert.match(stderr, /^.*not responding \(\w+ on \/.*up to 59m.*\n.*responding again .*\n$/);
+    const why = await site.start('a', 'why --json').ended;
+    assert.equal(why.status, 0);
+    assert.match(why.stdout, /"cause":"outage","text":"[^"]*outage of \d/);
+  });
+
+  it('does not keep a second Ctrl-C from ending the run', async (t) => {
+    const site = siteOf(t);
+    const run = site.start('a', `run ${TIMING} ${site.command} ::: x`);
+    await site.awaitStarts(1);
+    site.signalServer('a', 'SIGSTOP');
+    await awaitWarning(run);
+    run.child.kill('SIGINT');
+    await sleep(3_000);
+    assert.doesNotMatch(run.words(), /SIGKILL/);
+    run.child.kill('SIGINT');
+    await waitUntil(() => run.words().includes('stopped while waiting'), 'the end of the run');
+    await waitUntil(
+      () => !isRunning(Number.parseInt(site.starts().join())),
+      'the end of the command',
+    );
+  });
+
+  it('ends the commands at the outage timeout, even with the log on that mount', async (t) => {
+    const site = siteOf(t);
+    const run = site.start('a', `run --outage-timeout 15 ${site.command} ::: x 2>log`);
+    await site.awaitStarts(1);
+    site.signalServer('a', 'SIGSTOP');
+    await waitUntil(
+      () => !isRunning(Number.parseInt(site.starts().join())),
+      'the end of the command',
+      WAIT_MS,
+    );
+    site.signalServer('a', 'SIGCONT');
+    await run.ended;
+    assert.equal(run.child.signalCode, 'SIGKILL');
+  });
+
+  for (const when of ['after', 'before'])
+    it(`P-334: repairs a late write that lands ${when} the other host has finished`, async (t) => {
+      const site = siteOf(t);
+      const line = `master --create --join --output out ${TIMING} --makes {}.txt ${site.command} ::: x`;
+      const cutOff = site.start('a', line);
+      await site.awaitStarts(1);
+      const other = site.start('b', line);
+      await waitUntil(() => cutOff.words().includes('lock verified'), 'the join', WAIT_MS);
+      site.signalServer('a', 'SIGSTOP');
+      site.release('a');
+      await site.awaitStarts(2);
+      if (when === 'after') {
+        site.release('b');
+        await other.ended;
+        // Beyond the margin for clocks, so that only the stamps reveal the write.
+        await sleep(6_000);
+      }
+      site.signalServer('a', 'SIGCONT');
+      if (when === 'before') {
+        await waitUntil(() => other.words().includes('lock verified'), 'the return', WAIT_MS);
+        site.release('b');
+      }
+      for (const { ended, words } of [cutOff, other])
+        assert.equal((await ended).status, 0, words());
+      assert.equal(readFileSync(`${site.root}/disk/x.txt`, 'utf8'), 'whole\n');
+      assert.equal(site.starts().length, 3);
+    });
+});

@@ -1,0 +1,51 @@
+/** What the worker host does when its master's heartbeats stop. */
+import assert from 'node:assert/strict';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { test, type TestContext } from 'node:test';
+import { processState } from '../../../src/host/process/process-table.ts';
+import { withDescendants } from '../../support/processes.ts';
+import { waitUntil } from '../../support/wait.ts';
+import { shell, startPool } from '../workers-helpers.ts';
+
+const HOUR_MS = 3_600_000;
+
+const suspendedCommand = async (t: TestContext) => {
+  const bench = await startPool(t);
+  const { pool, directory } = bench;
+  const result = bench.run(
+    shell(`cd ${directory}; trap ': >handled' TERM CONT; echo $$ >new; mv new pid
+      until [ -e go ]; do sleep 0.1; done`),
+  );
+  await waitUntil(() => existsSync(`${directory}/pid`), 'the command runs');
+  const pid = Number(readFileSync(`${directory}/pid`, 'utf8'));
+  pool.permitRunning(100);
+  await waitUntil(
+    () => withDescendants(pid).some((each) => processState(each)?.isStopped),
+    'the command is suspended',
+  );
+  return { pool, directory, result };
+};
+
+test('P-332: a command is suspended when the permit expires, and resumes with the next one', async (t) => {
+  const { pool, directory, result } = await suspendedCommand(t);
+  writeFileSync(`${directory}/go`, '');
+  pool.permitRunning(HOUR_MS);
+  assert.equal((await result).exitStatus, 0);
+});
+
+test('P-332: a command without a permit is killed without running again', async (t) => {
+  const { pool, directory, result } = await suspendedCommand(t);
+  pool.killAll();
+  assert.equal((await result).signal, 'SIGKILL');
+  assert.equal(existsSync(`${directory}/handled`), false);
+});
+
+test('P-332: a command that is assigned without a permit does not start', async (t) => {
+  const bench = await startPool(t);
+  bench.pool.permitRunning(0);
+  const result = bench.run(['touch', `${bench.directory}/started`]);
+  await waitUntil(() => existsSync(bench.logPath), 'the host has the assignment');
+  bench.pool.killAll();
+  assert.notEqual((await result).startError, null);
+  assert.equal(existsSync(`${bench.directory}/started`), false);
+});
