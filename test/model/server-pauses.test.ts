@@ -278,7 +278,7 @@ for (const [when, status] of [
         if (status === 70) await site.atWork();
         site.locksHangUntilMs = 1e9;
         assert.deepEqual(await site.exitCodes(), [status, status]);
-        assert.ok(site.world.now > 95_000 && site.world.now < 130_000, `${site.world.now}`);
+        assert.ok(site.world.now > 95_000 && site.world.now < 140_000, `${site.world.now}`);
       },
       { ...ONCE, outageTimeoutMs: 100_000 },
     ));

@@ -31,7 +31,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'commands-resume-before-the-proof',
     file: 'coordinator/lifecycle/lifecycle.ts',
-    text: ' || this.silence !== null',
+    text: 'if (this.silence !== null) return;',
     replacement: '',
     tests: ['model/server-pauses'],
     pattern: /cut off/,
@@ -39,8 +39,8 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'late-heartbeat-hides-the-silence',
     file: 'coordinator/members/register.ts',
-    text: 'eviction.\n    this.checkSilence();',
-    replacement: 'eviction.',
+    text: 'if (isPermitting) this.checkSilence();',
+    replacement: '',
     tests: ['model/server-pauses'],
     pattern: /ends too late/,
   },
@@ -54,7 +54,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'broken-lock-counts-as-an-outage',
-    file: 'coordinator/members/rules/outage.ts',
+    file: 'coordinator/members/outage-policy.ts',
     text: 'return isUnanswered(failure) ||',
     replacement: 'return true ||',
     tests: ['model/server-pauses'],
@@ -63,8 +63,8 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'fenced-command-gets-term',
     file: 'host/workers/command/run.ts',
-    text: 'if (this.isFenced) return this.killFenced(cause);',
-    replacement: 'if (this.isFenced) this.resume();',
+    text: 'if (this.activeFence !== null) return this.killFenced(cause);',
+    replacement: 'if (this.activeFence !== null) this.resume();',
     tests: ['process/host/run-permit'],
     pattern: /killed without running/,
   },

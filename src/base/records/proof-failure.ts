@@ -47,8 +47,9 @@ const THREADS_OF_LOCK_PROCESS = 8;
 const ORIGIN = /^master (\d+) (.+?) failed: (.*)$/s;
 /** Written by host/process/task-limits.ts. */
 const FREE_TASKS = /only (\d+) of \d+ processes and threads are left here/;
-const UNSUPPORTED = new RegExp(`\\b${lockCallFailed('(flock|fcntl)', '(ENOSYS|EOPNOTSUPP)')}\\b`);
-const NO_SERVICE = new RegExp(`\\b${lockCallFailed('(flock|fcntl)', 'ENOLCK')}\\b`);
+const BEFORE_ERRNO = `\\b(${lockCallFailed('(flock|fcntl)', '')}|${LOCK_TEXTS.wrongState} )`;
+const UNSUPPORTED = new RegExp(`${BEFORE_ERRNO}(ENOSYS|EOPNOTSUPP)\\b`);
+const NO_SERVICE = new RegExp(`${BEFORE_ERRNO}ENOLCK\\b`);
 /** The word boundaries exclude the directory name `.flockstep`. */
 const LOCK_CALL = /\b(flock|fcntl)\b/;
 

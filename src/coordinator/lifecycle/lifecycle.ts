@@ -29,7 +29,7 @@ import { PastMembers } from '../members/candidates.ts';
 import type { MemberContext } from './context.ts';
 import type { MemberWork } from './work.ts';
 import { Condition } from '../../base/async/waiting.ts';
-import { outageTimeoutOf, ridesOutOutages, suspensionTimeoutOf } from '../members/rules/outage.ts';
+import { outageTimeoutOf, ridesOutOutages, suspensionTimeoutOf } from '../members/outage-policy.ts';
 import { ProofRetries } from './proof-retries.ts';
 import { OUTAGE_MS_MIN } from '../../base/records/limits.ts';
 
@@ -91,15 +91,16 @@ export class MasterLifecycle {
         this.silence = { cause, isBetweenViews: this.current.stage === 'changing' };
         this.suspend(cause);
       },
-      onWritten: (safeForMs) => this.renewRunPermit(safeForMs),
+      ...(ridesOutOutages(firstMembership.options) && {
+        onWritten: (safeForMs) => this.renewRunPermit(safeForMs),
+      }),
     };
   }
 
   /** Lets the commands run for as long as no peer can take over their items [P-332]. */
   private renewRunPermit(safeForMs: number): void {
-    const { options, ports } = this.firstMembership;
-    if (!ridesOutOutages(options) || this.silence !== null) return;
-    const nowMs = ports.clock.now();
+    if (this.silence !== null) return;
+    const nowMs = this.firstMembership.ports.clock.now();
     // A master that is exiting no longer checks its membership.
     if (isEnding(this.current) && nowMs > this.permittedUntilMs) return;
     this.permittedUntilMs = nowMs + safeForMs;

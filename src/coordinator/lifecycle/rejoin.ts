@@ -2,8 +2,8 @@
  * Lets a master that the others have dropped join again as a new incarnation [P-198].
  *
  * Guarantee: a returning master never starts the job again. It founds a view only if all members of
- * its own run have vanished or its work has results to check, and then continues their selection. It gives up after several
- * incarnations in a row that finished nothing.
+ * its own run have vanished or its work has results to check, and then continues their selection. It
+ * gives up after several incarnations in a row that finished nothing.
  */
 import { FlockstepError } from '../../base/errors/errors.ts';
 import type { LedgerCounts } from '../../base/records/items/item.ts';

@@ -203,8 +203,8 @@ export class ViewRun {
         this.move(await this.monitor.check({ opening: this.lifecycle.state.stage === 'opening' }));
         const elapsedMs = ports.clock.now() - checkedAtMs;
         checkedAtMs += elapsedMs;
-        // A longer gap is a hung call, which has its own deadline, or a stop of this process.
-        this.lifecycle.checkRetries(elapsedMs < OUTAGE_MS_MIN ? elapsedMs : 0);
+        // The rest of a longer gap is a hung call, which has its own deadline, or a stop of this process.
+        this.lifecycle.checkRetries(Math.min(elapsedMs, OUTAGE_MS_MIN));
       } catch (error) {
         this.lifecycle.fatal(error);
       }

@@ -271,7 +271,8 @@ export class OwnRegister {
     this.failure = null;
     this.failures = 0;
     // A write that began in time may have reached the server after an eviction.
-    this.checkSilence();
+    const isPermitting = this.silenceListener?.onWritten !== undefined;
+    if (isPermitting) this.checkSilence();
     this.writtenAtMs = Math.max(this.writtenAtMs, beganAtMs);
     this.silenceListener?.onWritten?.(this.writtenAtMs + memberTtlMs * FENCE_SHARE - clock.now());
   }

@@ -26,7 +26,7 @@ import { isStopAnnounced } from './rules/register.ts';
 import { removeFrameFiles } from './frame-files.ts';
 import { parentOf } from '../../base/strings/paths.ts';
 import { latestView } from './stored-view.ts';
-import { reconnectMsOf } from './rules/outage.ts';
+import { reconnectMsOf } from './outage-policy.ts';
 
 export interface Joined {
   readonly view: View;

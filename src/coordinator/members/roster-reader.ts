@@ -53,7 +53,7 @@ import type { OwnRegister } from './register.ts';
 import type { LockKind } from '../../base/records/lock-kinds.ts';
 import { stoppedEarly } from './events.ts';
 import type { MembershipOptions } from './options.ts';
-import { ridesOutOutages } from './rules/outage.ts';
+import { ridesOutOutages } from './outage-policy.ts';
 
 /** The candidate's side of its probations [P-196]. */
 export interface CandidateProbation {

@@ -18,7 +18,7 @@ import { PolledRead } from '../../base/async/retry-policy.ts';
 import { damagedRecord, readRecord } from '../../base/async/record-reader.ts';
 import type { ViewChange } from './view-change.ts';
 import type { PeerFailure } from './peers.ts';
-import { reconnectMsOf } from './rules/outage.ts';
+import { reconnectMsOf } from './outage-policy.ts';
 
 /** If two checks are this much further apart than expected, this master itself was stalled. */
 const SELF_STOPPED_MS = 2_000;

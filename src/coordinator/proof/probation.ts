@@ -27,7 +27,7 @@ import {
 import { proveSomeKind } from './lock-kind.ts';
 import type { ViewMembership } from '../members/membership.ts';
 import { decodeFailure } from '../../base/records/proof-failure.ts';
-import { isInconclusive } from '../members/rules/outage.ts';
+import { isInconclusive } from '../members/outage-policy.ts';
 import { OUTAGE_MS_MIN } from '../../base/records/limits.ts';
 
 /** Root may examine many candidates at once, and each poll blocks its event loop. */

@@ -42,7 +42,7 @@ import type { RenewalMetrics } from '../../base/records/generated/renewal-metric
 import type { Visibility } from './rules/visibility.ts';
 import { proveSomeKind, type Attempt } from './lock-kind.ts';
 import { decodeFailure } from '../../base/records/proof-failure.ts';
-import { isInconclusive, outageTimeoutOf } from '../members/rules/outage.ts';
+import { isInconclusive, outageTimeoutOf } from '../members/outage-policy.ts';
 
 /** The totals of a master's renewals, reported once. */
 export interface RenewalTotals {

@@ -37,7 +37,7 @@ import type { ViewMembership } from '../members/membership.ts';
 import type { NonceFiles } from './nonce-files.ts';
 import { isObservedChange, ROOT_CHANGE_CODES, rootChange, UNOBSERVED } from './root-change.ts';
 import { decodeFailure } from '../../base/records/proof-failure.ts';
-import { isInconclusive } from '../members/rules/outage.ts';
+import { isInconclusive } from '../members/outage-policy.ts';
 import { OUTAGE_MS_MIN } from '../../base/records/limits.ts';
 
 export interface RenewalContext {

@@ -19,6 +19,7 @@ import type { Runner, RunnerEvents } from './runner.ts';
 import { outages } from '../../host/fs/hangs/outages.ts';
 import { sleepExcludingOutages } from '../../base/async/waiting.ts';
 import { RealClock } from '../../host/process/clock.ts';
+import { guardJob } from '../run/guard.ts';
 
 const ANSWER_MS = 120_000;
 /** The last results of a job that has ended may take this long to be seen and read. */
@@ -50,6 +51,7 @@ export class SubmittedNodes implements Runner {
 
   async begin({ onFailure }: RunnerEvents): Promise<void> {
     this.onFailure = onFailure;
+    guardJob(this.line.values);
   }
 
   private async target(): ReturnType<Runner['open']> {

@@ -1,6 +1,7 @@
 /**
- * Reports a file call that hangs, and ends the process once its deadline has passed. A hung blocking call stops the event
- * loop, and a hung call in the thread pool keeps the process from exiting; neither can be cancelled.
+ * Reports a file call that hangs, and ends the process once its deadline has passed. A hung blocking
+ * call stops the event loop, and a hung call in the thread pool keeps the process from exiting;
+ * neither can be cancelled.
  *
  * The guard lasts from the parsed command line to the exit. The event loop watches the thread pool
  * (host/fs/hangs/pool-watch.ts), and a thread watches the event loop (guard-main.ts). A process in an
@@ -32,7 +33,7 @@ import {
   warnOfOutage,
 } from './guard-shared.ts';
 import { outages } from '../../host/fs/hangs/outages.ts';
-import { outageTimeoutOf } from '../../coordinator/members/rules/outage.ts';
+import { outageTimeoutOf } from '../../coordinator/members/outage-policy.ts';
 import { recoveryText } from '../../base/strings/outage-text.ts';
 import type { StopRequests } from '../terminal/stop-requests.ts';
 import { printMessage } from '../terminal/output.ts';

@@ -41,7 +41,7 @@ import { streams } from '../terminal/streams.ts';
 import { NEWLINE, printStream } from '../terminal/item-output.ts';
 import type { Report } from '../../jobs/reader/report-record.ts';
 import { COORDINATION_DIRECTORY } from '../../host/inputs/files/job-directories.ts';
-import { outageTimeoutOf } from '../../coordinator/members/rules/outage.ts';
+import { outageTimeoutOf } from '../../coordinator/members/outage-policy.ts';
 
 const WAITING_BYTES_MAX = 16 * 1024 * 1024;
 

@@ -23,7 +23,7 @@ import { companionsOf } from '../../jobs/pipelines/shared/files.ts';
 import { deferred } from '../../base/async/queues.ts';
 import { openJobPorts } from './host.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
-import { outageTimeoutOf } from '../../coordinator/members/rules/outage.ts';
+import { outageTimeoutOf } from '../../coordinator/members/outage-policy.ts';
 
 /** For `checkCommand`. With a setup, each pool looks for the program afterwards. */
 export const searchPathOf = ({ equipment }: HostOptions): null | undefined =>

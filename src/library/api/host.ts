@@ -52,7 +52,7 @@ import { declarationsOf } from '../../base/template/declared-paths.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import type { OwnDirectories } from '../../jobs/pipelines/step.ts';
 import { outages } from '../../host/fs/hangs/outages.ts';
-import { outageTimeoutOf } from '../../coordinator/members/rules/outage.ts';
+import { outageTimeoutOf } from '../../coordinator/members/outage-policy.ts';
 
 export const directoriesOf = ({ output, dir }: HostOptions): OwnDirectories => ({
   directory: resolve(dir ?? join(output, COORDINATION_DIRECTORY)),

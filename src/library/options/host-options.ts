@@ -48,7 +48,10 @@ export interface HostOptions {
   readonly maxOutBytes?: number;
   /** An item that leaves more files in `{out}` fails. It may be up to a million. Default: 100 000. */
   readonly maxOutFiles?: number;
-  /** The time limit for each child process that tests the lock on this host. Default: `outageTimeoutMs`, or 5 s with quick failure. */
+  /**
+   * The time limit for each child process that tests the lock on this host. Default: the outage timeout,
+   * or 5 s without one.
+   */
   readonly probeTimeoutMs?: number;
   /** Where the master logs. Default: `silentLog`. */
   readonly log?: Log;

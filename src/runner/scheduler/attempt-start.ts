@@ -19,6 +19,7 @@ import type { PendingContents } from './pending-contents.ts';
 import { isDraining, mayStart, type Gate } from './rules/gate.ts';
 import type { Slots } from './slots.ts';
 import type { Running } from './workload.ts';
+import { onFailure } from '../../base/errors/expected-failures.ts';
 
 /** How soon a lease that waits for its turn notices a stop, a pause or its cancellation. */
 const TURN_POLL_MS = 250;
@@ -149,8 +150,9 @@ export class AttemptStart {
       {
         item: lease.item,
         isWanted: async () => {
-          await awaitMayStart();
-          return isWanted();
+          // An evicted master must still undo its changes, so its failure is an answer here.
+          const mayStart = await awaitMayStart().then(() => true, onFailure(false));
+          return mayStart && isWanted();
         },
         warn: (text) => warn?.(text, DESPITE_QUIET),
       },

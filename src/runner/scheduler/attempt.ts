@@ -49,8 +49,12 @@ export const noCounters = (): WorkCounters => ({
  */
 export const STOPPED = 'ended because the job was stopped';
 
-/** Grid Engine sends USR1 to the commands before it suspends a job, which goes on afterwards. */
-export const isSuspended = (result?: CommandResult): boolean => result?.interruptedBy === 'SIGUSR1';
+/**
+ * Grid Engine sends USR1 to the commands before it suspends a job, and the worker host sends STOP during an
+ * outage. The job goes on afterwards.
+ */
+export const isSuspended = (result?: CommandResult): boolean =>
+  result?.interruptedBy === 'SIGUSR1' || result?.interruptedBy === 'SIGSTOP';
 
 /** The exit statuses of a shell whose program was ended by HUP, INT, KILL, USR2, TERM or XCPU. */
 const STATUSES_OF_STOPPED: ReadonlySet<number> = new Set([129, 130, 137, 140, 143, 152]);

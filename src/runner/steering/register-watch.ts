@@ -14,7 +14,7 @@ import type { Clock } from '../../base/ports/clock.ts';
 import { VISIBILITY_DEADLINE_MS, OUTAGE_MS_MIN } from '../../base/records/limits.ts';
 import type { View } from '../../base/records/record-kinds.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';
-import { RECONNECT_MS_MAX } from '../../coordinator/members/rules/outage.ts';
+import { RECONNECT_MS_MAX } from '../../coordinator/members/outage-policy.ts';
 
 /** The pauses between polls double, so that a user waits little and a long watch costs few requests. */
 const POLL_MS = { first: 25, max: 250 };

@@ -7,7 +7,7 @@ import type { OutageEvent } from '../../../src/base/ports/outages.ts';
 import type { Note } from '../../../src/base/records/generated/note.ts';
 import { decodeFailure } from '../../../src/base/records/proof-failure.ts';
 import { MEMBERSHIP_DEFAULTS } from '../../../src/coordinator/members/options.ts';
-import { isInconclusive, outageTimeoutOf } from '../../../src/coordinator/members/rules/outage.ts';
+import { isInconclusive, outageTimeoutOf } from '../../../src/coordinator/members/outage-policy.ts';
 import { OutageTracker } from '../../../src/host/fs/hangs/outages.ts';
 import type { RunTimer } from '../../../src/host/workers/command/run-clock.ts';
 import { TimeLimit } from '../../../src/host/workers/command/time-limit.ts';

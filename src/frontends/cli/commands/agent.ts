@@ -44,7 +44,7 @@ import { version } from '../version.ts';
 import { writeWithParents } from '../../../host/fs/user-files.ts';
 import { failureLog } from '../../run/agent-failures.ts';
 import { outages } from '../../../host/fs/hangs/outages.ts';
-import { reconnectMsOf, ridesOutOutages } from '../../../coordinator/members/rules/outage.ts';
+import { reconnectMsOf, ridesOutOutages } from '../../../coordinator/members/outage-policy.ts';
 
 /** Above this much unread output, input is paused. Above the second limit, events are dropped. */
 const BACKLOG_BYTES_MAX = 1024 * 1024;

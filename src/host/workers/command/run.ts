@@ -29,7 +29,7 @@ import { makeWorkingDirectory, whyNotStarted } from './start-errors.ts';
 import type { Starter, StartRequest } from './starter.ts';
 import type { CommandOptions } from './options.ts';
 import { TimeLimit } from './time-limit.ts';
-import { mayHavePendingWrites } from '../../process/pending-writes.ts';
+import { Fence } from './fence.ts';
 
 /**
  * How long to wait for a killed group. Only a member in uninterruptible sleep takes noticeable
@@ -51,8 +51,13 @@ const SIGNAL_SPREAD_MS = 1000;
 /** A memory warning is not urgent, and at this pace a quick command is never sampled. */
 const RESERVED_PAUSE_MS = 1_000;
 
-/** A process that has not stopped this long after STOP is waiting in a system call. */
-const STOP_MS = 500;
+/**
+ * A failure this soon after a fence may be its effect. For example, STOP makes an NFSv3 lock request that
+ * waits out the grace period fail with EINTR.
+ */
+const AFTER_FENCE_MS = 5_000;
+/** A server that takes this long to answer may have been holding up the leftovers. */
+const SLOW_ANSWER_MS = 1_000;
 
 /** The signals with which batch systems announce a limit (frontends/terminal/stop-requests.ts). */
 export const WARNINGS = ['SIGUSR1', 'SIGUSR2', 'SIGXCPU'] as const;
@@ -69,7 +74,7 @@ export interface RunOptions {
   readonly isFenced?: boolean;
   /** 0 means no timeout. */
   readonly timeoutMs: number;
-  /** Asked when the timeout expires. See `TimeLimit`. */
+  /** Asked before the command or its leftovers are killed for taking too long. */
   readonly checkForOutage?: () => Promise<boolean>;
   /** Above this resident memory, the command and its descendants are killed. */
   readonly memoryBytes?: number | undefined;
@@ -119,8 +124,9 @@ export class CommandRun {
   private isUsagePartial = false;
   private timeLimit: TimeLimit | undefined;
   /** Set while another master may be running the same item. */
-  private isFenced = false;
-  private mayWriteLate = false;
+  private activeFence: Fence | null = null;
+  /** When the command last resumed from a fence that may have interrupted a system call. */
+  private disturbedAtMs = Number.NEGATIVE_INFINITY;
   private stopMemoryWatch: (() => void) | undefined;
   private interruption: Interruption | null = null;
   /** The latest warning. It becomes the interruption if the command ends soon after it. */
@@ -150,7 +156,7 @@ export class CommandRun {
 
   private start(): void {
     const { starter, request } = this.options;
-    if (this.isFenced) return this.startAfterFence();
+    if (this.activeFence !== null) return this.startAfterFence();
     starter.start(request, {
       started: (pid) => this.started(pid),
       failed: (error) => this.failToStart(whyNotStarted(request, error)),
@@ -233,7 +239,7 @@ export class CommandRun {
 
   /** Sends TERM now and KILL after the grace. A later call can only bring the KILL forward. */
   terminate(graceMs: number, cause: StopCause = 'stop'): void {
-    if (this.isFenced) return this.killFenced(cause);
+    if (this.activeFence !== null) return this.killFenced(cause);
     const before = this.state.termination;
     this.step({ kind: 'terminate', cause, killAtMs: this.clock.now() + graceMs });
     if (this.state.termination === before) return;
@@ -253,17 +259,18 @@ export class CommandRun {
 
   /** Like `suspend`, but the command is killed without running again if it is terminated before `resume`. */
   fence(): void {
-    if (this.isFenced) return;
-    this.isFenced = true;
-    setTimeout(() => this.checkPendingWrites(), STOP_MS).unref();
-    this.suspend();
-    if (this.state.termination !== null) this.killFenced('stop');
-  }
-
-  private checkPendingWrites(): void {
-    if (!this.isFenced || this.hasEnded) return;
-    // A command whose start hangs runs for a moment before its process is known.
-    this.mayWriteLate = this.pid === null || this.descendants.sample().some(mayHavePendingWrites);
+    if (this.activeFence !== null || this.hasEnded) return;
+    this.activeFence = new Fence({
+      signalGroup: (signal) => this.signal(signal),
+      processes: () => (this.pid === null ? null : this.descendants.sample()),
+    });
+    this.clock.pause();
+    // All groups are stopped first, because a search of /proc can itself wait for the server.
+    setImmediate(() => {
+      if (this.activeFence === null || this.hasEnded) return;
+      if (this.state.termination !== null) this.killFenced('stop');
+      else if (this.pid !== null) this.descendants.suspend();
+    });
   }
 
   /** Until `resume`, the command does not run, and no time counts towards its limits. */
@@ -274,9 +281,10 @@ export class CommandRun {
   }
 
   resume(): void {
-    this.isFenced = false;
-    this.mayWriteLate = false;
+    if (this.activeFence?.mayWriteLate === true) this.disturbedAtMs = performance.now();
     this.descendants.resume();
+    this.activeFence?.lift();
+    this.activeFence = null;
     this.clock.resume();
   }
 
@@ -356,6 +364,12 @@ export class CommandRun {
     this.durationMs = this.clock.now() - this.startedAt;
     if (this.warning !== null && performance.now() < this.warning.at + this.warning.lastsMs)
       this.interruption ??= this.warning;
+    if (
+      exitStatus !== 0 &&
+      performance.now() - this.disturbedAtMs < AFTER_FENCE_MS &&
+      this.state.termination === null
+    )
+      this.interruption ??= { signal: 'SIGSTOP', at: this.disturbedAtMs };
     this.timeLimit?.cancel();
     if (!mayBeLeft) this.isGroupEmpty = true;
     this.step({ kind: 'leader-ended' });
@@ -378,7 +392,7 @@ export class CommandRun {
     const isOver = this.isOutputClosed
       ? waited.detachedMs >= DETACHED_WAIT_MS
       : waited.outputMs >= commands.leftoverWaitMs;
-    if (isOver) return this.killLeftovers();
+    if (isOver) return void this.killLeftovers();
     this.signal(0);
     if (!isBlocked) {
       waited[this.isOutputClosed ? 'detachedMs' : 'outputMs'] += pauseMs;
@@ -388,7 +402,12 @@ export class CommandRun {
     this.clock.after(pauseMs, () => this.awaitLeftovers(waited, nextMs));
   }
 
-  private killLeftovers(): void {
+  /** A filter that still writes the command's output may only be waiting for the server. */
+  private async killLeftovers(): Promise<void> {
+    const askedAtMs = performance.now();
+    const isOutage = await this.options.checkForOutage?.();
+    if (isOutage === true || performance.now() - askedAtMs >= SLOW_ANSWER_MS)
+      return this.awaitLeftovers({ outputMs: 0, detachedMs: 0 }, POLL_MS);
     this.step({ kind: 'leftovers-overdue', nowMs: this.clock.now() });
     this.kill();
     this.awaitGroup(POLL_MS);
@@ -416,13 +435,14 @@ export class CommandRun {
     this.clock.cancel(this.killTimer);
     // No later `resume` reaches a process that outlives this run.
     this.descendants.resume();
+    this.activeFence?.lift();
     this.stopMemoryWatch?.();
     const end: RunEnd = {
       exitStatus: this.leader?.exitStatus ?? null,
       signal: this.leader?.signal ?? null,
       ...terminationFlagsOf(this.state),
       interruptedBy: this.interruption?.signal ?? null,
-      mayWriteLate: this.mayWriteLate,
+      mayWriteLate: this.pid !== null && this.activeFence?.mayWriteLate === true,
       isOutputClosed: this.isOutputClosed,
       startError: this.startError,
       durationMs: this.durationMs,

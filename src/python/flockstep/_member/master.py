@@ -238,7 +238,7 @@ class Master(Messages):
     def __exit__(self, _type: object, error: BaseException | None, _traceback: object) -> None:
         self._close(error)
 
-    def close(self, timeout: float | None = 60) -> int:
+    def close(self, timeout: float | None = None) -> int:
         """Leaves the group, waits for the agent to exit, and returns its exit status.
 
         The status is 0 if no items remain, 1 if some failed, and 75 if some are unfinished. If the
@@ -618,10 +618,13 @@ class Master(Messages):
 
         return self._collectives.run(kind, self._seen_view(place), root, deadline, contribute)
 
-    def _close(self, error: BaseException | None, timeout: float | None = 60) -> int:
+    def _close(self, error: BaseException | None, timeout: float | None = None) -> int:
         if os.getpid() != self._lines.pid:
             return 0
         is_finished = error is None or (isinstance(error, SystemExit) and error.code in (None, 0))
+        # Otherwise the agent limits the wait, which may include an outage of the file server.
+        if timeout is None and not is_finished:
+            timeout = 60
         # A process that C code has forked may keep the pipe open, so closing it is not enough.
         self._lines.say(None, type="leave", finished=is_finished or None)
         self._abandon(list(self._held.values()), error)

@@ -47,7 +47,7 @@ def _setting(given: str | None, variable: str) -> float | None:
 
 
 def call_deadline_seconds(options: Options) -> float:
-    """The agent's own deadline, as in coordinator/members/rules/outage.ts."""
+    """The agent's own deadline, as in coordinator/members/outage-policy.ts."""
     if outage_timeout := _setting(options.outage_timeout, "FLOCKSTEP_OUTAGE_TIMEOUT"):
         return outage_timeout
     ttl = _setting(options.member_ttl, "FLOCKSTEP_MEMBER_TTL") or _TTL_SECONDS_DEFAULT

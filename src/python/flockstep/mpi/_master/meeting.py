@@ -138,13 +138,13 @@ class Meeting:
         }
         self._writer.submit(self._write, json.dumps(record))
 
-    def leave(self) -> None:
+    def leave(self, timeout: float | None = 60) -> None:
         self.master.leave()
         with contextlib.suppress(subprocess.TimeoutExpired):
-            self.master.close()
+            self.master.close(timeout)
 
     def end(self, is_good: bool) -> None:
-        self.leave()
+        self.leave(None if is_good else 60)
         # The agent was killed, perhaps because the directory hangs.
         if self.master.exit_code is None:
             return

@@ -169,6 +169,8 @@ class Supervisor:
         if self._link is not None and self._meeting is not None:
             if self._failure is None:
                 self._meeting.publish(activity_lines(self._activities()))
+            # The ranks are gone, and what follows may wait for the file server.
+            handle_unless_ignored((signal.SIGINT,), signal.SIG_DFL)
             # The ranks of other masters may still need these messages.
             self._link.flush(self._meeting.call_deadline_seconds if self._failure is None else 0)
             self._meeting.end(is_good=self._failure is None)

@@ -1,7 +1,7 @@
 /** How long a master waits for a file server that does not respond [P-330]. */
-import { OUTAGE_TIMEOUT_MS } from '../../../base/records/limits.ts';
-import { isUnanswered, type ProofFailure } from '../../../base/records/proof-failure.ts';
-import { MEMBERSHIP_DEFAULTS } from '../options.ts';
+import { OUTAGE_TIMEOUT_MS } from '../../base/records/limits.ts';
+import { isUnanswered, type ProofFailure } from '../../base/records/proof-failure.ts';
+import { MEMBERSHIP_DEFAULTS } from './options.ts';
 
 export interface OutageOptions {
   readonly memberTtlMs: number;
