@@ -41,8 +41,6 @@ import {
   type ReplierSettings,
 } from './replier-options.ts';
 import { doublingPauses, within } from '../../base/async/waiting.ts';
-import { OUTAGE_MS_MIN } from '../../base/records/limits.ts';
-import { RECONNECT_MS_MAX } from '../members/outage-policy.ts';
 
 const REOPEN_MS_MIN = 100;
 const REOPEN_MS_MAX = 5_000;
@@ -389,12 +387,8 @@ export class Replier {
 
   private expire(life: ReplierLife, nowMs: number): void {
     const { leaseMs, graceMs } = this.settings;
-    // No client can renew its lease while this replier is stalled or paused [P-233].
-    const wasUnreachable = nowMs - this.expiryAtMs >= OUTAGE_MS_MIN;
-    for (const { clientId, principal } of life.state.table.clients.values()) {
+    for (const { clientId, principal } of life.state.table.clients.values())
       if (this.context.isAlive?.(principal.id) === true) life.state.leases.set(clientId, nowMs);
-      else if (wasUnreachable) life.state.leases.set(clientId, nowMs + RECONNECT_MS_MAX);
-    }
     const { changes, gone } = expire(life.state, nowMs);
     this.expiryAtMs = nowMs + EXPIRY_MS_MAX;
     for (const renewedAtMs of life.state.leases.values()) {

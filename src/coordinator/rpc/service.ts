@@ -24,6 +24,7 @@ import { Requester, type RequesterOutbox } from './requester.ts';
 import type { CallTally } from './tally.ts';
 import { endpointOfRank, isEndpoint, rankOfEndpoint } from './folders.ts';
 import { hasEnded } from '../members/rules/register.ts';
+import { RECONNECT_MS_MAX } from '../members/outage-policy.ts';
 
 /** How long a leaving master waits for its last answers to be received. */
 export const DELIVERY_MS = 1_000;
@@ -134,7 +135,7 @@ export interface CallServiceContext extends MailContext {
   readonly host: string;
   readonly peers: Peers;
   readonly ports: CallPorts &
-    Pick<ControlPorts, 'directory' | 'clock' | 'random' | 'wakeup' | 'log'>;
+    Pick<ControlPorts, 'directory' | 'clock' | 'random' | 'wakeup' | 'log' | 'outages'>;
   readonly tally: CallTally;
   readonly procedures: readonly Procedure[];
   readonly persistent: boolean;
@@ -333,6 +334,8 @@ export class CallService implements Calls {
       key: ports.clusterKey,
       procedures: [...this.procedures.values()],
       settings: { drainMs },
+      // A client that cannot reach the server cannot renew its lease [P-233].
+      isAlive: () => (ports.outages?.sinceLastMs ?? Infinity) < RECONNECT_MS_MAX,
       onReplayed: tally.onReplayed,
     });
     await replier.start();
