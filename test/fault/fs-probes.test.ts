@@ -32,12 +32,12 @@ const FAULTS: readonly Fault[] = [
   {
     probe: 'advisory_lock_exclusion',
     rule: 'flock hang - * record.lock',
-    cause: /cannot take a free lock: no answer within 1500 ms: flock hangs.*locks exclude/,
+    cause: /cannot take a free lock: no answer within 1500 ms: flock hangs.*--outage-timeout/,
   },
   {
     probe: 'advisory_lock_exclusion',
     rule: 'flock hang - 2 record.lock lock-process-child',
-    cause: /1500 ms.*locks exclude/,
+    cause: /1500 ms.*--outage-timeout/,
   },
   { probe: 'advisory_lock_exclusion', rule: 'flock grant - 2 record.lock lock-process-child' },
   { probe: 'advisory_lock_exclusion', rule: 'flock deny - * record.lock fs-driver' },
@@ -45,7 +45,7 @@ const FAULTS: readonly Fault[] = [
   {
     probe: 'advisory_lock_release',
     rule: 'flock hang - 3+ record.lock lock-process-child',
-    cause: /released: no answer.*releases its lock/,
+    cause: /released: no answer.*--outage-timeout/,
   },
   { probe: 'advisory_lock_release', rule: 'flock deny - 3+ record.lock lock-process-child' },
 ];

@@ -4,7 +4,6 @@ import { fewNames, printable } from '../../base/strings/words.ts';
 import type { JobOutage } from '../../jobs/reader/rules/outages.ts';
 
 export const describeOutage = ({ beganAt, endedAt, hosts, call }: JobOutage): string => {
-  const length =
-    endedAt === null ? 'with no recovery recorded' : `of ${outageDurationText(endedAt - beganAt)}`;
-  return printable(`file server outage ${length} on ${fewNames(hosts)} (${call})`);
+  const length = endedAt === null ? 'unknown length' : outageDurationText(endedAt - beganAt);
+  return printable(`file server outage of ${length} on ${fewNames(hosts)} (${call})`);
 };

@@ -33,7 +33,7 @@ const nameOf = ({ rank, host, pid }: MasterFacts): string =>
 const whenReassigned = (backMs: number | null): string => {
   if (backMs === null) return 'when it counts as lost (--member-ttl)';
   return backMs === 0
-    ? 'now: it counts as lost'
+    ? 'now, or within 2 minutes if they have just recovered from an outage'
     : `in about ${seconds(backMs)}, when it counts as lost (--member-ttl)`;
 };
 

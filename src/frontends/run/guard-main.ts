@@ -6,8 +6,9 @@ import { workerData } from 'node:worker_threads';
 import { OUTAGE_MS_MIN } from '../../base/records/limits.ts';
 import { BlockingCall } from '../../host/fs/hangs/blocking-call.ts';
 import { hangText, TICK_MS } from '../../host/fs/hangs/deadline.ts';
-import { killForHang, SLOTS, warnOfOutage, type GuardData } from './guard-shared.ts';
+import { killForHang, noticeLine, SLOTS, warnOfOutage, type GuardData } from './guard-shared.ts';
 import { SignalCounter } from './signal-counter.ts';
+import { printInBackground } from './background-print.ts';
 
 /** How long an immediate stop may take during an outage, beyond the grace of the commands. */
 const STOP_MS_MAX = 3_000;
@@ -25,6 +26,7 @@ let orphanedMs = 0;
 let stoppingMs = 0;
 /** Null unless the event loop is blocked. */
 let signals: SignalCounter | null = null;
+let hasAcknowledgedStop = false;
 
 /** The blocking call, unless it may legitimately wait, as for the input of a process without a master. */
 const guardedCall = (): BlockingCall['current'] => {
@@ -44,6 +46,11 @@ const followOutage = (): void => {
   if (call === null || blockedMs < OUTAGE_MS_MIN) return;
   blockingCall.markSlow(blockedMs);
   warnOfOutage(slots, { call: call.name, path: call.target.path, waitedMs: blockedMs });
+  if (stopRequests !== 1 || hasAcknowledgedStop) return;
+  hasAcknowledgedStop = true;
+  printInBackground(
+    noticeLine(slots, 'stopping once the server responds; Ctrl-C again to exit now'),
+  );
 };
 
 const reasonToKill = (): string | null => {

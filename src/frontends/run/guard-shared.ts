@@ -5,7 +5,6 @@ import { unlessFailing } from '../../base/errors/expected-failures.ts';
 import { printInBackground } from './background-print.ts';
 import { outageText, waitingText } from '../../base/strings/outage-text.ts';
 import type { SlowCall } from '../../host/fs/hangs/outages.ts';
-import { isatty } from 'node:tty';
 
 /** The meaning of each element of `GuardData.slots`. Conditions are 0 or 1. */
 export const SLOTS = {
@@ -22,6 +21,8 @@ export const SLOTS = {
   stopRequests: 6,
   /** How long commands may take to exit after TERM. */
   killGraceMs: 7,
+  /** Standard error may show a progress line that has no line break yet. */
+  hasLiveProgress: 8,
 } as const;
 
 export interface GuardData {
@@ -68,16 +69,13 @@ export const killForHang = (cause: string, isHeld?: boolean): void =>
     isHeld,
   );
 
-/** Asked at the start, because the question itself would wait for the server of a log file. */
-const isTerminal = isatty(2);
-
-/** On a terminal, the line replaces the live progress line. */
-export const noticeLine = (text: string): string =>
-  `${isTerminal ? '\r\x1b[K' : ''}flockstep: ${text}\n`;
+/** The line replaces a live progress line. */
+export const noticeLine = (slots: Int32Array, text: string): string =>
+  `${Atomics.load(slots, SLOTS.hasLiveProgress) === 1 ? '\r\x1b[K' : ''}flockstep: ${text}\n`;
 
 /** Warns once for each outage, whichever thread notices it first. */
 export const warnOfOutage = (slots: Int32Array, call: SlowCall): void => {
   if (Atomics.exchange(slots, SLOTS.isOutage, 1) === 1) return;
   const remainingMs = Atomics.load(slots, SLOTS.deadlineMs) - call.waitedMs;
-  printInBackground(noticeLine(`warning: ${outageText(call)}; ${waitingText(remainingMs)}`));
+  printInBackground(noticeLine(slots, `warning: ${outageText(call)}; ${waitingText(remainingMs)}`));
 };

@@ -38,6 +38,7 @@ import { recoveryText } from '../../base/strings/outage-text.ts';
 import type { StopRequests } from '../terminal/stop-requests.ts';
 import { printMessage } from '../terminal/output.ts';
 import { COMMAND_DEFAULTS } from '../../host/workers/command/options.ts';
+import { isatty } from 'node:tty';
 
 /** How long an exit waits for calls that its outcome does not depend on. */
 export const EXIT_MS = 2_000;
@@ -91,7 +92,7 @@ const reportOutages = (): void => {
   outages.subscribe((event) => {
     if (event.kind === 'outage') return warnOfOutage(slots, event);
     Atomics.store(slots, SLOTS.isOutage, 0);
-    void printMessage(noticeLine(recoveryText(event.durationMs)));
+    void printMessage(noticeLine(slots, recoveryText(event.durationMs)));
   });
 };
 
@@ -109,6 +110,8 @@ export const guardJob = (flags: FlagValues, { isDiagnostic = false } = {}): void
         failFast: flags['fail-fast'],
         outageTimeoutMs: flags['outage-timeout'],
       });
+  // Asked now, because the question itself would wait for the server of a log file.
+  Atomics.store(slots, SLOTS.hasLiveProgress, Number(flags.progress === 'live' || isatty(2)));
   if (outageTimeoutMs !== null) reportOutages();
   guardDirectories(
     directories.map((path) => resolve(current, path)),

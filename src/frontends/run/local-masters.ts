@@ -38,6 +38,8 @@ const STDOUT_BYTES_MAX = 16 * 1024 * 1024;
  * open.
  */
 const STREAM_GRACE_MS = 2000;
+/** A master that kills itself closes its pipes first. On FUSE, it cannot exit until the server returns. */
+const EXIT_WAIT_MS = 5000;
 const MESSAGE_PREFIX = '{"schema":"flockstep-told-v1"';
 const DESCRIPTOR = /^\/(?:dev|proc\/self)\/fd\/([0-9]{1,4})$/;
 
@@ -168,6 +170,9 @@ class LocalMaster {
       else if (this.#stdout.length < STDOUT_BYTES_MAX) this.#stdout += line ?? '';
     });
     stdout?.on('data', (bytes: Buffer) => lines.push(bytes));
+    stdout?.on('end', () => {
+      if (this.#stdout === '') this.#child.setDeadline(EXIT_WAIT_MS);
+    });
     if (this.rank === 0) {
       // The root's progress may rewrite its line, so its bytes pass unchanged.
       stderr?.on('data', (bytes: Uint8Array) => terminal.write(bytes));
@@ -180,7 +185,8 @@ class LocalMaster {
   }
 
   async #watch(): Promise<MasterEnd> {
-    const { status, signal, startError } = await this.#child.ended;
+    const { status, startError, ...end } = await this.#child.ended;
+    const signal = end.timedOut ? 'SIGKILL' : end.signal;
     if (startError === null)
       return endOf(this.rank, { status, signal, asked: this.#asked }, readReport(this.#stdout));
     const lost = `could not be started: ${messageOf(startError)}`;

@@ -116,9 +116,10 @@ export class JobInView implements ViewWork {
   afterStep(): void {
     this.progress();
     this.context.steering.followItems();
-    if (this.context.lifecycle.state.stage !== 'working') return;
-    this.sweep.poll();
-    this.overview?.poll();
+    const { stage } = this.context.lifecycle.state;
+    if (stage === 'working') this.sweep.poll();
+    // During a suspension, the overview shows readers which member is being waited for.
+    if (stage === 'working' || stage === 'suspended') this.overview?.poll();
   }
 
   async endLoop(): Promise<void> {

@@ -42,7 +42,7 @@ import { operationsFor, type LocalOperation } from '../../../base/ports/identity
 import type { LockKind } from '../../../base/records/lock-kinds.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import { LOCK_TEXTS } from '../../../base/records/lock-texts.ts';
-import { decodeFailure } from '../../../base/records/proof-failure.ts';
+import { decodeFailure, type FailureKind } from '../../../base/records/proof-failure.ts';
 
 export interface ProbeOptions {
   /** The host path of the epoch's state root. Created if missing. */
@@ -97,6 +97,13 @@ export interface ProbeContext {
 
 type Stage = LocalOperation | 'setup';
 
+const remedyOf = (stage: Stage, kind: FailureKind): string | null => {
+  if (kind === 'lock-process-lost') return null;
+  if (kind === 'lock-call-hung')
+    return "check the server's lock service; to wait longer for it, raise --outage-timeout";
+  return (REMEDIES as Readonly<Record<string, string>>)[stage] ?? null;
+};
+
 const failure = (stage: Stage, error: unknown): FlockstepError => {
   ignoreFailure(error);
   const { kind } = decodeFailure(messageOf(error));
@@ -104,15 +111,11 @@ const failure = (stage: Stage, error: unknown): FlockstepError => {
     const reason = messageOf(error).replace(/^.*(?=the lock process )/, '');
     return new FlockstepError('E_LIMIT', reason, { cause: error });
   }
-  const remedy =
-    kind === 'lock-process-lost'
-      ? null
-      : ((REMEDIES as Readonly<Record<string, string>>)[stage] ?? null);
   const cause = isFlockstepError(error) ? error.details.errno : errnoOf(error);
   const errno = typeof cause === 'string' ? cause : undefined;
   const full = errno !== undefined && NO_SPACE_ERRNOS.has(errno);
   const native = isFlockstepError(error) && error.code === 'E_NATIVE';
-  const advice = full ? 'free space or inodes there' : native ? null : remedy;
+  const advice = full ? 'free space or inodes there' : native ? null : remedyOf(stage, kind);
   const before = `shared filesystem capability probe failed during ${stage}: `;
   const after = advice === null ? '' : `; ${advice}`;
   // Truncate the cause, which may hold long paths, and never the advice.

@@ -301,7 +301,12 @@ class Executor(concurrent.futures.Executor):
         if os.getpid() == self._pid:
             self._is_shut_down = self._is_leaving = True
             self._connection.send(type="leave")
-            self._await_end()
+            try:
+                self._await_end()
+            except KeyboardInterrupt:
+                # The process may be waiting for the file server, and exits by itself afterwards.
+                self._ended.set()
+                raise
 
     @contextlib.contextmanager
     def _leaving_on_error(self) -> Iterator[None]:

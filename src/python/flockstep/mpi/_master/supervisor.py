@@ -7,6 +7,7 @@ import errno
 import math
 import os
 import signal
+import threading
 import time
 from collections.abc import Sequence
 
@@ -64,7 +65,7 @@ class Supervisor:
         self._last_lines: list[str] = []
         self._exited_peers: list[PeerExited] = []
         self._failure: Failure | None = None
-        # How often this master has got TERM and HUP, and the last of each that its ranks have got.
+        # How often this master has got each stop signal, and the last one that its ranks have got.
         self._signals_got: collections.Counter[int] = collections.Counter()
         self._signals_passed: dict[int, Signalled] = {}
         self._pending_signals = PendingSignals()
@@ -169,11 +170,18 @@ class Supervisor:
         if self._link is not None and self._meeting is not None:
             if self._failure is None:
                 self._meeting.publish(activity_lines(self._activities()))
-            # The ranks are gone, and what follows may wait for the file server.
-            handle_unless_ignored((signal.SIGINT,), signal.SIG_DFL)
+            self._exit_on_interrupt()
             # The ranks of other masters may still need these messages.
             self._link.flush(self._meeting.call_deadline_seconds if self._failure is None else 0)
             self._meeting.end(is_good=self._failure is None)
+
+    def _exit_on_interrupt(self) -> None:
+        """The ranks are gone, so Ctrl-C may cut short a wait for the file server."""
+        handle_unless_ignored((signal.SIGINT,), signal.SIG_DFL)
+        if self._signals_got[signal.SIGINT] > 1:
+            repeat = threading.Timer(_GRACE_SECONDS, os.kill, (os.getpid(), signal.SIGINT))
+            repeat.daemon = True
+            repeat.start()
 
     # --- What the router reports ---
 
@@ -225,6 +233,7 @@ class Supervisor:
     def _take_wakeups(self, numbers: bytes) -> None:
         for number in sorted(set(numbers), key=lambda each: each == signal.SIGCHLD):
             if number == signal.SIGINT:
+                self._signals_got[number] += 1
                 self._fail(stopped_by(number))
             elif number in STOP_SIGNALS:
                 self._signals_got[number] += 1
