@@ -62,8 +62,11 @@ const siteOf = (t: TestContext) => {
       started.push(running);
       return running;
     },
-    awaitStarts: (count: number) =>
-      waitUntil(() => starts().length >= count, `${count} starts`, WAIT_MS),
+    awaitStarts: async (count: number) => {
+      const hasEnded = () => started.some(({ child }) => child.exitCode !== null);
+      await waitUntil(() => starts().length >= count || hasEnded(), `${count} starts`, WAIT_MS);
+      assert.ok(starts().length >= count, started.map(({ words }) => words()).join(''));
+    },
     signalServer: (host: string, signal: NodeJS.Signals) =>
       signalEach(daemons.get(host) ?? [], signal),
     release: (host: string) => writeFileSync(`${root}/go-${host}`, ''),

@@ -43,7 +43,7 @@ def remove_tree(directory: str) -> None:
 
 def _setting(given: str | None, variable: str) -> float | None:
     """None if it is not set, or if it is invalid, which the agent reports."""
-    return seconds_in(given or os.environ.get(variable, ""))
+    return seconds_in(given or os.environ.get(variable) or "")
 
 
 def call_deadline_seconds(options: Options) -> float:
