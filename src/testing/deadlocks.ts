@@ -3,10 +3,12 @@
  * heartbeats keep its clock running.
  *
  * Members are in a deadlock if some wait, no line has passed between any of them and its agent for
- * longer than every timeout, and neither the test nor the real world has anything pending.
+ * longer than every timeout, and neither the test nor the real world has anything pending. Real work
+ * may be unrelated, like a listening socket, so if nothing else is pending, a warning shows the waits.
  */
 import type { AgentMessage, AgentRequest } from '../coordinator/wire/messages.ts';
 import { VISIBILITY_TIMEOUT_MS } from '../base/records/limits.ts';
+import { RealWork } from './real-work.ts';
 import type { SimulatedWorld } from './sim/index.ts';
 
 const LOOK_MS = 1_000;
@@ -14,8 +16,6 @@ const LOOK_MS = 1_000;
 const REAL_QUIET_MS = 2_000;
 /** A procedure that misses its deadline is tried this often. */
 const PROCEDURE_ATTEMPTS = 3;
-/** The scheduler's own turns, and the standard streams. */
-const IDLE_RESOURCES = new Set(['Immediate', 'PipeWrap', 'TTYWrap']);
 /** These are sent periodically. */
 const IDLE_MESSAGES = new Set(['renewed', 'progress']);
 
@@ -30,6 +30,11 @@ interface Operation {
   readonly text: string;
   /** Whether a deadline or a signal can end it. */
   readonly isLimited: boolean;
+}
+
+interface Moment {
+  readonly virtualMs: number;
+  readonly realMs: number;
 }
 
 /** Null for a request that does not wait for another member. */
@@ -57,7 +62,10 @@ export class DeadlockWatch {
   /** The open operations of each living member, by the ids of their requests. */
   private readonly members = new Map<number, Map<number, Operation>>();
   private longestTimeoutMs: number;
-  private active = { virtualMs: 0, realMs: performance.now() };
+  private readonly realWork = new RealWork();
+  private lastActivity: Moment = { virtualMs: 0, realMs: performance.now() };
+  private lastRealWork = this.lastActivity;
+  private hasWarned = false;
 
   /** `options` are those of a master. */
   constructor(world: SimulatedWorld, options: object) {
@@ -95,27 +103,48 @@ export class DeadlockWatch {
   async found(): Promise<string> {
     const { scheduler } = this.world;
     const owner = scheduler.createOwner('deadlock watch');
-    do await scheduler.delay(owner, LOOK_MS, 'looked');
-    while (!this.isDeadlocked());
+    for (;;) {
+      await scheduler.delay(owner, LOOK_MS, 'looked');
+      const pending = this.realWork.pending();
+      if (pending.length > 0) this.lastRealWork = this.now();
+      if (!this.areMembersStuck()) continue;
+      if (this.isLongAgo(this.lastRealWork)) return this.report();
+      if (pending.length > 0) this.warnOnce(pending);
+    }
+  }
+
+  private report(): string {
     const members = [...this.members].map(([index, open]) => describeMember(index, open.values()));
     return `deadlock: ${members.join('; ')}`;
   }
 
-  private isDeadlocked(): boolean {
+  private warnOnce(pending: readonly string[]): void {
+    if (this.hasWarned) return;
+    this.hasWarned = true;
+    process.emitWarning(
+      `possible ${this.report()} (still waiting for real timers or I/O: ${pending.join(', ')})`,
+      'DeadlockWarning',
+    );
+  }
+
+  private areMembersStuck(): boolean {
     const { now, scheduler, faults } = this.world;
     const { visibility, negativeEntryMs, partition } = faults.plan;
     const operations = [...this.members.values()].flatMap((open) => [...open.values()]);
     if (
       operations.length === 0 ||
       operations.some(({ isLimited }) => isLimited) ||
-      now < Math.max(scheduler.scriptedUntilMs, partition?.untilMs ?? 0) ||
-      process.getActiveResourcesInfo().some((resource) => !IDLE_RESOURCES.has(resource))
+      now < Math.max(scheduler.scriptedUntilMs, partition?.untilMs ?? 0)
     )
       this.noteActivity();
     this.allow(Math.max(negativeEntryMs, ...Object.values(visibility).map(({ maxMs }) => maxMs)));
+    return this.isLongAgo(this.lastActivity);
+  }
+
+  private isLongAgo({ virtualMs, realMs }: Moment): boolean {
     return (
-      now - this.active.virtualMs > 2 * this.longestTimeoutMs &&
-      performance.now() - this.active.realMs > REAL_QUIET_MS
+      this.world.now - virtualMs > 2 * this.longestTimeoutMs &&
+      performance.now() - realMs > REAL_QUIET_MS
     );
   }
 
@@ -124,6 +153,11 @@ export class DeadlockWatch {
   }
 
   private noteActivity(): void {
-    this.active = { virtualMs: this.world.now, realMs: performance.now() };
+    this.lastActivity = this.now();
+    this.hasWarned = false;
+  }
+
+  private now(): Moment {
+    return { virtualMs: this.world.now, realMs: performance.now() };
   }
 }

@@ -1,5 +1,6 @@
 /** Operations that can never complete fail a simulated test, and slow ones do not. */
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { test } from 'node:test';
 import { setTimeout } from 'node:timers/promises';
 import { startCluster, type TestCluster, type TestMember } from '../../src/testing/index.ts';
@@ -56,7 +57,6 @@ const DELAYS: Readonly<Record<string, Delay>> = {
   'a deadline': (_, other) => atMost(other.communicator().receive({}, { deadlineMs: LONG_MS })),
   'a signal': (_, other) =>
     assert.rejects(other.communicator().receive({}, { signal: AbortSignal.timeout(REAL_MS) })),
-  'a real timer': () => setTimeout(REAL_MS),
 };
 
 for (const [name, delay] of Object.entries(DELAYS))
@@ -67,6 +67,19 @@ for (const [name, delay] of Object.entries(DELAYS))
     await Promise.all([first.barrier(), delay(cluster, second).then(() => second.barrier())]);
     await cluster.close();
   });
+
+test('while a real timer is pending, a warning shows the waits and the members can continue', async (context) => {
+  const timer = setInterval(() => {}, LONG_MS);
+  context.after(() => clearInterval(timer));
+  const cluster = await startCluster({ masters: 2, options });
+  const [first, second] = cluster.members;
+  assert.ok(first && second);
+  const barrier = first.barrier();
+  const [warning] = await once(process, 'warning');
+  assert.match(String(warning), /^DeadlockWarning: .*member 0 waits in barrier.*Timeout/);
+  await Promise.all([barrier, second.barrier()]);
+  await cluster.close();
+});
 
 test('the procedures of memberOf give calls their types', async () => {
   const square = { effect: 'none', run: ({ x }: { x: number }) => x * x } as const;
