@@ -290,6 +290,18 @@ test('P-302: the state of a lost member stays until a program has learnt of the 
   assert.deepEqual(stateFiles(c), []);
 });
 
+test('P-302: a program that finishes removes the states of members lost before it joined', async (context) => {
+  const { cluster, a, b, stateFiles } = await start(context, 2, { join: true });
+  await cluster.sleep(1_000);
+  a.kill();
+  await cluster.sleep(3 * TTL_MS);
+  const successor = await cluster.add();
+  await cluster.sleep(1_000);
+  assert.equal(stateFiles(a).length, 1);
+  await successor.leave();
+  assert.deepEqual([stateFiles(a).length, stateFiles(b).length], [0, 1]);
+});
+
 test('P-302: a member that polls computes, and says for what it polls', async (context) => {
   const { cluster, a, b, stateOf } = await start(context, 2);
   for (let turn = 0; turn < 10; turn += 1) {

@@ -83,6 +83,11 @@ export class Rosters {
     return this.current.ids.includes(id);
   }
 
+  /** Whether the member was in any view that this agent has entered. */
+  hasSeen(id: string): boolean {
+    return this.history.some(({ ids }) => ids.includes(id));
+  }
+
   at(view: number): Roster {
     return this.history.findLast((roster) => roster.view <= view) ?? this.first;
   }

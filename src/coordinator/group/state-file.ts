@@ -3,10 +3,11 @@
  * and writes only after a change, so a quick operation costs no file call.
  *
  * Each state is a new file, because not every file system shows another host a rewritten one in time. The
- * last file stays unless the program has ended in good order, or another one has learnt of its loss and
- * has then ended in good order. So the files that a run leaves say that its group was interrupted.
+ * last file stays unless the program has ended in good order, or another one has learnt of its loss, or
+ * joined after it, and has then ended in good order. So the files that a run leaves say that its group was
+ * interrupted.
  */
-import { ignoreFailure } from '../../base/errors/expected-failures.ts';
+import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
 import type { MemberState } from '../../base/records/generated/member-state.ts';
 import { layout } from '../../base/records/layout.ts';
 import { isRound, stateFileOf } from '../../base/records/member-state.ts';
@@ -77,6 +78,8 @@ export class StateFile {
   private readonly own: Pick<MemberState, 'host' | 'pid'>;
   private readonly closed = new AbortController();
   private readonly running: Promise<void>;
+  /** The members that had a state file when this one joined. */
+  private earlierMembers: readonly string[] = [];
   private number = 0;
   private written: { readonly path: string; readonly content: string } | null = null;
 
@@ -97,28 +100,30 @@ export class StateFile {
     await this.running;
     if (isInterrupted) return;
     if (this.written !== null) await this.remove(this.written.path);
-    const lost = this.context.rosters.knownLosses;
+    const { rosters } = this.context;
+    const predecessors = this.earlierMembers.filter((id) => !rosters.hasSeen(id));
+    const lost = [...predecessors, ...rosters.knownLosses];
     if (lost.length > 0) await this.removeStatesOf((id) => lost.includes(id));
   }
 
   private async removeStatesOf(isOver: (id: string) => boolean): Promise<void> {
+    const { epoch } = this.context.link;
+    for (const { id, number } of this.listStates())
+      if (isOver(id)) await this.remove(layout.memberState(epoch, id, number));
+  }
+
+  private listStates(): { readonly id: string; readonly number: number }[] {
     const { directory, epoch } = this.context.link;
-    try {
-      for (const name of directory.listFresh(layout.memberStates(epoch)) ?? []) {
-        const file = stateFileOf(name);
-        if (file !== null && isOver(file.id))
-          await this.remove(layout.memberState(epoch, file.id, file.number));
-      }
-    } catch (error) {
-      ignoreFailure(error);
-    }
+    const names = unlessFailing(() => directory.listFresh(layout.memberStates(epoch))) ?? [];
+    return names.flatMap((name) => stateFileOf(name) ?? []);
   }
 
   private async run(): Promise<void> {
     const { rosters, clock } = this.context;
     await this.update();
-    if (rosters.isFounder && rosters.rank === 0)
-      await this.removeStatesOf((id) => !rosters.has(id));
+    // A listing at exit could also show members that joined after this one's last view.
+    if (!rosters.isFounder) this.earlierMembers = this.listStates().map(({ id }) => id);
+    else if (rosters.rank === 0) await this.removeStatesOf((id) => !rosters.has(id));
     for (;;) {
       await clock.sleep(SAMPLE_MS, this.closed.signal);
       if (this.closed.signal.aborted) return;
