@@ -95,7 +95,7 @@ export class JobWork {
   };
   /** Resolves once the workers can run commands, or at once if they start on demand. */
   private poolReady: Promise<unknown> = Promise.resolve();
-  /** Resolves when the job is open. */
+  /** Resolves with `isReady`: a shard cannot be written while its log is still being read. */
   private readonly bring = deferred<Bring>();
   private readonly mapsOpen = deferred<MapCalls>();
   /** True once the ledger has been read and `poolReady` has resolved. */
@@ -256,7 +256,6 @@ export class JobWork {
     });
     const mapCalls = this.mapCallsOf(work, ledger, corpus);
     this.opened = { ledger, work, corpus, run, mapCalls, workload, explorer, hybrid };
-    this.bring.resolve(inputBringer(work, { corpus, ledger, clock, directory, epoch: view.epoch }));
     for (const worker of this.readyEarly.splice(0)) work.workerReady(worker);
   }
 
@@ -295,13 +294,18 @@ export class JobWork {
   /** Reads the ledger, once per process, and waits for `poolReady`. */
   ready(): Promise<void> {
     this.load ??= (async () => {
-      const { ledger, work } = this.parts;
+      const { ledger, work, corpus } = this.parts;
+      const { ports, view } = this.firstMembership;
+      const { clock, directory } = ports;
       await this.recover(ledger);
       if (this.firstMembership.ports.versions !== undefined) await this.changes?.load(ledger);
       this.notices.load(ledger, this.parts.run);
       work.imports.enterJob();
       await this.poolReady;
       this.isReady = true;
+      this.bring.resolve(
+        inputBringer(work, { corpus, ledger, clock, directory, epoch: view.epoch }),
+      );
       if (this.lifecycle.state.mayStart) work.setHold('view', false);
       this.firstMembership.ports.wakeup.nudge();
     })();
