@@ -29,6 +29,13 @@ export const MUTANTS: readonly Mutant[] = [
     pattern: /a new name and a new size/,
   },
   {
+    name: 'committed-call-is-refused-after-a-leave',
+    file: 'coordinator/group/call-admission.ts',
+    text: 'sequence >= call.sequence',
+    replacement: 'sequence > call.sequence',
+    tests: ['model/group-turnover'],
+  },
+  {
     name: 'stale-declared-path-counts-as-made',
     file: 'host/inputs/paths/made-paths.ts',
     text: 'old !== null && isLeftAlone(old, now)',

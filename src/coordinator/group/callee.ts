@@ -6,8 +6,10 @@
 import { setMaxListeners } from 'node:events';
 import { OWN_PREFIX, type CallContext, type CallResult, type Procedure } from '../rpc/index.ts';
 import { boundedText, messageOf } from '../../base/errors/errors.ts';
+import type { AcceptedCalls } from '../../base/records/generated/accepted-calls.ts';
 import { MEMBER_CALL, type MemberCall } from '../../base/records/generated/member-call.ts';
 import type { MemberReply } from '../../base/records/generated/member-reply.ts';
+import { CallAdmission } from './call-admission.ts';
 import { procedureOf, type GroupContext } from './context.ts';
 import { KeptProcedures } from './stateful-procedures.ts';
 import type { Declared, Question, Response } from './served.ts';
@@ -23,10 +25,18 @@ const failure = (outcome: MemberReply['outcome'], status: string, text: string):
   value: null,
 });
 
+/** The outcome of a call that had no effect, because its callee left first. */
+export const CALLEE_LEFT = {
+  kind: 'refused',
+  status: 'PEER_GONE',
+  text: 'the called member left before the call took effect',
+} as const satisfies CallResult;
+
 export class Callee {
   readonly procedure: Procedure;
   private readonly context: GroupContext;
   private readonly kept: KeptProcedures;
+  private readonly admission = new CallAdmission();
 
   constructor(context: GroupContext) {
     this.context = context;
@@ -39,12 +49,25 @@ export class Callee {
     );
   }
 
+  onView(): void {
+    this.admission.retainCallers(this.context.rosters.current.ids);
+  }
+
+  /** Refuses further calls, and lets the commits in progress finish. Null if nothing is served. */
+  async drain(): Promise<AcceptedCalls | null> {
+    if (this.context.agent.served.procedures.size === 0) return null;
+    const accepted = this.admission.close();
+    await this.kept.drain();
+    return accepted;
+  }
+
   close(): Promise<void> {
     return this.kept.close();
   }
 
   private async answer({ procedure, value }: MemberCall, call: CallContext): Promise<MemberReply> {
     const { agent, rosters, store } = this.context;
+    if (!this.admission.admit(call)) return this.replyOfResult(CALLEE_LEFT);
     setMaxListeners(0, call.signal);
     if (procedure.startsWith(OWN_PREFIX))
       return this.replyOfResult(
@@ -65,10 +88,12 @@ export class Callee {
     };
     const ask = (more: Partial<Question>): Promise<Response | null> =>
       this.ask(declared, { ...question, ...more }, call.signal);
+    const askUnlessLeaving: typeof ask = (more) =>
+      this.admission.isClosed ? Promise.resolve(null) : ask(more);
     const { effect } = declared;
     const ended =
       effect === 'journal' || effect === 'marked'
-        ? await this.kept.run(declared, call.mark, ask)
+        ? ((await this.kept.run(declared, call.mark, askUnlessLeaving)) ?? CALLEE_LEFT)
         : await ask({});
     if (ended === null)
       return failure('unknown', '', `${procedure} did not return in time, or its member left`);

@@ -5,7 +5,8 @@ import { messageOf, boundedText, hasCode } from '../../base/errors/errors.ts';
 import { isMemberReply } from '../../base/records/generated/member-reply.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { VIEW_STATUS, type AgentMessageOf, type AgentRequestOf } from '../wire/messages.ts';
-import { CALL } from './callee.ts';
+import { wasAccepted } from './call-admission.ts';
+import { CALL, CALLEE_LEFT } from './callee.ts';
 import type { GroupContext } from './context.ts';
 
 type Answer = AgentMessageOf<'answer'>;
@@ -50,6 +51,9 @@ export class Caller {
     const result = await this.sendInTurn(member, args, request, signal);
     // After `unknown`, the procedure may yet read its arguments.
     if (result.kind !== 'unknown' || !rosters.has(member)) void store.release(args.value);
+    // A guarded call may have run under another address, in an earlier session.
+    if (request.guarded !== true && this.cameTooLate(member, result))
+      return failedAnswer(id, CALLEE_LEFT);
     if (result.kind !== 'replied' || !result.ok) return failedAnswer(id, result);
     if (!isMemberReply(result.result))
       return failedAnswer(id, { kind: 'unknown', text: 'the reply is invalid', known: null });
@@ -64,6 +68,14 @@ export class Caller {
       const text = `the procedure ran, but its result was lost: ${messageOf(error)}`;
       return failedAnswer(id, { kind: 'unknown', text, known: null });
     }
+  }
+
+  /** Whether the member left cleanly without accepting this unanswered call [P-260]. */
+  private cameTooLate(member: string, result: CallResult): boolean {
+    const { rosters } = this.context;
+    if (result.kind !== 'unknown' || result.known === null || rosters.has(member)) return false;
+    const accepted = rosters.departures.acceptedCallsOf(member);
+    return accepted !== null && !wasAccepted(accepted, result.known);
   }
 
   /** The deadline and the signal also end a call that waits for its turn. */

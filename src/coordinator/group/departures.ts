@@ -1,10 +1,16 @@
 /**
  * Tells a member that has done its part from one whose program has crashed. Both leave the view in the
- * same way, so the first leaves an empty file in `payloads/` before.
+ * same way, so the first leaves a file in `payloads/` before. If it served procedures, the file lists the
+ * calls that it accepted.
  */
 import type { Clock } from '../../base/ports/clock.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
+import {
+  isAcceptedCalls,
+  type AcceptedCalls,
+} from '../../base/records/generated/accepted-calls.ts';
+import { parseJson } from '../../base/strings/json.ts';
 import { layout } from '../../base/records/layout.ts';
 import { HEARTBEAT_MS, VISIBILITY_DEADLINE_MS } from '../../base/records/limits.ts';
 import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
@@ -17,13 +23,18 @@ import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failure
 export type Departure = 'finished' | 'left' | 'lost';
 
 const NAME = /^(.*)\.(finished|left)$/;
+/** Enough for the longest record that the schema allows. */
+const FILE_BYTES_MAX = 4 * 1024 * 1024;
+
+const pathOf = (id: string, departure: Departure): string =>
+  `${layout.payloads}/${id}.${departure}`;
 
 export class Departures {
   private readonly directory: SharedDirectory;
   private readonly clock: Clock;
   private readonly known = new Map<string, Departure>();
   private readonly verdicts = new Map<string, Promise<Departure>>();
-  /** The members for which `haveFinished` has listed the directory. */
+  /** The members for which `listOnceFor` has listed the directory. */
   private readonly listedFor = new Set<string>();
   private listing: Promise<void> | null = null;
 
@@ -32,10 +43,14 @@ export class Departures {
     this.clock = clock;
   }
 
-  async announce(id: string, departure: Exclude<Departure, 'lost'>): Promise<void> {
-    const path = `${layout.payloads}/${id}.${departure}`;
-    const options = { durable: false, alone: true };
-    await this.directory.createOnce(path, Buffer.of(), options).catch(ignoreFailure);
+  async announce(
+    id: string,
+    departure: Exclude<Departure, 'lost'>,
+    accepted: AcceptedCalls | null,
+  ): Promise<void> {
+    const bytes = Buffer.from(isAcceptedCalls(accepted) ? `${JSON.stringify(accepted)}\n` : '');
+    const options = { durable: false, alone: true, maxBytes: FILE_BYTES_MAX };
+    await this.directory.createOnce(pathOf(id, departure), bytes, options).catch(ignoreFailure);
   }
 
   /** Whether a member that is no longer in the view has finished or is lost. A loss takes seconds to confirm. */
@@ -56,11 +71,27 @@ export class Departures {
    * without retries, and is false if this host does not see a member's file yet.
    */
   haveFinished(ids: readonly string[]): boolean {
+    this.listOnceFor(ids);
+    return ids.every((id) => this.known.get(id) === 'finished');
+  }
+
+  /** Null unless this host sees the member's whole record. Waiting for it would delay the news of a crash. */
+  acceptedCallsOf(id: string): AcceptedCalls | null {
+    this.listOnceFor([id]);
+    const departure = this.known.get(id);
+    if (departure === undefined) return null;
+    const bytes = unlessFailing(() =>
+      this.directory.readFresh(pathOf(id, departure), FILE_BYTES_MAX),
+    );
+    const record = bytes && parseJson(Buffer.from(bytes).toString());
+    return isAcceptedCalls(record) ? record : null;
+  }
+
+  private listOnceFor(ids: readonly string[]): void {
     const unknown = ids.filter((id) => !this.known.has(id) && !this.listedFor.has(id));
     for (const id of unknown) this.listedFor.add(id);
     if (unknown.length > 0)
       this.note(unlessFailing(() => this.directory.listFresh(layout.payloads)));
-    return ids.every((id) => this.known.get(id) === 'finished');
   }
 
   /** This host may see the file later than the view that has dropped its writer. */

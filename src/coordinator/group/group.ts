@@ -98,6 +98,11 @@ export class Group implements GroupContext {
     this.inbox.onView();
     this.outbox.onView();
     this.caller.onView();
+    this.callee.onView();
+  }
+
+  async announceDeparture(departure: 'finished' | 'left'): Promise<void> {
+    await this.rosters.departures.announce(this.link.id, departure, await this.callee.drain());
   }
 
   async answer(request: GroupOperation, wait: Wait): Promise<AgentMessage> {

@@ -4,16 +4,20 @@
  */
 import type { CallResult, KeptState } from '../rpc/index.ts';
 import { SerialQueue } from '../../base/async/queues.ts';
+import { within } from '../../base/async/waiting.ts';
 import { FlockstepError } from '../../base/errors/errors.ts';
 import type { GroupContext } from './context.ts';
 import type { Declared, Question, Response } from './served.ts';
 
 /** Limit on a state or an effect, as a text within JSON. It leaves room for the envelope in 1 MiB. */
 const KEPT_BYTES_MAX = 1_000_000;
+/** How long a leaving member waits for running calls, so that their callers learn the outcome. */
+const DRAIN_MS = 5_000;
 
 type Ask = (more: Partial<Question>) => Promise<Response | null>;
 /**
- * The client's response, or the result of a commit that has not succeeded. Null if the call was aborted.
+ * The client's response, or the result of a commit that has not succeeded. Null if the call was aborted
+ * before its commit, and so had no effect.
  */
 type Ended = Response | CallResult | null;
 
@@ -47,6 +51,11 @@ export class KeptProcedures {
     const ended = effect === 'journal' ? this.byName.run(decide, procedure) : prepare();
     running.add(ended);
     return ended.finally(() => running.delete(ended));
+  }
+
+  async drain(): Promise<void> {
+    const running = [...(this.tenure?.running ?? [])];
+    if (running.length > 0) await within(this.context.clock, DRAIN_MS, Promise.allSettled(running));
   }
 
   async close(): Promise<void> {

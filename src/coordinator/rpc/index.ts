@@ -15,6 +15,8 @@ export { callRoot } from './outside.ts';
 export { Partners, ROOT_SILENT_MS } from './partners.ts';
 export { OWN_PREFIX, procedureOf, type ProcedureSpec } from './procedures.ts';
 export { keyFingerprint } from './rules/authentication.ts';
+export type { SlotAddress } from './rules/envelope.ts';
+export { addressOfMark } from './rules/procedure.ts';
 export type {
   CallContext,
   Procedure,

@@ -354,7 +354,7 @@ export class Agent {
     this.isProgramOver = finished !== undefined;
     group?.stateFile.freeze();
     if (finished !== undefined && group !== null && group.rosters.current.ids.length > 1)
-      await group.rosters.departures.announce(group.link.id, finished ? 'finished' : 'left');
+      await group.announceDeparture(finished ? 'finished' : 'left');
     this.leaving.abort(this.world.leave.reason ?? 'asked to leave');
   }
 

@@ -22,6 +22,11 @@ export const markOf = (
   workDigest: string,
 ): Mark => `${session}.${slot}.${sequence}.${step}.${workDigest}`;
 
+export const addressOfMark = (mark: Mark): SlotAddress => {
+  const [session = '', slot, sequence] = mark.split('.');
+  return { session, slot: Number(slot), sequence: Number(sequence) };
+};
+
 /** The outcome that a procedure returns. */
 export type ProcedureOutcome =
   | { readonly ok: true; readonly result: object }

@@ -1,0 +1,38 @@
+/**
+ * Tracks which calls a member has accepted. Callers keep sending until a view drops a departing member,
+ * so it leaves this record behind to show them which of their unanswered calls never ran [P-260].
+ */
+import { addressOfMark, type CallContext, type SlotAddress } from '../rpc/index.ts';
+import type { AcceptedCalls } from '../../base/records/generated/accepted-calls.ts';
+
+export class CallAdmission {
+  isClosed = false;
+  /** The last call in each slot, by caller. A slot carries one call at a time. */
+  private readonly lastCalls = new Map<string, Map<string, SlotAddress>>();
+
+  /** Returns false if the call must not run. */
+  admit({ from, mark }: CallContext): boolean {
+    if (this.isClosed) return false;
+    const address = addressOfMark(mark);
+    const slots = this.lastCalls.get(from) ?? new Map<string, SlotAddress>();
+    slots.set(`${address.session}.${address.slot}`, address);
+    this.lastCalls.set(from, slots);
+    return true;
+  }
+
+  /** A dropped caller never enters the view that drops this member, so it never reads the record. */
+  retainCallers(members: readonly string[]): void {
+    for (const id of this.lastCalls.keys()) if (!members.includes(id)) this.lastCalls.delete(id);
+  }
+
+  close(): AcceptedCalls {
+    this.isClosed = true;
+    return { slots: [...this.lastCalls.values()].flatMap((slots) => [...slots.values()]) };
+  }
+}
+
+export const wasAccepted = ({ slots }: AcceptedCalls, call: SlotAddress): boolean =>
+  slots.some(
+    ({ session, slot, sequence }) =>
+      session === call.session && slot === call.slot && sequence >= call.sequence,
+  );

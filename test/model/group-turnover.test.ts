@@ -1,0 +1,82 @@
+/** Members join and leave while the others keep publishing and calling. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { deferred } from '../../src/base/async/queues.ts';
+import { startCluster, type TestMember } from '../../src/testing/index.ts';
+import { amount } from '../support/long.ts';
+
+const range = (length: number): number[] => Array.from({ length }, (_, index) => index);
+
+const take = {
+  effect: 'journal',
+  initialState: 0,
+  decide: (next: number) => ({ outcome: { ok: true, result: next } as const, effect: 1 }),
+  reduce: (next: number, count: number) => next + count,
+} as const;
+
+for (const seed of range(amount('FLOCKSTEP_SEEDS', 2, 40)))
+  test(`P-260: journal calls to a leaving member are answered or refused, seed ${seed}`, async (context) => {
+    const memberOf = () => ({ procedures: { take } });
+    const cluster = await startCluster({ masters: 2, clients: 2, seed, memberOf });
+    context.after(() => cluster.close());
+    const [first, second] = cluster.members;
+    assert.ok(first && second);
+    const tickets: number[] = [];
+    const takeTickets = async (): Promise<void> => {
+      while (tickets.length < 16) {
+        const answer = await second.call(0, 'take', {});
+        if (answer.kind === 'refused') {
+          await cluster.sleep(20);
+          continue;
+        }
+        assert.ok(answer.kind === 'replied' && answer.ok, JSON.stringify(answer));
+        tickets.push(answer.result);
+        if (tickets.length === 8) void first.leave();
+      }
+    };
+    await Promise.all(range(4).map(takeTickets));
+    assert.equal(second.rank, 0);
+    assert.deepEqual(
+      tickets.toSorted((a, b) => a - b),
+      range(tickets.length),
+    );
+  });
+
+test('P-260: a call that a leaving member committed but never answered stays unknown', async (context) => {
+  const applying = deferred();
+  const mail = {
+    effect: 'marked',
+    prepare: () => ({ outcome: { ok: true, result: 'sent' } as const, effect: {} }),
+    isApplied: () => false,
+    apply: () => {
+      applying.resolve();
+      return deferred().promise;
+    },
+  } as const;
+  const cluster = await startCluster({ masters: 2, memberOf: () => ({ procedures: { mail } }) });
+  context.after(() => cluster.close());
+  const [first, second] = cluster.members;
+  assert.ok(first && second);
+  const answer = second.call(0, 'mail', {});
+  await applying.promise;
+  await first.leave();
+  assert.equal((await answer).kind, 'unknown');
+});
+
+test('a joiner can publish while it is still reading the ledger', async (context) => {
+  const cluster = await startCluster({ masters: 1, clients: 2, join: true });
+  context.after(() => cluster.close());
+  const publish = (member: TestMember, batch: number) =>
+    Promise.all(range(16).map((index) => member.publish({ content: `${batch}.${index}` })));
+  await publish(cluster.members[0] ?? assert.fail(), 1);
+  const joining = cluster.add();
+  // Reading the ledger starts with this call.
+  const { directory, clock } = cluster.world?.masters[1]?.ports ?? assert.fail();
+  const makeDirectory = directory.makeDirectory.bind(directory);
+  directory.makeDirectory = async (path) => {
+    if (path.endsWith('/locks')) await clock.sleep(2_000);
+    return makeDirectory(path);
+  };
+  const published = await publish(await joining, 2);
+  assert.ok(published.every(({ added }) => added));
+});
