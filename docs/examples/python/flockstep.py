@@ -354,6 +354,33 @@ class FileCall:
         calls_in_progress.discard(self)
 
 
+# --- Keeps NODE_OPTIONS preloads out of flockstep's processes, as host/process/preloads.ts does.
+
+_NODE_ARGUMENT = r'(?s)(?:[^ "]|"(?:\\.|[^"\\])*")+'
+_PRELOAD = r"(?:-r|--require|--import|--(?:experimental[-_])?loader)(?:=|$)"
+_YARN_RESOLVER = r'\.pnp\.(?:c?js|loader\.mjs)"?$'
+
+
+def environment_without_preloads() -> dict[str, str] | None:
+    """Returns None if the process can inherit the environment unchanged."""
+    original = os.environ.get("NODE_OPTIONS")
+    if original is None or os.environ.get("FLOCKSTEP_KEEP_PRELOADS") == "1":
+        return None
+    arguments = iter(re.findall(_NODE_ARGUMENT, original))
+    remaining = []
+    for option in arguments:
+        is_preload = re.match(_PRELOAD, option.replace('"', ""))
+        if is_preload and "=" not in option:
+            option += " " + next(arguments, "")
+        if not is_preload or re.search(_YARN_RESOLVER, option):
+            remaining.append(option)
+    return {
+        **os.environ,
+        "NODE_OPTIONS": " ".join(remaining),
+        "FLOCKSTEP_ORIGINAL_NODE_OPTIONS": original,
+    }
+
+
 # --- The limits on processes and threads, which Node does not name when it cannot start a thread.
 
 # With a limit this high, counting the user's threads is not worth the time.
@@ -465,7 +492,7 @@ class Lines:
         try:
             self.agent = subprocess.Popen(
                 words, bufsize=0, stdin=subprocess.PIPE, stdout=subprocess.PIPE,
-                start_new_session=True,
+                start_new_session=True, env=environment_without_preloads(),
             )
         except BlockingIOError as error:
             raise FlockstepError("E_LIMIT", with_task_limit("the agent cannot start")) from error

@@ -7,7 +7,9 @@ import { join } from 'node:path';
 import { loadBundle } from '../../host/loader/load-bundle.ts';
 import { startPool } from '../../host/process/thread-pool.ts';
 import { agentPoolVariables } from '../../jobs/site/agent-threads.ts';
+import { restorePreloads } from '../../host/process/preloads.ts';
 
+restorePreloads();
 if (process.argv[2] === 'agent') startPool(agentPoolVariables(process.argv.slice(3)));
 
 loadBundle(join(__dirname, '../commands/start.js'));

@@ -10,6 +10,7 @@ import type { Socket } from 'node:net';
 import { forEachLine } from '../../base/strings/lines.ts';
 import { exactEnvironment, spawnable } from './raw-bytes.ts';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
+import { withoutPreloads } from './preloads.ts';
 
 /**
  * The option that flockstep passes to every Node process that it starts.
@@ -91,7 +92,8 @@ export class Child {
 
   /** Starts the Node that runs this process. `args` are its options, a script and its arguments. */
   static node(args: readonly string[], options: ChildOptions): Child {
-    return new Child(process.execPath, [NO_DEBUGGER, ...args], options);
+    const env = withoutPreloads(options.env ?? exactEnvironment());
+    return new Child(process.execPath, [NO_DEBUGGER, ...args], { ...options, env });
   }
 
   get isRunning(): boolean {

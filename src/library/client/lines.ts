@@ -5,6 +5,7 @@
  * error code. A request whose promise was rejected may still have taken effect.
  */
 import {
+  boundedText,
   FlockstepError,
   isFlockstepError,
   knownCode,
@@ -14,6 +15,7 @@ import { AGENT_MESSAGE } from '../../base/records/generated/agent-message.ts';
 import { CallSite } from './call-site.ts';
 import type { AgentChannel } from '../../coordinator/wire/channel.ts';
 import { AGENT_REQUEST } from '../../base/records/generated/agent-request.ts';
+import { parseJson } from '../../base/strings/json.ts';
 import { whyUnparsable } from '../../base/strings/wire-text.ts';
 import {
   AGENT_LINE_BYTES_MAX,
@@ -172,7 +174,8 @@ export class Lines {
   }
 
   private receive(line: string): void {
-    const message = parseMessage(line);
+    const message = parseJson(line);
+    if (!AGENT_MESSAGE.is(message)) return this.failOnInvalid(line);
     if (message.type === 'notice' && Object.values<string>(FAIL_FAST).includes(message.kind))
       this.failFastText = message.text;
     if (message.type === 'ended') {
@@ -194,6 +197,14 @@ export class Lines {
       return;
     }
     this.onMessage(message);
+  }
+
+  /** An exception would reach only the stream's listener, where the program cannot catch it. */
+  private failOnInvalid(line: string): void {
+    const text = boundedText(`invalid message from the agent (${AGENT_MESSAGE.why()}): ${line}`);
+    this.cause = new FlockstepError('E_CONTROL', text);
+    this.channel.close();
+    this.end(text);
   }
 
   private end(why: string): void {
@@ -230,12 +241,6 @@ const checkedText = (request: AgentRequest): string => {
   const why = AGENT_REQUEST.is(JSON.parse(text)) ? whyUnparsable(text) : AGENT_REQUEST.why();
   if (why !== '') refuseUsage(`${request.type}: ${why}`);
   return text;
-};
-
-const parseMessage = (line: string): AgentMessage => {
-  const value: unknown = JSON.parse(line);
-  if (AGENT_MESSAGE.is(value)) return value;
-  throw new FlockstepError('E_CONTROL', `invalid message from the agent: ${AGENT_MESSAGE.why()}`);
 };
 
 const errorOf = ({ code, text, reason }: AgentMessageOf<'refused'>): FlockstepError =>

@@ -46,7 +46,9 @@ for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.e
 
 /** Also for the masters and workers that a run starts. */
 const environment: Readonly<Record<string, string>> =
-  values.fault === undefined ? {} : { NODE_OPTIONS: injecting([values.fault as FaultPoint]) };
+  values.fault === undefined
+    ? {}
+    : { NODE_OPTIONS: injecting([values.fault as FaultPoint]), FLOCKSTEP_KEEP_PRELOADS: '1' };
 
 const losses = LOSSES.filter((loss) => values.loss.split(',').includes(loss));
 

@@ -14,6 +14,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from .._flags import flags_of
+from .._preloads import environment_without_preloads
 from .._runtime_command import WORKER, find_command
 
 MESSAGES_PER_LINE = 2000
@@ -28,7 +29,7 @@ class Connection:
     def __init__(self, output: str, options: Mapping[str, object]) -> None:
         if not self.is_allowed:
             raise RuntimeError("a module opens an executor at import time")
-        environment = dict(os.environ)
+        environment = environment_without_preloads() or dict(os.environ)
         if options.get("nodes") is None:
             environment[AUTHKEY] = multiprocessing.current_process().authkey.hex()
         # Braces in a command would be placeholders.

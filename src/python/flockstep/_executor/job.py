@@ -12,6 +12,7 @@ from typing import Any
 from .._flags import flags_of
 from .._flockstep_error import FlockstepError
 from .._newest_state import newest_state
+from .._preloads import environment_without_preloads
 from .._runtime_command import error_in, find_command
 from .._store import Store
 from .stored_values import StoredValues
@@ -108,7 +109,9 @@ class Job:
 
     def _read(self, command: str, *flags: str) -> list[dict[str, Any]]:
         words = [find_command(), command, *flags, self.directory]
-        ran = subprocess.run(words, stdin=subprocess.DEVNULL, capture_output=True)
+        ran = subprocess.run(
+            words, stdin=subprocess.DEVNULL, capture_output=True, env=environment_without_preloads()
+        )
         messages = ran.stderr.decode(errors="replace")
         # The exit status of `status` also tells the state of the job.
         if ran.returncode != 0 and not (command == "status" and ran.stdout):

@@ -13,6 +13,7 @@ import threading
 from typing import Any, Callable, Iterator, Sequence
 
 from .._flockstep_error import FlockstepError
+from .._preloads import environment_without_preloads
 from .pack import Json
 from .task_limits import require_room_for_agent, with_task_limit
 
@@ -46,7 +47,7 @@ class Lines:
         try:
             self.agent = subprocess.Popen(
                 words, bufsize=0, stdin=subprocess.PIPE, stdout=subprocess.PIPE,
-                start_new_session=True,
+                start_new_session=True, env=environment_without_preloads(),
             )
         except BlockingIOError as error:
             raise FlockstepError("E_LIMIT", with_task_limit("the agent cannot start")) from error

@@ -7,6 +7,7 @@ import os
 import subprocess
 from typing import NamedTuple
 
+from ..._preloads import environment_without_preloads
 from ..._runtime_command import error_in, find_command
 from .._rank.variables import RANK_VARIABLE
 from .allocation import count_in
@@ -83,7 +84,10 @@ def ask_launcher() -> Launched:
     if RANK_VARIABLE in os.environ or os.environ.keys().isdisjoint(LAUNCHER_VARIABLES):
         return Launched()
     # The runtime reads nothing from its input. It only asks whether that is a terminal.
-    asked = subprocess.run([find_command(), "--placement"], capture_output=True, text=True)
+    asked = subprocess.run(
+        [find_command(), "--placement"], capture_output=True, text=True,
+        env=environment_without_preloads(),
+    )
     if asked.returncode != 0:
         raise error_in(asked.stderr)
     answer = json.loads(asked.stdout)

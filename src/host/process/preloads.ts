@@ -1,0 +1,36 @@
+/**
+ * Keeps the modules that NODE_OPTIONS preloads out of flockstep's own child processes, where they could
+ * print into a protocol stream, bind a port twice or handle a signal. The child restores the variable
+ * once Node has read it, so the user's commands inherit it unchanged.
+ *
+ * python/flockstep/_preloads.py does the same for the processes that Python starts.
+ */
+
+const ORIGINAL = 'FLOCKSTEP_ORIGINAL_NODE_OPTIONS';
+
+/** Node splits at spaces outside double quotes. A backslash escapes only inside them. */
+const ARGUMENT = /(?:[^ "]|"(?:\\.|[^"\\])*")+/gs;
+const PRELOAD = /^(?:-r|--require|--import|--(?:experimental[-_])?loader)(?:=|$)/;
+/** In a Yarn Plug'n'Play project, Node cannot find any package without these. */
+const YARN_RESOLVER = /\.pnp\.(?:c?js|loader\.mjs)"?$/;
+
+export const withoutPreloads = (environment: NodeJS.ProcessEnv): NodeJS.ProcessEnv => {
+  const original = environment['NODE_OPTIONS'];
+  if (original === undefined || environment['FLOCKSTEP_KEEP_PRELOADS'] === '1') return environment;
+  const args = (original.match(ARGUMENT) ?? []).values();
+  const remaining: string[] = [];
+  for (const argument of args) {
+    const isPreload = PRELOAD.test(argument.replace(/"/g, ''));
+    const takesNext = isPreload && !argument.includes('=');
+    const option = takesNext ? `${argument} ${args.next().value}` : argument;
+    if (!isPreload || YARN_RESOLVER.test(option)) remaining.push(option);
+  }
+  return { ...environment, NODE_OPTIONS: remaining.join(' '), [ORIGINAL]: original };
+};
+
+export const restorePreloads = (): void => {
+  const original = process.env[ORIGINAL];
+  if (original === undefined) return;
+  process.env['NODE_OPTIONS'] = original;
+  delete process.env[ORIGINAL];
+};

@@ -1,0 +1,14 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { withoutPreloads } from '../../../src/host/process/preloads.ts';
+
+test('every spelling of a preload is removed from NODE_OPTIONS, and nothing else', () => {
+  const yarn = '--require "/a b/.pnp.cjs" --experimental-loader file:///a/.pnp.loader.mjs';
+  for (const [given, expected] of [
+    ['-r a  --require b --import=c --loader d --experimental_loader=e', ''],
+    ['--no-warnings "--require" "a \\" b" --import="c d" -C x', '--no-warnings -C x'],
+    ['--import a?b=c --title "x -r y"', '--title "x -r y"'],
+    [`${yarn} -r a`, yarn],
+  ])
+    assert.equal(withoutPreloads({ NODE_OPTIONS: given })['NODE_OPTIONS'], expected);
+});
