@@ -31,6 +31,7 @@ import { tightestTaskLimit, withTaskLimit } from '../../host/process/task-limits
 import { agentPoolVariables, requireRoomForAgent } from '../../jobs/site/agent-threads.ts';
 import { toArguments, type JobFlags, type JobSpec } from '../options/job-spec.ts';
 import { callForeign } from '../../base/errors/expected-failures.ts';
+import { EXTRA_MEMBER_NOTICE } from '../agent/extra-member.ts';
 
 /** This much of the agent's standard error is kept, as the cause if it exits without a message. */
 const STDERR_CHARACTERS_MAX = 2000;
@@ -104,7 +105,7 @@ class ProcessChannel implements AgentChannel {
     this.child = Child.node([V8_THREADS, packageFile('main'), 'agent', ...words], {
       // A process group of its own: a terminal's INT is for this program, whose end is the agent's.
       detached: true,
-      // The agent cannot size its own pool if it inherits NODE_OPTIONS=--import, as for a TypeScript loader.
+      // The agent cannot size its own pool if Node loads a module first, as under Yarn.
       env: { ...exactEnvironment(), ...agentPoolVariables(words, limit) },
       stdio: 'pipe',
       stderrCharactersMax: STDERR_CHARACTERS_MAX,
@@ -183,7 +184,13 @@ export const join = async <P extends Procedures = Procedures>(
 ): Promise<Cluster<P>> => {
   if (options.dir === '' || options.output === '') refuseUsage('dir and output must be paths');
   warnOfUnknownOptions(options);
-  const member = { ...options, onEvent: options.onEvent ?? warnOfReuse() };
+  const listener = options.onEvent ?? warnOfReuse();
+  const onEvent = (event: ClusterEvent): void => {
+    if (event.type === 'notice' && event.kind === EXTRA_MEMBER_NOTICE)
+      process.emitWarning(event.text, 'ExtraMemberWarning');
+    listener(event);
+  };
+  const member = { ...options, onEvent };
   try {
     const cluster = await Cluster.enter(new ProcessChannel(specOf(options)), memberFiles, member);
     warnOfSecondMember(options, cluster);

@@ -43,6 +43,7 @@ import { workingDirectory } from '../../../host/process/raw-bytes.ts';
 import { version } from '../version.ts';
 import { writeWithParents } from '../../../host/fs/user-files.ts';
 import { failureLog } from '../../run/agent-failures.ts';
+import { extraMemberNotice } from '../../../library/agent/extra-member.ts';
 
 /** Above this much unread output, input is paused. Above the second limit, events are dropped. */
 const BACKLOG_BYTES_MAX = 1024 * 1024;
@@ -216,6 +217,11 @@ export const agent = async (parsed: Parsed): Promise<number> => {
     workers: settings.master.workers,
     send: (message) => {
       output.send(message);
+      const extraMember = extraMemberNotice(message, settings.master);
+      if (extraMember !== null) {
+        output.send(extraMember);
+        printWarning(extraMember.text);
+      }
       // The program may compute on without another operation, and would then end without a word.
       if (message.type === 'notice' && message.kind === FAIL_FAST.lost) printWarning(message.text);
       if (message.type !== 'ended' || message.error === null || settings.quiet) return;
