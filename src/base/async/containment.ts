@@ -8,12 +8,13 @@ import { boundedText, errnoOf, FlockstepError, isProgrammingError } from '../err
 import type { Clock } from '../ports/clock.ts';
 import { BEGAN_LATE, NOT_RETURNED } from '../records/timeout-texts.ts';
 import { ignoreFailure, callForeign } from '../errors/expected-failures.ts';
+import { isError } from '../errors/is-error.ts';
 
 /** Whether the error must be rethrown instead of being reported to the peers. */
 export const mustPropagate = (error: unknown): boolean =>
   errnoOf(error) === 'E_INTERRUPTED' ||
   isProgrammingError(error) ||
-  (error instanceof Error && error.name === 'AbortError');
+  (isError(error) && error.name === 'AbortError');
 
 /** Ignores an ordinary error, and rethrows any other. */
 export const contain = (error: unknown): void => {
@@ -25,8 +26,8 @@ export const contain = (error: unknown): void => {
  */
 export const describe = (error: unknown): string =>
   callForeign(() => {
-    const isPlain = error instanceof FlockstepError || !(error instanceof Error);
-    const text = error instanceof Error ? error.message : String(error);
+    const isPlain = error instanceof FlockstepError || !isError(error);
+    const text = isError(error) ? error.message : String(error);
     const name = isPlain || error.name === 'Error' ? '' : `${error.name}: `;
     return boundedText(`${name}${text}` || 'failed without a reason');
   }).value ?? 'failed with an error that cannot be described';

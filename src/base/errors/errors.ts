@@ -8,6 +8,7 @@
  */
 import { constants } from 'node:os';
 import { boundedText } from '../strings/error-text.ts';
+import { isError } from './is-error.ts';
 
 export { boundedText };
 
@@ -395,9 +396,7 @@ const ENGINE_LIMITS = /^(?:Array buffer allocation failed|Invalid string length)
 export const isProgrammingError = (error: unknown): boolean => {
   const code = errnoOf(error);
   if (code !== undefined) return code === 'E_INVARIANT' || code === 'ERR_INVALID_ARG_TYPE';
-  return (
-    error instanceof Error && ENGINE_ERRORS.has(error.name) && !ENGINE_LIMITS.test(error.message)
-  );
+  return isError(error) && ENGINE_ERRORS.has(error.name) && !ENGINE_LIMITS.test(error.message);
 };
 
 /** The errno with which `storeError` made this error, or ''. */
@@ -406,7 +405,7 @@ export const storeErrnoOf = (error: unknown): string =>
 
 /** A bounded one-line message for any thrown value. */
 export const messageOf = (error: unknown): string =>
-  boundedText(error instanceof Error ? error.message : String(error));
+  boundedText(isError(error) ? error.message : String(error));
 
 /**
  * The errnos of a full disk or quota. They stop the job resumably instead of as a control failure.

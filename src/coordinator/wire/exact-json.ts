@@ -1,4 +1,5 @@
 /** Finds the values that would change on their way through JSON, so that they are refused instead. */
+import { types } from 'node:util';
 import { messageOf, refuseUsage } from '../../base/errors/errors.ts';
 
 /** Escapes are matched by themselves, because a pattern for a whole long string overflows the stack. */
@@ -24,7 +25,7 @@ export const whyInexact = (json: string): string => {
 
 const refuseLost = (_key: string, value: unknown): unknown => {
   if (typeof value === 'number' && !Number.isFinite(value)) throw new Error(`JSON has no ${value}`);
-  if (value instanceof Map || value instanceof Set)
+  if (typeof value === 'object' && (types.isMap(value) || types.isSet(value)))
     throw new Error(`JSON has no ${value.constructor.name}`);
   return value;
 };

@@ -36,6 +36,7 @@ import type { LocalOperation } from '../../base/ports/identity.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { sizeText } from '../../base/strings/words.ts';
 import { withFileSync } from '../fs/descriptors.ts';
+import { isError } from '../../base/errors/is-error.ts';
 
 export interface LocalContext extends ProbeContext {
   readonly isFuse: boolean;
@@ -59,7 +60,7 @@ const CODE_BY_ERRNO: Readonly<Record<string, DiagnosisCode>> = {
 
 /** The errno of an error or of one of its causes, which is where a FlockstepError keeps it. */
 const deepErrno = (error: unknown, depth = 0): string => {
-  if (!(error instanceof Error) || depth === 5) return '';
+  if (!isError(error) || depth === 5) return '';
   if (isFlockstepError(error)) return error.details.errno ?? deepErrno(error.cause, depth + 1);
   return errnoOf(error) ?? deepErrno(error.cause, depth + 1);
 };

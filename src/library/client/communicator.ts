@@ -1,4 +1,5 @@
 /** The client's interface for point-to-point messages. */
+import { types } from 'node:util';
 import { refuseUsage } from '../../base/errors/errors.ts';
 import type { GroupClient } from './group-client.ts';
 import type { AgentRequestOf } from '../../coordinator/wire/messages.ts';
@@ -36,7 +37,7 @@ type Wrapped = { readonly json: unknown } | { readonly base64: string };
 const PLAIN_BYTES_MAX = 23 * 1024;
 
 const wrapped = (data: unknown): Wrapped => {
-  if (!(data instanceof Uint8Array) || data.length > PLAIN_BYTES_MAX) return { json: data ?? null };
+  if (!types.isUint8Array(data) || data.length > PLAIN_BYTES_MAX) return { json: data ?? null };
   const base64 = Buffer.from(data).toString('base64');
   return { base64, ...(Buffer.isBuffer(data) && { isBuffer: true }) };
 };

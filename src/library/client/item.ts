@@ -11,6 +11,7 @@ import type { Lines } from './lines.ts';
 import type { AgentMessageOf, AgentRequest } from '../../coordinator/wire/messages.ts';
 import { deferred, type Deferred } from '../../base/async/queues.ts';
 import { DETAILS_CHARACTERS_MAX, withoutMiddle } from '../../coordinator/wire/reasons.ts';
+import { isError } from '../../base/errors/is-error.ts';
 
 /** What `Item.complete` stores beside the files in `out`. */
 export interface CompletionOptions {
@@ -23,7 +24,7 @@ export interface CompletionOptions {
 /** The stacks of an error and of its causes, shortened to fit a request. */
 export const stacksOf = (error: Error): string => {
   const chain = new Set([error]);
-  for (const { cause } of chain) if (cause instanceof Error) chain.add(cause);
+  for (const { cause } of chain) if (isError(cause)) chain.add(cause);
   const stacks = [...chain].map((each) => `${each.stack ?? String(each)}\n`);
   return withoutMiddle(stacks.join('caused by '), DETAILS_CHARACTERS_MAX);
 };
@@ -96,10 +97,7 @@ export class Item {
    * @throws `E_LEASE` if this member no longer holds the item.
    */
   fail(reason: string | Error): Promise<Settlement> {
-    return this.failWith(
-      String(reason),
-      reason instanceof Error ? { stderr: stacksOf(reason) } : {},
-    );
+    return this.failWith(String(reason), isError(reason) ? { stderr: stacksOf(reason) } : {});
   }
 
   /** @internal Like `fail`, with the output that is stored. */

@@ -14,9 +14,10 @@ import type { AgentMessageOf, AgentRequestOf } from '../../coordinator/wire/mess
 import { warnOfIgnored } from './operands.ts';
 import type { Ranks } from './membership.ts';
 import { REASON_CHARACTERS_MAX, withoutMiddle } from '../../coordinator/wire/reasons.ts';
-import { pack, unpack } from '../../coordinator/wire/values/pack.ts';
+import { isPlain, pack, unpack } from '../../coordinator/wire/values/pack.ts';
 import type { LineValue, Transfer } from '../../coordinator/wire/values/transfer.ts';
 import { handled } from './round-communicator.ts';
+import { isError } from '../../base/errors/is-error.ts';
 
 /** This member's place in one round of `Cluster.iterate`. */
 export interface RoundPlace {
@@ -91,8 +92,7 @@ const digestOf = (chunks: readonly Uint8Array[]): string =>
   chunks.reduce((digest, chunk) => digest.update(chunk), createHash('sha256')).digest('hex');
 
 const fieldsOf = (thrown: unknown): Thrown => {
-  const error: Error & { code?: unknown } =
-    thrown instanceof Error ? thrown : new Error(inspect(thrown));
+  const error: Error & { code?: unknown } = isError(thrown) ? thrown : new Error(inspect(thrown));
   const short = (text: unknown): string => withoutMiddle(String(text), REASON_CHARACTERS_MAX);
   const code = typeof error.code === 'string' && { code: short(error.code) };
   return { name: short(error.name), message: short(error.message), ...code };
@@ -113,7 +113,7 @@ const FIRST_PARTS_MAX = 64;
 const FIELD_NAME = /^[ -~]{0,54}$/;
 
 const describeFirst = (first: unknown): Pick<Report, 'firstParts'> => {
-  if (typeof first !== 'object' || first?.constructor !== Object) return {};
+  if (typeof first !== 'object' || first === null || !isPlain(first)) return {};
   const fields = Object.entries(first).filter(([key]) => FIELD_NAME.test(key));
   if (fields.length > FIRST_PARTS_MAX) return {};
   const firstParts = fields.map(([key, value]) => ({

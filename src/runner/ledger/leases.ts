@@ -18,6 +18,7 @@ import { SNAPSHOT_EVERY_DEFAULT } from '../../base/records/limits.ts';
 import { LOCK_TIMEOUT_MS } from './shard/lock.ts';
 import { ShardLog } from './shard/shard.ts';
 import type { LedgerContext, LedgerPorts } from './types.ts';
+import { isError } from '../../base/errors/is-error.ts';
 
 export interface HeldLease {
   readonly item: string;
@@ -114,7 +115,7 @@ export const outsideLogs = (
     halted: () => end !== null,
     ended: () => end,
     fail: (error) => {
-      end ??= error instanceof Error ? error : new Error(String(error));
+      end ??= isError(error) ? error : new Error(String(error));
       for (const log of logs) log.wake();
     },
   };

@@ -53,6 +53,7 @@ import { LOCK_TIMEOUT_MS } from './shard/lock.ts';
 import { hasRetained } from './rules/retained.ts';
 import type { Job } from '../../base/records/record-kinds.ts';
 import { isLedgerDeferred, lacksLedger } from './deferred.ts';
+import { isError } from '../../base/errors/is-error.ts';
 
 export type { AttemptResult, Lease, Moved };
 
@@ -500,7 +501,7 @@ export class Ledger {
    */
   abandon(error: unknown): void {
     if (this.#end !== null) return;
-    this.#end = error instanceof Error ? error : new Error(String(error));
+    this.#end = isError(error) ? error : new Error(String(error));
     this.wake();
   }
 

@@ -38,6 +38,7 @@ import { Trace } from './trace.ts';
 import { SimulatedWakeup } from './wakeup.ts';
 import { SimulatedWorkers, type HostFiles, type SimulatedCommand } from './workers.ts';
 import type { MasterExit, SimulatedLogLine, SimulatedPorts } from './master-ports.ts';
+import { isError } from '../../base/errors/is-error.ts';
 
 /** The coordination directory in `world.files`. */
 export const SHARED_ROOT = 'shared';
@@ -437,7 +438,7 @@ export const simulate = async <T>(
   try {
     return await world.scheduler.run(() => body(world));
   } catch (error) {
-    const described = error instanceof Error ? error : new Error(messageOf(error));
+    const described = isError(error) ? error : new Error(messageOf(error));
     described.message = `${described.message}\n${world.describe()}`;
     described.stack = `${described.stack ?? ''}\n${world.describe()}`;
     throw described;

@@ -216,6 +216,7 @@ const makeLibrary = async () => {
     entryPoints: { index: 'src/index.ts', group: 'src/group.ts', testing: 'src/testing/index.ts' },
     outdir: library,
     splitting: true,
+    inject: ['src/host/process/real-timers.ts'],
   });
   const types = await typesOf('testing/index.d.ts', await typesOf('index.d.ts'));
   for (const [name, text] of types) {

@@ -38,10 +38,14 @@ export type NumericArray =
 export const isElementType = (name: unknown): name is ElementType =>
   typeof name === 'string' && Object.hasOwn(ELEMENTS, name);
 
+/** Unlike `instanceof`, the tag also identifies the typed arrays of another realm. */
+const holds = (array: ArrayBufferView, type: ElementType): boolean =>
+  ArrayBuffer.isView(array) &&
+  (array as NumericArray)[Symbol.toStringTag] === ELEMENTS[type][0].name;
+
 /** The first type that matches is the typed array's own, because those come first in the table. */
 export const elementTypeOf = (array: ArrayBufferView): ElementType | null =>
-  (Object.keys(ELEMENTS) as ElementType[]).find((type) => array instanceof ELEMENTS[type][0]) ??
-  null;
+  (Object.keys(ELEMENTS) as ElementType[]).find((type) => holds(array, type)) ?? null;
 
 export const arrayOver = (type: ElementType, buffer: ArrayBuffer): NumericArray =>
   new ELEMENTS[type][0](buffer);
@@ -67,7 +71,7 @@ export class NdArray<Data extends NumericArray = NumericArray> {
   /** Throws E_USAGE if `data` does not match the shape or the element type. */
   constructor(data: Data, shape: readonly number[], dtype?: ElementType) {
     const type = dtype ?? elementTypeOf(data);
-    if (!isElementType(type) || !(data instanceof ELEMENTS[type][0]))
+    if (!isElementType(type) || !holds(data, type))
       refuseUsage(`NdArray: its data is not a typed array for ${dtype ?? 'numbers'}`);
     const length = shape.reduce((product: number, each) => product * each, ELEMENTS[type][1]);
     if (length !== data.length || !shape.every((each) => Number.isSafeInteger(each) && each >= 0))

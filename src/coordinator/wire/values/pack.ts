@@ -3,6 +3,7 @@
  * arrays. The line has the value as far as JSON can hold it, and a mark for each place where JSON
  * cannot. A value that would arrive as another is refused.
  */
+import { types } from 'node:util';
 import { FlockstepError, messageOf, refuseUsage } from '../../../base/errors/errors.ts';
 import { PACKED_HEADER, type PackedHeader } from '../../../base/records/generated/packed-header.ts';
 import { arrayOver, elementTypeOf, NdArray } from './nd-array.ts';
@@ -37,7 +38,7 @@ export const describePath = (path: Readonly<Path>): string =>
   `value${path.map((key) => (typeof key === 'number' ? `[${key}]` : `.${key}`)).join('')}`;
 
 /** Also true for the plain objects of another realm, such as a `vm` context. */
-const isPlain = (value: object): boolean => {
+export const isPlain = (value: object): boolean => {
   const prototype: unknown = Object.getPrototypeOf(value);
   return prototype === null || Object.getPrototypeOf(prototype) === null;
 };
@@ -102,8 +103,8 @@ class Walk {
 
   private visitTyped(array: ArrayBufferView): null {
     if (Buffer.isBuffer(array)) return this.markBytes(array, { type: 'bytes', class: 'Buffer' });
-    if (array instanceof Uint8Array) return this.markBytes(array, { type: 'bytes' });
-    if (array instanceof Uint8ClampedArray)
+    if (types.isUint8Array(array)) return this.markBytes(array, { type: 'bytes' });
+    if (types.isUint8ClampedArray(array))
       return this.markBytes(array, { type: 'bytes', class: 'Uint8ClampedArray' });
     const dtype = elementTypeOf(array) ?? this.refuse(array);
     const { length } = array as Float64Array;

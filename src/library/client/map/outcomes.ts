@@ -18,6 +18,7 @@ import {
   sizeOf,
   unpack,
 } from '../../../coordinator/wire/values/pack.ts';
+import { isError } from '../../../base/errors/is-error.ts';
 
 /** The error with which a map rejects if a call fails. */
 export interface MapError extends Error {
@@ -58,8 +59,7 @@ export const resultOf = async (
  * the reason, because listings show the last line.
  */
 export const failCall = (item: Item, thrown: unknown): Promise<unknown> => {
-  const error: Error & { code?: unknown } =
-    thrown instanceof Error ? thrown : new Error(textOf(thrown));
+  const error: Error & { code?: unknown } = isError(thrown) ? thrown : new Error(textOf(thrown));
   const fields = {
     name: withoutMiddle(textOf(error.name), NAME_CHARACTERS_MAX),
     message: withoutMiddle(textOf(error.message), MESSAGE_CHARACTERS_MAX),

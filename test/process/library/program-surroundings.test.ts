@@ -1,0 +1,85 @@
+/** What else runs in and beside a program: preloaded modules, fake timers and a second copy. */
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join as joinPath } from 'node:path';
+import { test, type TestContext } from 'node:test';
+import { join } from 'flockstep/group';
+import { startCluster } from 'flockstep/testing';
+import { temporaryDirectory } from '../../support/fs.ts';
+import { CLI } from '../../support/processes.ts';
+import { PACKAGE_PATH } from '../../support/python.ts';
+import { missingPrograms } from '../targets/support.ts';
+
+const NODE_OPTIONS = '--no-warnings -r "./pre load.cjs"';
+const PRELOAD = `console.log('loaded'); require('node:fs').appendFileSync('loads', '.');`;
+
+/** Returns the command's output, and the number of processes and threads that loaded the module. */
+const runWithPreload = (context: TestContext, ...command: string[]): [string, number] => {
+  const cwd = temporaryDirectory(context);
+  writeFileSync(joinPath(cwd, 'pre load.cjs'), PRELOAD);
+  writeFileSync(joinPath(cwd, 'loads'), '');
+  const env = { ...process.env, NODE_OPTIONS, FLOCKSTEP_KEEP_PRELOADS: undefined };
+  const { status, stdout, stderr } = spawnSync('env', command, { cwd, env, encoding: 'utf8' });
+  assert.equal(status, 0, stderr);
+  return [stdout, readFileSync(joinPath(cwd, 'loads')).length];
+};
+
+const JOIN = [
+  process.execPath,
+  '--eval',
+  `import(${JSON.stringify(import.meta.resolve('flockstep/group'))})
+    .then(({ join }) => join({ dir: 'job', output: 'out', create: true }))
+    .then((member) => member.leave())
+    .then(() => console.log('left'), (error) => console.log(error.code));`,
+];
+
+test('a preloaded module stays out of the agent', (context) => {
+  assert.deepEqual(runWithPreload(context, ...JOIN), ['loaded\nleft\n', 1]);
+});
+
+test('stray output of the agent makes join reject', (context) => {
+  const [output] = runWithPreload(context, 'FLOCKSTEP_KEEP_PRELOADS=1', ...JOIN);
+  assert.equal(output, 'loaded\nE_CONTROL\n');
+});
+
+test('commands inherit the preloads that masters and their helpers skip', (context) => {
+  const run = [process.execPath, CLI, 'run', '--masters', '2', '--print', '--'];
+  const command = ['sh', '-c', 'env | grep NODE_OPTIONS=', ':::', 'a'];
+  assert.deepEqual(runWithPreload(context, ...run, ...command), [
+    `loaded\nNODE_OPTIONS=${NODE_OPTIONS}\n`,
+    1,
+  ]);
+});
+
+test(
+  'a preloaded module stays out of the agent of a Python member',
+  { skip: missingPrograms({ python3: 'python3' }) },
+  (context) => {
+    const python = [`PYTHONPATH=${PACKAGE_PATH}`, `FLOCKSTEP=${CLI}`, 'python3', '-Bc'];
+    const program = `from flockstep import Master
+with Master("job", "out", create=True) as master: print(master.size)`;
+    assert.deepEqual(runWithPreload(context, ...python, program), ['1\n', 0]);
+  },
+);
+
+test('a simulation uses none of the timers that a test can fake', async (context) => {
+  for (const name of ['setImmediate', 'setTimeout', 'queueMicrotask'] as const)
+    context.mock.method(globalThis, name, () => assert.fail(`${name} was called`));
+  const cluster = await startCluster({ masters: 2 });
+  context.after(() => cluster.close());
+  const ranks = await Promise.all(
+    cluster.members.map((member) => member.broadcast(member.rank, 1)),
+  );
+  assert.deepEqual(ranks, [1, 1]);
+});
+
+test('a copy beyond the size of a group joins it with a warning', async (context) => {
+  const root = temporaryDirectory(context);
+  const options = { dir: `${root}/job`, output: `${root}/out`, create: true, size: 1 };
+  const warnings = context.mock.method(process, 'emitWarning', () => {}).mock;
+  await using first = await join(options);
+  await using extra = await join(options);
+  assert.deepEqual([first.rank, extra.rank, warnings.callCount()], [0, 1, 1]);
+  assert.match(String(warnings.calls[0]?.arguments), /rank 1 of 2.*own dir.*ExtraMemberWarning/);
+});

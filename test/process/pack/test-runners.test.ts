@@ -1,0 +1,87 @@
+/** Runs one suite against the installed package under each test runner, with the setups of the guide. */
+import assert from 'node:assert/strict';
+import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { missingRegistry, npm, projectWith, QUIETLY, run } from '../installed-helpers.ts';
+import { repository } from '../targets/support.ts';
+import { temporaryDirectory } from '../../support/fs.ts';
+
+const PACKAGES = ['jest@30', 'vitest@4', 'esbuild'];
+/** A code block of the guide that starts with the name of its file. */
+const SETUP_FILE = /^```js\n\/\/ (\S+)\n(.*?)^```/gms;
+
+/** The guide's timeout is for an idle machine. */
+const NO_TIMEOUT = '--testTimeout=600000';
+const JEST = ['node_modules/jest/bin/jest.js', '--json', '--cacheDirectory=cache', NO_TIMEOUT];
+const ALL_PASSED = /^# pass 7$|"numPassedTests":7,/m;
+
+interface Runner {
+  readonly extension: 'cjs' | 'mjs';
+  readonly header: string;
+  readonly fakeTimers: string;
+  readonly nodeArguments: readonly string[];
+}
+
+const RUNNERS: Readonly<Record<string, Runner>> = {
+  'node:test': {
+    extension: 'mjs',
+    header: "import { mock, test } from 'node:test';",
+    fakeTimers: 'mock.timers.enable();',
+    nodeArguments: ['--test', '--test-reporter=tap'],
+  },
+  Vitest: {
+    extension: 'mjs',
+    header: "import { test, vi } from 'vitest';",
+    fakeTimers: 'vi.useFakeTimers();',
+    nodeArguments: ['node_modules/vitest/vitest.mjs', 'run', '--reporter=json', NO_TIMEOUT],
+  },
+  'Jest with CommonJS': {
+    extension: 'cjs',
+    header: "const { test } = require('@jest/globals');",
+    fakeTimers: 'jest.useFakeTimers();',
+    nodeArguments: JEST,
+  },
+  'Jest with ES modules': {
+    extension: 'mjs',
+    header: "import { jest, test } from '@jest/globals';",
+    fakeTimers: 'jest.useFakeTimers();',
+    nodeArguments: ['--experimental-vm-modules', ...JEST, '--config={}'],
+  },
+};
+
+/** Timers are faked before the package loads, as by a setup file. */
+const sourceOf = ({ extension, header, fakeTimers }: Runner, timers: 'real' | 'fake'): string => {
+  const load = extension === 'cjs' ? 'require' : 'await import';
+  return `${header}
+    ${timers === 'fake' ? fakeTimers : ''}
+    const { join } = ${load}('flockstep');
+    const { startCluster } = ${load}('flockstep/testing');
+    const suite = ${load}('./suite.cjs');
+    (suite.default ?? suite)({ test, startCluster, join });`;
+};
+
+const installProject = (root: string): string => {
+  const packed = npm(repository, 'pack', '--ignore-scripts', '--pack-destination', root);
+  const project = projectWith(root, join(root, packed.trim().split('\n').at(-1) ?? ''));
+  npm(project, 'install', ...QUIETLY, ...PACKAGES);
+  const guide = readFileSync(join(repository, 'docs/how-to/testing.md'), 'utf8');
+  for (const [, name = '', text = ''] of guide.matchAll(SETUP_FILE))
+    writeFileSync(join(project, name), text);
+  copyFileSync(join(repository, 'test/process/pack/sample-suite.cjs'), join(project, 'suite.cjs'));
+  return project;
+};
+
+test('a suite that uses the installed package passes under each test runner', async (context) => {
+  const root = temporaryDirectory(context);
+  const missing = missingRegistry(join(root, 'cache'));
+  if (missing !== false) return context.skip(missing);
+  const project = installProject(root);
+  for (const [name, runner] of Object.entries(RUNNERS))
+    for (const timers of ['real', 'fake'] as const)
+      await context.test(`${name}, ${timers} timers`, () => {
+        const file = `sample.test.${runner.extension}`;
+        writeFileSync(join(project, file), sourceOf(runner, timers));
+        assert.match(run(project, process.execPath, ...runner.nodeArguments, file), ALL_PASSED);
+      });
+});
