@@ -12,7 +12,8 @@ const isTimer = (resource: string): boolean => resource === 'Timeout';
  */
 const runnerTimersMax = (): number => {
   if (!(Symbol.for('jest-native-promise') in globalThis)) return 0;
-  return process.send === undefined ? 2 : 1;
+  // Jest defines `process.send` even where there is no parent.
+  return process.connected ? 1 : 2;
 };
 
 export class RealWork {

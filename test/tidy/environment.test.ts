@@ -8,7 +8,7 @@ import { projectFiles, projectRoot } from './files.ts';
 const VARIABLE = /\b(?:FLOCKSTEP_|SYMCC_)[A-Z_]*[A-Z]\b/g;
 /** These folders name options, the variables of --notify, or variables of flockstep's own tools. */
 const NOT_FOR_ITEMS =
-  /^src\/((frontends|library\/options|display\/monitoring|host\/loader|testing)\/|host\/process\/(thread-pool|rank-variables))/;
+  /^src\/((frontends|library\/options|display\/monitoring|host\/loader|testing)\/|host\/process\/(thread-pool|rank-variables|preloads))/;
 
 const read = (path: string): string => readFileSync(join(projectRoot, path), 'utf8');
 const distinct = (names: readonly string[]): string[] => [...new Set(names)].toSorted();

@@ -12,8 +12,8 @@ const PACKAGES = ['jest@30', 'vitest@4', 'esbuild'];
 const SETUP_FILE = /^```js\n\/\/ (\S+)\n(.*?)^```/gms;
 
 /** The guide's timeout is for an idle machine. */
-const NO_TIMEOUT = '--testTimeout=600000';
-const JEST = ['node_modules/jest/bin/jest.js', '--json', '--cacheDirectory=cache', NO_TIMEOUT];
+const LONG_TIMEOUT = '--testTimeout=180000';
+const JEST = ['node_modules/jest/bin/jest.js', '--json', '--cacheDirectory=cache', LONG_TIMEOUT];
 const ALL_PASSED = /^# pass 7$|"numPassedTests":7,/m;
 
 interface Runner {
@@ -34,7 +34,7 @@ const RUNNERS: Readonly<Record<string, Runner>> = {
     extension: 'mjs',
     header: "import { test, vi } from 'vitest';",
     fakeTimers: 'vi.useFakeTimers();',
-    nodeArguments: ['node_modules/vitest/vitest.mjs', 'run', '--reporter=json', NO_TIMEOUT],
+    nodeArguments: ['node_modules/vitest/vitest.mjs', 'run', '--reporter=json', LONG_TIMEOUT],
   },
   'Jest with CommonJS': {
     extension: 'cjs',
