@@ -105,6 +105,11 @@ export interface CommandResult {
   /** The command left processes running that outlasted the grace period and were killed. */
   readonly leftoversKilled?: true;
   /**
+   * The command's permit expired while it was in a system call or had a file open for writing. That
+   * write may reach the server although the command never resumed.
+   */
+  readonly mayWriteLate?: true;
+  /**
    * The command was ended by SIGKILL just when the kernel's out-of-memory killer ended a process.
    */
   readonly lackedMemory?: true;
@@ -234,6 +239,12 @@ export interface WorkerPool {
    * cancelled item runs to its end.
    */
   kill?(lease: Pick<Assignment, 'item' | 'token'>): void;
+  /**
+   * Lets the commands run for this much longer. When the time is up, the pool suspends them without the
+   * master's help, until the next call. It kills suspended commands without resuming them. There is no
+   * limit before the first call, which may precede `start`.
+   */
+  permitRunning?(forMs: number): void;
   /** With `queuesAssignments`: returns each assignment that has not started as `released`. */
   releaseQueued?(): void;
   /**

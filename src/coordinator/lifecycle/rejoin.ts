@@ -2,8 +2,8 @@
  * Lets a master that the others have dropped join again as a new incarnation [P-198].
  *
  * Guarantee: a returning master never starts the job again. It founds a view only if all members of
- * its own run have vanished, and then continues their selection. It gives up after several
- * incarnations in a row that finished nothing.
+ * its own run have vanished or its work has results to check, and then continues their selection. It
+ * gives up after several incarnations in a row that finished nothing.
  */
 import { FlockstepError } from '../../base/errors/errors.ts';
 import type { LedgerCounts } from '../../base/records/items/item.ts';
@@ -23,6 +23,8 @@ import type { MemberWork } from './work.ts';
 export interface MemberEntry extends Entry<MemberContext['options'], MemberPorts> {
   /** Creates the work of each incarnation. */
   readonly workOf: (membership: MemberContext, lifecycle: MasterLifecycle) => MemberWork;
+  /** Called if the others have finished the job. True if this master still has results to check. */
+  readonly reopensFinishedJob?: () => boolean;
   /** Whether the last run of this job ended before it had listed all its inputs. */
   readonly lacksInputs?: (epoch: string) => Promise<boolean>;
 }
@@ -87,7 +89,7 @@ const rejoin = async (
       throw refusal('another run took over the job');
     const end = endOfView(ports, latest);
     if (typeof end === 'string') throw refusal(end);
-    if (end !== null) {
+    if (end !== null && entry.reopensFinishedJob?.() !== true) {
       const summary = finalReportOfOthers(latest, end, dropped.summary);
       const exitCode = summary.failed > 0 ? 1 : 0;
       finished = { ...dropped, exitCode, error: null, summary, othersGoOn: true };
@@ -125,6 +127,7 @@ const withoutStatistics = ({ summary }: MasterOutcome): MasterOutcome['summary']
 /** Runs the incarnations of one master until one of them ends for good. Never rejects. */
 export const runIncarnations = async (entry: MemberEntry): Promise<MasterOutcome> => {
   const { options, ports, control } = entry;
+  const unsubscribe = ports.outages?.subscribe(control.onEvent);
   try {
     let outcome = await runIncarnation(entry);
     let futile = 0;
@@ -141,6 +144,7 @@ export const runIncarnations = async (entry: MemberEntry): Promise<MasterOutcome
     }
     return outcome;
   } finally {
+    unsubscribe?.();
     await closePorts(ports);
   }
 };

@@ -28,6 +28,8 @@ import { RunClock, type RunTimer } from './run-clock.ts';
 import { makeWorkingDirectory, whyNotStarted } from './start-errors.ts';
 import type { Starter, StartRequest } from './starter.ts';
 import type { CommandOptions } from './options.ts';
+import { TimeLimit } from './time-limit.ts';
+import { Fence } from './fence.ts';
 
 /**
  * How long to wait for a killed group. Only a member in uninterruptible sleep takes noticeable
@@ -49,6 +51,14 @@ const SIGNAL_SPREAD_MS = 1000;
 /** A memory warning is not urgent, and at this pace a quick command is never sampled. */
 const RESERVED_PAUSE_MS = 1_000;
 
+/**
+ * A failure this soon after a fence may be its effect. For example, STOP makes an NFSv3 lock request that
+ * waits out the grace period fail with EINTR.
+ */
+const AFTER_FENCE_MS = 5_000;
+/** A server that takes this long to answer may have been holding up the leftovers. */
+const SLOW_ANSWER_MS = 1_000;
+
 /** The signals with which batch systems announce a limit (frontends/terminal/stop-requests.ts). */
 export const WARNINGS = ['SIGUSR1', 'SIGUSR2', 'SIGXCPU'] as const;
 /** How often `sampleIgnoredSignals` looks at a command, which then has set up its signals. */
@@ -60,8 +70,12 @@ export interface RunOptions {
   readonly request: StartRequest;
   /** Only this command has the mark in its environment. */
   readonly mark: string;
+  /** The command does not start before `resume`. See `fence`. */
+  readonly isFenced?: boolean;
   /** 0 means no timeout. */
   readonly timeoutMs: number;
+  /** Asked before the command or its leftovers are killed for taking too long. */
+  readonly checkForOutage?: () => Promise<boolean>;
   /** Above this resident memory, the command and its descendants are killed. */
   readonly memoryBytes?: number | undefined;
   /** Without `memoryBytes`: `onAbove` is called once if the resident memory exceeds `bytes`. */
@@ -81,6 +95,8 @@ export interface RunEnd {
   readonly interruptedBy: string | null;
   /** Leftovers outlasted the wait, and were killed or lost their output streams. */
   readonly leftoversKilled: boolean;
+  /** See `CommandResult`. */
+  readonly mayWriteLate: boolean;
   /** Both pipes were read to their end. */
   readonly isOutputClosed: boolean;
   readonly startError: string | null;
@@ -106,7 +122,11 @@ export class CommandRun {
   private usage: Usage | null = null;
   /** A signal has reached other processes too, which the leader may not have waited for. */
   private isUsagePartial = false;
-  private timeoutTimer: RunTimer | undefined;
+  private timeLimit: TimeLimit | undefined;
+  /** Set while another master may be running the same item. */
+  private activeFence: Fence | null = null;
+  /** When the command last resumed from a fence that may have interrupted a system call. */
+  private disturbedAtMs = Number.NEGATIVE_INFINITY;
   private stopMemoryWatch: (() => void) | undefined;
   private interruption: Interruption | null = null;
   /** The latest warning. It becomes the interruption if the command ends soon after it. */
@@ -124,6 +144,7 @@ export class CommandRun {
       this.signal(0);
       return this.isGroupEmpty ? null : this.pid;
     });
+    if (options.isFenced === true) this.fence();
     const { directory } = options.request;
     if (directory === undefined) this.start();
     else
@@ -135,6 +156,7 @@ export class CommandRun {
 
   private start(): void {
     const { starter, request } = this.options;
+    if (this.activeFence !== null) return this.startAfterFence();
     starter.start(request, {
       started: (pid) => this.started(pid),
       failed: (error) => this.failToStart(whyNotStarted(request, error)),
@@ -154,6 +176,11 @@ export class CommandRun {
     });
   }
 
+  private startAfterFence(): void {
+    if (this.state.termination === null) this.clock.after(0, () => this.start());
+    else this.failToStart('stopped during a file server outage');
+  }
+
   private step(event: RunEvent): void {
     this.state = stepRun(this.state, event);
   }
@@ -163,11 +190,16 @@ export class CommandRun {
   }
 
   private setTimed(isTimed: boolean): void {
-    const { timeoutMs } = this.options;
+    const { timeoutMs, checkForOutage } = this.options;
     const { killGraceMs } = this.options.commands;
-    this.clock.cancel(this.timeoutTimer);
-    if (isTimed && timeoutMs > 0)
-      this.timeoutTimer = this.clock.after(timeoutMs, () => this.terminate(killGraceMs, 'timeout'));
+    this.timeLimit?.cancel();
+    if (!isTimed || timeoutMs <= 0) return;
+    const onExceeded = (): void => this.terminate(killGraceMs, 'timeout');
+    this.timeLimit = new TimeLimit({ clock: this.clock, timeoutMs, checkForOutage, onExceeded });
+  }
+
+  noteHeartbeat(wasOutage: boolean): void {
+    this.timeLimit?.noteHeartbeat(wasOutage);
   }
 
   private started(pid: number): void {
@@ -207,12 +239,38 @@ export class CommandRun {
 
   /** Sends TERM now and KILL after the grace. A later call can only bring the KILL forward. */
   terminate(graceMs: number, cause: StopCause = 'stop'): void {
+    if (this.activeFence !== null) return this.killFenced(cause);
     const before = this.state.termination;
     this.step({ kind: 'terminate', cause, killAtMs: this.clock.now() + graceMs });
     if (this.state.termination === before) return;
     if (before === null) this.interrupt(cause === 'memory' ? 'SIGKILL' : 'SIGTERM');
     this.clock.cancel(this.killTimer);
     this.killTimer = this.clock.after(graceMs, () => this.kill());
+  }
+
+  /** There is no TERM, because even a signal handler could damage the output of the item's new holder. */
+  private killFenced(cause: StopCause): void {
+    const isFirst = this.state.termination === null;
+    this.step({ kind: 'terminate', cause, killAtMs: this.clock.now() });
+    if (isFirst) this.interrupt('SIGKILL');
+    this.kill();
+    this.clock.resume();
+  }
+
+  /** Like `suspend`, but the command is killed without running again if it is terminated before `resume`. */
+  fence(): void {
+    if (this.activeFence !== null || this.hasEnded) return;
+    this.activeFence = new Fence({
+      signalGroup: (signal) => this.signal(signal),
+      processes: () => (this.pid === null ? null : this.descendants.sample()),
+    });
+    this.clock.pause();
+    // All groups are stopped first, because a search of /proc can itself wait for the server.
+    setImmediate(() => {
+      if (this.activeFence === null || this.hasEnded) return;
+      if (this.state.termination !== null) this.killFenced('stop');
+      else if (this.pid !== null) this.descendants.suspend();
+    });
   }
 
   /** Until `resume`, the command does not run, and no time counts towards its limits. */
@@ -223,7 +281,10 @@ export class CommandRun {
   }
 
   resume(): void {
+    if (this.activeFence?.mayWriteLate === true) this.disturbedAtMs = performance.now();
     this.descendants.resume();
+    this.activeFence?.lift();
+    this.activeFence = null;
     this.clock.resume();
   }
 
@@ -303,7 +364,13 @@ export class CommandRun {
     this.durationMs = this.clock.now() - this.startedAt;
     if (this.warning !== null && performance.now() < this.warning.at + this.warning.lastsMs)
       this.interruption ??= this.warning;
-    this.clock.cancel(this.timeoutTimer);
+    if (
+      exitStatus !== 0 &&
+      performance.now() - this.disturbedAtMs < AFTER_FENCE_MS &&
+      this.state.termination === null
+    )
+      this.interruption ??= { signal: 'SIGSTOP', at: this.disturbedAtMs };
+    this.timeLimit?.cancel();
     if (!mayBeLeft) this.isGroupEmpty = true;
     this.step({ kind: 'leader-ended' });
   }
@@ -325,7 +392,7 @@ export class CommandRun {
     const isOver = this.isOutputClosed
       ? waited.detachedMs >= DETACHED_WAIT_MS
       : waited.outputMs >= commands.leftoverWaitMs;
-    if (isOver) return this.killLeftovers();
+    if (isOver) return void this.killLeftovers();
     this.signal(0);
     if (!isBlocked) {
       waited[this.isOutputClosed ? 'detachedMs' : 'outputMs'] += pauseMs;
@@ -335,7 +402,12 @@ export class CommandRun {
     this.clock.after(pauseMs, () => this.awaitLeftovers(waited, nextMs));
   }
 
-  private killLeftovers(): void {
+  /** A filter that still writes the command's output may only be waiting for the server. */
+  private async killLeftovers(): Promise<void> {
+    const askedAtMs = performance.now();
+    const isOutage = await this.options.checkForOutage?.();
+    if (isOutage === true || performance.now() - askedAtMs >= SLOW_ANSWER_MS)
+      return this.awaitLeftovers({ outputMs: 0, detachedMs: 0 }, POLL_MS);
     this.step({ kind: 'leftovers-overdue', nowMs: this.clock.now() });
     this.kill();
     this.awaitGroup(POLL_MS);
@@ -359,16 +431,18 @@ export class CommandRun {
   private end(): void {
     if (this.hasEnded) return;
     this.step({ kind: 'ended' });
-    this.clock.cancel(this.timeoutTimer);
+    this.timeLimit?.cancel();
     this.clock.cancel(this.killTimer);
     // No later `resume` reaches a process that outlives this run.
     this.descendants.resume();
+    this.activeFence?.lift();
     this.stopMemoryWatch?.();
     const end: RunEnd = {
       exitStatus: this.leader?.exitStatus ?? null,
       signal: this.leader?.signal ?? null,
       ...terminationFlagsOf(this.state),
       interruptedBy: this.interruption?.signal ?? null,
+      mayWriteLate: this.pid !== null && this.activeFence?.mayWriteLate === true,
       isOutputClosed: this.isOutputClosed,
       startError: this.startError,
       durationMs: this.durationMs,
