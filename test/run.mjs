@@ -61,8 +61,6 @@ if (process.env.NODE_EXTRA_CA_CERTS !== undefined) {
   process.env.FLOCKSTEP_TEST_CERTIFICATES = process.env.NODE_EXTRA_CA_CERTS;
   delete process.env.NODE_EXTRA_CA_CERTS;
 }
-// Tests inject faults into flockstep's child processes through NODE_OPTIONS.
-process.env.FLOCKSTEP_KEEP_PRELOADS = '1';
 // All tests share one code cache, which ends with the run. Some run commands as another user.
 if (process.env.FLOCKSTEP_CODE_CACHE === undefined) {
   const parent = mkdtempSync(join(tmpdir(), 'flockstep-test-code-'));

@@ -3,6 +3,9 @@
 /** The scheduler's own turns, and the standard streams. */
 const IDLE_RESOURCES = new Set(['Immediate', 'PipeWrap', 'TTYWrap']);
 
+/** Every second, Jest's reporter also sets a timer of 100 ms to redraw its status line. */
+const REDRAW_MS_MAX = 500;
+
 const isTimer = (resource: string): boolean => resource === 'Timeout';
 
 /**
@@ -23,12 +26,22 @@ export class RealWork {
     process.getActiveResourcesInfo().filter(isTimer).length,
   );
 
+  private lastWithoutTimerMs = performance.now();
+
   /** Node's names for the types of pending work, such as `Timeout`. */
   pending(): string[] {
     const resources = process.getActiveResourcesInfo();
-    const hasOwnTimer = resources.filter(isTimer).length > this.runnerTimers;
+    const hasOwnTimer = this.hasOwnTimer(resources.filter(isTimer).length);
     return [...new Set(resources)].filter((resource) =>
       isTimer(resource) ? hasOwnTimer : !IDLE_RESOURCES.has(resource),
     );
+  }
+
+  /** A test that waits for timers always has one pending, whereas the reporter's come and go. */
+  private hasOwnTimer(timers: number): boolean {
+    if (this.runnerTimers === 0) return timers > 0;
+    const nowMs = performance.now();
+    if (timers <= this.runnerTimers) this.lastWithoutTimerMs = nowMs;
+    return nowMs - this.lastWithoutTimerMs > REDRAW_MS_MAX;
   }
 }

@@ -47,7 +47,6 @@ export const runTestFile = async (
         TMPDIR: temporary,
         FLOCKSTEP_CODE_CACHE: dirname(root),
         NODE_EXTRA_CA_CERTS: undefined,
-        FLOCKSTEP_KEEP_PRELOADS: '1',
       },
       stdio: ['ignore', 'pipe', 'pipe'],
       timeout: 1000 * limitSeconds,

@@ -225,6 +225,5 @@ try {
 syncBuiltinESMExports();
 
 const self = `--import=${import.meta.url}`;
-process.env['FLOCKSTEP_KEEP_PRELOADS'] = '1';
 const given = process.env['NODE_OPTIONS'] ?? '';
 if (!given.split(' ').includes(self)) process.env['NODE_OPTIONS'] = `${given} ${self}`.trim();

@@ -6,8 +6,7 @@ import { resolve } from 'node:path';
 /** The built command line. */
 export const CLI = resolve(import.meta.dirname, '../../src/cli/main.js');
 
-const LAUNCHERS =
-  /^(FLOCKSTEP(?!_CODE_CACHE|_KEEP_PRELOADS)|SLURM|PMI|PMIX|PBS|LSB|LSF|OMPI|FLUX|JSM)_/;
+const LAUNCHERS = /^(FLOCKSTEP(?!_CODE_CACHE)|SLURM|PMI|PMIX|PBS|LSB|LSF|OMPI|FLUX|JSM)_/;
 
 /** The test's first environment, without what a launcher around the tests may have left in it. */
 export const cleanEnvironment: Readonly<NodeJS.ProcessEnv> = Object.fromEntries(

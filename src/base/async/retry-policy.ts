@@ -12,6 +12,7 @@
  * Retrying is safe when an operation reported a failure although it succeeded: a create-once
  * recognises its own bytes, and an absent file counts as removed.
  */
+import { types } from 'node:util';
 import {
   FlockstepError,
   boundedText,
@@ -163,7 +164,7 @@ export class RetryPolicy {
   /** Makes one call of a port's method, which may be synchronous or asynchronous. */
   call(method: string, path: string, invoke: () => unknown): unknown {
     let first: unknown = retryAtOnce(invoke);
-    if (!(first instanceof Promise)) return first;
+    if (!types.isPromise(first)) return first;
     const result = this.retry(() => {
       const current = first ?? invoke();
       first = null;

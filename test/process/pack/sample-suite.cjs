@@ -4,15 +4,6 @@ const { mkdtempSync, readFileSync } = require('node:fs');
 
 const add = (left, right) => left + right;
 
-/** A deadlock is reported after twice the longest timeout. */
-const SHORT_TIMEOUTS = {
-  memberTtlMs: 4_000,
-  joinTimeoutMs: 15_000,
-  clusterTimeoutMs: 15_000,
-  renewIntervalMs: 15_000,
-  shutdownGraceMs: 15_000,
-};
-
 const sumRanks = async ({ members }) => {
   const sums = await Promise.all(members.map((member) => member.allreduce(member.rank + 1, add)));
   assert.deepEqual(sums, [3, 3]);
@@ -43,22 +34,18 @@ const readMissingFile = ({ members: [member] }) =>
 module.exports = ({ test, startCluster, join }) => {
   const testCluster = (title, options, body) =>
     test(title, async () => {
-      const cluster = await startCluster({ masters: 2, options: SHORT_TIMEOUTS, ...options });
+      const cluster = await startCluster({ masters: 2, ...options });
       await body(cluster).finally(() => cluster.close());
     });
 
   testCluster('a collective completes', {}, sumRanks);
-  testCluster(
-    'a cluster runs in a directory',
-    { directory: mkdtempSync('job-'), options: {} },
-    sumRanks,
-  );
+  testCluster('a cluster runs in a directory', { directory: mkdtempSync('job-') }, sumRanks);
   testCluster('an item outlives its holder', { inputs: { a: 'one' } }, takeOverItem);
   testCluster('a cloned typed array arrives unchanged', {}, sendClone);
   testCluster('a failed map keeps the code of a system error', { masters: 1 }, readMissingFile);
 
   test('a deadlock is reported', async () => {
-    const cluster = await startCluster({ masters: 2, options: SHORT_TIMEOUTS });
+    const cluster = await startCluster({ masters: 2 });
     await assert.rejects(cluster.members[0].barrier(), /deadlock: member 0 waits in barrier/);
     await assert.rejects(cluster.close(), /deadlock/);
   });

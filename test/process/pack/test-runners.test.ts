@@ -11,9 +11,7 @@ const PACKAGES = ['jest@30', 'vitest@4', 'esbuild'];
 /** A code block of the guide that starts with the name of its file. */
 const SETUP_FILE = /^```js\n\/\/ (\S+)\n(.*?)^```/gms;
 
-/** The guide's timeout is for an idle machine. */
-const LONG_TIMEOUT = '--testTimeout=180000';
-const JEST = ['node_modules/jest/bin/jest.js', '--json', '--cacheDirectory=cache', LONG_TIMEOUT];
+const JEST = ['node_modules/jest/bin/jest.js', '--json', '--cacheDirectory=cache'];
 const ALL_PASSED = /^# pass 7$|"numPassedTests":7,/m;
 
 interface Runner {
@@ -34,7 +32,7 @@ const RUNNERS: Readonly<Record<string, Runner>> = {
     extension: 'mjs',
     header: "import { test, vi } from 'vitest';",
     fakeTimers: 'vi.useFakeTimers();',
-    nodeArguments: ['node_modules/vitest/vitest.mjs', 'run', '--reporter=json', LONG_TIMEOUT],
+    nodeArguments: ['node_modules/vitest/vitest.mjs', 'run', '--reporter=json'],
   },
   'Jest with CommonJS': {
     extension: 'cjs',
@@ -46,7 +44,7 @@ const RUNNERS: Readonly<Record<string, Runner>> = {
     extension: 'mjs',
     header: "import { jest, test } from '@jest/globals';",
     fakeTimers: 'jest.useFakeTimers();',
-    nodeArguments: ['--experimental-vm-modules', ...JEST, '--config={}'],
+    nodeArguments: ['--experimental-vm-modules', ...JEST, '--config={"testTimeout":60000}'],
   },
 };
 

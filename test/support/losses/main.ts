@@ -46,9 +46,7 @@ for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.e
 
 /** Also for the masters and workers that a run starts. */
 const environment: Readonly<Record<string, string>> =
-  values.fault === undefined
-    ? {}
-    : { NODE_OPTIONS: injecting([values.fault as FaultPoint]), FLOCKSTEP_KEEP_PRELOADS: '1' };
+  values.fault === undefined ? {} : { NODE_OPTIONS: injecting([values.fault as FaultPoint]) };
 
 const losses = LOSSES.filter((loss) => values.loss.split(',').includes(loss));
 

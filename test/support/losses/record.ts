@@ -41,8 +41,7 @@ export const makeScratch = (parents: readonly string[] = ['/dev/shm', tmpdir()])
   return path;
 };
 
-const LAUNCHERS =
-  /^(FLOCKSTEP(?!_CODE_CACHE|_KEEP_PRELOADS)|SLURM|PMI|PMIX|PBS|LSB|LSF|OMPI|FLUX|JSM)_/;
+const LAUNCHERS = /^(FLOCKSTEP(?!_CODE_CACHE)|SLURM|PMI|PMIX|PBS|LSB|LSF|OMPI|FLUX|JSM)_/;
 
 interface Program {
   readonly words: readonly string[];
