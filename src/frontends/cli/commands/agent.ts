@@ -239,7 +239,7 @@ export const agent = async (parsed: Parsed): Promise<number> => {
       const extraMember = extraMemberNotice(message, settings.master);
       if (extraMember !== null) {
         output.send(extraMember);
-        printWarning(extraMember.text);
+        if (!settings.quiet) printWarning(extraMember.text);
       }
       // The program may compute on without another operation, and would then end without a word.
       if (message.type === 'notice' && message.kind === FAIL_FAST.lost) printWarning(message.text);
