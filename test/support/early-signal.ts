@@ -6,6 +6,7 @@ import { appendFileSync } from 'node:fs';
 import { url } from 'node:inspector';
 import { basename } from 'node:path';
 import { isMainThread } from 'node:worker_threads';
+import './inherit-preloads.ts';
 
 const HANDLED_MS = 200;
 

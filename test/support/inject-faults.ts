@@ -1,3 +1,5 @@
 /** `node --import=file://…/inject-faults.js?POINT,POINT` runs a program with these fault points on. */
+import './inherit-preloads.ts';
+
 const points = new URL(import.meta.url).search.slice(1).split(',');
 Reflect.set(globalThis, Symbol.for('flockstep.faultPoints'), points);

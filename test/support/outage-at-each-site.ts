@@ -8,6 +8,7 @@
  */
 import fs from 'node:fs';
 import { SourceMap, syncBuiltinESMExports } from 'node:module';
+import './inherit-preloads.ts';
 
 type Call = (...words: unknown[]) => unknown;
 

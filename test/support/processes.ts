@@ -6,6 +6,9 @@ import { resolve } from 'node:path';
 /** The built command line. */
 export const CLI = resolve(import.meta.dirname, '../../src/cli/main.js');
 
+/** In NODE_OPTIONS, this passes the other preloads on to flockstep's child processes. */
+export const INHERIT_PRELOADS = `--import=${new URL('inherit-preloads.js', import.meta.url).href}`;
+
 const LAUNCHERS = /^(FLOCKSTEP(?!_CODE_CACHE)|SLURM|PMI|PMIX|PBS|LSB|LSF|OMPI|FLUX|JSM)_/;
 
 /** The test's first environment, without what a launcher around the tests may have left in it. */

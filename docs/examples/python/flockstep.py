@@ -364,7 +364,7 @@ _YARN_RESOLVER = r'\.pnp\.(?:c?js|loader\.mjs)"?$'
 def environment_without_preloads() -> dict[str, str] | None:
     """Returns None if the process can inherit the environment unchanged."""
     original = os.environ.get("NODE_OPTIONS")
-    if original is None or os.environ.get("FLOCKSTEP_KEEP_PRELOADS") == "1":
+    if original is None:
         return None
     arguments = iter(re.findall(_NODE_ARGUMENT, original))
     remaining = []

@@ -16,7 +16,7 @@ const YARN_RESOLVER = /\.pnp\.(?:c?js|loader\.mjs)"?$/;
 
 export const withoutPreloads = (environment: NodeJS.ProcessEnv): NodeJS.ProcessEnv => {
   const original = environment['NODE_OPTIONS'];
-  if (original === undefined || environment['FLOCKSTEP_KEEP_PRELOADS'] === '1') return environment;
+  if (original === undefined) return environment;
   const args = (original.match(ARGUMENT) ?? []).values();
   const remaining: string[] = [];
   for (const argument of args) {

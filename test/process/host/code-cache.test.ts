@@ -11,7 +11,13 @@ import {
   writeCode,
 } from '../../../src/host/loader/code-folder.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
-import { capture, cleanEnvironment, CLI, type Ended } from '../../support/processes.ts';
+import {
+  capture,
+  cleanEnvironment,
+  CLI,
+  type Ended,
+  INHERIT_PRELOADS,
+} from '../../support/processes.ts';
 
 const needsRoot = process.getuid?.() === 0 ? false : 'needs root';
 const NOBODY = 65_534;
@@ -281,7 +287,7 @@ test('a master and its worker host run from the cache, import packages, and keep
         CLI,
         ...`run --quiet --print --input in --include *.txt --output ${output} -- cat {}`.split(' '),
       ],
-      { NODE_OPTIONS: `--require "${cwd}/preload.cjs"` },
+      { NODE_OPTIONS: `${INHERIT_PRELOADS} --require "${cwd}/preload.cjs"` },
     );
   const first = await runInto('first');
   assert.equal(first.stdout, 'a.txt\n', first.stderr);

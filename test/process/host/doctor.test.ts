@@ -13,6 +13,7 @@ import {
 } from '../../support/mounts.ts';
 import { flockstep, waitUntil, type Ended } from '../cli-helpers.ts';
 import { command } from '../../support/command.ts';
+import { INHERIT_PRELOADS } from '../../support/processes.ts';
 
 interface Answer {
   readonly status: number | null;
@@ -57,7 +58,7 @@ const interrupt = async (
      while (existsSync('${gate}') && readdirSync('${root}').length > 0)
        await new Promise((wake) => setTimeout(wake, 20));`,
   );
-  const environment = { NODE_OPTIONS: `--import=${scratch}/hold.mjs` };
+  const environment = { NODE_OPTIONS: `${INHERIT_PRELOADS} --import=${scratch}/hold.mjs` };
   const { child, ended } = flockstep(test, ['doctor', root], { environment });
   await waitUntil(() => readdirSync(root).length > 0, 'a probe');
   child.kill(signal);
@@ -86,7 +87,7 @@ describe('doctor', { concurrency: 2 }, () => {
       `if (process.ppid !== ${process.pid})
          await new Promise((wake) => setTimeout(wake, 6000));`,
     );
-    const environment = { NODE_OPTIONS: `--import=${root}/slow.mjs` };
+    const environment = { NODE_OPTIONS: `${INHERIT_PRELOADS} --import=${root}/slow.mjs` };
     const words = ['doctor', '--json', '--probe-timeout', '12', root];
     const { stdout } = await flockstep(test, words, { environment }).ended;
     const { lock, probes } = JSON.parse(stdout) as Doctor;

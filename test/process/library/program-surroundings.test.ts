@@ -7,7 +7,7 @@ import { test, type TestContext } from 'node:test';
 import { join } from 'flockstep/group';
 import { startCluster } from 'flockstep/testing';
 import { temporaryDirectory } from '../../support/fs.ts';
-import { CLI } from '../../support/processes.ts';
+import { CLI, INHERIT_PRELOADS } from '../../support/processes.ts';
 import { PACKAGE_PATH } from '../../support/python.ts';
 import { missingPrograms } from '../targets/support.ts';
 
@@ -19,12 +19,13 @@ const runWithPreload = (context: TestContext, ...command: string[]): [string, nu
   const cwd = temporaryDirectory(context);
   writeFileSync(joinPath(cwd, 'pre load.cjs'), PRELOAD);
   writeFileSync(joinPath(cwd, 'loads'), '');
-  const env = { ...process.env, NODE_OPTIONS, FLOCKSTEP_KEEP_PRELOADS: undefined };
+  const env = { ...process.env, NODE_OPTIONS };
   const { status, stdout, stderr } = spawnSync('env', command, { cwd, env, encoding: 'utf8' });
   assert.equal(status, 0, stderr);
   return [stdout, readFileSync(joinPath(cwd, 'loads')).length];
 };
 
+const PYTHON = [`PYTHONPATH=${PACKAGE_PATH}`, `FLOCKSTEP=${CLI}`, 'python3', '-Bc'];
 const JOIN = [
   process.execPath,
   '--eval',
@@ -39,7 +40,8 @@ test('a preloaded module stays out of the agent', (context) => {
 });
 
 test('stray output of the agent makes join reject', (context) => {
-  const [output] = runWithPreload(context, 'FLOCKSTEP_KEEP_PRELOADS=1', ...JOIN);
+  const inherited = `NODE_OPTIONS=${NODE_OPTIONS} ${INHERIT_PRELOADS}`;
+  const [output] = runWithPreload(context, inherited, ...JOIN);
   assert.equal(output, 'loaded\nE_CONTROL\n');
 });
 
@@ -56,10 +58,9 @@ test(
   'a preloaded module stays out of the agent of a Python member',
   { skip: missingPrograms({ python3: 'python3' }) },
   (context) => {
-    const python = [`PYTHONPATH=${PACKAGE_PATH}`, `FLOCKSTEP=${CLI}`, 'python3', '-Bc'];
     const program = `from flockstep import Master
 with Master("job", "out", create=True) as master: print(master.size)`;
-    assert.deepEqual(runWithPreload(context, ...python, program), ['1\n', 0]);
+    assert.deepEqual(runWithPreload(context, ...PYTHON, program), ['1\n', 0]);
   },
 );
 
@@ -83,3 +84,17 @@ test('a copy beyond the size of a group joins it with a warning', async (context
   assert.deepEqual([first.rank, extra.rank, warnings.callCount()], [0, 1, 1]);
   assert.match(String(warnings.calls[0]?.arguments), /rank 1 of 2.*own dir.*ExtraMemberWarning/);
 });
+
+test(
+  'a Python copy beyond the size of a group gets the warning on standard error',
+  { skip: missingPrograms({ python3: 'python3' }) },
+  (context) => {
+    const program = `from flockstep import Master
+def join(): return Master("job", "out", create=True, size=1)
+with join(), join() as extra: print(extra.rank)`;
+    const cwd = temporaryDirectory(context);
+    const { stdout, stderr } = spawnSync('env', [...PYTHON, program], { cwd, encoding: 'utf8' });
+    assert.equal(stdout, '1\n', stderr);
+    assert.equal(stderr.match(/rank 1 of 2.*own dir/g)?.length, 1, stderr);
+  },
+);

@@ -7,7 +7,10 @@ import { missingCloudpickle as skip, PACKAGE_PATH, PYTHON } from '../../support/
 import { setUp } from '../submit-fixture.ts';
 
 const CALLS = 200;
-const WATCHED = `NODE_OPTIONS='--import ${new URL('../targets/executor-opens.js', import.meta.url).href}'`;
+const WATCHER = new URL('../targets/executor-opens.js', import.meta.url).href;
+/** Python removes preloads from the runtime's environment, so this wrapper adds the watcher. */
+const WATCHED_COMMAND = `#!/bin/sh
+NODE_OPTIONS='--import ${WATCHER}' exec "\${0%/*}/flockstep" "$@"`;
 
 /** Its arguments are the keywords of the executor, the numbers, and a statement for the end. */
 const SCRIPT = `
@@ -52,16 +55,19 @@ const scriptIn = (context: TestContext) => {
   const fixture = setUp(context);
   const { root } = fixture;
   writeFileSync(join(root, 'script.py'), SCRIPT);
+  writeFileSync(join(root, 'bin/watched'), WATCHED_COMMAND, { mode: 0o755 });
   for (let number = 0; number < 50; number++) writeFileSync(join(root, `in/${number}`), '2');
   const records = (): string[] =>
     readdirSync(root, { recursive: true, encoding: 'utf8' })
       .filter((name) => /\/(ledger|additions|requests|summaries)\/.*\.\w+$/.test(name))
       .map((name) => join(root, name))
       .filter((path) => statSync(path).isFile());
+  const python = (words: string, command = 'flockstep'): string =>
+    `FLOCKSTEP=$PWD/bin/${command} PYTHONPATH='${PACKAGE_PATH}' '${PYTHON}' -B script.py ${words}`;
   return {
     ...fixture,
-    python: (words: string): string =>
-      `FLOCKSTEP=$PWD/bin/flockstep PYTHONPATH='${PACKAGE_PATH}' '${PYTHON}' -B script.py ${words}`,
+    python,
+    watched: (words: string): string => python(words, 'watched'),
     /** Runs lines of bash. Returns the records from before, and the item keys in the new ones. */
     observe: (lines: string, status = 0): { old: string[]; keys: Set<string> } => {
       const old = records();
@@ -95,17 +101,15 @@ test(
   'a script that resumes reads the ledger once, and writes only for changed calls',
   { skip },
   async (t) => {
-    const { run, python, observe, opens, current, call, lines } = scriptIn(t);
+    const { run, python, watched, observe, opens, current, call, lines } = scriptIn(t);
     const failing = `'check(pool, int, "x", "ValueError")'`;
-    run(`${WATCHED} ${python(`{} 'range(${CALLS})' ${failing}`)}`);
+    run(watched(`{} 'range(${CALLS})' ${failing}`));
     const isOfCall = (path: string): boolean =>
       /\/(results|failures|files)\/.|\/in\/\d+$/.test(path);
     assert.deepEqual(opens('blocking').filter(isOfCall), []);
 
     run(`printf '#!/bin/sh\\necho >>ran; exit 1' >bin/mkfifo; chmod +x bin/mkfifo`);
-    const unchanged = observe(
-      `${WATCHED} ${python(`{} 'range(${CALLS})' ${failing}`)} && rm bin/mkfifo`,
-    );
+    const unchanged = observe(`${watched(`{} 'range(${CALLS})' ${failing}`)} && rm bin/mkfifo`);
     assert.deepEqual(lines('ran'), [], 'no worker host has started');
     assert.equal(unchanged.keys.size, 1, 'only the failed call is named');
     assertReadOnce(unchanged.old, opens('\\w+'));
@@ -133,20 +137,18 @@ test(
   'with nodes, a script writes only for its new calls, and the nodes select the others',
   { skip },
   async (t) => {
-    const { run, python, observe, opens, current, call } = scriptIn(t);
+    const { run, python, watched, observe, opens, current, call } = scriptIn(t);
     run(python(`'dict(results="files")' 'range(${CALLS})'`));
     const options = `'dict(results="files", nodes=1, time="10m", leave_idle=1)'`;
 
-    assert.equal(observe(`${WATCHED} ${python(`${options} 'range(1, ${CALLS})'`)}`).keys.size, 0);
+    assert.equal(observe(watched(`${options} 'range(1, ${CALLS})'`)).keys.size, 0);
     const isRecord = (path: string): boolean => /\/results\/..\/\w+\.json$/.test(path);
     assert.deepEqual(
       [opens('blocking'), opens('pooled')].map((paths) => paths.filter(isRecord).length),
       [0, CALLS - 1],
     );
 
-    const submitted = observe(
-      `${WATCHED} ${python(`${options} 'range(1, ${CALLS + 1})'`)} && begin 1`,
-    );
+    const submitted = observe(`${watched(`${options} 'range(1, ${CALLS + 1})'`)} && begin 1`);
     assert.equal(submitted.keys.size, 1 + 1);
     assertReadOnce(submitted.old, opens('\\w+'));
     assert.deepEqual(await current(), range(1, CALLS + 1));
