@@ -20,8 +20,8 @@ const runnerTimersMax = (): number => {
 };
 
 export class RealWork {
-  /** The runner sets its timers before the test starts a cluster. */
-  private readonly runnerTimers = Math.min(
+  /** The runner's timers are pending throughout a test, so the lowest count so far limits them. */
+  private runnerTimers = Math.min(
     runnerTimersMax(),
     process.getActiveResourcesInfo().filter(isTimer).length,
   );
@@ -39,9 +39,10 @@ export class RealWork {
 
   /** A test that waits for timers always has one pending, whereas the reporter's come and go. */
   private hasOwnTimer(timers: number): boolean {
+    this.runnerTimers = Math.min(this.runnerTimers, timers);
     if (this.runnerTimers === 0) return timers > 0;
     const nowMs = performance.now();
-    if (timers <= this.runnerTimers) this.lastWithoutTimerMs = nowMs;
+    if (timers === this.runnerTimers) this.lastWithoutTimerMs = nowMs;
     return nowMs - this.lastWithoutTimerMs > REDRAW_MS_MAX;
   }
 }

@@ -24,7 +24,8 @@ interface Runner {
 const RUNNERS: Readonly<Record<string, Runner>> = {
   'node:test': {
     extension: 'mjs',
-    header: "import { mock, test } from 'node:test';",
+    // Its mocks replace the exports of node:timers too, so the guide says to import the package first.
+    header: "import { mock, test } from 'node:test'; import 'flockstep/testing';",
     fakeTimers: 'mock.timers.enable();',
     nodeArguments: ['--test', '--test-reporter=tap'],
   },
@@ -48,7 +49,7 @@ const RUNNERS: Readonly<Record<string, Runner>> = {
   },
 };
 
-/** Timers are faked before the package loads, as by a setup file. */
+/** Unless the header imports the package, timers are faked before it loads, as by a setup file. */
 const sourceOf = ({ extension, header, fakeTimers }: Runner, timers: 'real' | 'fake'): string => {
   const load = extension === 'cjs' ? 'require' : 'await import';
   return `${header}
