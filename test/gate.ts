@@ -64,6 +64,7 @@ const MECHANISMS: Readonly<Record<string, Entry>> = {
   'a receive with a count': ['process/library/agent', /with a count/],
   'members in TypeScript': ['process/library/join', /two members share inputs/],
   'preloads, fake timers and an extra member': ['process/library/program-surroundings'],
+  'a Python member that closes during a call': ['process/python/python-leave'],
   'members in Python': [
     'process/python/python-group',
     /a death between two collectives/,

@@ -63,6 +63,24 @@ test('P-260: a call that a leaving member committed but never answered stays unk
   assert.equal((await answer).kind, 'unknown');
 });
 
+test('P-260: a member that leaves with an item keeps serving calls', async (context) => {
+  const memberOf = () => ({ procedures: { take } });
+  const cluster = await startCluster({ masters: 2, inputs: { a: 'one' }, memberOf });
+  context.after(() => cluster.close());
+  const [first, second] = cluster.members;
+  assert.ok(first && second);
+  const item = await first.claim();
+  const left = first.leave();
+  await cluster.sleep(1_000);
+  const answers = [await first.call(0, 'take', {}), await second.call(0, 'take', {})];
+  await item?.complete();
+  await left;
+  assert.deepEqual(
+    answers.map(({ kind }) => kind),
+    ['replied', 'replied'],
+  );
+});
+
 test('a joiner can publish while it is still reading the ledger', async (context) => {
   const cluster = await startCluster({ masters: 1, clients: 2, join: true });
   context.after(() => cluster.close());

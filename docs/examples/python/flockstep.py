@@ -374,9 +374,12 @@ def environment_without_preloads() -> dict[str, str] | None:
             option += " " + next(arguments, "")
         if not is_preload or re.search(_YARN_RESOLVER, option):
             remaining.append(option)
+    options = " ".join(remaining)
+    if options == original.strip():
+        return None
     return {
         **os.environ,
-        "NODE_OPTIONS": " ".join(remaining),
+        "NODE_OPTIONS": options,
         "FLOCKSTEP_ORIGINAL_NODE_OPTIONS": original,
     }
 
@@ -466,6 +469,8 @@ def with_task_limit(reason: str) -> str:
 _LINES_REMEMBERED = 1024
 # An agent closes its output only as it exits, or as it kills itself.
 _EXIT_SECONDS = 2
+# A leaving agent waits this long for running calls.
+_DRAIN_SECONDS = 5
 
 
 class Lines:
@@ -507,6 +512,10 @@ class Lines:
             self.agent.kill()
             self.agent.communicate()
             raise FlockstepError("E_LIMIT", with_task_limit(str(error))) from error
+
+    def drain(self, timeout: float | None) -> None:
+        """Waits briefly for a leaving agent to exit, while procedures can still respond."""
+        self._reader.join(_DRAIN_SECONDS if timeout is None else min(timeout, _DRAIN_SECONDS))
 
     def close(self, timeout: float | None) -> int:
         with self._writing:
@@ -582,10 +591,16 @@ class Lines:
     def _read(self) -> None:
         rest, cause, has_started = b"", None, False
         end = {"code": "E_CONTROL", "message": "the agent exited"}
-        while chunk := self._output.read(64 * 1024):
+        is_valid = True
+        while is_valid and (chunk := self._output.read(64 * 1024)):
             has_started = True
             *lines, rest = (rest + chunk).split(b"\n")
-            for message in map(json.loads, lines):
+            for line in lines:
+                message = _message_in(line)
+                if message is None:
+                    is_valid = False
+                    cause = f"invalid message from the agent: {line.decode(errors='replace'):.200}"
+                    break
                 if message["type"] == "notice" and message["kind"].startswith("fail-fast-"):
                     cause = message["text"]
                 if message["type"] == "ended":
@@ -620,6 +635,15 @@ class Lines:
 
 def in_background(function: Callable[..., object], *arguments: object) -> None:
     threading.Thread(target=function, args=arguments, daemon=True).start()
+
+
+def _message_in(line: bytes) -> Json | None:
+    """Returns None for stray output, such as that of a wrapper script."""
+    try:
+        message = json.loads(line)
+    except ValueError:
+        return None
+    return message if isinstance(message, dict) and "type" in message else None
 
 
 def _checked(answer: Json | FlockstepError) -> Json:
@@ -3716,6 +3740,8 @@ class Master(Messages):
         self._lines.say(None, type="leave", finished=is_finished or None)
         self._abandon(list(self._held.values()), error)
         try:
+            if is_finished and self._serve:
+                self._lines.drain(timeout)
             return self._lines.close(timeout)
         finally:
             _open_masters.discard(self)

@@ -53,12 +53,16 @@ export class Callee {
     this.admission.retainCallers(this.context.rosters.current.ids);
   }
 
-  /** Refuses further calls, and lets the commits in progress finish. Null if nothing is served. */
-  async drain(): Promise<AcceptedCalls | null> {
-    if (this.context.agent.served.procedures.size === 0) return null;
+  /** Refuses further calls, and lets the commits in progress finish. */
+  async drain(): Promise<AcceptedCalls> {
     const accepted = this.admission.close();
     await this.kept.drain();
     return accepted;
+  }
+
+  /** The drain must not wait for responses that cannot come. */
+  onClientGone(): void {
+    if (this.admission.isClosed) this.context.agent.served.cancelUncommitted();
   }
 
   close(): Promise<void> {
@@ -115,7 +119,8 @@ export class Callee {
       const response = await this.context.agent.served.ask(question, over.signal);
       leaving.removeEventListener('abort', stop);
       stop();
-      if (response !== null || leaving.aborted || effect === 'outside') return response;
+      const isLeaving = leaving.aborted || this.admission.isClosed;
+      if (response !== null || isLeaving || effect === 'outside') return response;
     }
     throw new Error(`${procedure} did not return within ${deadlineMs} ms`);
   }

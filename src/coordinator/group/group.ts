@@ -101,8 +101,17 @@ export class Group implements GroupContext {
     this.callee.onView();
   }
 
-  async announceDeparture(departure: 'finished' | 'left'): Promise<void> {
-    await this.rosters.departures.announce(this.link.id, departure, await this.callee.drain());
+  onClientGone(): void {
+    this.stateFile.freeze();
+    this.callee.onClientGone();
+  }
+
+  async announceDeparture(
+    departure: 'finished' | 'left',
+    { drainsCalls }: { drainsCalls: boolean },
+  ): Promise<void> {
+    const accepted = drainsCalls ? await this.callee.drain() : null;
+    await this.rosters.departures.announce(this.link.id, departure, accepted);
   }
 
   async answer(request: GroupOperation, wait: Wait): Promise<AgentMessage> {

@@ -17,10 +17,15 @@ export type Question = Omit<AgentMessageOf<'request'>, 'type' | 'id' | 'state' |
   readonly effect?: unknown;
 };
 
+interface OpenRequest {
+  readonly step: Question['step'];
+  readonly response: Deferred<Response | null>;
+}
+
 export class Served {
   readonly procedures = new Map<string, Declared>();
   private readonly send: (message: AgentMessage) => void;
-  private readonly openRequests = new Map<number, Deferred<Response | null>>();
+  private readonly openRequests = new Map<number, OpenRequest>();
   private lastId = 0;
 
   constructor(send: (message: AgentMessage) => void) {
@@ -52,7 +57,7 @@ export class Served {
       return { type: 'respond', id, ok: false, text: `${REQUESTS_MAX} requests are already open` };
     const response = deferred<Response | null>();
     const stop = (): void => response.resolve(null);
-    this.openRequests.set(id, response);
+    this.openRequests.set(id, { step: question.step, response });
     signal.addEventListener('abort', stop, { once: true });
     this.send({ type: 'request', id, ...question } as AgentMessage);
     try {
@@ -63,9 +68,15 @@ export class Served {
     }
   }
 
+  /** Resolves the requests that precede a commit to null. Their calls have had no effect. */
+  cancelUncommitted(): void {
+    for (const { step, response } of this.openRequests.values())
+      if (step === 'decide' || step === 'prepare') response.resolve(null);
+  }
+
   /** Returns false if the request is no longer open. */
   respond(response: Response): boolean {
-    this.openRequests.get(response.id)?.resolve(response);
+    this.openRequests.get(response.id)?.response.resolve(response);
     return this.openRequests.has(response.id);
   }
 }

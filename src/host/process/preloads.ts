@@ -25,7 +25,9 @@ export const withoutPreloads = (environment: NodeJS.ProcessEnv): NodeJS.ProcessE
     const option = takesNext ? `${argument} ${args.next().value}` : argument;
     if (!isPreload || YARN_RESOLVER.test(option)) remaining.push(option);
   }
-  return { ...environment, NODE_OPTIONS: remaining.join(' '), [ORIGINAL]: original };
+  const options = remaining.join(' ');
+  if (options === original.trim()) return environment;
+  return { ...environment, NODE_OPTIONS: options, [ORIGINAL]: original };
 };
 
 export const restorePreloads = (): void => {

@@ -184,7 +184,7 @@ export class Agent {
   clientGone(): void {
     if (this.state === 'ended' || this.isClientGone) return;
     this.isClientGone = true;
-    this.group?.stateFile.freeze();
+    this.group?.onClientGone();
     if (this.state !== 'running')
       return this.end({ exitCode: 0, error: null, rank: null, summary: null });
     const { hasClientDied, leave } = this.world;
@@ -356,8 +356,12 @@ export class Agent {
     const { group } = this;
     this.isProgramOver = finished !== undefined;
     group?.stateFile.freeze();
-    if (finished !== undefined && group !== null && group.rosters.current.ids.length > 1)
-      await group.announceDeparture(finished ? 'finished' : 'left');
+    if (finished !== undefined && group !== null && group.rosters.current.ids.length > 1) {
+      // A member keeps its rank until its items are done, and they may depend on calls to it.
+      const drainsCalls = this.served.procedures.size > 0 && !this.pool.holdsItems;
+      if (drainsCalls) this.pool.stopClaims();
+      await group.announceDeparture(finished ? 'finished' : 'left', { drainsCalls });
+    }
     this.leaving.abort(this.world.leave.reason ?? 'asked to leave');
   }
 

@@ -88,6 +88,10 @@ export class ClientPool implements WorkerPool {
     return this.held.size === 0 && [...this.claims.values()].some((count) => count > 0);
   }
 
+  get holdsItems(): boolean {
+    return this.held.size > 0;
+  }
+
   // --- Called for the client ---
 
   /** Throws E_USAGE if open claims plus held items would exceed `size`. */

@@ -22,8 +22,11 @@ def environment_without_preloads() -> dict[str, str] | None:
             option += " " + next(arguments, "")
         if not is_preload or re.search(_YARN_RESOLVER, option):
             remaining.append(option)
+    options = " ".join(remaining)
+    if options == original.strip():
+        return None
     return {
         **os.environ,
-        "NODE_OPTIONS": " ".join(remaining),
+        "NODE_OPTIONS": options,
         "FLOCKSTEP_ORIGINAL_NODE_OPTIONS": original,
     }

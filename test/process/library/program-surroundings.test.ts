@@ -20,7 +20,12 @@ const runWithPreload = (context: TestContext, ...command: string[]): [string, nu
   writeFileSync(joinPath(cwd, 'pre load.cjs'), PRELOAD);
   writeFileSync(joinPath(cwd, 'loads'), '');
   const env = { ...process.env, NODE_OPTIONS };
-  const { status, stdout, stderr } = spawnSync('env', command, { cwd, env, encoding: 'utf8' });
+  const { status, stdout, stderr } = spawnSync('env', command, {
+    cwd,
+    env,
+    encoding: 'utf8',
+    timeout: 120_000,
+  });
   assert.equal(status, 0, stderr);
   return [stdout, readFileSync(joinPath(cwd, 'loads')).length];
 };
@@ -96,5 +101,17 @@ with join(), join() as extra: print(extra.rank)`;
     const { stdout, stderr } = spawnSync('env', [...PYTHON, program], { cwd, encoding: 'utf8' });
     assert.equal(stdout, '1\n', stderr);
     assert.equal(stderr.match(/rank 1 of 2.*own dir/g)?.length, 1, stderr);
+  },
+);
+
+test(
+  'stray output of the agent makes a Python Master raise',
+  { skip: missingPrograms({ python3: 'python3' }) },
+  (context) => {
+    const program = `from flockstep import FlockstepError, Master
+try: Master("job", "out", ["sh", "-c", "echo welcome; cat >/dev/null"])
+except FlockstepError as error: print(error.code, error)`;
+    const [output] = runWithPreload(context, ...PYTHON, program);
+    assert.match(output, /^E_CONTROL .*invalid message from the agent: welcome/);
   },
 );

@@ -12,3 +12,8 @@ test('every spelling of a preload is removed from NODE_OPTIONS, and nothing else
   ])
     assert.equal(withoutPreloads({ NODE_OPTIONS: given })['NODE_OPTIONS'], expected);
 });
+
+test('an environment without preloads is passed on unchanged', () => {
+  const environment = { NODE_OPTIONS: ' --no-warnings -C x' };
+  assert.equal(withoutPreloads(environment), environment);
+});

@@ -21,6 +21,8 @@ from .task_limits import require_room_for_agent, with_task_limit
 _LINES_REMEMBERED = 1024
 # An agent closes its output only as it exits, or as it kills itself.
 _EXIT_SECONDS = 2
+# A leaving agent waits this long for running calls.
+_DRAIN_SECONDS = 5
 
 
 class Lines:
@@ -62,6 +64,10 @@ class Lines:
             self.agent.kill()
             self.agent.communicate()
             raise FlockstepError("E_LIMIT", with_task_limit(str(error))) from error
+
+    def drain(self, timeout: float | None) -> None:
+        """Waits briefly for a leaving agent to exit, while procedures can still respond."""
+        self._reader.join(_DRAIN_SECONDS if timeout is None else min(timeout, _DRAIN_SECONDS))
 
     def close(self, timeout: float | None) -> int:
         with self._writing:
@@ -137,10 +143,16 @@ class Lines:
     def _read(self) -> None:
         rest, cause, has_started = b"", None, False
         end = {"code": "E_CONTROL", "message": "the agent exited"}
-        while chunk := self._output.read(64 * 1024):
+        is_valid = True
+        while is_valid and (chunk := self._output.read(64 * 1024)):
             has_started = True
             *lines, rest = (rest + chunk).split(b"\n")
-            for message in map(json.loads, lines):
+            for line in lines:
+                message = _message_in(line)
+                if message is None:
+                    is_valid = False
+                    cause = f"invalid message from the agent: {line.decode(errors='replace'):.200}"
+                    break
                 if message["type"] == "notice" and message["kind"].startswith("fail-fast-"):
                     cause = message["text"]
                 if message["type"] == "ended":
@@ -175,6 +187,15 @@ class Lines:
 
 def in_background(function: Callable[..., object], *arguments: object) -> None:
     threading.Thread(target=function, args=arguments, daemon=True).start()
+
+
+def _message_in(line: bytes) -> Json | None:
+    """Returns None for stray output, such as that of a wrapper script."""
+    try:
+        message = json.loads(line)
+    except ValueError:
+        return None
+    return message if isinstance(message, dict) and "type" in message else None
 
 
 def _checked(answer: Json | FlockstepError) -> Json:

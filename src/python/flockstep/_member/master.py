@@ -629,6 +629,8 @@ class Master(Messages):
         self._lines.say(None, type="leave", finished=is_finished or None)
         self._abandon(list(self._held.values()), error)
         try:
+            if is_finished and self._serve:
+                self._lines.drain(timeout)
             return self._lines.close(timeout)
         finally:
             _open_masters.discard(self)
