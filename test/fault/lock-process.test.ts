@@ -14,6 +14,7 @@ import { goldenError } from '../support/golden.ts';
 import { shimForSuite, shimMissing } from './shim.ts';
 import { waitUntil } from '../support/wait.ts';
 import { isRunning } from '../support/processes.ts';
+// oxlint-disable-next-line import/no-unassigned-import -- it only patches spawn
 import '../support/inherit-preloads.ts';
 
 const MASTER = fileURLToPath(new URL('../support/lock-master.js', import.meta.url));

@@ -11,6 +11,7 @@
  */
 import fs from 'node:fs';
 import { createRequire, syncBuiltinESMExports } from 'node:module';
+// oxlint-disable-next-line import/no-unassigned-import -- it only patches spawn
 import '../support/inherit-preloads.ts';
 
 /** A master that is silent for so long is lost: no call may take it. */

@@ -6,6 +6,7 @@ import { appendFileSync } from 'node:fs';
 import { url } from 'node:inspector';
 import { basename } from 'node:path';
 import { isMainThread } from 'node:worker_threads';
+// oxlint-disable-next-line import/no-unassigned-import -- it only patches spawn
 import './inherit-preloads.ts';
 
 const HANDLED_MS = 200;

@@ -1,4 +1,5 @@
 /** `node --import=file://…/inject-faults.js?POINT,POINT` runs a program with these fault points on. */
+// oxlint-disable-next-line import/no-unassigned-import -- it only patches spawn
 import './inherit-preloads.ts';
 
 const points = new URL(import.meta.url).search.slice(1).split(',');

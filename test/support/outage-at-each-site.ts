@@ -8,6 +8,7 @@
  */
 import fs from 'node:fs';
 import { SourceMap, syncBuiltinESMExports } from 'node:module';
+// oxlint-disable-next-line import/no-unassigned-import -- it only patches spawn
 import './inherit-preloads.ts';
 
 type Call = (...words: unknown[]) => unknown;

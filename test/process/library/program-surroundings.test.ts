@@ -87,7 +87,8 @@ test('a copy beyond the size of a group joins it with a warning', async (context
   await using first = await join(options);
   await using extra = await join(options);
   assert.deepEqual([first.rank, extra.rank, warnings.callCount()], [0, 1, 1]);
-  assert.match(String(warnings.calls[0]?.arguments), /rank 1 of 2.*own dir.*ExtraMemberWarning/);
+  const warning = JSON.stringify(warnings.calls[0]?.arguments);
+  assert.match(warning, /rank 1 of 2.*own dir.*ExtraMemberWarning/);
 });
 
 test(
