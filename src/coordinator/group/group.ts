@@ -98,6 +98,20 @@ export class Group implements GroupContext {
     this.inbox.onView();
     this.outbox.onView();
     this.caller.onView();
+    this.callee.onView();
+  }
+
+  onClientGone(): void {
+    this.stateFile.freeze();
+    this.callee.onClientGone();
+  }
+
+  async announceDeparture(
+    departure: 'finished' | 'left',
+    { drainsCalls }: { drainsCalls: boolean },
+  ): Promise<void> {
+    const accepted = drainsCalls ? await this.callee.drain() : null;
+    await this.rosters.departures.announce(this.link.id, departure, accepted);
   }
 
   async answer(request: GroupOperation, wait: Wait): Promise<AgentMessage> {
