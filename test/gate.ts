@@ -98,6 +98,8 @@ const MECHANISMS: Readonly<Record<string, Entry>> = {
   'memory limits and retries': ['process/runner/retries', /items that need 50 MB/],
   'declared paths': ['process/runner/declared-paths', /a mirror tree stays right/],
   '--touch': ['process/runner/touch', /corrected output/, /accepted script/, /is adopted/],
+  '--only': ['process/runner/only'],
+  'suggested commands': ['process/runner/remedies'],
   'paths that are not compared': ['process/runner/path-class-property'],
   'edited inputs and functions': ['process/jobs/edited-inputs'],
   'watched inputs': ['process/runner/watch', /new files become items/],

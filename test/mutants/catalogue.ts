@@ -55,7 +55,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'late-declaration-keeps-overwritten-output',
     file: 'runner/changes/declared-losses.ts',
-    text: 'await this.isOverwritten(name, result)',
+    text: 'await this.writers.hasLaterAttempt(name, result)',
     replacement: 'false',
     tests: ['process/runner/declared-paths'],
     pattern: /without --makes/,

@@ -278,7 +278,7 @@ export type ConflictOf = (declared: {
 export type FaultOfMade = (
   made: Omit<MadePath, 'template'>,
   since?: { readonly ms: number; readonly path: string },
-) => Promise<'is missing' | 'has changed' | null>;
+) => Promise<'missing' | 'changed' | null>;
 
 /** What the line alone says about a path, or else what is at the path. */
 export type PathKind =

@@ -5,8 +5,8 @@ import type { ItemState } from '../records/items/item.ts';
 export interface Loss {
   readonly state: 'lost' | 'freed';
   readonly reason: string;
-  /** Its declared output still exists, but differs. Messages call such a result edited. */
-  readonly isEdited?: true;
+  /** Its declared output is complete, but was edited, or is the result of another version of the input. */
+  readonly change?: 'edited' | 'other-version';
 }
 
 /** The verdict on each item. `name` is known if the record was read. */

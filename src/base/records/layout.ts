@@ -58,6 +58,9 @@ export const layout = {
     `epochs/${epoch}/rounds/${revision}.ended`,
   revisionKept: (epoch: string, revision: number, count: number): SharedPath =>
     `epochs/${epoch}/rounds/${revision}.kept.${count}`,
+  /** Marks a rerun that `--only` restricts. */
+  revisionScope: (epoch: string, revision: number, digest: string): SharedPath =>
+    `epochs/${epoch}/rounds/${revision}.only.${digest}`,
   /** See runner/changes/verdicts.ts. */
   dependenciesMark: (epoch: string): SharedPath => `epochs/${epoch}/rounds/versions`,
   doubtsMark: (epoch: string): SharedPath => `epochs/${epoch}/rounds/doubts`,

@@ -22,5 +22,5 @@ export const outdatedSection = (texts: readonly string[]): string =>
     : tag(
         'section id="outdated" aria-labelledby="outdated-title"',
         tag('h2 id="outdated-title"', 'Results that are not up to date'),
-        ...texts.map((text) => tag('p', text)),
+        ...texts.flatMap((text) => text.split('\n')).map((text) => tag('p', text)),
       ).html;

@@ -11,7 +11,7 @@ import type { MasterEvent } from '../../coordinator/members/events.ts';
 import { campaignBrief, newBugsText } from './campaign.ts';
 import { withinSelection } from './selection-text.ts';
 import { paint } from './format.ts';
-import { duration, fewNames, plural, printable } from '../../base/strings/words.ts';
+import { duration, plural, printable } from '../../base/strings/words.ts';
 import { withKind } from '../../base/records/lock-kinds.ts';
 
 export type ProgressMode = 'live' | 'lines' | 'none';
@@ -34,8 +34,6 @@ export interface ProgressOptions {
    * False if this master knows that it will not be root. Only root prints what all are waiting for.
    */
   readonly mayLead?: boolean;
-  /** The master runs for a program, whose user cannot give it flags. */
-  readonly isEmbedded?: boolean;
 }
 
 const LIVE_INTERVAL_MS = 100;
@@ -65,8 +63,6 @@ export const bar = (ended: number, items: number): string => {
   return `[${'#'.repeat(filled)}${'-'.repeat(BAR_WIDTH - filled)}]`;
 };
 
-const COMMAND_SHOWN = 80;
-
 /** The items that this run has ended, and in what time. */
 interface Throughput {
   readonly ended: number;
@@ -90,26 +86,6 @@ export const counterLine = (
   const now = running === undefined ? '' : `, ${running} running`;
   const pace = counters.isPaused === true ? `, paused${now}` : `${left}${now}${rate}`;
   return `${bar(ended, items)} ${ended}/${items} items${failures}${pace}, ${duration(elapsedMs / 1000)}`;
-};
-
-export const changeRemedy = (mayTouch: boolean): string =>
-  `--rerun changed runs them again${mayTouch ? ', and --touch accepts them' : ''}`;
-
-export const changeText = ({
-  finished,
-  before,
-  edited = [],
-  commands = 1,
-  misfits,
-}: Omit<Extract<MasterEvent, { kind: 'command-changed' }>, 'kind'>): string => {
-  const keep = `${plural(finished, 'finished item')} ${finished === 1 ? 'keeps its result' : 'keep their results'}`;
-  if (misfits !== undefined)
-    return `a limit or --accept-exit has changed (${misfits.join('; ')}): ${keep}`;
-  const several = commands > 1 ? `${commands} commands, the latest ` : '';
-  const names = fewNames(edited.map((name) => name.slice(-COMMAND_SHOWN)));
-  return edited.length === 0
-    ? `the command has changed: ${keep} of ${several}${JSON.stringify(printable(before.slice(0, COMMAND_SHOWN)))}`
-    : `${names} ${edited.length === 1 ? 'has' : 'have'} changed: ${keep} from before the change`;
 };
 
 const renewalCounts = ({
@@ -160,7 +136,8 @@ export const eventLine = (event: MasterEvent): string | null => {
     case 'imported':
       return `${plural(event.found, 'input')} found, ${event.added} new`;
     case 'command-changed':
-      return `${changeText(event)}; ${changeRemedy(!event.misfits && !event.allFailed)}`;
+      // The master also logs the plan, which names the items.
+      return null;
     case 'attempt-failed': {
       const verdict = event.final ? 'failed' : 'failed, and will be retried';
       return `${printable(event.name ?? event.item.slice(0, 12))} ${verdict}: ${printable(event.reason)}`;
@@ -220,9 +197,6 @@ export class Progress {
   }
 
   onEvent(event: MasterEvent): void {
-    // Nothing else tells the user that results are older than their command or its files.
-    const isOutdated = event.kind === 'command-changed';
-    if (isOutdated && this.#options.isEmbedded !== true) return this.print(eventLine(event) ?? '');
     // Every master prints its counts, so that they can be compared.
     if (event.kind === 'renewals' && event.hasFailed) return this.print(eventLine(event) ?? '');
     // A refused input is printed in every mode.

@@ -65,6 +65,13 @@ const headlineOf = ({ earlier = 0, ...whole }: Report): Headline => {
     const isStopped = ['E_INTERRUPTED', 'E_FINDING'].includes(error.code) || exitCode === 75;
     return isStopped ? ['yellow', 'stopped', state] : ['red', 'failed', state];
   }
+  // Only a run with --only ends well while other items are open or have failed.
+  if (exitCode === 0 && report.quiescence !== null && report.remaining + failed > 0)
+    return [
+      'green',
+      'the named items are done',
+      `; the job has ${stateOf(report).replace(/, 0 left$/, '')}`,
+    ];
   if (failed > 0)
     return ['yellow', `${failed} of ${plural(items, 'item')} failed`, `, ${published} done`];
   const refused = total(report.perMaster, 'refusedInputs');

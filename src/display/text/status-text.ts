@@ -221,7 +221,9 @@ export const statusText = (status: Status, columns: number): string => {
     ...(hasItems ? [itemsLine(status)] : []),
     ...(status.items.delayed === undefined ? [] : [delayedLine(status.items.delayed)]),
     ...outsideLines(status.items, status.incomplete).map((line) => `         ${line}`),
-    ...(status.outdated ?? []).map((line) => `         ${line}`),
+    ...(status.outdated ?? [])
+      .flatMap((text) => text.split('\n'))
+      .map((line) => `         ${line}`),
     ...campaignLines(status.campaign, status.fuzzers).map((line) => `  ${line}`),
     ...stepLines(status),
     ...queue,

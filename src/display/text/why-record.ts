@@ -76,21 +76,24 @@ const figuresOf = ({ items: counts, readMs, causes }: Why): string[] => {
   return figures;
 };
 
+/** An indented line has a command to copy. */
+const isIndented = (line: string): boolean => line.startsWith('  ');
+
 export const whyText = (record: Why): string => {
   const [main, ...others] = record.causes;
   const figures = figuresOf(record);
   const label = record.exitCode === 0 ? 'Hint' : 'To do';
-  return (
-    [
-      main?.text ?? '',
-      ...(main === undefined || main.remedy === '' ? [] : [`${label}: ${main.remedy}`]),
-      ...others.flatMap(({ text, remedy }) => ['', `Also: ${text} ${remedy}`.trimEnd()]),
-      ...(figures.length === 0 ? [] : ['', `${figures.join('; ')}.`]),
+  return [
+    main?.text ?? '',
+    ...(main === undefined || main.remedy === '' ? [] : [`${label}: ${main.remedy}`]),
+    ...others.flatMap(({ text, remedy }) => [
       '',
-    ]
-      .flatMap((paragraph) => paragraph.split('\n'))
-      // An indented line is a command to copy.
-      .flatMap((line) => (line.startsWith('  ') ? line : wrap(line, COLUMNS)))
-      .join('\n')
-  );
+      `Also: ${text}${isIndented(remedy) ? '\n' : ' '}${remedy}`.trimEnd(),
+    ]),
+    ...(figures.length === 0 ? [] : ['', `${figures.join('; ')}.`]),
+    '',
+  ]
+    .flatMap((paragraph) => paragraph.split('\n'))
+    .flatMap((line) => (isIndented(line) ? line : wrap(line, COLUMNS)))
+    .join('\n');
 };

@@ -1,5 +1,5 @@
 /** Puts each cause of jobs/reader/rules/why.ts into words: what was observed, and what to do. */
-import { AFTER_TOUCH } from '../../base/records/items/item.ts';
+import { restrictionIn } from '../../base/records/items/item.ts';
 import {
   isFatal,
   type AbsentHost,
@@ -228,9 +228,11 @@ const SENTENCES: { readonly [K in Cause['kind']]: Describe<K> } = {
       };
     const { left, code, said, gone, isCutShort, storedRound, hasNoItems = false } = cause;
     const failure = failureOf(cause, place);
-    const resume = said.includes(AFTER_TOUCH)
-      ? 'Run the same command without --touch.'
-      : `Run the same command again${hasNoItems ? '' : ': it resumes where it stopped'}.`;
+    const restriction = restrictionIn(said);
+    const resume =
+      restriction !== null
+        ? `Run the same command without ${restriction === '--only' ? '--only and --rerun' : restriction}.`
+        : `Run the same command again${hasNoItems ? '' : ': it resumes where it stopped'}.`;
     const isSaidMoot = (said === '' && gone.length > 0) || (said === NOTHING_LEFT && left > 0);
     return {
       text: compact([

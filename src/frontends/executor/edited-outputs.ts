@@ -14,17 +14,14 @@ import { SavedPaths } from '../../host/inputs/saved-paths.ts';
 import type { EditedOutput, PythonFiles } from '../../jobs/reader/states/python-files.ts';
 import { printWarning } from '../terminal/output.ts';
 
-/** A script that awaits each call would search again for each, so the searches get a share of its time. */
-const SEARCH_SHARE = 0.05;
-const FREE_SEARCH_MS = 1_000;
-
 export class EditedOutputs {
   private readonly saved: SavedPaths;
   private readonly files: PythonFiles;
   private readonly queue = new SerialQueue();
   /** The edited files that have no copy yet. Null if they must be searched for. */
   private unsaved: EditedOutput[] | null = null;
-  private searchMs = 0;
+  /** The calls that may have run since the last search. */
+  private readonly started: string[] = [];
   private otherBytes = 0;
 
   constructor(output: string, files: PythonFiles) {
@@ -35,9 +32,8 @@ export class EditedOutputs {
   /** Await this before these items may run. Throws a store error that names the file. */
   saveBefore(items: readonly string[]): Promise<void> {
     return this.queue.run(async () => {
-      const startMs = performance.now();
-      const edited = this.unsaved ?? (await this.files.editedOutputs());
-      this.searchMs += performance.now() - startMs;
+      const edited = this.unsaved ?? (await this.files.editedOutputs(this.started.splice(0)));
+      for (const item of items) this.started.push(item);
       const identities = new Set(items.map(identityIn));
       const deferred: EditedOutput[] = [];
       this.unsaved = edited;
@@ -54,8 +50,7 @@ export class EditedOutputs {
 
   /** Call this whenever no call is open. */
   async noteIdle(): Promise<void> {
-    const mayRepeat = this.searchMs < FREE_SEARCH_MS + SEARCH_SHARE * performance.now();
-    if (this.unsaved !== null && mayRepeat) await this.settle();
+    if (this.unsaved !== null) await this.settle();
   }
 
   /** No call may be running. */

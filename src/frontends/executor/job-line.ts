@@ -42,6 +42,7 @@ export const UNFIT: readonly FlagName[] = [
   'placeholder',
   'dry-run',
   'touch',
+  'only',
   'accept-exit',
   'epoch',
   'cluster-key',

@@ -18,6 +18,7 @@ import { programFiles } from '../../host/workers/command/programs.ts';
 import { companionsOf } from '../../jobs/pipelines/shared/files.ts';
 import type { RunPreview } from '../../library/api/preview.ts';
 import type { Settings } from '../../library/options/settings.ts';
+import { hasReason } from '../../runner/plan/reasons.ts';
 
 const wordsHere = (
   master: Settings['master'],
@@ -37,7 +38,10 @@ export const classifiedPathsIn = async (
   const programs = await programFiles(command, undefined, workdir);
   const found = await findPaths([...first, ...(job?.listed ?? [])], wordsOf, programs);
   // Only the results of today's command have been compared.
-  const keepsResults = job !== undefined && job.done.count > 0 && job.changes.length === 0;
+  const keepsResults =
+    job !== undefined &&
+    job.done.count > 0 &&
+    !job.notices.some(({ reasons }) => hasReason(reasons, 'command', 'files', 'limit'));
   const all = (job?.paths ?? new JobPaths()).classify(found, keepsResults);
   const given = (step?.shared ?? []).map(({ given: name }): ClassifiedPath => ({
     name,

@@ -1,6 +1,5 @@
 /** `--dry-run`: the commands that would run, and the items that would not. */
 import { lstatSync } from 'node:fs';
-import { eventLine } from '../../display/text/progress.ts';
 import { outsideLines } from '../../display/text/selection-text.ts';
 import { plural, printable } from '../../base/strings/words.ts';
 import { silentLog, type Log } from '../../base/ports/log.ts';
@@ -11,10 +10,10 @@ import { namesFile } from '../../host/inputs/named-files.ts';
 import { assertValid } from '../../base/records/envelope.ts';
 import { DRY_RUN, type DryRun } from '../../base/records/generated/dry-run.ts';
 import { problemOf } from '../../host/fs/open.ts';
+import { warningsOfRun } from '../../runner/plan/advice.ts';
+import { NEW } from '../../runner/plan/reasons.ts';
 import { printData, printJson, printNotice, printWarning } from '../terminal/output.ts';
 import type { Settings } from '../../library/options/settings.ts';
-import { withLossRemedy } from '../../runner/changes/lost-items.ts';
-import { NEVER_RUN } from '../../library/api/preview-reasons.ts';
 import { doubtsTexts } from '../../runner/changes/rules/doubts.ts';
 import {
   classOf,
@@ -34,19 +33,20 @@ const namesLines = (title: string, { count, first }: Names): string[] => [
 ];
 
 /** The results that the run would keep although they are lost or outdated. */
-const noticesOf = ({ job }: RunPreview): string[] => [
-  ...(job?.changes ?? []).map((change) => eventLine({ kind: 'command-changed', ...change }) ?? ''),
-  ...(job === undefined ? [] : doubtsTexts(job.doubts)),
-  ...(job?.losses ?? []).map(withLossRemedy),
-];
+const noticesOf = ({ job }: RunPreview, { master }: Settings): string[] => {
+  const line = { isSubmitted: false, isRunning: false, hasRerun: master.rerun !== undefined };
+  return job === undefined ? [] : [...warningsOfRun(job.notices, line), ...doubtsTexts(job.doubts)];
+};
 
-const summaryLines = ({ items, first, job }: RunPreview, notices: readonly string[]): string[] => {
+const summaryLines = (
+  { items, toRun, first, job }: RunPreview,
+  notices: readonly string[],
+): string[] => {
   const all = plural(items, 'item');
-  const part = (of: number): string =>
-    of > first.length ? `, of which these are the first ${first.length}` : '';
-  if (job === undefined) return [`${all}${part(items)}; nothing was run`];
-  const { counts } = job;
-  const { pending, failed } = counts;
+  const { pending, failed } = job?.counts ?? { pending: items, failed: 0 };
+  const others = pending > toRun ? `, ${pending - toRun} left for another run` : '';
+  const part = toRun > first.length ? `, of which these are the first ${first.length}` : '';
+  if (job === undefined) return [`${all}${others}${part}; nothing was run`];
   const failures = failed === 0 ? '' : `, ${failed} failed (--retry-failed runs them again)`;
   return [
     ...first
@@ -55,8 +55,8 @@ const summaryLines = ({ items, first, job }: RunPreview, notices: readonly strin
     ...namesLines('done', job.done),
     ...namesLines('failed', job.failed),
     ...notices,
-    ...outsideLines(counts),
-    `${all}: ${items - pending - failed} done${failures}, ${pending} would run${part(pending)}; nothing was run`,
+    ...outsideLines(job.counts),
+    `${all}: ${items - pending - failed} done${failures}${others}, ${toRun} would run${part}; nothing was run`,
   ];
 };
 
@@ -68,16 +68,16 @@ const warnOfDirectory = (path: string): void => {
 };
 
 const recordOf = (
-  { items, job, planned }: RunPreview,
+  { items, toRun, job, planned }: RunPreview,
   lists: Pick<DryRun, 'commands' | 'refused'>,
   paths: readonly ClassifiedPath[],
 ): DryRun => {
-  const { pending: toRun, failed } = job?.counts ?? { pending: items, failed: 0 };
+  const { pending, failed } = job?.counts ?? { pending: items, failed: 0 };
   const record: DryRun = {
     schema: 'flockstep-dry-run-v1',
     exitCode: lists.refused.length === 0 ? 0 : 1,
     items,
-    done: Math.max(0, items - toRun - failed),
+    done: Math.max(0, items - pending - failed),
     failed,
     toRun,
     ...lists,
@@ -117,19 +117,21 @@ export const dryRun = async (settings: Settings): Promise<number> => {
     const { refusal } = values;
     const expansion = refusal === undefined ? expand(values) : { refusal: NOT_RUN + refusal };
     if ('argv' in expansion) {
-      commands.push({ name, ...expansion, reason: values.reason ?? NEVER_RUN });
+      commands.push({ name, ...expansion, reason: values.reason ?? NEW.text });
       const directory = expansion.directory && below(process.cwd(), expansion.directory);
       if (!json) await printData(`${lineIn(directory, shellLine(expansion.argv))}\n`);
     } else await refuse(name, expansion.refusal);
   }
   for (const { name, refusal } of found.planned.refused) await refuse(name, NOT_RUN + refusal);
-  for (const { name, text } of found.refused) await refuse(name, text, 'input refused: ');
+  for (const { name, text } of found.refused)
+    if (master.scope === undefined) await refuse(name, text, 'input refused: ');
+    else await say(`input refused: ${name}: ${text}`);
   const paths = await classifiedPathsIn(found, settings);
   const hasSetup = settings.equipment?.setup !== undefined;
   for (const line of quiet ? [] : pathLines(paths, found, shown, hasSetup)) await say(line);
   for (const line of actionLines(found, shown)) await say(line);
   for (const text of await outputWarnings(found, settings)) printWarning(text);
-  const notices = noticesOf(found);
+  const notices = noticesOf(found, settings);
   for (const line of quiet ? notices : summaryLines(found, notices)) await say(line);
   const record = recordOf(found, { commands, refused }, paths);
   if (json) await printJson(record);

@@ -6,6 +6,7 @@
  * the end is recorded.
  */
 import { join } from 'node:path';
+import { AFTER_ONLY } from '../../base/records/items/item.ts';
 import { eventLine } from '../../display/text/progress.ts';
 import { printable } from '../../base/strings/words.ts';
 import { NOTHING_LEFT } from '../../display/text/why.ts';
@@ -92,7 +93,8 @@ export class Notes {
 
   async end({ error }: MasterOutcome): Promise<void> {
     if (this.writer === null) return;
-    this.add('ended', error?.message ?? NOTHING_LEFT, { code: error?.code ?? '' });
+    const finished = this.settings.master.scope === undefined ? NOTHING_LEFT : AFTER_ONLY;
+    this.add('ended', error?.message ?? finished, { code: error?.code ?? '' });
     await withinRealTime(CLOSE_MS, this.writer.close().catch(ignoreFailure));
   }
 }

@@ -16,6 +16,7 @@ import {
 import type { MasterMessage } from '../../base/records/generated/master-message.ts';
 import { stoppedEarly, type MasterOutcome } from '../../coordinator/members/events.ts';
 import { openHost } from '../../library/api/master.ts';
+import { withScope } from '../../library/api/scope.ts';
 import { runMaster } from '../../runner/master/master.ts';
 import { silentLog, type Log, type LogSwitches } from '../../base/ports/log.ts';
 import { Progress } from '../../display/text/progress.ts';
@@ -28,6 +29,7 @@ import {
   type TextContext,
 } from '../../display/text/report-text.ts';
 import { printable } from '../../base/strings/words.ts';
+import { withRepeatableLists } from './lists.ts';
 import { lineOfTouch, touchJob } from './touch.ts';
 import { dryRun } from './dry-run.ts';
 import { withResources } from './resource-flags.ts';
@@ -307,7 +309,8 @@ const runOne = async (
         figures?.onEvent(event);
       },
     });
-    outcome = await withEarlierSteps(outcome, settings.dir, master.memberTtlMs);
+    if (master.scope?.awaitsEarlierStep !== false)
+      outcome = await withEarlierSteps(outcome, settings.dir, master.memberTtlMs);
   } catch (error) {
     outcome = failedOutcome(error);
   }
@@ -400,10 +403,13 @@ export const runOrMaster = async (line: Parsed, hooks: MasterHooks = {}): Promis
     holdsJob: isCoordination,
   };
   const place = { processors, launched };
-  const { settings, notice } = withResources(
+  const { settings: given, notice } = withResources(
     await withExploration(settingsOf(parsed, launched, host), parsed),
     parsed.values,
     place,
+  );
+  const settings = await withScope(
+    await withRepeatableLists(given, [parsed.values.input ?? []].flat()),
   );
   const isFirst = settings.parent === null && (settings.master.rank ?? 0) === 0;
   const bareMemory = isFirst && !settings.quiet ? noticeOfMemoryFlag(parsed) : null;

@@ -60,7 +60,7 @@ export class SharedTerminal {
 
 export const hasColour = (): boolean => wantsColour(process.env, streams.stderr.isTTY);
 
-type ProgressFlags = Pick<Settings, 'progress' | 'quiet' | 'isVerbose' | 'isEmbedded'>;
+type ProgressFlags = Pick<Settings, 'progress' | 'quiet' | 'isVerbose'>;
 
 export const modeOf = ({ progress, quiet }: Pick<Settings, 'progress' | 'quiet'>): ProgressMode =>
   progressMode(progress, { isTTY: streams.stderr.isTTY, term: process.env['TERM'], quiet });
@@ -75,7 +75,6 @@ export const progressOn = (
     isVerbose: flags.isVerbose,
     now: () => performance.now(),
     mayLead: flags.mayLead,
-    isEmbedded: flags.isEmbedded === true,
     sink: {
       write: (text) => terminal.write(text),
       columns: () => terminalColumns('stderr') ?? COLUMNS_UNKNOWN,

@@ -99,12 +99,12 @@ const withAction = (
   ...actions: TouchedItem['action'][]
 ): TouchedItem[] => items.filter(({ action }) => actions.includes(action));
 
-const reportOf = ({ items, count, refused }: Touch): TouchReport => {
+const reportOf = ({ items, count, refused }: Touch, { only }: Settings): TouchReport => {
   const accepted = withAction(items, 'accept', 'accept-edit').length;
   const adopted = withAction(items, 'adopt').length;
   const report: TouchReport = {
     schema: 'flockstep-touch-v1',
-    exitCode: refused.length === 0 ? 0 : 1,
+    exitCode: refused.length === 0 || only !== undefined ? 0 : 1,
     accepted,
     edited: withAction(items, 'accept-edit').length,
     adopted,
@@ -129,7 +129,7 @@ const groupedByReason = (items: readonly TouchedItem[]): TouchedItem[] => {
 const linesOf = (
   { accepted, edited, adopted, untouched, items }: TouchReport,
   isDry: boolean,
-  isVerbose: boolean,
+  { isVerbose, only }: Settings,
 ): string[] => {
   const list = (title: string, all: readonly TouchedItem[]): string[] => {
     const shown = isVerbose ? all : all.slice(0, SHOWN);
@@ -149,7 +149,7 @@ const linesOf = (
   ];
   return [
     ...list(isDry ? 'would accept' : 'accepted', isVerbose ? taken : groupedByReason(taken)),
-    ...(isDry || isVerbose
+    ...(isDry || isVerbose || only !== undefined
       ? list(isDry ? 'would adopt' : 'adopted', withAction(items, 'adopt'))
       : []),
     ...list('untouched', left),
@@ -179,12 +179,12 @@ export const touchJob = async (
   const { error = null } = outcome ?? {};
   if (error !== null && !(touch.isComplete && /^E_(INTERRUPTED|EARLIER)/.test(error.code)))
     throw new FlockstepError(error.code, error.message);
-  const report = reportOf(touch);
+  const report = reportOf(touch, settings);
   const refusals =
     runOne === null ? touch.refused.map(({ name, text }) => `input refused: ${name}: ${text}`) : [];
   for (const line of [
     ...refusals,
-    ...(settings.quiet ? [] : linesOf(report, runOne === null, settings.isVerbose)),
+    ...(settings.quiet ? [] : linesOf(report, runOne === null, settings)),
   ])
     await printNotice(printable(line));
   if (settings.json) await printJson(report);

@@ -14,11 +14,10 @@ import { commandExpander } from '../../base/template/expansion.ts';
 import { namesFile } from '../../host/inputs/named-files.ts';
 import { refuseUsage } from '../../base/errors/errors.ts';
 import type { Submission } from '../../base/records/record-kinds.ts';
-import { eventLine } from '../../display/text/progress.ts';
 import type { Settings } from '../../library/options/settings.ts';
+import { warningsOfRun } from '../../runner/plan/advice.ts';
 import type { Order } from './order.ts';
 import { awaitedJobs } from './step.ts';
-import { withLossRemedy } from '../../runner/changes/lost-items.ts';
 import { notComparedTexts } from '../../runner/changes/rules/path-classes.ts';
 
 const REFUSALS_SHOWN = 10;
@@ -27,8 +26,11 @@ const DIRECTORIES_MAX = 64;
 
 export interface Checked {
   readonly items: number;
-  /** The items that have not finished. */
+  /** The items that have not finished, and that `--only` does and does not name. */
   readonly open: number;
+  readonly unnamed: number;
+  /** The exit status is 1 even if nothing runs. */
+  readonly hasFailures: boolean;
   readonly failed: number;
   readonly refused: number;
   readonly isSameSelection: boolean;
@@ -55,7 +57,7 @@ const factsOf = ({ input, nullSeparated, copies }: Settings, { items, job }: Run
 };
 
 /** Throws what a master would. `warn` gets refused inputs and changed files, and `say` the other remarks. */
-export const checkOrder = async (order: Order): Promise<Checked> => {
+export const checkOrder = async (order: Order, isDry = false): Promise<Checked> => {
   const { settings, step, directory, say, warn } = order;
   const awaited = step === null ? [] : await awaitedJobs(step);
   const log: Log = {
@@ -84,13 +86,25 @@ export const checkOrder = async (order: Order): Promise<Checked> => {
   if (refused.length > REFUSALS_SHOWN)
     warn(`${refused.length - REFUSALS_SHOWN} more inputs were refused`);
   if (job !== undefined) {
-    for (const change of job.changes) warn(eventLine({ kind: 'command-changed', ...change }) ?? '');
+    const line = {
+      isSubmitted: true,
+      isRunning: !isDry,
+      hasRerun: settings.master.rerun !== undefined,
+    };
+    for (const text of warningsOfRun(job.notices, line)) warn(text);
     const skipsSetup = settings.equipment?.setup !== undefined && !settings.master.rerun;
     for (const text of notComparedTexts([], { skipsSetup })) say(text);
-    for (const notice of job.losses) warn(withLossRemedy(notice));
   }
   const { pending, leased, committing, failed } = job?.counts ?? facts.counts;
-  const counts = { items, open: pending + leased + committing, failed, refused: refused.length };
+  const refusals = settings.master.scope === undefined ? refused.length : 0;
+  const counts = {
+    items,
+    open: preview.toRun + leased + committing,
+    unnamed: pending - preview.toRun,
+    failed,
+    refused: refusals,
+    hasFailures: (job?.failures ?? 0) + refusals > 0,
+  };
   const { isSameSelection = false, restoresResults = false } = job ?? {};
   return { ...counts, isSameSelection, restoresResults, awaited, file: open.file, facts };
 };

@@ -11,15 +11,16 @@ import { exactEnvironment, workingDirectory } from '../../host/process/raw-bytes
 import { isCoordination } from '../../jobs/reader/locate.ts';
 import { refuseUsage } from '../../base/errors/errors.ts';
 import { layout } from '../../base/records/layout.ts';
+import { withScope } from '../../library/api/scope.ts';
 import type { Parsed } from '../../library/options/parse.ts';
 import { checkExport } from '../run/final-export.ts';
 import { warningsOfHiddenBuilds } from '../../host/fuzzing/coverage/hidden-builds.ts';
 import { withExploration } from '../run/explore.ts';
 import { itemNeedsOf, noticeOfMemoryFlag } from '../../library/options/item-needs.ts';
+import { isStream, readLists } from '../run/lists.ts';
 import { requestedOutput } from '../run/outputs.ts';
 import { settingsOf, sourcesOfItems, type Settings } from '../../library/options/settings.ts';
 import { selfWords } from '../../host/process/spawn-self.ts';
-import { readLists, isStream } from './lists.ts';
 import { planOf } from './plan.ts';
 import { stepOf } from '../../library/api/master.ts';
 import type { Step } from '../../jobs/pipelines/step.ts';
@@ -157,11 +158,12 @@ export const orderOf = async (
   const bareMemory = noticeOfMemoryFlag(parsed);
   if (bareMemory !== null) say(bareMemory);
   const needs = itemNeedsOf(values, ANY_HOST, { allProcessors: Infinity, siblings: 1 });
-  const { settings, inputs } = await readLists(
+  const { settings: listed, inputs } = await readLists(
     { ...explored, master: { ...explored.master, ...(needs && { needs }) } },
     sourcesOfItems(parsed).inputs,
     standardInput,
   );
+  const settings = await withScope(listed);
   const { nodes = 1, 'max-replacements': replacementsMax = 0 } = values;
   const logs = join(settings.output, ALLOCATION_LOGS);
   const system = chosenSystem(values['batch-system']);

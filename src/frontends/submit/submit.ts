@@ -88,10 +88,11 @@ const createSubmission = async (
   return submission;
 };
 
-const itemsText = ({ items, open, failed, awaited }: Checked): string => {
+const itemsText = ({ items, open, unnamed, failed, awaited }: Checked): string => {
   if (awaited.length > 0) return `this step starts after ${awaited.join(' and ')}`;
   const failures = failed === 0 ? '' : `, ${failed} failed (--retry-failed runs them again)`;
-  return `${plural(items, 'item')}: ${Math.max(0, items - open - failed)} done${failures}, ${open} to run`;
+  const others = unnamed === 0 ? '' : `, ${unnamed} left for another run`;
+  return `${plural(items, 'item')}: ${Math.max(0, items - open - unnamed - failed)} done${failures}${others}, ${open} to run`;
 };
 
 interface Submitted {
@@ -173,7 +174,7 @@ const submitAnew = async (
     throw error;
   }
   if (!checked.isSameSelection) await submission.markUnlisted();
-  const exitCode = checked.failed + checked.refused > 0 ? 1 : 0;
+  const exitCode = checked.hasFailures ? 1 : 0;
   await submission.end({ batchJob: '', exitCode, code: '', text: 'nothing was left to run' });
   order.say('nothing is submitted');
   return { submission, ids: [] };
@@ -203,7 +204,7 @@ export const previewOrder = async (
   order: Order,
 ): Promise<{ script: string; summary: string; refused: number }> => {
   const directory = existingDirectory(order);
-  const checked = await checkOrder(order);
+  const checked = await checkOrder(order, true);
   const script = scriptOf(order, directory === null ? 1 : nextSubmissionNumber(directory));
   return { script, summary: itemsText(checked), refused: checked.refused };
 };

@@ -3,8 +3,10 @@
  * storage may take minutes to recall it. Such calls get at most half of the thread pool, so that the
  * ledger, the registers and the results always find a thread.
  */
-import { constants, type BigIntStats } from 'node:fs';
-import { copyFile, mkdir, realpath } from 'node:fs/promises';
+import { constants, type BigIntStats, createReadStream, createWriteStream } from 'node:fs';
+import { copyFile, mkdir, realpath, stat } from 'node:fs/promises';
+import { pipeline } from 'node:stream/promises';
+import { errnoOf } from '../../base/errors/errors.ts';
 import { poolThreads } from '../process/thread-pool.ts';
 import { blockingCalls, pooledCalls, type FileCalls } from './file-calls.ts';
 import { directoryOf } from './file-names.ts';
@@ -39,9 +41,26 @@ const localInputCalls: FileCalls = {
   read: pooledInputCalls.read,
 };
 
+const COPY_CHUNK_BYTES = 1024 * 1024;
+
+/** Copies a file to a new one, which has `mode` from the start and so needs no chmod. */
+export const copyData = (source: Path, target: Path, mode: number): Promise<void> =>
+  withThread(() =>
+    pipeline(
+      createReadStream(source, { highWaterMark: COPY_CHUNK_BYTES }),
+      createWriteStream(target, { flags: 'wx', mode }),
+    ),
+  );
+
 /** Copies a user's file to a new name, which occupies a thread until the copy is whole. */
 export const copyInput = (source: Path, target: Path): Promise<void> =>
-  withThread(() => copyFile(source, target, constants.COPYFILE_EXCL));
+  withThread(() => copyFile(source, target, constants.COPYFILE_EXCL)).catch(
+    async (error: unknown) => {
+      // `copyFile` removes its copy if the file system rejects chmod.
+      if (errnoOf(error) !== 'EPERM') throw error;
+      await copyData(source, target, (await withThread(() => stat(source))).mode & 0o777);
+    },
+  );
 
 /** Makes a directory in the user's tree, with its parents. */
 export const makeInputDirectory = (path: Path): Promise<unknown> =>

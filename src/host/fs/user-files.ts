@@ -8,6 +8,7 @@
  */
 import { randomBytes } from 'node:crypto';
 import { ftruncate, mkdirSync, writeFileSync } from 'node:fs';
+import { stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
@@ -15,7 +16,7 @@ import { errnoOf } from '../../base/errors/errors.ts';
 import { renameOver, unlinkQuietly } from './durable.ts';
 import { directoryOf, pathBelow } from './file-names.ts';
 import { closeAfter, fstatAsync, fsyncAsync, openAsync, writeAsync } from './descriptors.ts';
-import { ignoreFailure } from '../../base/errors/expected-failures.ts';
+import { ignoreFailure, onFailure } from '../../base/errors/expected-failures.ts';
 
 const ftruncateAsync = promisify(ftruncate);
 
@@ -93,6 +94,26 @@ export const replaceFile = (path: string | Buffer, bytes: Uint8Array): Promise<v
       if (bytes.length > 0) await syncData(descriptor);
     }),
   );
+
+/**
+ * Like `replaceFile`, but if a new file would be accessible to more users than the old one, only its owner
+ * gets access. The old mode cannot simply be copied, because its group bits may be the mask of an ACL.
+ */
+export const replaceRestricted = (path: string, bytes: Uint8Array): Promise<void> =>
+  replaceBy(path, async (temporary) => {
+    const old = await stat(path).catch(onFailure(null));
+    const usual = await closeAfter(await openAsync(temporary, 'wx'), (descriptor) =>
+      fstatAsync(descriptor),
+    );
+    await unlinkQuietly(temporary);
+    const isPublic = old === null || (old.mode & 0o044) === 0o044;
+    const isAsUsual = isPublic || (old.mode === usual.mode && old.gid === usual.gid);
+    const mode = (old?.mode ?? 0o666) & (isAsUsual ? 0o666 : 0o600);
+    await closeAfter(await openAsync(temporary, 'wx', mode), async (descriptor) => {
+      await writeAll(descriptor, bytes);
+      await syncData(descriptor);
+    });
+  });
 
 /**
  * Appends `lines` to a regular file, after `header` if it is empty. After a failure the file is cut back to

@@ -8,6 +8,7 @@ import { ITEM_BYTES_MAX_DEFAULT } from '../../base/records/limits.ts';
 import { outputLayout, StageLayout } from '../../base/records/output-layout.ts';
 import type { Parameters } from '../../base/records/items/item.ts';
 import { textOfValues } from '../../base/records/items/values.ts';
+import { isInScope, type ItemScope } from '../../runner/ledger/rules/scope.ts';
 import { hashFile } from '../fs/content.ts';
 import { RealCorpus, type CorpusOptions } from './corpus.ts';
 import { PlannedActions } from './paths/planned-actions.ts';
@@ -16,6 +17,7 @@ import type { ContentFacts, ContentRefusal } from '../../base/ports/output-files
 
 export interface Preview {
   readonly items: number;
+  readonly toRun: number;
   /** The placeholder values of the first items. Each says why it would run, unless the job is new. */
   readonly first: readonly (CommandValues & {
     readonly reason?: string;
@@ -106,15 +108,18 @@ export const preview = async (
   options: PreviewOptions,
   count: number,
   onOpen?: OnOpen,
+  scope?: ItemScope,
 ): Promise<Preview> => {
   const corpus = previewCorpus({ ...options, epoch: '', readFilesMax: count });
   const described: FoundInput[] = [];
   const others: FoundInput[] = [];
-  let items = 0;
+  let [items, toRun] = [0, 0];
   const refused = await scanInputs(corpus, (input) => {
     const { name, origin, parameters } = input;
+    items += 1;
+    if (!isInScope(scope, input)) return;
     onOpen?.(parameters ?? [], { name, origin, parameters });
-    if (items++ < count) described.push(input);
+    if (toRun++ < count) described.push(input);
     else if (count > 0 && options.outputs?.cleans === true) others.push(input);
   });
   const first: Preview['first'][number][] = [];
@@ -125,5 +130,5 @@ export const preview = async (
     if (values !== null) first.push({ ...values, ...(refusal && { refusal }) });
   }
   for (const input of others) await planned.addOther(input);
-  return { items, first, refused, planned };
+  return { items, toRun, first, refused, planned };
 };

@@ -8,7 +8,7 @@
  */
 import type { FoundInput } from '../../base/ports/inputs.ts';
 import type { Parameters } from '../../base/records/items/item.ts';
-import { ITEM_NUMBER, valuesOf } from '../../base/records/items/values.ts';
+import { ITEM_NUMBER, valuesOf, differingColumns } from '../../base/records/items/values.ts';
 import { printable } from '../../base/strings/words.ts';
 import { openCoordinationForReading } from '../../host/fs/open.ts';
 import { LedgerFollower } from '../../runner/ledger/follower.ts';
@@ -16,7 +16,7 @@ import { storeCorrectedValues } from '../reader/corrected-values.ts';
 import { portsOf } from '../reader/open.ts';
 import { endedResult } from '../reader/results/rows.ts';
 import type { ScanContext } from './following.ts';
-import { valueIn, type StepItem } from './items.ts';
+import { type StepItem } from './items.ts';
 import { namesText } from './problems.ts';
 import type { UsesColumn } from './used-columns.ts';
 
@@ -32,11 +32,6 @@ interface DoneItem {
 
 /** The item of a step has no file. */
 const NO_FILE = { bytes: 0, modifiedNs: '0' };
-
-const differingColumns = (one: Parameters, other: Parameters): string[] =>
-  [...new Set(valuesOf([...one, ...other]).map(({ name }) => name))].filter(
-    (column) => valueIn(one, column) !== valueIn(other, column),
-  );
 
 const readDoneItems = async (directory: string): Promise<Map<string, DoneItem>> => {
   const done = new Map<string, DoneItem>();

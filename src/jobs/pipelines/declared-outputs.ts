@@ -120,7 +120,7 @@ export class DeclaredOutputs {
   ): Promise<{ name: string; isEdited: boolean } | null> {
     for (const name of places) {
       const fault = await this.faultOf(made.find((each) => each.name === name) ?? { name });
-      if (fault !== 'is missing') return { name, isEdited: fault !== null };
+      if (fault !== 'missing') return { name, isEdited: fault !== null };
     }
     return null;
   }

@@ -8,7 +8,7 @@ import type { RealDirectory } from '../../host/fs/directory.ts';
 import { existsNow } from '../../host/fs/file-stamp.ts';
 import { locateJob } from '../reader/locate.ts';
 import type { JobReader } from '../reader/open.ts';
-import { readItemStates, type ItemStates } from '../reader/states/item-states.ts';
+import { readJobFacts, type ComparedJob } from '../reader/states/job-facts.ts';
 import { readStep } from '../reader/step-record.ts';
 import { goesOn, readActivity } from './activity.ts';
 import { readList } from './lists.ts';
@@ -55,12 +55,12 @@ const workingDirectoryOf = ({ name, directory }: NamedJob): string => {
 };
 
 /** Functions are not compared, because a script may define one name differently for each step. */
-export const earlierStates = (
+export const earlierFacts = (
   earlier: NamedJob,
   job: JobReader,
   inputBytesMax?: number,
-): Promise<ItemStates> =>
-  readItemStates(job, null, {
+): Promise<ComparedJob> =>
+  readJobFacts(job, null, {
     workingDirectory: workingDirectoryOf(earlier),
     inputBytesMax,
     shell: {},

@@ -3,11 +3,28 @@ import { StoredSubmission } from '../batch/submission.ts';
 import type { RealDirectory } from '../../host/fs/directory.ts';
 import type { Status } from '../../base/records/generated/status.ts';
 import { printable } from '../../base/strings/words.ts';
-import { readActivity } from './activity.ts';
-import { problemsBefore, problem } from './problems.ts';
+import { locateJob } from '../reader/locate.ts';
+import type { Problem } from '../reader/step-record.ts';
+import { readActivity, goesOn } from './activity.ts';
+import { problemsBefore, problem, isUnfinished } from './problems.ts';
 import { ancestorsOf, goneError } from './step.ts';
 
 type From = NonNullable<Status['from']>;
+
+/** A plan reads the whole ledger and examines every item's files, which a quick reader does up to these limits. */
+export const QUICK_PLAN = { itemsMax: 10_000, inputBytesMax: 256 * 2 ** 20 };
+
+/** A run of an earlier step that leaves this one nothing to compute does not make it incomplete. */
+export const problemsOfResults = async (directory: RealDirectory): Promise<Problem[]> => {
+  const problems = await problemsBefore(directory);
+  const activity = isUnfinished(problems) ? await readActivity(directory) : null;
+  const { job, state } = activity ?? {};
+  if (!job?.hasLedger() || state?.phase !== 'done' || state.items.items > QUICK_PLAN.itemsMax)
+    return problems;
+  const { PlanReader } = await import('./job-plan.ts');
+  const plan = await new PlanReader(QUICK_PLAN).read(job, locateJob(directory.root).output);
+  return plan.hasAllResults ? [] : problems;
+};
 
 /** Null if the job is no step. */
 export const readEarlierSteps = async (directory: RealDirectory): Promise<From | null> => {
@@ -20,7 +37,11 @@ export const readEarlierSteps = async (directory: RealDirectory): Promise<From |
       gone.push(problem('unfinished', goneError(names.join()).message));
   }
   if (steps.length === 0) return null;
+  const awaits = steps.some(({ state }) => goesOn({ kind: state }));
   // An open submission will read the earlier steps anew.
   const isSubmitted = (await StoredSubmission.open(directory))?.isClosed === false;
-  return { steps, problems: isSubmitted ? gone : await problemsBefore(directory) };
+  return {
+    steps,
+    problems: isSubmitted ? gone : await (awaits ? problemsBefore : problemsOfResults)(directory),
+  };
 };

@@ -7,11 +7,11 @@ import type { ScanEntry } from '../../base/ports/inputs.ts';
 import { layout } from '../../base/records/layout.ts';
 import type { ScanContext } from './following.ts';
 import { storeList } from './lists.ts';
+import { warningsOfEarlierSteps } from './plan-messages.ts';
 import { distinct } from './problems.ts';
 import { tagOf, type SharedVersions } from './shared/versions.ts';
 import { StepScan, type Findings, type ItemSources } from './step-inputs.ts';
 import { jobsOf, recordOf } from './step.ts';
-import { outdatedAmong, withRemedy } from './outdated.ts';
 
 interface Sources extends ItemSources {
   /** Null if the scan was ended. */
@@ -40,7 +40,7 @@ const conclude = async (
 ): Promise<Problem[]> => {
   const { step, storage, warn, persist } = context;
   const problems = distinct([...findings.problems, ...(versions.end?.problems ?? [])]);
-  for (const text of await persist(() => outdatedAmong(jobsOf(step)))) warn(withRemedy(text));
+  for (const text of await persist(() => warningsOfEarlierSteps(jobsOf(step)))) warn(text);
   const list = missing.length > 0 && { missing: await persist(() => storeList(storage, missing)) };
   await store(context, versions, {
     read: [...read, ...(versions.end?.read ?? [])],

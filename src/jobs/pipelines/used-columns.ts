@@ -7,8 +7,10 @@ import type { ItemNeeds } from '../../base/records/items/needs.ts';
 import type { CommandSource } from '../../base/template/template.ts';
 import { readWholeFile } from '../../host/fs/read.ts';
 import { ELF_MAGIC } from '../../host/process/locate-program.ts';
-import { programFiles } from '../../host/workers/command/programs.ts';
+import { exactEnvironment } from '../../host/process/raw-bytes.ts';
+import { programFiles, textsAsPrograms } from '../../host/workers/command/programs.ts';
 import { realpath } from 'node:fs/promises';
+import { functionDefinition } from '../../host/workers/command/shell-functions.ts';
 
 export interface StepCommand extends CommandSource {
   readonly needs?: ItemNeeds | undefined;
@@ -27,12 +29,13 @@ const scriptAt = async (file: string): Promise<string | null> => {
   return text === null || text.startsWith(ELF_MAGIC) ? null : text;
 };
 
-export const findUsedColumns = async (source: StepCommand): Promise<UsesColumn> => {
-  const { command, workdir = [], makes = [], needs } = source;
-  const files = [...(await programFiles(command)).values()].filter((file) => file !== '');
+/** Searches the texts, and those of the files that are scripts. */
+export const columnsMentionedIn = async (
+  texts: readonly string[],
+  files: readonly string[],
+): Promise<UsesColumn> => {
   const scripts = (await Promise.all(files.map(scriptAt))).filter((text) => text !== null);
-  const ofNeeds = (needs?.columns ?? []).map(({ column }) => column);
-  const text = command.concat(workdir, makes, ofNeeds, scripts).join('\n');
+  const text = texts.concat(scripts).join('\n');
   const known = new Map<string, boolean>();
   return (column) => {
     const escaped = column.replaceAll(/[\\^$.*+?()[\]{}|]/g, String.raw`\$&`);
@@ -40,4 +43,14 @@ export const findUsedColumns = async (source: StepCommand): Promise<UsesColumn> 
     known.set(column, isUsed);
     return isUsed;
   };
+};
+
+export const findUsedColumns = async (source: StepCommand): Promise<UsesColumn> => {
+  const { command, workdir = [], makes = [], needs } = source;
+  const files = [...(await programFiles(command)).values()].filter((file) => file !== '');
+  const ofNeeds = (needs?.columns ?? []).map(({ column }) => column);
+  const functions = textsAsPrograms(command).flatMap(
+    ({ name }) => functionDefinition(name, exactEnvironment()) ?? [],
+  );
+  return columnsMentionedIn(command.concat(workdir, makes, ofNeeds, functions), files);
 };

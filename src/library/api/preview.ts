@@ -4,6 +4,7 @@
  * A large file that the job has never hashed is read only if its digest matters.
  */
 import { resolve } from 'node:path';
+import { doubtsIn } from '../../runner/changes/rules/doubts.ts';
 import { itemsOf } from '../../runner/explore/adoption.ts';
 import { entriesOf } from '../../runner/explore/log.ts';
 import {
@@ -15,6 +16,11 @@ import {
   type Preview,
   type PreviewOptions,
 } from '../../host/inputs/preview.ts';
+import { countInScope, isInScope, type ItemScope } from '../../runner/ledger/rules/scope.ts';
+import { noticesOfPlan, type Notice } from '../../runner/plan/notices.ts';
+import { planItem, type PlanFacts } from '../../runner/plan/plan.ts';
+import { reasonsText } from '../../runner/plan/reasons.ts';
+import { findPredecessors } from '../../runner/plan/versions.ts';
 import { searchPathOf } from './command-ports.ts';
 import { corpusOptions } from './master.ts';
 import type { HostOptions } from '../options/host-options.ts';
@@ -24,7 +30,6 @@ import { catalogInMemory } from '../../base/ports/sources.ts';
 import type { ShardState } from '../../runner/ledger/rules/ledger.ts';
 import { contentOf, type NewItem } from '../../runner/ledger/rules/requests.ts';
 import { countsOf } from '../../runner/ledger/rules/counts.ts';
-import { changesIn, doubtsIn, type Change } from '../../runner/changes/rules/totals.ts';
 import type { ItemState, LedgerCounts } from '../../base/records/items/item.ts';
 import type { Job } from '../../base/records/record-kinds.ts';
 import { revisionRequest } from '../../runner/ledger/rules/revisions.ts';
@@ -34,7 +39,7 @@ import { findJob } from '../../jobs/reader/open.ts';
 import { SLOW_READ_BYTES } from '../../host/inputs/files/identifier.ts';
 import { BATCH, enteredJob, knownTo, newItemOf } from '../../runner/scheduler/input-import.ts';
 import { readJob, warnOfUnusedIdentity } from '../../runner/ledger/selection/job-record.ts';
-import { ledgerCopy } from '../../runner/ledger/copy.ts';
+import { ledgerCopy, storedPositionsOf } from '../../runner/ledger/copy.ts';
 import { readLedger } from '../../runner/ledger/reader.ts';
 import { Selector } from '../../runner/ledger/selection/selector.ts';
 import type { LedgerPorts } from '../../runner/ledger/types.ts';
@@ -59,9 +64,7 @@ import { programsOf, textsAsPrograms } from '../../host/workers/command/programs
 import { identityRuleOf } from '../../base/records/legacy/identity-rule.ts';
 import { commandIdentity } from '../../base/template/template.ts';
 import { rerunVerdicts } from '../../runner/changes/rules/finished.ts';
-import { lossNotices, type LossNotice } from '../../runner/changes/lost-items.ts';
 import { realStore } from '../../jobs/store/store-port.ts';
-import { RunReasons } from './preview-reasons.ts';
 import { declarationsOf } from '../../base/template/declared-paths.ts';
 import type { RealCorpus } from '../../host/inputs/corpus.ts';
 import { PlannedActions } from '../../host/inputs/paths/planned-actions.ts';
@@ -90,15 +93,16 @@ export interface RunPreview extends Preview {
     /** Names of the inputs that would not run again. */
     readonly done: Names;
     readonly failed: Names;
-    readonly changes: readonly Change[];
+    /** The results that are out of date, and that the run would keep or replace with a new item. */
+    readonly notices: readonly Notice[];
+    /** The failed items that count for the exit status. */
+    readonly failures: number;
     readonly doubts: Doubts;
     /** The first inputs of the line, and what the attempts say about their paths. */
     readonly listed: readonly ListedValues[];
     readonly paths: JobPaths;
     /** Null while a command may have written after the last line of its log. */
     readonly timeMarks: TimeMarks | null;
-    /** Names the lost and edited results that the run would not remake. */
-    readonly losses: readonly LossNotice[];
     /** The run would select exactly the items that the last one has selected. */
     readonly isSameSelection: boolean;
     /** The run would begin by restoring the results that an interrupted rerun has retained. */
@@ -109,7 +113,7 @@ export interface RunPreview extends Preview {
   };
 }
 
-interface StoredJob {
+export interface StoredJob {
   readonly ports: LedgerPorts;
   readonly job: Job;
   /** The number of the job's latest view. */
@@ -123,12 +127,15 @@ export const storedJob = async (root: string, log: Log): Promise<StoredJob | nul
   return { ports: { ...ports, log }, job: await readJob(ports, view.epoch), view: view.view };
 };
 
-/** `oldest` is the lowest selection in which one of the inputs was named last; -1 if one is new. */
+/**
+ * `oldest` is the lowest selection in which one of the inputs was named last; -1 if one is new.
+ * `reopened` gets the former states of the finished items that run again.
+ */
 const selectInputs = async (
   corpus: InputPort,
   selector: Selector,
   namesMax: number,
-  reasons: RunReasons,
+  reopened: Map<string, ItemState>,
 ): Promise<
   Pick<Preview, 'refused'> & { done: Names; failed: Names; oldest: number; listed: ListedValues[] }
 > => {
@@ -140,8 +147,14 @@ const selectInputs = async (
   const stateOf = (item: NewItem): ItemState | undefined => selector.stateOf(selector.keyOf(item));
   const select = async (items: readonly NewItem[]): Promise<void> => {
     for (const item of items) oldest = Math.min(oldest, stateOf(item)?.selection ?? -1);
-    for (const item of items) reasons.note(item);
+    const before = items.map(stateOf);
     await selector.add(items);
+    for (const [at, item] of items.entries()) {
+      const state = before[at];
+      const hadFinished = state?.phase === 'done' || state?.phase === 'failed';
+      if (hadFinished && stateOf(item)?.phase === 'pending')
+        reopened.set(selector.keyOf(item), state);
+    }
     await corrected.withdrawFailed(items);
     for (const item of items) {
       const phase = stateOf(item)?.phase;
@@ -164,13 +177,18 @@ const selectInputs = async (
 type Pending = ItemState & { readonly item: string };
 
 /** The `count` pending items with the lowest parameter "#". */
-const firstPending = (states: readonly ShardState[], count: number): Pending[] => {
+const firstPending = (
+  states: readonly ShardState[],
+  count: number,
+  scope?: ItemScope,
+): Pending[] => {
   const firstOf = (all: readonly Pending[]): Pending[] =>
     all.toSorted((a, b) => numberIn(a.parameters) - numberIn(b.parameters) || 0).slice(0, count);
   let found: Pending[] = [];
   for (const { pending, items } of count === 0 ? [] : states)
     for (const item of pending) {
-      found.push({ item, ...(items.get(item) as ItemState) });
+      const state = items.get(item) as ItemState;
+      if (isInScope(scope, state)) found.push({ item, ...state });
       if (found.length > count + BATCH) found = firstOf(found);
     }
   return firstOf(found);
@@ -178,24 +196,33 @@ const firstPending = (states: readonly ShardState[], count: number): Pending[] =
 
 const describePending = async (
   { states, owners }: JudgedJob,
-  { corpus, reasons }: { corpus: RealCorpus; reasons: RunReasons },
-  { inputs: { output, step, outputs }, options }: PreviewedRun,
+  {
+    corpus,
+    facts,
+    reopened,
+  }: { corpus: RealCorpus; facts: PlanFacts; reopened: ReadonlyMap<string, ItemState> },
+  { inputs: { output, outputs }, options }: PreviewedRun,
   count: number,
-): Promise<Pick<RunPreview, 'first' | 'planned'>> => {
+): Promise<Pick<RunPreview, 'first' | 'planned' | 'toRun'>> => {
   const first: RunPreview['first'][number][] = [];
-  const { changed = [] } = (await step?.previewed()) ?? {};
   const planned = new PlannedActions(corpus);
-  const pending = firstPending(states, count > 0 && outputs !== undefined ? Infinity : count);
+  const pending = firstPending(
+    states,
+    count > 0 && outputs !== undefined ? Infinity : count,
+    options.scope,
+  );
   for (const item of pending.slice(0, count)) {
     const values = await commandValuesOf(corpus, { ...item, id: contentOf(item) }, output);
     if (values === null) continue;
     const refusal = await planned.addShown(values, owners.conflictsOf(item));
-    const reason = reasons.of(item, changed, options.rerun === 'all');
+    const { reasons } = planItem(item.item, reopened.get(item.item) ?? item, facts);
+    const isRequested = reasons.length === 0 || (options.rerun === 'all' && item.grants > 0);
+    const reason = isRequested ? `--rerun ${options.rerun}` : reasonsText(reasons);
     first.push({ ...values, reason, ...(refusal && { refusal }) });
   }
   for (const item of pending.slice(count))
     await planned.addOther({ ...item, id: contentOf(item) }, owners.conflictsOf(item));
-  return { first, planned };
+  return { first, planned, toRun: countInScope(options.scope, states, 'pending') };
 };
 
 /** The options that are checked against the stored job. */
@@ -211,16 +238,17 @@ const selectedIn = (states: readonly ShardState[]): number => {
   return items - earlier;
 };
 
-const reportOpen = (states: readonly ShardState[], onOpen: OnOpen): void => {
+const reportOpen = (states: readonly ShardState[], onOpen: OnOpen, scope?: ItemScope): void => {
   for (const { pending, leased, items } of states)
     for (const item of [...pending, ...leased]) {
+      if (!isInScope(scope, items.get(item))) continue;
       const { name = null, origin, parameters } = items.get(item) ?? {};
       onOpen(parameters ?? [], { item, name, origin, parameters });
     }
 };
 
 /** Selects what requests have added, and what an exploration has kept. */
-const selectRequested = async (
+export const selectRequested = async (
   { ports, run, selector }: Pick<Parameters<typeof applyRequests>[0], 'ports' | 'run' | 'selector'>,
   end: LogEnd,
   options: MasterOptions,
@@ -270,7 +298,7 @@ export const judgeJob = async (
   );
   const judgement = await judgeResults(ports, states, {
     epoch,
-    revisions: (await previewRevision(ports, epoch, request)).revisions,
+    revisions: (await previewRevision(ports, epoch, request, options.scope)).revisions,
     files: new PathComparison().port,
     store: realStore(ports, resolve(host.output), { streamBytesMax: options.outputBytesMax }),
     faultOfMade,
@@ -299,6 +327,33 @@ export const copyJob = async (
   return { states, corpus: previewCorpus({ ...inputs, epoch, catalog }), next };
 };
 
+/** The facts for the plan of a job whose inputs are listed. */
+export const planFactsOf = async (
+  { ports, states, judgement }: JudgedJob,
+  shared: readonly string[] = [],
+): Promise<PlanFacts> => ({
+  ...judgement,
+  states,
+  shared,
+  predecessors: await findPredecessors(ports, states),
+});
+
+const describePlan = async (
+  { ports }: JudgedJob,
+  facts: PlanFacts,
+  { options, host }: PreviewedRun,
+): Promise<Pick<NonNullable<RunPreview['job']>, 'notices' | 'failures' | 'doubts'>> => {
+  const { scope, feedback, explore, rerun } = options;
+  const { states, verdicts } = facts;
+  const mayName = !feedback && explore === undefined && host.watch !== true;
+  const isRequested = rerun === 'all' || scope !== undefined;
+  return {
+    notices: isRequested ? [] : await noticesOfPlan(ports, facts, { mayName }),
+    failures: countInScope(scope, states, 'failed'),
+    doubts: doubtsIn(states, verdicts),
+  };
+};
+
 const previewInJob = async (
   stored: StoredJob,
   line: PreviewedRun,
@@ -315,14 +370,13 @@ const previewInJob = async (
   const last = corpus.namesInputs() ? null : before;
   if (last !== null) checkContinued(last);
   const selection = last?.selection ?? next;
-  const { rerun = null, retryFailed = false, feedback } = options;
+  const { rerun = null, retryFailed = false, feedback, scope } = options;
   const restoresResults = last === null && restoreRetained(states).size > 0;
   const judged = await judgeJob({ ports, epoch, states }, line.host, options);
   const { judgement } = judged;
-  const rule = {
-    outdated: judgement.outdated,
-    verdicts: rerun === 'changed' ? rerunVerdicts(judgement) : undefined,
-  };
+  const verdicts = rerun === 'changed' ? rerunVerdicts(judgement) : undefined;
+  const rule = { outdated: judgement.outdated, verdicts, scope };
+  const storedStates = storedPositionsOf(states);
   const end = await readLogEnd(ports, epoch);
   const held = await readHeldCancels(ports, end);
   const selector = new Selector(
@@ -339,18 +393,20 @@ const previewInJob = async (
   corpus.enterJob(enteredJob(selector));
   const run = { epoch, selection, inputOptions: corpus.inputOptions() };
   await selectRequested({ ports, run, selector }, end, options);
-  const reasons = new RunReasons(selector, judgement);
-  const { refused, oldest, ...named } = await selectInputs(corpus, selector, count, reasons);
+  const reopened = new Map<string, ItemState>();
+  const { refused, oldest, ...named } = await selectInputs(corpus, selector, count, reopened);
   if (last !== null && retryFailed) await selector.retryFailed();
   if (last === null) await warnOfAbandonedRerun(judged);
-  if (onOpen !== undefined) reportOpen(states, onOpen);
+  if (onOpen !== undefined) reportOpen(states, onOpen, scope);
   const items = selectedIn(states);
   const hasRefused = (await readRefusal(ports.directory, epoch)) !== null;
   const refusesAlike = last !== null || hasRefused === refused.length > 0;
   const hasSameItems = oldest >= before.selection && items === before.items;
+  const { changed } = (await inputs.step?.previewed()) ?? {};
+  const facts = await planFactsOf({ ...judged, states: storedStates() }, changed);
   return {
     items,
-    ...(await describePending(judged, { corpus, reasons }, line, count)),
+    ...(await describePending(judged, { corpus, facts, reopened }, line, count)),
     refused,
     job: {
       counts: countsOf(states),
@@ -358,10 +414,8 @@ const previewInJob = async (
       restoresResults,
       ...named,
       timeMarks,
-      changes: changesIn(states, judgement),
-      doubts: doubtsIn(states, judgement.verdicts),
+      ...(await describePlan(judged, facts, line)),
       paths: judgement.paths,
-      losses: lossNotices(ports, states, judgement.losses),
       view,
       request: end.position,
     },
@@ -387,7 +441,7 @@ export const previewHost = async (
   checkCommand(options, searchPathOf(host));
   const stored = await storedJob(inputs.directory, host.log ?? silentLog);
   const found = await (stored === null
-    ? preview(inputs, count, onOpen)
+    ? preview(inputs, count, onOpen, options.scope)
     : previewInJob(stored, { inputs, options, host }, count, onOpen));
   const step = await inputs.step?.previewed();
   return step === undefined ? found : { ...found, earlierProblems: step.problems };

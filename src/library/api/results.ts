@@ -5,11 +5,7 @@ import type { ItemResult, ResultsOptions } from '../../jobs/reader/results/item-
 import { hasResults, locateResults } from '../../jobs/reader/locate.ts';
 import { statusesOf } from '../../jobs/reader/results/listing.ts';
 import { readListing } from '../../jobs/reader/results/results.ts';
-import type { JudgedRow } from '../../jobs/reader/results/samples.ts';
-import { stateMarker } from '../../jobs/reader/states/item-states.ts';
-import { noticesBefore } from '../../jobs/pipelines/outdated.ts';
-
-const publicRow = ({ judged: _, ...row }: JudgedRow): ItemResult => row;
+import { readPlannedListing } from './planned-listing.ts';
 
 /**
  * Yields each finished item once, with its newest result, in the order of the inputs. It also
@@ -28,10 +24,8 @@ export async function* readResults(options: ResultsOptions): AsyncGenerator<Item
   const dirs = locateResults(undefined, options);
   const wanted = { ...options, ...dirs, ignoresStored: options.lastLines === false };
   const { job, list } = await openResults(dirs);
-  const listing = await list(wanted);
-  const mark = await stateMarker(job, { ...dirs, listing }, (await noticesBefore(job)).whyAffected);
-  for (const row of listing.rows(statusesOf(options)))
-    yield mark === null ? row : publicRow(mark(row));
+  const { listing } = await readPlannedListing(job, list, wanted);
+  yield* listing.rows(statusesOf(options));
   // Several jobs, each with a --dir of its own, may share this output directory. Its link leads only to
   // the last of them, so the results of the others are read from the files.
   const isLinked =

@@ -351,6 +351,11 @@ const FAILURES = {
       '--makes paths of items that have not run',
     { notForAgent, notForwarded, notFromEnvironment: true },
   ),
+  only: flag(
+    text('ITEM'),
+    'restrict --rerun, --retry-failed or --touch to this item, or to those that match a glob; no other item runs; may be repeated',
+    { many: true, notForAgent, notFromEnvironment: true },
+  ),
   epoch: flag(
     epoch(),
     'the id of the job, which --verbose prints; a directory that holds another job is refused ' +

@@ -11,6 +11,7 @@ import type { TableOptions } from '../../host/inputs/values/table.ts';
 import { sourcesOf } from '../../base/records/items/combinations.ts';
 import { MASTER_DEFAULTS, type MasterOptions } from '../../runner/master/options.ts';
 import { isOneOfSeveral, type Launched } from '../../jobs/site/launcher.ts';
+import { checkOnly } from './only.ts';
 import type { Parsed } from './parse.ts';
 import { FLAGS, optionsOfFlags, WORKERS_MAX, type FlagValues } from './flags.ts';
 import { isColumn, plainValue } from './values.ts';
@@ -36,6 +37,8 @@ export interface Settings extends StepHostOptions {
   readonly isEmbedded?: boolean;
   /** A requested stop exits with 0. */
   readonly stoppedOk: boolean;
+  /** The values of `--only`, which `withScope` resolves. */
+  readonly only?: readonly string[];
   readonly progress: 'auto' | 'live' | 'lines' | 'none';
   /** Process id of the `run` that started this master, or null. */
   readonly parent: number | null;
@@ -353,6 +356,7 @@ export const settingsOf = (parsed: Parsed, launched: Launched, host: HostFacts):
   if (isAgent && inputs.includes('-'))
     return refuseUsage('--input - is not allowed: standard input is reserved for the client');
   checkWatch(values, items);
+  checkOnly(parsed);
   const outputAsTyped = present(values.output, '--output');
   const output = resolve(host.directory, outputAsTyped);
   const dir = coordinationPathOf(values, host.directory);
@@ -384,6 +388,7 @@ export const settingsOf = (parsed: Parsed, launched: Launched, host: HostFacts):
       (values.join !== true && membership.size === membership.localMasters),
     values: items.values,
     ...(step && { step }),
+    ...(values.only !== undefined && { only: [values.only].flat() }),
     ...(stored === undefined ? {} : { copies: storedCopies(dir, [stored].flat()) }),
     output,
     dir,

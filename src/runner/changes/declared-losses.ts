@@ -5,31 +5,28 @@
  * path. It is lost if the path is missing, has been written since the revision that declared it, or a later
  * attempt has had the same path.
  */
-import {
-  declaredByAttempts,
-  presentDeclarations,
-  type DeclaredPath,
-} from '../../base/template/declared-paths.ts';
+import { readRecordOnce } from '../../base/async/record-reader.ts';
+import { withRetry } from '../../base/async/retry-policy.ts';
+import { DECLARED_OUTPUT } from '../../base/records/generated/declared-output.ts';
+import { OUTPUT_RECORD_BYTES_MAX, outputKey } from '../../base/records/output-key.ts';
+import { declaredByAttempts, presentDeclarations } from '../../base/template/declared-paths.ts';
 import { layout } from '../../base/records/layout.ts';
 import type { FoundEnding } from '../ledger/ended-items.ts';
 import type { Ending } from '../ledger/endings.ts';
 import type { ShardState } from '../ledger/rules/ledger.ts';
 import type { RevisionRequest } from '../ledger/rules/revisions.ts';
+import { OutputWriters, type WriterSources } from './output-writers.ts';
 import { visitEndings } from './verdicts.ts';
 import type { FaultOfMade } from '../../base/ports/inputs.ts';
 import type { Loss, LostAttempts } from '../../base/ports/store.ts';
-import type { AttemptResult } from '../../base/records/items/item.ts';
 import { escapeRawBytes } from '../../base/strings/bytes.ts';
 
 /** The results whose paths are compared at the same time. */
 const BATCH = 32;
 
 type Ports = Parameters<typeof visitEndings>[0];
-type Visit = (visit: Parameters<typeof visitEndings>[3]) => Promise<void>;
 
-interface Judged {
-  readonly visit: Visit;
-  readonly declaredBy: (result: AttemptResult, item: string) => DeclaredPath[];
+interface Judged extends WriterSources {
   readonly faultOf: FaultOfMade;
   /** Whether the templates can be expanded, which needs a run that had both `--makes` and input options. */
   readonly isExpandable: boolean;
@@ -37,25 +34,42 @@ interface Judged {
   readonly declarationAfter: (revision: number, template: string) => string;
 }
 
-type Fault = NonNullable<Awaited<ReturnType<FaultOfMade>>> | 'was written again since';
+const FAULT_TEXTS = {
+  missing: 'is missing',
+  edited: 'has changed',
+  'other-version': 'was written for another version of the input',
+  overwritten: 'was written again since',
+};
 
-const lossAt = (path: string, fault: Fault): Loss => ({
+const lossAt = (path: string, fault: keyof typeof FAULT_TEXTS): Loss => ({
   state: 'lost',
-  reason: `${escapeRawBytes(path)} ${fault}`,
-  ...(fault === 'has changed' && { isEdited: true }),
+  reason: `${escapeRawBytes(path)} ${FAULT_TEXTS[fault]}`,
+  ...((fault === 'edited' || fault === 'other-version') && { change: fault }),
 });
+
+/** The gravest loss decides whether the result can be accepted. */
+const combined = (losses: readonly Loss[]): Loss => {
+  const changes = losses.map(({ change }) => change);
+  const change = changes.includes('other-version') ? 'other-version' : 'edited';
+  return {
+    state: 'lost',
+    reason: losses.map(({ reason }) => reason).join('; '),
+    ...(!changes.includes(undefined) && { change }),
+  };
+};
 
 class Judge {
   private readonly job: Judged;
-  /** For each path, when its last attempt began. This is read only for attempts that have not recorded the path. */
-  private starts: Promise<Map<string, number>> | undefined;
+  private readonly writers: OutputWriters;
 
   constructor(job: Judged) {
     this.job = job;
+    this.writers = new OutputWriters(job);
   }
 
   /** Null unless the attempt has lost the path of this template. */
-  async lossOf({ item, result }: Ending, revision: number, template: string): Promise<Loss | null> {
+  async lossOf(ending: Ending, revision: number, template: string): Promise<Loss | null> {
+    const { item, result } = ending;
     const { declaredBy, faultOf, isExpandable } = this.job;
     const made = result.made?.find((each) => each.template === template);
     const fault = made && (await faultOf(made));
@@ -69,48 +83,40 @@ class Judge {
     for (const name of new Set(paths)) {
       if (name === made?.name || (await faultOf({ ...made, name })) !== null) continue;
       if (made !== undefined) return null;
-      if (await this.isOverwritten(name, result)) return lossAt(name, 'was written again since');
+      if (await this.writers.hasLaterAttempt(name, result)) return lossAt(name, 'overwritten');
       const since = {
         ms: (result.startedAt ?? 0) + result.durationMs,
         path: this.job.declarationAfter(revision, template),
       };
       const later = await faultOf({ name }, since);
-      return later && lossAt(name, later);
+      return later && this.explain(name, later, ending);
     }
     const name = made?.name ?? paths[0];
-    return name === undefined ? null : lossAt(name, fault ?? 'is missing');
+    return name === undefined ? null : this.explain(name, fault ?? 'missing', ending);
   }
 
   /**
    * An attempt that has declared a whole directory has no other record of the inputs in it. So the directory
    * is still compared after the line has come to declare only some of its files.
    */
-  async changeOfNarrowed(
-    { item, result }: Ending,
-    templates: readonly string[],
-  ): Promise<Loss | null> {
+  async changeOfNarrowed(ending: Ending, templates: readonly string[]): Promise<Loss | null> {
+    const { item, result } = ending;
     for (const made of result.made ?? []) {
       if (templates.includes(made.template)) continue;
       const isNarrowed = this.job
         .declaredBy(result, item)
         .some(({ path }) => path.startsWith(`${made.name}/`));
       const fault = isNarrowed ? await this.job.faultOf(made) : null;
-      if (fault !== null) return lossAt(made.name, fault);
+      if (fault !== null) return this.explain(made.name, fault, ending);
     }
     return null;
   }
 
-  private async isOverwritten(path: string, { startedAt = 0 }: AttemptResult): Promise<boolean> {
-    return ((await (this.starts ??= this.readStarts())).get(path) ?? 0) > startedAt;
-  }
-
-  private async readStarts(): Promise<Map<string, number>> {
-    const starts = new Map<string, number>();
-    await this.job.visit(({ ending: { item, result } }) => {
-      for (const { path } of this.job.declaredBy(result, item))
-        starts.set(path, Math.max(starts.get(path) ?? 0, result.startedAt ?? 0));
-    });
-    return starts;
+  private async explain(path: string, fault: 'missing' | 'changed', ending: Ending): Promise<Loss> {
+    return lossAt(
+      path,
+      fault === 'missing' ? fault : await this.writers.causeOfChange(path, ending),
+    );
   }
 }
 
@@ -119,6 +125,8 @@ export interface DeclaredSearch {
   /** All revisions of the job. The last one has the present declarations. */
   readonly revisions: readonly RevisionRequest[];
   readonly faultOf: FaultOfMade;
+  /** Resolves a path from the directory in which the job runs. */
+  readonly absolute: (name: string) => string;
   /** For each shard, the last transaction whose endings count. Default: all that were read. */
   readonly until?: readonly number[];
 }
@@ -128,15 +136,29 @@ export const withDeclaredLosses = async (
   stored: LostAttempts,
   ports: Ports,
   states: readonly ShardState[],
-  { epoch, revisions, faultOf, until = states.map(({ number }) => number) }: DeclaredSearch,
+  {
+    epoch,
+    revisions,
+    faultOf,
+    absolute,
+    until = states.map(({ number }) => number),
+  }: DeclaredSearch,
 ): Promise<LostAttempts> => {
   const [declared, declaredBy] = [presentDeclarations(revisions), declaredByAttempts(revisions)];
   if (declared === undefined || declaredBy === null) return stored;
-  const visit: Visit = (each) => visitEndings(ports, states, until, each);
+  const visit = (each: Parameters<typeof visitEndings>[3]): Promise<void> =>
+    visitEndings(ports, states, until, each);
   const judge = new Judge({
     visit,
     declaredBy,
     faultOf,
+    recordedWriter: async (path) => {
+      const file = layout.declaredOutput(epoch, outputKey(epoch, absolute(path), absolute('.')));
+      const opened = await withRetry(ports.directory, () =>
+        readRecordOnce(ports.directory, file, DECLARED_OUTPUT, OUTPUT_RECORD_BYTES_MAX),
+      );
+      return opened.ok ? opened.value.item : undefined;
+    },
     isExpandable: declared.items !== undefined,
     declarationAfter: (revision, template) => {
       const index = revisions.findIndex(
@@ -148,11 +170,13 @@ export const withDeclaredLosses = async (
   const losses = new Map(stored);
   const check = async ({ ending, state }: FoundEnding): Promise<void> => {
     const { item, token, result } = ending;
-    let loss: Loss | null = null;
+    const checked = [await judge.changeOfNarrowed(ending, declared.makes)];
     for (const template of declared.makes)
-      loss ??= await judge.lossOf(ending, state?.round ?? 0, template);
-    loss ??= await judge.changeOfNarrowed(ending, declared.makes);
-    if (loss !== null) losses.set(item, { token, name: result.name, loss });
+      checked.push(await judge.lossOf(ending, state?.round ?? 0, template));
+    const found = checked.filter((loss) => loss !== null);
+    if (found.length === 0) return;
+    const freed = stored.get(item)?.loss ?? [];
+    losses.set(item, { token, name: result.name, loss: combined(found.concat(freed)) });
   };
   const batch: FoundEnding[] = [];
   await visit(async (found) => {

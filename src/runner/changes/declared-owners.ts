@@ -31,7 +31,12 @@ interface Owner extends Identity {
   readonly made: Omit<MadePath, 'template'>;
 }
 
-type LastAttempt = Pick<Owner, 'item' | 'startedAt'> & { readonly hasOutput: boolean };
+interface LastAttempt {
+  /** Several, if `--touch --only` has copied the attempt to new versions of its input. */
+  readonly items: readonly string[];
+  readonly startedAt: number;
+  readonly hasOutput: boolean;
+}
 
 export interface OwnersContext {
   readonly ports: Pick<LedgerPorts, 'directory' | 'clock'>;
@@ -99,7 +104,7 @@ export class DeclaredOwners {
       const overwrite = (made: string, creator: string): Awaited<ReturnType<ConflictOf>> => {
         const last = this.attempted.get(absolute);
         // An item that runs again is not among the owners, although the file is its own.
-        if (last?.item === item.item && last.hasOutput) return { wasAttempted };
+        if (last?.hasOutput === true && last.items.includes(item.item)) return { wasAttempted };
         const notice = `${made} (--makes) is overwritten; it was created for ${creator}`;
         return { wasAttempted, notice: printable(notice) };
       };
@@ -125,12 +130,6 @@ export class DeclaredOwners {
     };
   }
 
-  /** The item of the last ended attempt that may have written the path. */
-  async lastItemAt(path: string): Promise<string | undefined> {
-    await (this.reading ?? this.read());
-    return this.attempted.get(this.context.absolute(path))?.item;
-  }
-
   private noteAttempt({ ending: { item, result } }: FoundEnding): void {
     const { made = [], startedAt = 0 } = result;
     // The attempt may have run before today's declarations.
@@ -138,8 +137,10 @@ export class DeclaredOwners {
     for (const name of [...made.map((each) => each.name), ...declared.map(({ path }) => path)]) {
       const path = this.context.absolute(name);
       const hasOutput = made.some((each) => this.context.absolute(each.name) === path);
-      if (startedAt >= (this.attempted.get(path)?.startedAt ?? 0))
-        this.attempted.set(path, { item, startedAt, hasOutput });
+      const last = this.attempted.get(path);
+      const items = last?.startedAt === startedAt ? [...new Set([...last.items, item])] : [item];
+      if (startedAt >= (last?.startedAt ?? 0))
+        this.attempted.set(path, { items, startedAt, hasOutput });
     }
   }
 
@@ -154,7 +155,7 @@ export class DeclaredOwners {
     const fault = await this.context.faultOfMade({ ...made, name: path });
     // An earlier attempt has found the path free, so what is there now is that attempt's.
     const isRetry = attempts > 1 || interruptions + losses > 0;
-    if (fault === 'is missing' || (fault !== null && isRetry)) return null;
+    if (fault === 'missing' || (fault !== null && isRetry)) return null;
     return isSelected(state, shard?.selection ?? 0) ? 'selected' : 'set-aside';
   }
 

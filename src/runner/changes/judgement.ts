@@ -2,6 +2,7 @@
 import type { FaultOfMade, PathsNow } from '../../base/ports/inputs.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
 import type { LostAttempts, StorePort } from '../../base/ports/store.ts';
+import { decodeFailure } from '../../base/records/items/accepted-ends.ts';
 import type { RerunVerdict } from '../ledger/rules/rerun-verdict.ts';
 import type { FinishedFacts, Misfits } from './rules/finished.ts';
 import type { ShardState } from '../ledger/rules/ledger.ts';
@@ -22,6 +23,7 @@ type Ports = Parameters<typeof visitEndings>[0];
 /** The inputs of the search for lost results. */
 export interface LossSearch extends Pick<Comparison, 'until'> {
   readonly epoch: string;
+  readonly files: PathsNow;
   /** All revisions of the job. The last one describes the current command line. */
   readonly revisions: readonly RevisionRequest[];
   /** If this is undefined, stored results are not checked for losses. */
@@ -31,7 +33,6 @@ export interface LossSearch extends Pick<Comparison, 'until'> {
 }
 
 export interface Today extends LossSearch, Pick<Comparison, 'programs' | 'onAttempt'> {
-  readonly files: PathsNow;
   /** Null for a job with rules of its own. Default: the limits of the last run. */
   readonly limits?: LineLimits | null;
 }
@@ -58,7 +59,7 @@ export const findLosses = async (
     store?.findLosses(epoch, finishedItems(states)),
   );
   if (faultOfMade === undefined) return stored ?? new Map();
-  const declared = { ...search, faultOf: faultOfMade };
+  const declared = { ...search, faultOf: faultOfMade, absolute: search.files.absolute };
   return withDeclaredLosses(stored ?? new Map(), ports, states, declared);
 };
 
@@ -73,7 +74,8 @@ const findMisfits = async (
   if (limits === null) return misfits;
   await visitEndings(ports, states, untilOf(states, today), ({ ending, state }) => {
     if (state === null || state.cancelled === true) return;
-    const reason = misfitOf(ending, limits.today, limits.sinceMs);
+    const failure = ending.reason === undefined ? undefined : decodeFailure(ending.reason);
+    const reason = misfitOf({ result: ending.result, failure }, limits.today, limits.sinceMs);
     if (reason !== null) misfits.set(ending.item, { token: ending.token, reason });
   });
   return misfits;

@@ -6,7 +6,7 @@ import type { Ending } from '../ledger/endings.ts';
 import { visitEnded, type FoundEnding } from '../ledger/ended-items.ts';
 import type { ShardState } from '../ledger/rules/ledger.ts';
 import { isSelected } from '../ledger/rules/selection.ts';
-import type { AttemptResult, ComparedPath } from '../../base/records/items/item.ts';
+import type { AttemptResult, ComparedPath, ItemState } from '../../base/records/items/item.ts';
 import { escapeRawBytes } from '../../base/strings/bytes.ts';
 import { printable } from '../../base/strings/words.ts';
 import type { OutputChanges } from '../../base/ports/inputs.ts';
@@ -21,6 +21,12 @@ const firstOf = (names: Iterable<string>): string | null => {
 
 const isWritten = ({ during, place }: ComparedPath): boolean =>
   during !== undefined && place !== undefined;
+
+/** A command that has left nothing in the job or at a declared path has most likely written somewhere else. */
+export const hasUndeclaredOutput = (
+  { paths = [], made = [] }: AttemptResult,
+  { record }: ItemState,
+): boolean => (record === '' && made.length === 0) || paths.some(isWritten);
 
 /** Looks at the paths that attempts have written. */
 export class WrittenPaths {

@@ -160,6 +160,41 @@ const withLastSetup = async (
   return [...ofRevision.filter((each) => !isFromSetup(each)), ...added];
 };
 
+/** The results of an earlier command are outdated anyway, but whoever accepts them must see what else changed. */
+class OtherCommands {
+  private readonly now: PathsNow;
+  private readonly declaredBy: ReturnType<typeof declaredByAttempts>;
+  private readonly differing = new Map<string, RerunVerdict>();
+
+  constructor(now: PathsNow, declaredBy: ReturnType<typeof declaredByAttempts>) {
+    this.now = now;
+    this.declaredBy = declaredBy;
+  }
+
+  async note(found: FoundEnding, recorded: readonly ComparedPath[]): Promise<void> {
+    if (found.state?.round === undefined) return;
+    const { now } = this;
+    const paths = withDeclared(
+      recorded,
+      exemptIn(found, recorded, this.declaredBy, now),
+      now.absolute,
+    );
+    const read = paths.filter(({ during }) => during === undefined);
+    const edited = (await now.differing(read)).map(({ name }) => name);
+    const { item, token } = found.ending;
+    if (edited.length > 0) this.differing.set(item, { token, edited });
+  }
+
+  *verdicts(rule: PathRule): Generator<[string, RerunVerdict]> {
+    for (const [item, { token, edited: names }] of this.differing) {
+      const edited = names
+        .filter((name) => !rule.isCreated(name))
+        .map((name) => escapeRawBytes(name));
+      if (edited.length > 0) yield [item, { token, edited }];
+    }
+  }
+}
+
 export interface ComparedResults {
   readonly paths: JobPaths;
   /** Has only the items whose state does not follow from their revision alone. */
@@ -168,6 +203,10 @@ export interface ComparedResults {
 
 const listsAnyPath = ({ edited, doubted, unlisted, gone }: RerunVerdict & Doubts): boolean =>
   [edited, doubted, unlisted, gone].flat().length > 0;
+
+/** A revision that was stored after a quick `--setup` lists the setup's programs, and its attempts do not. */
+const covers = (recorded: readonly Program[], present: readonly Program[]): boolean =>
+  present.every(({ name }) => recorded.some((each) => each.name === name));
 
 export const readVerdicts = async (
   ports: Ports,
@@ -185,12 +224,12 @@ export const readVerdicts = async (
     return compared;
   let { programs = last.programs } = now;
   const isRebuilt = editedPrograms(last.programs, programs).length > 0;
-  // A revision that was stored after a quick `--setup` lists the setup's programs, and its attempts do not.
-  const isCovered = programs.every(({ name }) => last.programs.some((each) => each.name === name));
-  const isLineUnchanged = !isRebuilt && isCovered && !dropsDeclaration(revisions);
+  const isLineUnchanged =
+    !isRebuilt && covers(last.programs, programs) && !dropsDeclaration(revisions);
   if (isLineUnchanged && !(await isMarked(ports, first.epoch))) return compared;
   if (now.programs === undefined) programs = await withLastSetup(programs, ports, states, until);
   const declaredBy = declaredByAttempts(now.revisions);
+  const others = new OtherCommands(now, declaredBy);
   const open = new Map<string, ComparedAttempt>();
   const revisionOf = ({ state }: FoundEnding): typeof last | null => {
     const revision = revisions[(state?.round ?? 0) - 1];
@@ -200,7 +239,10 @@ export const readVerdicts = async (
     const { item, token, result } = found.ending;
     const revision = revisionOf(found);
     await now.onAttempt?.(found, recorded);
-    if (revision === null) return rule.noteWrites(recorded, null);
+    if (revision === null) {
+      rule.noteWrites(recorded, null);
+      return others.note(found, recorded);
+    }
     const declared = exemptIn(found, recorded, declaredBy, now);
     compared.paths.noteUndeclared(noLongerDeclared(result, declared, now));
     const paths = withDeclared(recorded, declared, now.absolute);
@@ -238,5 +280,6 @@ export const readVerdicts = async (
     const verdict = compared.paths.verdictOn(attempt);
     if (listsAnyPath(verdict)) verdicts.set(item, verdict);
   }
+  for (const verdict of others.verdicts(rule)) verdicts.set(...verdict);
   return compared;
 };

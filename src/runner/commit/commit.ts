@@ -217,8 +217,18 @@ export class CommitPath {
     const { item, token } = lease;
     const why = (decision: Decision): string | null =>
       decision.ok ? null : 'it changed in the meantime';
-    if (earlier === null)
-      return why(await ledger.accept(lease, { kind: 'complete', item, token, result: summary }));
+    if (earlier === null) {
+      const hasFailed = ledger.item(item)?.phase === 'failed';
+      const decision = await ledger.accept(lease, {
+        kind: 'complete',
+        item,
+        token,
+        result: summary,
+      });
+      // Until the ledger has accepted the item, it needs the record of its failure.
+      if (hasFailed && decision.ok) await corpus.supersede?.(item, token);
+      return why(decision);
+    }
     const sealed = sealChecked({ ...partsOfResult(earlier), lease, attempt: summary }, true);
     const { record, value, digest, inline } = sealed;
     if ((await corpus.sealStored?.(record, value, inline !== undefined)) !== true)

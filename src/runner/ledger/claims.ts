@@ -22,6 +22,7 @@ import { RetryWaits } from './rules/retry-waits.ts';
 import type { ItemState, Lease } from '../../base/records/items/item.ts';
 import { MASTERS_INLINE_MAX } from '../../base/records/limits.ts';
 import type { Transaction } from '../../base/records/record-kinds.ts';
+import { isInScope } from './rules/scope.ts';
 import type { ShardOwners } from './shard-owners.ts';
 import type { ShardLog } from './shard/shard.ts';
 import type { LedgerOptions, LedgerView } from './types.ts';
@@ -137,12 +138,14 @@ export class Claims {
   }
 
   private choiceOf(filter: ClaimFilter): Choice {
-    const { incarnation, maxAttempts, clock, members, owners, isAheadOfList } = this.context;
+    const { incarnation, maxAttempts, clock, members, owners, isAheadOfList, scope } = this.context;
     const actor = { incarnation, members: members() };
     const nowMs = clock.now();
-    if (filter === 'too-large') return (_, state) => this.limits?.isTooLarge(state) === true;
+    if (filter === 'too-large')
+      return (_, state) => isInScope(scope, state) && this.limits?.isTooLarge(state) === true;
     const durations = filter === 'retry' ? this.retryWaitDurations : 0;
     const isWanted: Choice = (item, state) =>
+      isInScope(scope, state) &&
       this.wants?.(item) !== false &&
       !this.waits.isWaiting(item, state, nowMs) &&
       this.limits?.canHold(state, item) !== false &&
@@ -171,7 +174,8 @@ export class Claims {
     // Every pending item may be too large, wait or be unwanted, and passing over them all is too slow
     // to repeat for each question.
     const searchedMs = this.context.clock.now() - now;
-    const isLong = this.wants !== null && searchedMs > LONG_SEARCH_MS;
+    const isSelective = this.wants !== null || this.context.scope !== undefined;
+    const isLong = isSelective && searchedMs > LONG_SEARCH_MS;
     if (isLong || this.limits !== null || this.waits.size > 0)
       this.noneUntilMs.set(filter, now + SEARCH_PAUSE_FACTOR * searchedMs);
     return false;

@@ -68,3 +68,12 @@ export const ledgerCopy = (
       Promise.resolve(applyRequest(states[shard] as ShardState, writer, request)),
   };
 };
+
+/**
+ * Call this before `ledgerCopy`. The returned function gives the states as they are by then, but at their
+ * stored positions, so that their endings can be read.
+ */
+export const storedPositionsOf = (states: readonly ShardState[]): (() => ShardState[]) => {
+  const positions = states.map(({ number, last }) => ({ number, last }));
+  return () => states.map((state, shard) => ({ ...state, ...positions[shard] }));
+};

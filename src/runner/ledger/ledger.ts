@@ -128,7 +128,7 @@ export class Ledger {
     };
     const writer: Writer = { incarnation, view, members, selection: options.selection ?? 0 };
     this.#logs = Array.from({ length: shards }, (_, shard) => new ShardLog(context, shard, writer));
-    this.owners = new ShardOwners(this.#logs, rankIn(options, incarnation));
+    this.owners = new ShardOwners(this.#logs, rankIn(options, incarnation), options.scope);
     this.selector = new Selector(options, {
       log: ports.log,
       logs: this.#logs,
@@ -357,7 +357,7 @@ export class Ledger {
     return this.#move({ kind: 'commit', item, token, record, ...about });
   }
 
-  /** Gives a done or pending item an attempt that ends at once, as `complete` or `beginCommit` would end it. */
+  /** Gives a finished or pending item an attempt that ends at once, as `complete` or `beginCommit` would end it. */
   accept(input: NewItem, ending: OperationOf<'complete' | 'commit'>): Promise<Moved> {
     const { item, token } = ending;
     const { revision } = this.#options;

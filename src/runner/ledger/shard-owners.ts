@@ -8,6 +8,7 @@
  * `knownPositions` covers every transaction that this master wrote, read or saw reported. Reports
  * may be stale, except when no master writes any more (coordinator/lifecycle/quiescence.ts).
  */
+import { countInScope, type ItemScope } from './rules/scope.ts';
 import {
   combineReports,
   ownShardsReport,
@@ -45,6 +46,9 @@ export class ShardOwners {
    * views.
    */
   listing: ListingReport | undefined;
+  private readonly scope: ItemScope | undefined;
+  /** For each shard, the number of pending items in the scope, as of the transaction `number`. */
+  private readonly inScope = new Map<number, { readonly number: number; readonly size: number }>();
   private readonly logs: readonly ShardLog[];
   /**
    * See `sharedShard`. It stays when the rank changes, or the loss of one member would make all
@@ -68,7 +72,8 @@ export class ShardOwners {
   private isFenced = false;
   private totals: LedgerCounts | null = null;
 
-  constructor(logs: readonly ShardLog[], viewRank: ViewRank) {
+  constructor(logs: readonly ShardLog[], viewRank: ViewRank, scope?: ItemScope) {
+    this.scope = scope;
     this.shared = sharedShard(viewRank, logs.length);
     this.logs = logs;
     this.reportedPositions = logs.map(() => 0);
@@ -183,11 +188,22 @@ export class ShardOwners {
    * calls of maps do not count, because a member whose program wants them is not idle.
    */
   get isQuiet(): boolean {
-    const own = this.ownStates().map(({ shard, number, pending, leased, committing }) => {
-      const counted = areAllMapCalls(pending) ? { size: 0 } : pending;
+    const own = this.ownStates().map((state) => {
+      const { shard, number, pending, leased, committing } = state;
+      const counted = areAllMapCalls(pending) ? { size: 0 } : this.pendingInScope(state);
       return { shard, number, pending: counted, leased, committing };
     });
     return this.isFenced && areShardsQuiet(own, this.knownPositions());
+  }
+
+  private pendingInScope(state: ShardState): { readonly size: number } {
+    const { shard, number, pending } = state;
+    if (this.scope === undefined) return pending;
+    const known = this.inScope.get(shard);
+    if (known?.number === number) return known;
+    const counted = { number, size: countInScope(this.scope, [state], 'pending') };
+    this.inScope.set(shard, counted);
+    return counted;
   }
 
   /** The counts of this master's own shards, for its register. */

@@ -9,6 +9,7 @@ import type { Phase, LeaseRefusal } from '../../base/records/items/item.ts';
 import type { ShardState } from './rules/ledger.ts';
 import type { HeldCancel, Outcome, Request } from './rules/requests.ts';
 import type { Transaction, Job } from '../../base/records/record-kinds.ts';
+import type { ItemScope } from './rules/scope.ts';
 import type { RerunRule } from './rules/selection.ts';
 
 export interface LedgerPorts {
@@ -39,6 +40,8 @@ export interface LedgerOpener {
 export interface SelectorOptions extends RerunRule, Pick<LedgerView, 'selection'> {
   /** Whether an input is identified by name and content. The default is content alone. */
   readonly isNamed?: boolean;
+  /** Restricts the rerun rule and all claims to some inputs. */
+  readonly scope?: ItemScope | undefined;
   /** The cancels that wait for their items, by name. Null if the job never had any. */
   readonly heldCancels?: () => Promise<ReadonlyMap<string, HeldCancel>> | null;
   /** Called for an item that a held cancel has failed, because it may have an earlier result. */

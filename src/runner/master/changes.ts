@@ -4,18 +4,20 @@
  */
 import type { Ledger } from '../ledger/ledger.ts';
 import type { JobRevision } from '../ledger/rules/revisions.ts';
-import { changesIn, doubtsIn } from '../changes/rules/totals.ts';
 import type { RerunVerdict } from '../ledger/rules/rerun-verdict.ts';
 import { hasUnfinished, isMarked, markDependencies, readVerdicts } from '../changes/verdicts.ts';
-import { doubtsTexts } from '../changes/rules/doubts.ts';
+import { doubtsTexts, doubtsIn } from '../changes/rules/doubts.ts';
 import { newerNeighbours } from '../changes/newer-neighbours.ts';
 import { messageOf, isProgrammingError } from '../../base/errors/errors.ts';
 import type { Program } from '../../base/records/record-kinds.ts';
 import { presentPrograms, type DependenciesContext } from '../changes/attempt-dependencies.ts';
+import { warningsOfRun } from '../plan/advice.ts';
+import { changeEvents } from '../plan/events.ts';
+import { noticesOfPlan } from '../plan/notices.ts';
+import { mayHaveChanges, type PlanFacts } from '../plan/plan.ts';
+import { findPredecessors } from '../plan/versions.ts';
 import type { Membership } from './membership.ts';
-import { withRetry } from '../../base/async/retry-policy.ts';
 import { rerunVerdicts, type FinishedFacts } from '../changes/rules/finished.ts';
-import { lossNotices, withLossRemedy } from '../changes/lost-items.ts';
 import { isResident } from '../../base/template/resident.ts';
 import type { ConflictOf, ListedValues, OutputChanges } from '../../base/ports/inputs.ts';
 import type { Lease } from '../../base/records/items/item.ts';
@@ -32,7 +34,7 @@ import type { RerunRule } from '../ledger/rules/selection.ts';
 import { lastListedSelection } from '../ledger/selection/selections.ts';
 import { plural } from '../../base/strings/words.ts';
 import { visitEnded } from '../ledger/ended-items.ts';
-import { numberIn } from '../../base/records/items/values.ts';
+import { numberIn, valuesOf } from '../../base/records/items/values.ts';
 
 const LISTING_POLL_MS = 250;
 /** Bounds the wait for all inputs to be listed, because the listing of a watched directory never ends. */
@@ -43,6 +45,7 @@ export interface Listed {
   /** The first items of the run. */
   readonly first: readonly ListedValues[];
   readonly hasNothingToDo: boolean;
+  readonly isWatching: boolean;
 }
 
 export class Changes {
@@ -66,7 +69,9 @@ export class Changes {
   private readonly outputs: OutputChanges | undefined;
   /** An item had started and not ended when this master began. */
   private wasInterrupted = false;
-  private readonly reported = new Set<string>();
+  private isWatching = false;
+  /** The events and the warnings that were emitted. */
+  private readonly reported = { events: new Set<string>(), warnings: new Set<string>() };
 
   constructor(
     firstMembership: Membership,
@@ -165,17 +170,17 @@ export class Changes {
       : sharedTargetText(ports.versions?.findTargets?.(listed.first) ?? []);
     if (shared !== null) ports.log.warn(DESPITE_QUIET, shared);
     if (options.rerun === 'changed') await this.reportNeighbours(ledger);
-    if (options.rerun === undefined)
-      await this.reportLosses(ledger, await this.judge(ledger, listed));
+    this.isWatching = listed.isWatching;
+    if (options.rerun === undefined) await this.judge(ledger, listed);
+    await this.reportPlan(ledger, this.earlier, await this.editedRows(ledger, listed));
     await this.reportUndeclared(ledger);
     await this.reportLeftBehind(ledger);
-    if (options.rerun === undefined) await this.tellKept(ledger, this.earlier);
     await this.reportNotCompared(ledger, listed);
     if (options.rerun !== undefined) return;
     if (ports.versions?.setUp === undefined) return;
     // Not awaited, because a run that has nothing to do ends without its setup.
     this.awaitSetup()
-      .then(async () => this.tellKept(ledger, await this.judge(ledger)))
+      .then(async () => this.reportPlan(ledger, await this.judge(ledger)))
       .catch((error: unknown) =>
         isProgrammingError(error) ? this.fatal(error) : ports.log.warn({}, messageOf(error)),
       );
@@ -199,7 +204,18 @@ export class Changes {
       const isNew = ([item, { token, doubted }]: [string, RerunVerdict]): boolean =>
         doubted !== undefined && this.earlier?.verdicts.get(item)?.token !== token;
       const verdicts = new Map([...own].filter(isNew));
-      this.tell(ledger, { verdicts, changes: new Map(), misfits: new Map() });
+      if ([...verdicts.values()].some(({ edited }) => edited.length > 0)) {
+        const before = this.earlier ?? {
+          ...this.revision(),
+          verdicts,
+          losses: new Map(),
+          misfits: new Map(),
+        };
+        await this.reportPlan(ledger, {
+          ...before,
+          verdicts: new Map([...before.verdicts, ...verdicts]),
+        });
+      }
       all.push(own);
     }
     for (const text of doubtsTexts(doubtsIn(ledger.states(), ...all)))
@@ -246,16 +262,6 @@ export class Changes {
     if (text !== null) ports.log.warn({}, text);
   }
 
-  private async reportLosses(ledger: Ledger, judgement: Judgement | null): Promise<void> {
-    const { ports } = this.firstMembership;
-    if (judgement === null || judgement.losses.size === 0) return;
-    await ledger.catchUp();
-    const notices = await withRetry(ports.directory, () =>
-      lossNotices(ports, ledger.states(), judgement.losses),
-    );
-    for (const notice of notices) ports.log.warn(DESPITE_QUIET, withLossRemedy(notice));
-  }
-
   /** Names the paths that were not compared for the kept results. `reportDoubts` names the large directories. */
   private async reportNotCompared(
     ledger: Ledger,
@@ -270,7 +276,7 @@ export class Changes {
     if (versions === undefined || this.outputs === undefined) return;
     const { paths } = this.earlier;
     // Only the results of today's command have been compared.
-    const areCurrent = this.reported.size === 0;
+    const areCurrent = this.reported.events.size === 0;
     const sample = await sampleOf(first, versions, hasNothingToDo && areCurrent && failed === 0);
     const { inputs, changed } = await examinePaths(sample, paths, this.outputs);
     if (options.rerun === 'changed' || hasNothingToDo) {
@@ -286,21 +292,49 @@ export class Changes {
     if (text !== null && (hasNothingToDo || !this.wasInterrupted)) log.info(FOR_PEOPLE, text);
   }
 
-  private async tellKept(ledger: Ledger, judgement: Judgement | null): Promise<void> {
-    if (judgement === null) return;
-    const { changes, verdicts, misfits } = judgement;
-    if (changes.size + verdicts.size + misfits.size === 0) return;
+  /** The predecessors of the rows that this run computes for the first time. */
+  private async editedRows(
+    ledger: Ledger,
+    { first, hasNothingToDo }: Listed,
+  ): Promise<PlanFacts['predecessors']> {
+    const { ports, options } = this.firstMembership;
+    const hasColumns = first.some(({ parameters }) => valuesOf(parameters).length > 0);
+    const isRequested = options.rerun === 'all' || options.scope !== undefined;
+    if (this.isNewJob || hasNothingToDo || !hasColumns || isRequested) return new Map();
     await ledger.catchUp();
-    this.tell(ledger, judgement);
+    return findPredecessors(ports, ledger.states(), this.until);
   }
 
-  private tell(ledger: Ledger, facts: Omit<FinishedFacts, 'losses'>): void {
-    for (const change of changesIn(ledger.states(), { ...this.revision(), ...facts })) {
-      const key = JSON.stringify([change.edited, change.misfits]);
-      if (!this.reported.has(key))
-        this.firstMembership.control.onEvent({ kind: 'command-changed', ...change });
-      this.reported.add(key);
+  private async reportPlan(
+    ledger: Ledger,
+    found: FinishedFacts | null,
+    predecessors: PlanFacts['predecessors'] = new Map(),
+  ): Promise<void> {
+    const { ports, options, control } = this.firstMembership;
+    if (found === null || options.scope !== undefined) return;
+    const facts = { ...this.revision(), ...found, predecessors, states: ledger.states() };
+    if (!mayHaveChanges(facts)) return;
+    await ledger.catchUp();
+    facts.states = ledger.states();
+    const mayName = !options.feedback && options.explore === undefined && !this.isWatching;
+    const notices = await noticesOfPlan(ports, facts, { mayName, isRunning: true });
+    const { events, warnings } = this.reported;
+    for (const event of notices.length === 0 ? [] : changeEvents(facts)) {
+      const key = JSON.stringify([event.edited, event.misfits]);
+      if (!events.has(key)) control.onEvent(event);
+      events.add(key);
     }
+    const line = {
+      isSubmitted: options.submission !== undefined,
+      hasRerun: options.rerun !== undefined,
+      isRunning: true,
+    };
+    for (const text of warningsOfRun(
+      notices.filter((each) => !warnings.has(each.text)),
+      line,
+    ))
+      ports.log.warn({ ...DESPITE_QUIET, ...FOR_PEOPLE }, text);
+    for (const { text } of notices) warnings.add(text);
   }
 
   /** Null if the ports cannot compare files, as those of an agent. */

@@ -39,6 +39,7 @@ export const configurationDigest = (configuration: MasterOptions): string => {
     ...Object.keys(configuration.shared ?? {}).toSorted(),
     ...makes.flatMap((path) => ['--makes', path]),
     ...(clean ? ['--clean'] : []),
+    ...(configuration.scope ? ['--only', configuration.scope.digest] : []),
   ];
   return optionsDigest({
     'the command': command.map(withoutMountPoint),

@@ -48,7 +48,7 @@ const beginRun = async (membership: Membership): Promise<Run> => {
     declarationsOf(options),
   );
   return {
-    revision: await openRevision(ports, { epoch: view.epoch, incarnation }, request),
+    revision: await openRevision(ports, { epoch: view.epoch, incarnation }, request, options.scope),
     selection,
   };
 };

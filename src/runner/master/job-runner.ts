@@ -16,6 +16,7 @@ import {
   type WorkSummary,
 } from '../../coordinator/lifecycle/outcome.ts';
 import type { MasterLifecycle } from '../../coordinator/lifecycle/lifecycle.ts';
+import { countInScope } from '../ledger/rules/scope.ts';
 import type { Membership } from './membership.ts';
 import { statisticsOf, withRefusedInputs } from './final-report.ts';
 import { openAsRoot } from './job-opening.ts';
@@ -160,6 +161,8 @@ export class JobRunner implements MemberWork {
     );
     const ofAll = kind === 'left' ? null : await exchange(ownStatistics);
     if (ofAll !== null) await ledger?.readFailed(FAILED_ITEMS_LISTED);
+    if (kind === 'quiescent' && this.membership.options.scope !== undefined)
+      await ledger?.catchUp();
     this.statistics = ofAll ?? [ownStatistics];
     await explorer?.refresh();
     if (kind !== 'quiescent' && !failures) this.finalCounts = await this.countsIfOver();
@@ -170,7 +173,11 @@ export class JobRunner implements MemberWork {
   }
 
   private exitStatus(kind: Ending['kind']): ExitStatus {
-    const { control } = this.membership;
+    const { control, options } = this.membership;
+    if (kind === 'quiescent' && options.scope !== undefined) {
+      const failures = countInScope(options.scope, this.job.parts.ledger.states(), 'failed');
+      return { exitCode: failures > 0 ? 1 : 0, error: null };
+    }
     const { items, done, failed, statistics } = this.summary();
     const hasRefused = kind === 'quiescent' && statistics.some((each) => each.refusedInputs > 0);
     if (kind === 'quiescent' || this.finalCounts !== null)

@@ -216,6 +216,7 @@ export class JobWork {
         outdated,
         ...this.changes?.rerunRule(run),
         selection,
+        scope: options.scope,
         retriesFailed: options.retryFailed === true,
         ...(options.feedback ? { filesOf: (...result) => corpus.resultFiles(...result) } : {}),
         ...this.heldCancels(corpus),
@@ -447,6 +448,7 @@ export class JobWork {
     const { pending, leased } = ledger.counts();
     await this.changes?.report(ledger, {
       first: work.imports.firstValues(),
+      isWatching: work.imports.hasWatched,
       hasNothingToDo: pending + leased === 0 && work.counters.attempts === 0,
     });
     if (this.namesInputs) await this.notices.reportAbandonedRerun(ledger, run);

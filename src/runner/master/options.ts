@@ -4,6 +4,7 @@
  */
 import { MEMBERSHIP_DEFAULTS, type MembershipOptions } from '../../coordinator/members/options.ts';
 import { SNAPSHOT_EVERY_DEFAULT } from '../../base/records/limits.ts';
+import type { ItemScope } from '../ledger/rules/scope.ts';
 import { TASK_DEFAULTS, type TaskOptions } from '../scheduler/options.ts';
 
 interface RunOptions {
@@ -15,6 +16,8 @@ interface RunOptions {
   readonly oncePerContent?: boolean;
   /** Runs failed items again, with a fresh count of attempts. */
   readonly retryFailed?: boolean;
+  /** @internal The items that `--only` names. */
+  readonly scope?: ItemScope;
   /**
    * Continues the previous selection instead of naming inputs. Refused unless that selection was
    * fully listed.

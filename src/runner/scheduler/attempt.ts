@@ -7,6 +7,7 @@ import {
   accepts,
   memoryLimitText,
   timeLimitText,
+  exitStatusText,
   type LimitName,
 } from '../../base/records/items/accepted-ends.ts';
 import { lastLine } from '../../base/strings/error-text.ts';
@@ -126,7 +127,7 @@ export const failureOf = (
   if (signal === null && isAccepted && !endedWithJob) return null;
   if (lackedMemory) return OUT_OF_MEMORY;
   if (endedWithJob) return STOPPED;
-  return signal === null ? `exit status ${status}` : `ended by signal ${signal}`;
+  return signal === null ? exitStatusText(status) : `ended by signal ${signal}`;
 };
 
 /** The cause of a result that `failureOf` counts as a failure. Null if the command is not to blame. */

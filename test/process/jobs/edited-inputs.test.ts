@@ -24,12 +24,21 @@ test('an edited input file outdates its result, and only those of later steps th
   assert.deepEqual(await outdatedIn(shell, 'a'), []);
   shell.write('in/bob', large.toUpperCase());
   for (const job of ['a', 'b']) assert.deepEqual(await outdatedIn(shell, job), ['bob']);
-  for (const reader of ['status a', 'why a', 'results a --export e', 'results a --print']) {
+  for (const reader of [
+    'status a',
+    'why a',
+    'wait a',
+    'results a --export e',
+    'results a --print',
+  ]) {
     const { stdout, stderr } = await shell.expect(0, reader);
     assert.match(stdout + stderr, /in\/bob has changed/, reader);
-    assert.doesNotMatch(stdout + stderr, /--touch/, reader);
+    assert.match(stdout + stderr, /--touch --only bob /, reader);
   }
-  assert.match((await shell.expect(0, ...second)).stderr, /step a is outdated: in\/bob has/);
+  assert.match(
+    (await shell.expect(0, ...second)).stderr,
+    /step a, 1 result is outdated: bob \(in\/bob has/,
+  );
   await shell.expect(0, ...first);
   assert.deepEqual([await outdatedIn(shell, 'a'), await outdatedIn(shell, 'b')], [[], ['bob']]);
 });
@@ -103,4 +112,46 @@ test('an exported function is compared like a script', async (context) => {
   const reason = await withHelper('echo new', 'results --columns state-reason');
   assert.equal(reason, 'function helper has changed\n');
   assert.equal(await withHelper('echo new', run), 'new\n');
+});
+
+test('the scripts and files that a function names are compared, but Lmod is not', async (context) => {
+  const shell = new Shell(context);
+  const run = (line: string, ml = 'true') =>
+    command(line.split(' '), {
+      cwd: shell.path,
+      environment: {
+        'BASH_FUNC_work%%': '() {  ml; sh solve.sh; cat "$FILE"\n}',
+        'BASH_FUNC_ml%%': `() {  ${ml}\n}`,
+        FILE: 'data.txt',
+      },
+    });
+  const line = 'run --rerun changed -k -- bash -c work ::: a';
+  for (const [script, data] of ['11', '21', '22']) {
+    shell.write('solve.sh', `echo ${script}`);
+    shell.write('data.txt', `${data}\n`);
+    assert.equal((await run(line)).stdout, `${script}\n${data}\n`);
+  }
+  assert.equal((await run(line, ':')).stdout, '');
+  assert.match(
+    (await run('run -- work ::: a')).stderr,
+    /work is a Bash function; run it as bash -c/,
+  );
+});
+
+test('an input that is changed back is listed with the result of that version', async (context) => {
+  const shell = new Shell(context);
+  for (const text of ['first\n', 'second\n']) {
+    shell.write('in/ann', text);
+    await shell.expect(0, 'run --input in --output a', 'cat {}');
+    await shell.expect(0, 'run --from a --output b', 'cat {}/stdout');
+  }
+  shell.write('in/ann', 'first\n');
+  assert.deepEqual(await shell.expect(0, 'results a --print'), {
+    status: 0,
+    stdout: 'first\n',
+    stderr: '',
+  });
+  await shell.expect(0, 'results a --export e');
+  assert.deepEqual(shell.lines('e/ann/stdout'), ['first']);
+  assert.deepEqual(await outdatedIn(shell, 'b'), ['ann']);
 });

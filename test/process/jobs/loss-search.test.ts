@@ -10,7 +10,7 @@ import { makeLargeJob } from '../../../bench/large-job.ts';
 import { openJob } from '../../../src/jobs/reader/open.ts';
 import { listingOfJob } from '../../../src/jobs/reader/results/job-listing.ts';
 import { ContentIndex } from '../../../src/jobs/store/content-index.ts';
-import { stateMarker } from '../../../src/jobs/reader/states/item-states.ts';
+import { readPlannedListing } from '../../../src/library/api/planned-listing.ts';
 import { listStore, REQUESTS_AT_ONCE } from '../../../src/jobs/store/store-names.ts';
 import { realStore } from '../../../src/jobs/store/store-port.ts';
 import { finishedItems } from '../../../src/runner/changes/lost-items.ts';
@@ -37,7 +37,7 @@ const scene = async (t: TestContext, hasFiles: boolean, count = ITEMS) => {
     const reader = job.afresh();
     const listing = await listingOfJob(reader, { output, dir: job.directory.root });
     const ledger = t.mock.method(reader, 'ledger');
-    await stateMarker(reader, { output, listing });
+    await readPlannedListing(reader, async () => listing, { output, dir: job.directory.root });
     return ledger.mock.callCount() === 0;
   };
   return { job, output, sh, search, sparesLedger };

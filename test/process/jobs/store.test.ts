@@ -11,7 +11,7 @@ import { collect } from '../../../src/host/fs/collect.ts';
 import { checkIdle } from '../../../src/jobs/gc/removal.ts';
 import { survey } from '../../../src/jobs/gc/survey.ts';
 import { openJob, portsOf } from '../../../src/jobs/reader/open.ts';
-import { readItemStates } from '../../../src/jobs/reader/states/item-states.ts';
+import { readLosses } from '../../../src/jobs/reader/states/job-facts.ts';
 import { readingProgress } from '../../../src/base/async/reading-progress.ts';
 import type { Collection } from '../../../src/base/records/generated/collection.ts';
 import { command } from '../../support/command.ts';
@@ -264,10 +264,7 @@ test('losses are found from listings, and only their records are read', async (c
     let reads = 0;
     const onRead = (path: string): void => void (reads += Number(/\/results\/..\//.test(path)));
     readingProgress.listener = { onRead, onItems: () => undefined };
-    const { losses } = await readItemStates(
-      await openJob(join(output, '.flockstep'), 'test'),
-      output,
-    );
+    const losses = await readLosses(await openJob(join(output, '.flockstep'), 'test'), output);
     readingProgress.listener = null;
     return [losses.size, reads];
   };

@@ -52,10 +52,14 @@ test('a corrected output stays in place, and the next step reruns that item', as
   await twoSteps(shell);
   shell.write('text/a', 'the a\n');
   for (const line of [ONE, 'results one'])
-    assert.match((await shell.expect(0, line)).stderr, /edited.*--rerun changed.*--touch/);
+    assert.match((await shell.expect(0, line)).stderr, /edited.*--rerun changed.*--touch/s);
   for (const line of ['results two', 'why two']) {
     const { stdout, stderr } = await shell.expect(0, line);
-    assert.match((stdout + stderr).replaceAll(/\s+/g, ' '), /first run one with --touch/, line);
+    assert.match(
+      (stdout + stderr).replaceAll(/\s+/g, ' '),
+      /flockstep run --touch --only a .*--output one/,
+      line,
+    );
   }
   const preview = await shell.expect(0, ONE.replace('run', 'run --touch --dry-run'));
   assert.match(preview.stderr, /would accept: a: text\/a has changed/);
@@ -71,7 +75,7 @@ test('a corrected output stays in place, and the next step reruns that item', as
   assert.deepEqual(shell.lines('text/a.yours'), ['the a']);
 });
 
-test('--touch is not suggested for a step whose earlier result was replaced', async (context) => {
+test('no bare --touch is suggested for a step whose earlier result was replaced', async (context) => {
   const shell = new Shell(context);
   const runFirst = (factor: number) => {
     shell.write('t.csv', `name,k\nann,${factor}\n`);
@@ -84,7 +88,7 @@ test('--touch is not suggested for a step whose earlier result was replaced', as
   for (const reader of ['results', 'why']) {
     const { stdout, stderr } = await shell.start(`${reader} two`).ended;
     assert.match(stdout + stderr, /text\/ann has changed/, reader);
-    assert.doesNotMatch(stdout + stderr, /--touch/, reader);
+    assert.doesNotMatch(stdout + stderr, /--touch(?! --only ann )/, reader);
   }
 });
 
@@ -94,7 +98,7 @@ test('an accepted script reruns nothing in either step, until it is edited again
   const printed = (await shell.expect(0, 'results one --print')).stdout;
   appendFileSync(join(shell.path, 'clean.sh'), '# a comment\n');
   for (const line of [ONE, 'results one'])
-    assert.match((await shell.expect(0, line)).stderr, /has changed.*--rerun changed.*--touch/);
+    assert.match((await shell.expect(0, line)).stderr, /has changed.*--rerun changed.*--touch/s);
   assert.deepEqual(await touch(shell, ONE), [2, 0, 0]);
   assert.deepEqual(await ranBy(shell, again(ONE)), []);
   assert.deepEqual(await ranBy(shell, TWO, COUNT), []);
@@ -200,34 +204,37 @@ test('--touch is refused where it cannot know the present state, and changes not
 describe('a kill during --touch', { skip: shimMissing }, () => {
   const shim = shimForSuite();
 
-  test('leaves each item as it was or fully accepted', async (context) => {
-    const stride = amount('FLOCKSTEP_KILL_STRIDE', 37, 1);
-    const line = 'run --output job --input in --makes text/{/}';
-    const script = 'echo {/} >>ran; echo {/} | tee text/{/}; echo kept >{out}/f';
-    const changed = `${script} # new`;
-    const leftToDo = new Set<number>();
-    for (let call = 1, isKilled = true; isKilled; call += stride) {
-      const shell = new Shell(context);
-      for (const name of ['a', 'b']) shell.write(`in/${name}`, name);
-      await shell.expect(0, line, script);
-      for (const name of ['text/a', 'text/c', 'in/c']) shell.write(name, 'mine\n');
-      shim.set([`change kill after ${call} ${shell.path}/job/`]);
-      const words = [...line.split(' '), '--touch', '--', 'sh', '-c', changed];
-      const options = { cwd: shell.path, environment: shim.environment };
-      isKilled = (await flockstep(context, words, options).ended).status !== 0;
+  for (const isNamed of [false, true])
+    test(`leaves each item as it was or fully accepted${isNamed ? ', with --only' : ''}`, async (context) => {
+      const stride = amount('FLOCKSTEP_KILL_STRIDE', 37, 1);
+      const line = 'run --output job --input in --makes text/{/}';
+      const script = 'echo {/} >>ran; echo {/} | tee text/{/}; echo kept >{out}/f';
+      const changed = `${script} # new`;
+      const leftToDo = new Set<number>();
+      for (let call = 1, isKilled = true; isKilled; call += stride) {
+        const shell = new Shell(context);
+        for (const name of ['a', 'b']) shell.write(`in/${name}`, name);
+        await shell.expect(0, line, script);
+        for (const name of ['text/a', 'text/c', 'in/c']) shell.write(name, 'mine\n');
+        if (isNamed) shell.write('in/b', 'edited');
+        const touching = isNamed ? `${line} --only *` : line;
+        shim.set([`change kill after ${call} ${shell.path}/job/`]);
+        const words = [...touching.split(' '), '--touch', '--', 'sh', '-c', changed];
+        const options = { cwd: shell.path, environment: shim.environment };
+        isKilled = (await flockstep(context, words, options).ended).status !== 0;
 
-      const rows = await rowsOf(shell, 'results job');
-      const current = rows.filter((row) => row['current'] === 'yes').length;
-      const [accepted = 0, adopted = 0] = await touch(shell, line, changed);
-      leftToDo.add(accepted + adopted);
-      assert.ok(accepted + adopted + current >= 3, `call ${call}: ${JSON.stringify(rows)}`);
-      assert.deepEqual(await ranBy(shell, again(line), changed), [], `call ${call}`);
-      assert.equal((await shell.expect(0, 'results job --print')).stdout, 'a\nb\n');
-      assert.deepEqual([...shell.lines('text/a'), ...shell.lines('text/c')], ['mine', 'mine']);
-      await shell.expect(0, 'verify job');
-    }
-    assert.ok(leftToDo.has(0) && leftToDo.has(3), 'kills fall before and after the change');
-  });
+        const rows = await rowsOf(shell, 'results job');
+        const current = rows.filter((row) => row['current'] === 'yes').length;
+        const [accepted = 0, adopted = 0] = await touch(shell, touching, changed);
+        leftToDo.add(accepted + adopted);
+        assert.ok(accepted + adopted + current >= 3, `call ${call}: ${JSON.stringify(rows)}`);
+        assert.deepEqual(await ranBy(shell, again(line), changed), [], `call ${call}`);
+        assert.equal((await shell.expect(0, 'results job --print')).stdout, 'a\nb\n');
+        assert.deepEqual([...shell.lines('text/a'), ...shell.lines('text/c')], ['mine', 'mine']);
+        await shell.expect(0, 'verify job');
+      }
+      assert.ok(leftToDo.has(0) && leftToDo.has(3), 'kills fall before and after the change');
+    });
 });
 
 test('--touch is not suggested if only failed items are outdated', async (context) => {

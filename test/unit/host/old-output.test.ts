@@ -155,7 +155,7 @@ test('--clean keeps an input that a command has edited in place without a copy',
 });
 
 for (const cleans of [true, false])
-  test(`a copy has the permissions of its original, ${cleans ? 'with' : 'without'} --clean`, async (t) => {
+  test(`only its owner can reach a copy, ${cleans ? 'with' : 'without'} --clean`, async (t) => {
     enterNewDirectory(t);
     const modes = () =>
       ['', '/sub', '/sub/notes'].map((name) => fs.statSync(`out/.a.yours${name}`).mode & 0o777);
@@ -164,9 +164,9 @@ for (const cleans of [true, false])
     put('out', { 'a/sub/notes': 'mine' });
     execFileSync('sh', ['-c', 'chmod 750 out/a; chmod 711 out/a/sub; chmod 740 out/a/sub/notes']);
     await attempt('a', replace, { cleans });
-    assert.deepEqual(modes(), [0o750, 0o711, 0o740]);
+    assert.deepEqual(modes(), [0o700, 0o700, cleans ? 0o740 : 0o700]);
     put('out', { 'a/sub/notes': 'private' });
-    fs.chmodSync('out/a', 0o700);
+    fs.chmodSync('out/.a.yours', 0o755);
     await attempt('a', replace, { cleans });
     assert.equal(modes()[0], 0o700);
   });

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { AttemptResult } from '../../../src/base/records/items/item.ts';
+import { decodeFailure } from '../../../src/base/records/items/accepted-ends.ts';
 import { misfitOf, type LineLimits } from '../../../src/runner/changes/rules/line-limits.ts';
 import { limitsOf } from '../../../src/runner/scheduler/attempt-limits.ts';
 import { failureOf, noResult } from '../../../src/runner/scheduler/attempt.ts';
@@ -102,7 +103,14 @@ for (const [name, [result, reason, limits, expected]] of Object.entries(ROWS))
   test(`${name} is ${expected === null ? 'up to date' : 'outdated'}`, () => {
     const today = { acceptExit: [0], timeout: 0, memory: 0, ...limits };
     assert.match(
-      misfitOf({ result: { ...ENDED, ...result }, reason }, today, 10) ?? '',
+      misfitOf(
+        {
+          result: { ...ENDED, ...result },
+          failure: reason === undefined ? undefined : decodeFailure(reason),
+        },
+        today,
+        10,
+      ) ?? '',
       expected ?? /^$/,
     );
   });

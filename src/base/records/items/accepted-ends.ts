@@ -14,8 +14,24 @@ export const accepts = (accepted: AcceptedEnds, end: number | LimitName): boolea
   return end === 0 || ends.includes(end) || (typeof end === 'number' && ends.includes('any'));
 };
 
+/** The ledger stores only the text of a failure, so these prefixes are part of the stored format. */
+const FAILURE_PREFIXES = {
+  timeout: 'exceeded its time',
+  memory: 'exceeded its memory',
+  exit: 'exit status',
+} as const;
+
+export type StoredFailure = keyof typeof FAILURE_PREFIXES | 'other';
+
+export const decodeFailure = (reason: string): StoredFailure =>
+  (['timeout', 'memory', 'exit'] as const).find((kind) =>
+    reason.startsWith(FAILURE_PREFIXES[kind]),
+  ) ?? 'other';
+
 export const timeLimitText = (ms: number): string =>
-  `exceeded its time of ${timeText(ms)} (--timeout)`;
+  `${FAILURE_PREFIXES.timeout} of ${timeText(ms)} (--timeout)`;
 
 export const memoryLimitText = (bytes: number): string =>
-  `exceeded its memory of ${sizeText(bytes)} (--memory-per-item)`;
+  `${FAILURE_PREFIXES.memory} of ${sizeText(bytes)} (--memory-per-item)`;
+
+export const exitStatusText = (status: number): string => `${FAILURE_PREFIXES.exit} ${status}`;

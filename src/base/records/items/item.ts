@@ -30,6 +30,14 @@ export const EDITED_OUTPUT = 'edited output';
 
 /** Part of a master's last message, from which `why` learns that `--touch` left items to run. */
 export const AFTER_TOUCH = 'after --touch';
+/** The last message of a master that has run all the items of `--only`. */
+export const AFTER_ONLY = 'the items of --only have finished';
+
+/** Decodes a master's stored last message: the option that kept it from running the remaining items. */
+export const restrictionIn = (message: string): '--touch' | '--only' | null => {
+  if (message === AFTER_ONLY) return '--only';
+  return message.includes(AFTER_TOUCH) ? '--touch' : null;
+};
 
 export type Delay = NonNullable<OperationOf<'fail'>['delay']>;
 

@@ -36,6 +36,15 @@ export const isLongValue = ({ value }: Parameter): boolean => value.length > 409
 export const valuesOf = (parameters: Parameters = []): Parameters =>
   parameters.filter(({ name }) => name !== ITEM_NUMBER);
 
+/** The columns that only one row has, or whose values differ. */
+export const differingColumns = (one: Parameters, other: Parameters): string[] => {
+  const cell = (row: Parameters, column: string): string | undefined =>
+    row.find(({ name }) => name === column)?.value;
+  return [...new Set(valuesOf([...one, ...other]).map(({ name }) => name))].filter(
+    (column) => cell(one, column) !== cell(other, column),
+  );
+};
+
 /** Null if the item is a file. */
 export const textOfValues = (parameters?: Parameters): string | null => {
   const values = valuesOf(parameters);

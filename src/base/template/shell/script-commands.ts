@@ -1,6 +1,7 @@
 /** The commands in the scripts of a command line, with their paths as seen from the working directory. */
 import { isAbsolute, join } from 'node:path';
 import type { Environment } from '../../records/environment.ts';
+import { DECLARE } from './builtins.ts';
 import { scriptsIn } from './invocation.ts';
 import { Scanner } from './scanner.ts';
 import { EXPANDED, type Word } from './syntax.ts';
@@ -13,10 +14,19 @@ export const INTERPRETER =
 export const PROGRAM_NAME = /^\w[\w.+-]*$/;
 
 /** These name no program in PATH. */
-export const OF_SHELL: ReadonlySet<string> = new Set([
+const OF_SHELL: ReadonlySet<string> = new Set([
   ...'cd exit export set unset shift read eval exec for case esac trap wait source'.split(' '),
-  ...'return local break continue command umask ulimit pushd popd module'.split(' '),
+  ...'return local break continue command umask ulimit pushd popd module ml'.split(' '),
 ]);
+
+/**
+ * The definition of an exported Bash function. Bash names its variable `BASH_FUNC_NAME%%`, and Red Hat's builds
+ * of Bash 4 end it with `()`. Functions that sites export, such as Lmod's, are left out, because their text differs between hosts.
+ */
+export const exportedFunction = (name: string, environment: Environment): string | undefined =>
+  OF_SHELL.has(name)
+    ? undefined
+    : (environment[`BASH_FUNC_${name}%%`] ?? environment[`BASH_FUNC_${name}()`]);
 
 export interface ScriptCommand {
   readonly words: readonly string[];
@@ -34,6 +44,9 @@ const VARIABLE = /\$(?:(\d|\w+)|\{(\w+)\}|\((pwd)\))/g;
 const RETURNS = /[(`]|\bpopd\b|\bcd +-(?!\w)|pwd/i;
 /** After these, `$1` may be something else than the script's argument. */
 const SHIFTS = /\bshift\b|\bset\b[^;\n]* --|\( *\)|\bfunction\b/;
+
+/** Words that may precede the name of a function in its call. */
+const BEFORE_COMMAND = /^(?:\w+=|time$)/;
 
 /** The value of a word, with `~` and the variables that are known replaced. */
 const valueOf = ({ text, value }: Word, variable: (name: string) => string | undefined): string => {
@@ -71,10 +84,12 @@ export const inDirectory = (
   replaces: replaces.map((path) => below(directory, path)),
 });
 
+/** Includes the bodies of the exported functions that a script calls. `callers` are those being read. */
 export function* scriptCommands(
   words: readonly string[],
   environment: Environment,
   start = '.',
+  callers: readonly string[] = [],
 ): Generator<ScriptCommand> {
   for (const { index, shell } of scriptsIn(words)) {
     const script = words[index] ?? '';
@@ -89,7 +104,7 @@ export function* scriptCommands(
     for (const command of scanner.commands) {
       const values = command.words.map((word) => valueOf(word, variable));
       const [first = '', next = EXPANDED] = values.filter((value) => !value.startsWith('-'));
-      const [, name, text] = /^(\w+)=(.*)$/s.exec(first === 'export' ? next : first) ?? [];
+      const [, name, text] = /^(\w+)=(.*)$/s.exec(DECLARE.has(first) ? next : first) ?? [];
       if (name !== undefined && text !== undefined) assigned.set(name, text);
       const targetsOf = (operators: RegExp): string[] =>
         command.redirections
@@ -103,7 +118,22 @@ export function* scriptCommands(
       };
       yield inDirectory(directory, found);
       for (const other of left) yield { ...inDirectory(other, found), isGuess: true };
-      yield* scriptCommands(values, environment, directory);
+      yield* scriptCommands(values, environment, directory, callers);
+      const call = values.slice(values.findIndex((value) => !BEFORE_COMMAND.test(value)));
+      const [callee = ''] = call;
+      const body = callers.includes(callee) ? undefined : exportedFunction(callee, environment);
+      if (body !== undefined) {
+        const variables = Object.setPrototypeOf(
+          Object.fromEntries(assigned),
+          environment,
+        ) as Environment;
+        yield* scriptCommands(
+          ['bash', '-c', body.slice('()'.length), ...call],
+          variables,
+          directory,
+          [...callers, callee],
+        );
+      }
       if (first === 'cd' || first === 'pushd') {
         if (RETURNS.test(script)) left.add(directory);
         directory = isAbsolute(next) ? next : join(directory, next);

@@ -1,5 +1,6 @@
 /** `explain`: prints rows of the error table, as text or JSON. */
 import { ERRORS, refuseUsage, type ErrorEntry } from '../../../base/errors/errors.ts';
+import { closestWord } from '../../../base/strings/closest.ts';
 import { wrap } from '../../../display/text/format.ts';
 import { EXIT_STATUSES } from '../../terminal/exit-statuses.ts';
 import { printData, printJson } from '../../terminal/output.ts';
@@ -14,23 +15,6 @@ const ROWS: readonly Explanation[] = Object.entries<ErrorEntry>(ERRORS).map(([co
   ...entry,
 }));
 
-const distance = (a: string, b: string): number => {
-  let previous = Array.from({ length: b.length + 1 }, (_, index) => index);
-  for (let row = 1; row <= a.length; row += 1) {
-    const current = [row];
-    for (let column = 1; column <= b.length; column += 1) {
-      const change = a[row - 1] === b[column - 1] ? 0 : 1;
-      current[column] = Math.min(
-        (previous[column] ?? 0) + 1,
-        (current[column - 1] ?? 0) + 1,
-        (previous[column - 1] ?? 0) + change,
-      );
-    }
-    previous = current;
-  }
-  return previous[b.length] ?? 0;
-};
-
 /** The rows for one error code, or for all codes with one exit status. */
 const select = (word: string | undefined): readonly Explanation[] => {
   if (word === undefined) return ROWS;
@@ -39,8 +23,9 @@ const select = (word: string | undefined): readonly Explanation[] => {
   const rows = ROWS.filter((row) => row.code === code || String(row.exitCode) === word);
   if (rows.length > 0) return rows;
   if (EXIT_STATUSES.some((status) => String(status.code) === word)) return [];
-  const [nearest] = ROWS.map((row) => row.code).sort(
-    (a, b) => distance(a, code) - distance(b, code),
+  const nearest = closestWord(
+    code,
+    ROWS.map((row) => row.code),
   );
   refuseUsage(`no error code ${JSON.stringify(word.slice(0, 40))}; did you mean ${nearest}?`);
 };

@@ -3,7 +3,6 @@ import { constants, readFileSync, realpathSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { FlockstepError, refuseUsage, storeError } from '../../../base/errors/errors.ts';
 import { ignoreFailure, unlessFailing } from '../../../base/errors/expected-failures.ts';
-import { replaceFile } from '../../../host/fs/user-files.ts';
 import { lockText } from '../../../display/text/status-text.ts';
 import { plural, printable } from '../../../base/strings/words.ts';
 import { bugsSection, isOpenBug, type BugFacts } from '../../../display/html/bugs.ts';
@@ -12,8 +11,9 @@ import { eventsOf, machinesOf } from '../../../display/html/events.ts';
 import { statusCounts } from '../../../display/html/figures.ts';
 import { History } from '../../../display/html/history.ts';
 import { outdatedSection } from '../../../display/html/markup.ts';
-import { readOutdatedTexts } from '../../../library/api/status/outdated.ts';
 import { isReportPage, pageOf } from '../../../display/html/page.ts';
+import { replaceRestricted } from '../../../host/fs/user-files.ts';
+import { PlanReader } from '../../../jobs/pipelines/job-plan.ts';
 import { bugsOf } from '../../../jobs/reader/exploration/bugs.ts';
 import { coverageHistory } from '../../../jobs/reader/exploration/campaign.ts';
 import { locateResults } from '../../../jobs/reader/locate.ts';
@@ -23,6 +23,8 @@ import type { ItemResult } from '../../../jobs/reader/results/item-result.ts';
 import { withProgress } from '../../../base/async/reading-progress.ts';
 import { recordsOf } from '../../../jobs/reader/records.ts';
 import { readState, type JobState } from '../../../jobs/reader/state.ts';
+import { listingWithPlan } from '../../../library/api/planned-listing.ts';
+import { outdatedTexts } from '../../../library/api/status/outdated.ts';
 import { printData, printNotice } from '../../terminal/output.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
 import { namedDirs } from '../job-dirs.ts';
@@ -63,11 +65,14 @@ const readFacts = async (options: ListOptions): Promise<Facts> => {
   const history = new History();
   const { job, queued, list } = await openResults(options);
   const state = job === null ? null : await readState(job);
-  const listing = await list({
+  const stored = await list({
     ...options,
     fields: true,
     onTransaction: (each) => history.apply(each),
   });
+  const isIdle = job?.hasLedger() === true && state?.phase !== 'running';
+  const plan = isIdle ? await new PlanReader().read(job, options.output) : null;
+  const listing = plan === null ? stored : listingWithPlan(stored, plan);
   const results = {
     *[Symbol.iterator](): Generator<ItemResult> {
       // Items that are set aside are left out, as in the counts of the run and of `status`.
@@ -100,7 +105,7 @@ const readFacts = async (options: ListOptions): Promise<Facts> => {
     commands,
     machines: machinesOf(records.views, records.evidence),
     proof: lockText(state.proof),
-    outdated: state.phase === 'running' ? [] : await readOutdatedTexts(job, options.output),
+    outdated: plan === null ? [] : await outdatedTexts(plan),
     ...(found && {
       found,
       bugs: found.bugs.filter(isOpenBug).length,
@@ -153,7 +158,7 @@ export const report = async (parsed: Parsed): Promise<number> => {
     await printData(text);
     return 0;
   }
-  await replaceFile(target, Buffer.from(text)).catch((error: unknown) => {
+  await replaceRestricted(target, Buffer.from(text)).catch((error: unknown) => {
     ignoreFailure(error);
     throw unwritable(typed, error);
   });

@@ -1,21 +1,20 @@
 /** `results`: lists the outcome of each input as a table or as data, or prints or exports the outputs. */
-import { callOf } from '../../../base/records/items/python-call.ts';
-import { doubtsTexts } from '../../../runner/changes/rules/doubts.ts';
-import { countedResults, type LossKind } from '../../../runner/changes/lost-items.ts';
 import { refuseUsage } from '../../../base/errors/errors.ts';
+import { onFailure } from '../../../base/errors/expected-failures.ts';
 import { wantsColour } from '../../../display/text/format.ts';
 import { openResults, type QueuedJob } from '../../../jobs/batch/queued-job.ts';
+import { planIn } from '../../../jobs/pipelines/job-plan.ts';
+import { messageLines, messagesOfPlan } from '../../../jobs/pipelines/plan-messages.ts';
+import { problemsBefore } from '../../../jobs/pipelines/problems.ts';
 import type { ItemResult } from '../../../jobs/reader/results/item-result.ts';
 import { statusesOf, type Listing } from '../../../jobs/reader/results/listing.ts';
-import {
-  isAcceptedByTouch,
-  samplesOf,
-  stateInWords,
-} from '../../../jobs/reader/results/samples.ts';
 import { withProgress } from '../../../base/async/reading-progress.ts';
-import { plural, printable } from '../../../base/strings/words.ts';
+import { plural, fewNames } from '../../../base/strings/words.ts';
+import { mayBeStep } from '../../../jobs/reader/step-record.ts';
+import { readPlannedListing, type PlannedListing } from '../../../library/api/planned-listing.ts';
 import { NOT_BEGUN } from '../../../library/api/steering/queued.ts';
 import { openItemsOfExport } from '../../../jobs/export/rivals.ts';
+import { countedResults } from '../../../runner/plan/notices.ts';
 import { exportResults } from '../../run/export.ts';
 import { printOutputs, wantsPrint, warnOfUndone } from './results-print.ts';
 import { findingsTable } from './results-findings.ts';
@@ -43,15 +42,8 @@ import {
 import { ResultRecords } from '../../../jobs/store/records.ts';
 import { csvText, jsonLines, linesText, tableText, type TableRow } from './results-text.ts';
 import { streams } from '../../terminal/streams.ts';
-import { noticesBefore } from '../../../jobs/pipelines/outdated.ts';
-import {
-  editedListText,
-  stateMarker,
-  type ItemStates,
-} from '../../../jobs/reader/states/item-states.ts';
 import { countsOf } from '../../../runner/ledger/rules/counts.ts';
 import { lastSelection } from '../../../runner/ledger/selection/selections.ts';
-import { retainedStateOf } from '../../../jobs/reader/results/retained.ts';
 
 const COLUMNS_UNKNOWN = 80;
 const CHARACTERS_AT_ONCE = 64 * 1024;
@@ -95,46 +87,37 @@ const noteOutside = async (chosen: Chosen): Promise<void> => {
     );
 };
 
-const withStates = async (
-  chosen: Chosen,
-  job: JobReader | null,
-  source: Parameters<typeof stateMarker>[1],
-): Promise<Chosen> => {
-  const earlier = await noticesBefore(job);
-  for (const text of earlier.notices) printWarning(text);
-  const warn = ({ doubts, otherLists }: ItemStates): void => {
-    for (const text of [...doubtsTexts(doubts()), ...otherLists.map(editedListText)])
-      printWarning(text);
-  };
-  const hasDone = chosen.samples.some(({ status }) => status === 'done');
-  const mark = hasDone ? await stateMarker(job, source, earlier.whyAffected, warn) : null;
-  if (mark === null) return chosen;
-  function* rows(): Generator<ItemResult> {
-    for (const row of chosen.rows) yield mark?.(row) ?? row;
+/** The results that have a state of their own: those that await a rerun, and lost ones of a job without records. */
+const noteUnplanned = async (chosen: Chosen, { listing, plan }: PlannedListing): Promise<void> => {
+  const { retained, unrecorded } = listing.parts;
+  if ((retained ?? unrecorded?.lost ?? new Map()).size === 0) return;
+  const state = retained === undefined ? 'lost' : 'outdated';
+  const planned = new Set(Array.from(plan?.facts.predecessors.values() ?? [], ({ item }) => item));
+  const names: string[] = [];
+  for (const { item, name, current, stateReason, state: own } of chosen.rows) {
+    if (own !== state || !current || planned.has(item)) continue;
+    if (plan === null || planIn(plan, item)?.state === 'up-to-date')
+      names.push(`${name ?? item} (${stateReason})`);
   }
-  return { rows: { [Symbol.iterator]: rows }, samples: samplesOf(withProgress('sorting', rows())) };
+  if (names.length === 0) return;
+  const run = state === 'lost' ? 'only a run of all items' : 'the command line of the last run';
+  await printNotice(
+    `${countedResults(names.length, state)}: ${fewNames(names)}; ${run} remakes ${names.length === 1 ? 'it' : 'them'}`,
+  );
 };
 
-/** `--rerun changed` runs only the items that the line names, so the others are left out. */
-const noteState = async (
-  chosen: Chosen,
-  state: 'outdated' | LossKind,
-  job: JobReader | null,
-): Promise<void> => {
-  const hasState = (row: ItemResult): boolean => stateInWords(row) === state && row.current;
-  const first = chosen.samples.find(hasState);
-  if (first === undefined) return;
-  const count = countOf(chosen, hasState);
-  const example = printable(`${first.name ?? first.item} (${first.stateReason})`);
-  const isWaiting = retainedStateOf(first) !== undefined;
-  const rerun = isWaiting ? 'the command line of the last run' : 'a run with --rerun changed';
-  const run = job === null ? 'only a run of all items' : rerun;
-  const which = countedResults(count, state) + (count === 1 ? ':' : ', such as');
-  const them = count === 1 ? 'it' : 'them';
-  const mayTouch =
-    chosen.samples.filter(hasState).every(isAcceptedByTouch) && callOf(first) === null;
-  const touch = mayTouch ? `, and --touch accepts ${them}` : '';
-  await printNotice(`${which} ${example}; ${run} remakes ${them}${touch}`);
+const notePlan = async (chosen: Chosen, planned: PlannedListing): Promise<void> => {
+  const { plan } = planned;
+  await noteUnplanned(chosen, planned);
+  if (plan === null) return;
+  const { job, hasAllResults, unreadable } = plan;
+  const mayLackResults = mayBeStep(job.directory) && !hasAllResults && unreadable.length === 0;
+  for (const { text } of mayLackResults
+    ? await problemsBefore(job.directory).catch(onFailure([]))
+    : [])
+    printWarning(`these results are outdated or incomplete: ${text}`);
+  for (const message of await messagesOfPlan(plan))
+    await printNotice(`warning: ${messageLines(message)}`);
 };
 
 /** Warns of what cannot be known without the ledger. Returns true if results are known to be missing. */
@@ -243,13 +226,19 @@ const printStored = async (parsed: Parsed): Promise<number> => {
   const { output, dir } = locateResults(parsed.operands[0], namedDirs(parsed));
   const { job, queued, list } = await openResults({ output, dir });
   const retained = !wantsOnlyFailed(values);
-  const listing = await list({ output, dir, lastLines: false, unfinished: true, retained });
+  const planned = await readPlannedListing(job, list, {
+    output,
+    dir,
+    lastLines: false,
+    unfinished: true,
+    retained,
+  });
+  const { listing } = planned;
   const hasGap = warnOfUnrecorded(listing, parsed);
   const chosen = choose(listing, { ...values, all: false }, true);
-  const marked = await withStates(chosen, job, { output, listing });
   const isWhole = await printOutputs(chosen.rows, { output, dir, job }, values);
-  await noteOutside(marked);
-  for (const state of ['outdated', 'edited'] as const) await noteState(marked, state, job);
+  await noteOutside(chosen);
+  await notePlan(chosen, planned);
   await warnOfUndone(listing, job, values);
   if (queued !== null) printWarning(NOT_BEGUN);
   return isWhole && !hasGap ? 0 : 1;
@@ -275,11 +264,11 @@ export const results = async (parsed: Parsed): Promise<number> => {
   const records = new ResultRecords(output);
   if (values.export !== undefined) {
     const rows = { alsoOpen: openItemsOfExport, retained: !wantsOnlyFailed(values) };
-    const listing = await list({ ...dirs, ...rows, lastLines: false });
+    const planned = await readPlannedListing(job, list, { ...dirs, ...rows, lastLines: false });
+    const { listing } = planned;
     const hasGap = warnOfUnrecorded(listing, parsed);
-    const chosen = choose(listing, { ...values, all: false });
-    const ended = await withStates(chosen, job, { output, listing });
-    for (const state of ['outdated', 'edited'] as const) await noteState(ended, state, job);
+    const ended = choose(listing, { ...values, all: false });
+    await notePlan(ended, planned);
     await noteOutside(ended);
     if (!isPartial) await noteUnfinished(listing, job);
     const epoch = job?.view.epoch ?? null;
@@ -294,7 +283,7 @@ export const results = async (parsed: Parsed): Promise<number> => {
     return Math.max(await exportResults(values.export, ended.rows, source), hasGap ? 1 : 0);
   }
   const reading = readingFor(wanted);
-  const listing = await list({
+  const planned = await readPlannedListing(job, list, {
     ...dirs,
     unfinished: values.all === true,
     keepsLedger: !wantsOnlyFailed(values),
@@ -302,8 +291,9 @@ export const results = async (parsed: Parsed): Promise<number> => {
     lastLines: fields || reading.lastLines,
     fields: fields || reading.fields,
   });
+  const { listing } = planned;
   warnOfUnrecorded(listing, parsed);
-  const found = await withStates(choose(listing, values), job, { output, listing });
+  const found = choose(listing, values);
   const fieldNames = fieldNamesOf(listing.samples());
   warnOfUnreadFields(found, records, fieldNames, values);
   const request = {
@@ -320,7 +310,7 @@ export const results = async (parsed: Parsed): Promise<number> => {
   const readsRecords = columns.some(({ reads }) => reads === 'record');
   await printRows(readsRecords ? { rows: found.rows } : found, columns, values);
   await noteOutside(found);
-  for (const state of ['outdated', 'lost', 'edited'] as const) await noteState(found, state, job);
+  await notePlan(found, planned);
   if (queued !== null) await noteQueued(queued, values.all === true ? found : null);
   else if (values.all !== true && !isPartial) await noteUnfinished(listing, job);
   return 0;

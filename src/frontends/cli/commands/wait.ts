@@ -1,12 +1,11 @@
 /** `wait`: shows the progress of a job, and ends with its exit status. */
+import { PlanReader } from '../../../jobs/pipelines/job-plan.ts';
+import { QUICK_PLAN } from '../../../jobs/pipelines/overview.ts';
+import { messageLines, messagesOfPlan } from '../../../jobs/pipelines/plan-messages.ts';
 import { awaitEnd } from '../../../library/api/status/wait.ts';
 import type { JobDirs } from '../../../jobs/reader/locate.ts';
 import { hasFailedCommand } from '../../../jobs/reader/failed-logs.ts';
 import { findJob } from '../../../jobs/reader/open.ts';
-import { hasCalls } from '../../../jobs/reader/states/python-files.ts';
-import { readLossNotices } from '../../../jobs/reader/states/item-states.ts';
-import { remakeAdvice } from '../../../jobs/reader/states/remake-line.ts';
-import { withLossRemedy } from '../../../runner/changes/lost-items.ts';
 import { isExpectedFailure, onFailure } from '../../../base/errors/expected-failures.ts';
 import { campaignLines, findingsHint } from '../../../display/text/campaign.ts';
 import { printable, shellWords } from '../../../base/strings/words.ts';
@@ -20,21 +19,17 @@ import {
   printWarning,
 } from '../../terminal/output.ts';
 import { countsText, WaitProgress } from './wait-progress.ts';
-import { openCoordinationForReading } from '../../../host/fs/open.ts';
-import { outdatedBefore, withRemedy } from '../../../jobs/pipelines/outdated.ts';
 
-/** "Done" in the counts means recorded, so a lost result needs a line of its own. */
-const warnOfLosses = async ({ dir, output }: JobDirs): Promise<void> => {
+/** "Done" in the counts means recorded, so a result that is outdated or lost needs a line of its own. */
+const warnOfPlan = async ({ dir, output }: JobDirs): Promise<void> => {
   try {
     const job = await findJob(dir);
-    const notices = job?.hasLedger() === true ? await readLossNotices(job, output) : [];
-    if (notices.length === 0) return;
-    const advice = output !== null && hasCalls(output) && remakeAdvice(job, 'the job', 'lost');
-    for (const notice of notices)
-      printWarning(advice ? `${notice.text}; ${advice}` : withLossRemedy(notice));
+    if (job?.hasLedger() !== true) return;
+    for (const message of await messagesOfPlan(await new PlanReader(QUICK_PLAN).read(job, output)))
+      await printNotice(`warning: ${messageLines(message)}`);
   } catch (error) {
     if (!isExpectedFailure(error)) throw error;
-    printWarning(`the results could not be checked for losses: ${error.message}`);
+    printWarning(`the results could not be checked: ${error.message}`);
   }
 };
 
@@ -54,9 +49,7 @@ export const wait = async (parsed: Parsed): Promise<number> => {
   const { exitCode, error, status, refusal } = await awaitEnd(dir, {
     onStatus: (each) => progress.show(each),
   }).finally(() => progress.finish());
-  for (const text of await outdatedBefore(openCoordinationForReading(dir)))
-    printWarning(withRemedy(text));
-  await warnOfLosses(dirs);
+  await warnOfPlan(dirs);
   if (refusal !== undefined) printWarning(printable(`the job ${refusal}`));
   if (json) await printJson({ ...status, exitCode });
   if (status.epoch !== null && (!quiet || exitCode !== 0)) {

@@ -114,6 +114,8 @@ export class DeclaredOutputs {
     const watched = await watchDeclared(paths, {
       workdir: expansion.directory,
       read: inputsOf(item).map((text) => resolve(text)),
+      name: item.name,
+      lastBytes: (path) => outputs.find((old) => old.path === path)?.record?.files?.[0]?.bytes,
       isForeign: (path) => outputs.some((old) => old.path === path && foreignIn(old).length > 0),
     });
     if ('refusal' in watched) return giveUp(watched.refusal);

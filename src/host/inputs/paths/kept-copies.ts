@@ -2,49 +2,38 @@
  * Drops each saved file that equals the file now in its place or an earlier copy, and keeps the others.
  *
  * A file is kept as `NAME.yours`, and the files of a directory in its hidden sibling `.NAME.yours/`. No
- * existing name is replaced, and a copy is never more accessible than its original.
+ * existing name is replaced, and only its owner can access a copy. Node cannot read ACLs, without which
+ * the mode of the original does not show who else may read it.
  */
 import type { BigIntStats } from 'node:fs';
-import { chmod, lchown, mkdir } from 'node:fs/promises';
+import { access, chmod, constants, lchown, mkdir } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
-import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
+import { ignoreFailure, onFailure } from '../../../base/errors/expected-failures.ts';
 import { bytesOfText } from '../../../base/strings/bytes.ts';
 import { yoursName } from '../../../base/strings/yours.ts';
 import { renameWithRetry } from '../../fs/durable.ts';
 import { cachedStatusAsync } from '../../fs/file-stamp.ts';
-import { pooledInputCalls } from '../../fs/input-calls.ts';
 import { beside, cachedLstat, contentOf, freshLstat, pathIn, type Tree } from './trees.ts';
 
 export interface Settled {
   /** The names of the files that equal the one now in their place. */
   readonly intact: Set<string>;
-  /** The paths of the new copies. */
+  /** The copies of the files that were replaced. */
   readonly kept: string[];
 }
 
-/** Gives a copy the owner and group of its original, and at most the permissions in `mode`. */
-export const restrict = async (
-  path: Buffer,
-  original: BigIntStats,
-  mode: number,
-): Promise<void> => {
-  const owner = process.geteuid?.() === 0 ? Number(original.uid) : -1;
-  await lchown(path, owner, Number(original.gid)).catch(ignoreFailure);
-  const now = await pooledInputCalls.lstat(path);
-  const allowed = mode & (now?.gid === original.gid ? 0o777 : 0o707);
-  if ((Number(now?.mode) & 0o777) !== allowed) await chmod(path, allowed);
+/** A copy that root makes belongs to the owner of its original. */
+export const copyOwner = async (path: Buffer, { uid, gid }: BigIntStats): Promise<void> => {
+  const owner = process.geteuid?.() === 0 ? Number(uid) : -1;
+  await lchown(path, owner, Number(gid)).catch(ignoreFailure);
 };
 
 /** Creates the directory for the copies from `original`, or restricts the one that exists. */
-export const mirrorDirectory = async (
-  path: string,
-  original: BigIntStats,
-  mask = 0o777,
-): Promise<void> => {
-  const existing = await cachedLstat(path);
-  if (existing === null) await mkdir(bytesOfText(path), 0o700);
-  const mode = Number(original.mode & (existing ?? original).mode) & mask;
-  await restrict(bytesOfText(path), original, mode | 0o700);
+export const mirrorDirectory = async (path: string, original: BigIntStats): Promise<void> => {
+  if ((await cachedLstat(path)) === null) await mkdir(bytesOfText(path), 0o700);
+  // On a share that rejects chmod, the server alone decides who has access.
+  else await chmod(bytesOfText(path), 0o700).catch(ignoreFailure);
+  await copyOwner(bytesOfText(path), original);
 };
 
 type Fits = (candidate: string, status: BigIntStats) => Promise<boolean> | boolean;
@@ -57,7 +46,12 @@ const firstName = async (base: string, count: number, fits: Fits): Promise<strin
 };
 
 const directoryNameOf = async (path: string, name: string): Promise<string> => {
-  const fits: Fits = (_, status) => status.isDirectory();
+  const fits: Fits = (candidate, status) =>
+    status.isDirectory() &&
+    access(bytesOfText(candidate), constants.W_OK | constants.X_OK).then(
+      () => true,
+      onFailure(false),
+    );
   if (name === '.') return firstName(beside(path, `.${basename(path)}`), 1, fits);
   return copyNameOf(path, name, fits);
 };
@@ -99,9 +93,10 @@ export const keepChanged = async (path: string, saved: Tree, settled: Settled): 
       continue;
     }
     const place = await copyNameOf(path, name, isEqual);
-    if ((await cachedLstat(place)) !== null) continue;
-    if (name !== '.') await mirror(dirname(name));
-    await renameWithRetry(bytesOfText(source), bytesOfText(place));
+    if ((await cachedLstat(place)) === null) {
+      if (name !== '.') await mirror(dirname(name));
+      await renameWithRetry(bytesOfText(source), bytesOfText(place));
+    }
     settled.kept.push(place);
   }
 };

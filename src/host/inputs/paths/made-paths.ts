@@ -8,6 +8,7 @@ import type { BigIntStats } from 'node:fs';
 import { relative, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { DeclaredPath } from '../../../base/template/declared-paths.ts';
+import { shellLine } from '../../../base/template/expansion.ts';
 import { directoryOf } from '../../fs/file-names.ts';
 import {
   cachedStatusAsync,
@@ -114,11 +115,15 @@ const leftoverIn = async (
   path: string,
   before: Look,
   after: Look,
-  { isForeign, mayClean }: { readonly isForeign: boolean; readonly mayClean: boolean },
+  { mayClean, ...preparation }: Preparation & { readonly mayClean: boolean },
 ): Promise<string | null> => {
+  const { name } = preparation;
+  const isForeign = preparation.isForeign(path);
+  // The job's own old output is at the path of every item, but the user's file concerns only this one.
+  const rerun = shellLine(['--rerun', 'all', ...(isForeign && name ? [`--only=${name}`] : [])]);
   const cleanAdvice = mayClean
-    ? 'repeat the command with --clean --rerun all'
-    : 'move it aside and repeat the command with --rerun all';
+    ? `repeat the command with --clean ${rerun}`
+    : `move it aside and repeat the command with ${rerun}`;
   const kept = filesExcept(before.listing ?? new Map(), []).filter(([below, status]) => {
     const now = after.listing?.get(below);
     return now !== undefined && changeBetween(status, now) === 'none' && !isCopy(below);
@@ -127,13 +132,15 @@ const leftoverIn = async (
   // `--clean` would take a hand-written input away from the command.
   const advice = isForeign
     ? 'if that is your own, declare only the files that the command writes; ' +
-      'if you edited it while the command ran, also pass --rerun all once'
+      `if you edited it while the command ran, also pass ${rerun} once`
     : `if that is old output, ${cleanAdvice}`;
   if (first !== undefined)
     return `still has ${plural(kept.length, 'file')} from before its command, such as ${first}; ${advice}`;
   const [old, now] = [before.status, after.status];
   if (!old.isFile() || !isSameFile(old, now) || old.size === 0n || old.size >= now.size)
     return null;
+  // The command has restored a file that the user had shortened.
+  if (preparation.lastBytes(path) === Number(now.size)) return null;
   const isContinued =
     (await headOf(path, old)) === (await readHead(bytesOfText(path), Number(old.size)));
   return isContinued
@@ -148,13 +155,17 @@ export interface Preparation {
   readonly read: readonly string[];
   /** Whether the path has files that this job has not made. */
   readonly isForeign: (path: string) => boolean;
+  /** The size of the file that the last attempt left at the path. */
+  readonly lastBytes: (path: string) => number | undefined;
+  readonly name: string | null | undefined;
 }
 
 const findMade = async (
   paths: readonly DeclaredPath[],
   before: readonly (Look | null)[],
-  { workdir, read, isForeign, isAtLimit }: Preparation & { readonly isAtLimit: boolean },
+  preparation: Preparation & { readonly isAtLimit: boolean },
 ): Promise<Made> => {
+  const { workdir, read, isAtLimit } = preparation;
   const made: MadePath[] = [];
   const mayClean = paths.every(({ kind, isFixed }) => kind !== 'common' && isFixed !== true);
   let notice: string | undefined;
@@ -178,7 +189,7 @@ const findMade = async (
     const left =
       old === null || isEditedInPlace
         ? null
-        : await leftoverIn(path, old, now, { isForeign: isForeign(path), mayClean });
+        : await leftoverIn(path, old, now, { ...preparation, mayClean });
     if (left !== null) notice ??= printable(escapeRawBytes(`${path} (--makes) ${left}`));
     if (kind === 'own') made.push(await recordOf(declared, now));
   }
@@ -229,12 +240,11 @@ export const faultOfMade: FaultOfMade = async ({ name: path, file, directory }, 
     (file ?? directory ?? since) ? null : await renewedStatAsync(bytes).catch(onFailure(null));
   const status = found ?? (await freshStatusAsync(bytes));
   // A path that cannot be examined, as by another user, does not count as missing.
-  if (status === null) return cachedLstat(path).then(() => 'is missing' as const, onFailure(null));
-  if (since !== undefined)
-    return (await isWrittenSince(path, status, since)) ? 'has changed' : null;
+  if (status === null) return cachedLstat(path).then(() => 'missing' as const, onFailure(null));
+  if (since !== undefined) return (await isWrittenSince(path, status, since)) ? 'changed' : null;
   if (file !== undefined)
-    return status.isFile() && !(await fileDiffers(path, file, status)) ? null : 'has changed';
+    return status.isFile() && !(await fileDiffers(path, file, status)) ? null : 'changed';
   if (directory === undefined || directory.unlisted === true) return null;
   const { listing } = (await stateAt(path, freshStatusAsync, WHOLE)) ?? {};
-  return listing && hasDigests(filesExcept(listing, []), directory) ? null : 'has changed';
+  return listing && hasDigests(filesExcept(listing, []), directory) ? null : 'changed';
 };

@@ -5,7 +5,7 @@
  * Not guaranteed: that the record of an attempt is written, or survives a crash. A missing, damaged or older
  * record lists no file wrongly, so it costs a needless copy and no data.
  */
-import { hash, randomBytes } from 'node:crypto';
+import { randomBytes } from 'node:crypto';
 import { constants, type BigIntStats } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { ignoreFailure, onFailure } from '../../../base/errors/expected-failures.ts';
@@ -15,6 +15,7 @@ import {
   type DeclaredOutput,
 } from '../../../base/records/generated/declared-output.ts';
 import { layout } from '../../../base/records/layout.ts';
+import { OUTPUT_RECORD_BYTES_MAX, outputKey } from '../../../base/records/output-key.ts';
 import { bytesOfText, escapeRawBytes } from '../../../base/strings/bytes.ts';
 import { DIRECTORY_MODE, FILE_MODE, unlinkQuietly, writeAllWith } from '../../fs/durable.ts';
 import { callsFor } from '../../fs/file-calls.ts';
@@ -23,7 +24,6 @@ import { closeWith, isGone, openWith, readWholeFile } from '../../fs/read.ts';
 import { temporaryName } from '../../fs/user-files.ts';
 import { SavedPaths } from '../saved-paths.ts';
 
-const RECORD_BYTES_MAX = 256 * 1024 * 1024;
 const WRITE_FLAGS =
   constants.O_WRONLY | constants.O_CREAT | constants.O_TRUNC | constants.O_NOFOLLOW;
 
@@ -82,9 +82,7 @@ export class OutputRecords {
 
   /** Identifies the path within this job, also after the project has moved. */
   keyOf(path: string): string {
-    const [absolute, here] = [resolve(path), `${process.cwd()}/`];
-    const name = absolute.startsWith(here) ? absolute.slice(here.length) : absolute;
-    return hash('sha256', bytesOfText(`${this.epoch}\0${name}`)).slice(0, 32);
+    return outputKey(this.epoch, resolve(path), process.cwd());
   }
 
   /** Undefined if no attempt has recorded the path, and null if the record is damaged. */
@@ -92,7 +90,7 @@ export class OutputRecords {
     await this.ending.get(path);
     const file = this.fileOf(path);
     if ((await freshStatusAsync(file)) === null) return undefined;
-    const bytes = await readWholeFile(file, RECORD_BYTES_MAX).catch(onFailure(null));
+    const bytes = await readWholeFile(file, OUTPUT_RECORD_BYTES_MAX).catch(onFailure(null));
     const opened = bytes && openRecord(bytes, DECLARED_OUTPUT);
     return opened?.ok === true ? opened.value : null;
   }
@@ -125,7 +123,8 @@ export class OutputRecords {
     const bytes = sealRecord({ ...header, ...contents });
     const status = await writeRecord(file, bytes).catch(onFailure(null));
     const replace: OpenRecord['end'] = async (describe) => {
-      const stored = status && (await readWholeFile(file, RECORD_BYTES_MAX).catch(onFailure(null)));
+      const stored =
+        status && (await readWholeFile(file, OUTPUT_RECORD_BYTES_MAX).catch(onFailure(null)));
       if (stored !== null && Buffer.compare(stored, bytes) !== 0) return;
       await writeRecord(file, sealRecord({ ...header, ...(await describe()) }));
     };

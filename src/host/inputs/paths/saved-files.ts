@@ -11,17 +11,17 @@ import { mkdir, symlink, utimes } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 import { storeError } from '../../../base/errors/errors.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
-import { bytesOfText, textOfBytes } from '../../../base/strings/bytes.ts';
+import { bytesOfText } from '../../../base/strings/bytes.ts';
 import { pathsUpFrom } from '../../../base/strings/paths.ts';
 import { fewNames } from '../../../base/strings/words.ts';
 import { fsyncDirectory, renameWithRetry } from '../../fs/durable.ts';
 import { modifiedUsOf } from '../../fs/file-stamp.ts';
-import { copyInput, makeInputDirectory, pooledInputCalls } from '../../fs/input-calls.ts';
+import { makeInputDirectory, pooledInputCalls, copyData } from '../../fs/input-calls.ts';
 import { listEntryNames } from '../../fs/listing.ts';
 import { makeAccessible, removeGradually } from '../../fs/remove-gradually.ts';
 import { secondsOf, syncFile, temporaryName } from '../../fs/user-files.ts';
-import { keepChanged, mirrorDirectory, restrict, type Settled } from './kept-copies.ts';
-import { beside, cachedLstat, freshLstat, pathIn, readTree, type Tree } from './trees.ts';
+import { keepChanged, mirrorDirectory, copyOwner, type Settled } from './kept-copies.ts';
+import { beside, freshLstat, pathIn, readTree, type Tree } from './trees.ts';
 
 const INCOMPLETE = 'incomplete';
 
@@ -55,18 +55,12 @@ export const moveAside = async (path: string, source: string): Promise<string> =
   return root;
 };
 
-const copyFile = async (
-  source: Buffer,
-  copy: Buffer,
-  status: BigIntStats,
-  mask: number,
-): Promise<void> => {
+const copyFile = async (source: Buffer, copy: Buffer, status: BigIntStats): Promise<void> => {
   if (status.isSymbolicLink()) return symlink(await pooledInputCalls.readlink(source), copy);
-  await copyInput(source, copy);
+  await copyData(source, copy, (Number(status.mode) & 0o700) | 0o400);
   await utimes(copy, new Date(), secondsOf(modifiedUsOf(status))).catch(ignoreFailure);
   await syncFile(copy);
-  const isLinked = (await cachedLstat(textOfBytes(source)))?.isSymbolicLink() === true;
-  await restrict(copy, status, Number(status.mode) & (isLinked ? 0o700 : mask));
+  await copyOwner(copy, status);
 };
 
 /** The copies are durable when this resolves. Otherwise it throws a store error that names the path. */
@@ -76,8 +70,6 @@ export const copyAside = async (
   names: readonly string[],
 ): Promise<void> => {
   if (names.length === 0) return;
-  // The files behind a link may be protected by directories that are not above their copies.
-  const mask = tree.root === path ? 0o777 : 0o700;
   const holder = holderOf(path);
   const [incomplete, root] = [`${holder}/${INCOMPLETE}`, `${holder}/${INCOMPLETE}/tree`];
   const above = new Set(names.flatMap((name) => pathsUpFrom(`/${name}`).slice(1)));
@@ -89,15 +81,14 @@ export const copyAside = async (
     await removeGradually(bytesOfText(incomplete));
     await makeInputDirectory(bytesOfText(holder));
     await mkdir(bytesOfText(incomplete), 0o700);
-    for (const [name, status] of directories)
-      await mirrorDirectory(pathIn(root, name), status, mask);
+    for (const [name, status] of directories) await mirrorDirectory(pathIn(root, name), status);
     for (const name of names) {
       current = pathIn(path, name);
       const [source, copy] = [
         bytesOfText(pathIn(tree.root, name)),
         bytesOfText(pathIn(root, name)),
       ];
-      await copyFile(source, copy, tree.files.get(name) as BigIntStats, mask);
+      await copyFile(source, copy, tree.files.get(name) as BigIntStats);
     }
     for (const [name] of directories) await fsyncDirectory(bytesOfText(pathIn(root, name)));
     await moveAside(path, root);
@@ -133,7 +124,7 @@ export const settleSaved = async (
   }
   if (kept.length > 0)
     warn(
-      `${path} held data that the job has no record of writing; it is kept as ${fewNames(kept)}`,
+      `${path} held data that the job has no record of writing; it is kept as ${fewNames([...new Set(kept)])}`,
     );
   return intact;
 };

@@ -16,8 +16,10 @@ import {
   programVaries,
   whyNotCommand,
   whyTooLong,
+  shellLine,
   type StartLimits,
 } from '../../../base/template/expansion.ts';
+import { exportedFunction } from '../../../base/template/shell/script-commands.ts';
 import { markedEnvironment } from '../../process/process-group.ts';
 import { exactEnvironment, requireUtf8, workingDirectory } from '../../process/raw-bytes.ts';
 import type { CommandSource } from '../../../base/template/template.ts';
@@ -94,7 +96,11 @@ export const checkCommand = (source: CommandSource, path?: string | null): void 
   const isOfWorkdir = source.workdir !== undefined && /^[^/]+\//.test(program);
   const meant = join(source.workdir ?? '', program).replace(/^[^/]*$/, './$&');
   const hint = isOfWorkdir ? `; for one in --workdir, write ${meant}` : '';
-  const why = refusal || (missing && missing + hint) || whyAlwaysTooLong(source);
+  const isFunction = missing && exportedFunction(program, exactEnvironment()) !== undefined;
+  const ofFunction =
+    isFunction &&
+    `${program} is a Bash function; run it as ${shellLine(['bash', '-c', `${program} "$@"`, 'bash', ...command.slice(1)])}`;
+  const why = refusal || ofFunction || (missing && missing + hint) || whyAlwaysTooLong(source);
   if (why !== '') throw new FlockstepError('E_COMMAND', `command: ${escapeRawBytes(why)}`);
 };
 

@@ -7,21 +7,21 @@ import type { Environment } from '../../../base/records/environment.ts';
 import { ABSENT_PROGRAM, FUNCTION_PREFIX } from '../../../base/records/items/item.ts';
 import type { Program } from '../../../base/records/record-kinds.ts';
 import { bytesOfText } from '../../../base/strings/bytes.ts';
-import { commandNames, OF_SHELL } from '../../../base/template/shell/script-commands.ts';
+import { commandNames, exportedFunction } from '../../../base/template/shell/script-commands.ts';
 import { locateProgram } from '../../process/locate-program.ts';
 
 /** With the other programs, this stays within the limit of the schema. */
 const FUNCTIONS_MAX = 120;
 const WORD = /[\w.:+@-]+/g;
 
-/** Bash names the variable `BASH_FUNC_NAME%%`. Red Hat's builds of Bash 4 end it with `()`. */
-const definitionOf = (name: string, environment: Environment): string | undefined =>
-  environment[`BASH_FUNC_${name}%%`] ?? environment[`BASH_FUNC_${name}()`];
+/** `name` is that of a `Program`. Undefined unless it names a function that is exported. */
+export const functionDefinition = (name: string, environment: Environment): string | undefined =>
+  name.startsWith(FUNCTION_PREFIX)
+    ? exportedFunction(name.slice(FUNCTION_PREFIX.length), environment)
+    : undefined;
 
-/** `name` is that of a `Program`. Null unless it names a function that is exported. */
 export const functionDigest = (name: string, environment: Environment): string | null => {
-  if (!name.startsWith(FUNCTION_PREFIX)) return null;
-  const definition = definitionOf(name.slice(FUNCTION_PREFIX.length), environment);
+  const definition = functionDefinition(name, environment);
   return definition === undefined ? null : hash('sha256', bytesOfText(definition));
 };
 
@@ -31,9 +31,8 @@ export const functionsOf = (command: readonly string[], environment: Environment
   const commands = [command];
   for (const words of commands) {
     for (const word of words.join(' ').match(WORD) ?? []) {
-      const definition = definitionOf(word, environment);
-      // Sites export `module` and the like, whose text differs between hosts.
-      if (definition === undefined || defined.has(word) || OF_SHELL.has(word)) continue;
+      const definition = exportedFunction(word, environment);
+      if (definition === undefined || defined.has(word)) continue;
       defined.add(word);
       commands.push(['bash', '-c', definition.slice('()'.length)]);
     }

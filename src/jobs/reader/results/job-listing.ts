@@ -42,6 +42,8 @@ export interface ListOptions extends ResultsDirs, Omit<ResultsOptions, keyof Res
   readonly failedOnly?: boolean;
   /** Lists a retained result in place of its waiting or failed item. Default: `listsRetained`. */
   readonly retained?: boolean;
+  /** These retained results are listed in any case. */
+  readonly alsoRetained?: ReadonlySet<string>;
   /** Only items with one of these texts in a name, value or key are needed, without `path`. */
   readonly mentioning?: readonly string[];
   /** Without `unfinished`: given the ended rows, chooses open items that are needed all the same. */
@@ -126,7 +128,7 @@ class Reading {
       const follower = new LedgerFollower(this.#job.ports, { ...options, from, only: () => index });
       this.rows.records.expireTables();
       await follower.visitChanges((change, shard) => {
-        if (change.kind === 'ended' && !this.#isListedAsRetained(change.state))
+        if (change.kind === 'ended' && !this.#isListedAsRetained(change.item, change.state))
           this.#addEnding(shard, change, mentioning === undefined);
       });
       const [shard] = follower.states();
@@ -143,20 +145,25 @@ class Reading {
     return this;
   }
 
-  #isListedAsRetained({ retains, phase }: ItemState): boolean {
-    return retains === true && phase !== 'leased' && listsRetained(this.#options);
+  #listsRetained(item: string): boolean {
+    return listsRetained(this.#options) || this.#options.alsoRetained?.has(item) === true;
+  }
+
+  #isListedAsRetained(item: string, { retains, phase }: ItemState): boolean {
+    return retains === true && phase !== 'leased' && this.#listsRetained(item);
   }
 
   #addRetained(shard: ShardState): void {
     this.hasRetained ||= hasRetained(shard);
-    if (!listsRetained(this.#options)) return;
+    if (!listsRetained(this.#options) && this.#options.alsoRetained === undefined) return;
     for (const ended of retainedEndings(this.#job.directory, shard))
-      this.#addEnding(
-        shard,
-        ended,
-        false,
-        shard.failed.has(ended.item) ? RERUN_FAILED : AWAITS_RERUN,
-      );
+      if (this.#listsRetained(ended.item))
+        this.#addEnding(
+          shard,
+          ended,
+          false,
+          shard.failed.has(ended.item) ? RERUN_FAILED : AWAITS_RERUN,
+        );
   }
 
   #addEnding(
@@ -187,7 +194,7 @@ class Reading {
       for (const shard of states)
         for (const [item, state] of choose(shard.items)) {
           if (hasEnded(state) || state.phase === 'withdrawn' || added.has(item)) continue;
-          if (this.#isListedAsRetained(state)) continue;
+          if (this.#isListedAsRetained(item, state)) continue;
           if (!unfinished) added.add(item);
           if (hasBegun(state) || shard.items.lastResult(item) !== undefined)
             builder.noteBegun(item);

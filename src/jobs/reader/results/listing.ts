@@ -30,6 +30,8 @@ export interface ListingParts {
   readonly lacksOpen?: boolean;
   /** The items whose rows are retained results. */
   readonly retained?: ReadonlyMap<string, RetainedState>;
+  /** Applied to each row last. */
+  readonly revise?: (row: ItemResult) => ItemResult;
   /** Present if the rows were read without a ledger. */
   readonly unrecorded?: {
     readonly lost: ReadonlyMap<string, Loss>;
@@ -49,15 +51,15 @@ export class Listing {
   }
 
   *rows(statuses = EVERY_STATUS): Generator<ItemResult> {
-    const { runs, marks, hasFields, unrecorded, retained } = this.parts;
+    const { runs, marks, hasFields, unrecorded, retained, revise = (row) => row } = this.parts;
     const [superseded, rewritten] = [new Set(marks.superseded), new Set(marks.rewritten)];
     const wanted = runs.filter(({ template }) => statuses.includes(template.status));
     for (const { row } of mergeRuns(wanted, hasFields)) {
       if (retained !== undefined) Object.assign(row, retained.get(row.item));
       const loss = unrecorded?.lost.get(row.item);
       if (loss !== undefined) Object.assign(row, { state: loss.state, stateReason: loss.reason });
-      if (superseded.has(row.item)) yield { ...row, current: false, superseded: true };
-      else yield rewritten.has(row.item) ? { ...row, current: false } : row;
+      if (superseded.has(row.item)) yield revise({ ...row, current: false, superseded: true });
+      else yield revise(rewritten.has(row.item) ? { ...row, current: false } : row);
     }
   }
 

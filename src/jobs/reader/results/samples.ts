@@ -4,32 +4,17 @@
  * not ASCII. Samples are taken separately for each status, and for current and earlier rows, so that
  * after a filter by these two the samples still have all traits of the rows.
  */
-import { lossKindOf } from '../../../runner/changes/lost-items.ts';
-import type { FinishedState } from '../../../runner/changes/rules/finished.ts';
 import { hasUnreadFields } from './fields.ts';
 import type { ItemResult } from './item-result.ts';
 import { compare, type Keyed } from './sorted-rows.ts';
 
 export const NOT_ASCII = /[\u0080-\uffff]/;
 
-export interface JudgedRow extends ItemResult {
-  /** The details of `state`, if it comes from the item's own result. They are not public. */
-  readonly judged?: FinishedState;
-}
-
-/** The state of a row as messages call it. */
-export const stateInWords = ({ state, judged }: JudgedRow): string | undefined =>
-  judged?.state === 'lost' ? lossKindOf(judged) : state;
-
-export const isAcceptedByTouch = (row: JudgedRow): boolean =>
-  row.judged?.state === 'outdated' ? row.judged.mayTouch : stateInWords(row) === 'edited';
-
 const traitsOf = (row: ItemResult): string[] => {
   const traits = [hasUnreadFields(row) ? 'unread fields' : 'row'];
   const noteText = (column: string, text: string): void =>
     void traits.push(NOT_ASCII.test(text) ? `wide ${column}` : column);
-  const state = stateInWords(row);
-  if (state !== undefined) traits.push(isAcceptedByTouch(row) ? `acceptable ${state}` : state);
+  if (row.state !== undefined) traits.push(row.state);
   for (const key in row) {
     const value = row[key as keyof ItemResult];
     if (typeof value === 'string' && NOT_ASCII.test(value)) traits.push(`wide ${key}`);

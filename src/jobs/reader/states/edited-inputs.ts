@@ -2,7 +2,7 @@
  * Finds the finished items whose file of `--input` now has different content. As in a run, a file is not
  * read while it has the stamp that its item recorded (host/inputs/files/identifier.ts).
  */
-import { resolve } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import { BoundedMap } from '../../../base/async/bounded-map.ts';
 import { readRecord } from '../../../base/async/record-reader.ts';
 import type { SizeAndTime } from '../../../base/records/items/item-input.ts';
@@ -14,17 +14,24 @@ import { identityRuleOf } from '../../../base/records/legacy/identity-rule.ts';
 import { JOB } from '../../../base/records/record-kinds.ts';
 import { hashFile, sha256OfFile } from '../../../host/fs/content.ts';
 import { unescapeName } from '../../../host/fs/file-names.ts';
-import { existsNow, fileStatusOf, type FileStatus } from '../../../host/fs/file-stamp.ts';
+import {
+  existsNow,
+  fileStatusOf,
+  freshStatusAsync,
+  type FileStatus,
+} from '../../../host/fs/file-stamp.ts';
 import { isOncePerContent } from '../../../host/inputs/files/entry.ts';
 import { BLOCK_BYTES } from '../../../host/inputs/files/identifier.ts';
 import { Origins } from '../../../host/inputs/files/origins.ts';
-import type { Ending } from '../../../runner/ledger/endings.ts';
 import { isMarkedWith } from '../../../runner/ledger/rules/row-mark.ts';
 import { readSources } from '../../../runner/ledger/selection/source-catalog.ts';
+import type { InputChange } from '../../../runner/plan/plan.ts';
+import { changedFiles } from '../../../runner/plan/reasons.ts';
+import type { InputFacts } from '../../../runner/plan/versions.ts';
 import { locateJob } from '../locate.ts';
 import type { JobReader } from '../open.ts';
 import { workingDirectoryOfJob } from '../stored-line.ts';
-import { visitCurrent, type CurrentItem, type Edit } from './current-items.ts';
+import { visitCurrent, findReusable, type StoredItem } from './current-items.ts';
 
 /** Items that share a file usually finish close together. */
 const FILES_REMEMBERED = 1024;
@@ -43,15 +50,21 @@ const originsOf = async ({ ports, view, directory }: JobReader): Promise<Origins
 };
 
 /** Undefined unless the item has an input file. */
-const fileOf = ({ result: { origin, parameters } }: Ending): string | undefined =>
+const fileOf = ({ origin, parameters }: InputFacts): string | undefined =>
   valuesOf(parameters).length === 0 ? origin : inputFileOf(parameters)?.origin;
 
-const contentOf = ({ item, result }: Ending): string => result.content ?? item;
+const contentOf = ({ item, input }: Pick<StoredItem, 'item' | 'input'>): string =>
+  input.content ?? item;
 
-const hasStamp = ({ ending, state, shard: { items } }: CurrentItem, now: SizeAndTime): boolean =>
+const hasStamp = ({ item, state, shard: { items } }: StoredItem, now: SizeAndTime): boolean =>
   state.phase === 'done'
-    ? isMarkedWith(items.done.mark(items.done.find(ending.item)), now)
+    ? isMarkedWith(items.done.mark(items.done.find(item)), now)
     : state.bytes === now.bytes && state.modifiedNs === now.modifiedNs && state.inode === now.inode;
+
+/** If its directory is missing too, the file may only be out of this host's reach. */
+const isDeleted = async (path: string): Promise<boolean> =>
+  (await freshStatusAsync(unescapeName(path))) === null &&
+  (await freshStatusAsync(unescapeName(dirname(path)))) !== null;
 
 export class EditedInputs {
   /** False once a file was skipped because of `readBytesMax`. */
@@ -65,10 +78,12 @@ export class EditedInputs {
     this.bytesLeft = readBytesMax;
   }
 
-  async find(): Promise<Edit[]> {
+  /** `open` are the unfinished items that are compared too. */
+  async find(open: ReadonlyMap<string, unknown>): Promise<Map<string, InputChange>> {
     const { job } = this;
     const origins = await originsOf(job);
-    if (origins === null) return [];
+    const changes = new Map<string, InputChange>();
+    if (origins === null) return changes;
     const { isNamed } = identityRuleOf(
       await readRecord(job.ports, layout.job(job.view.epoch), JOB),
     );
@@ -77,37 +92,43 @@ export class EditedInputs {
     const here = `${workingDirectoryOfJob(job) ?? process.cwd()}/`;
     const shown = (path: string): string =>
       path.startsWith(here) ? path.slice(here.length) : path;
-    const edits: (Edit & { readonly version: string })[] = [];
-    await visitCurrent(job, async (current) => {
-      const { ending } = current;
-      const origin = fileOf(ending);
+    const edits = new Map<string, { name: string; version: string; hasValues: boolean }>();
+    const compare = async (current: StoredItem): Promise<void> => {
+      const { item, input } = current;
+      const origin = fileOf(input);
       const root = origin === undefined || isOncePerContent(origin) ? null : origins.locate(origin);
       if (origin === undefined || root === null) return;
       const now = await this.contentNow(current, origin, root.path);
-      if (now !== null && now !== contentOf(ending))
-        edits.push({
-          item: ending.item,
-          token: ending.token,
-          name: shown(root.path),
-          version: versionOf(origin, now),
-        });
-    });
-    if (edits.length === 0) return [];
+      if (now === null && (await isDeleted(root.path)))
+        changes.set(item, { reasons: [], isDropped: true });
+      if (now === null || now === contentOf(current)) return;
+      const hasValues = valuesOf(input.parameters).length > 0;
+      edits.set(item, { name: shown(root.path), version: versionOf(origin, now), hasValues });
+    };
+    await visitCurrent(job, compare, open.size === 0 ? undefined : (item) => open.has(item));
+    if (edits.size === 0) return changes;
+    const storedVersion = (stored: Pick<StoredItem, 'item' | 'input'>): string =>
+      versionOf(fileOf(stored.input) ?? '', contentOf(stored));
     // With `--watch` or `add`, the selection may already have a result for the present content.
-    const missing = new Set(edits.map(({ version }) => version));
-    await visitCurrent(job, ({ ending }) => {
-      missing.delete(versionOf(fileOf(ending) ?? '', contentOf(ending)));
-    });
-    return edits.filter(({ version }) => missing.has(version));
+    const missing = new Set(Array.from(edits.values(), ({ version }) => version));
+    await visitCurrent(job, (current) => void missing.delete(storedVersion(current)));
+    const reusable = await findReusable(job, missing, storedVersion);
+    for (const [item, { name, version, hasValues }] of edits) {
+      // One version of a file has several results if `:::` multiplies it.
+      const returnsTo = hasValues || !isNamed ? undefined : reusable.get(version);
+      if (missing.has(version))
+        changes.set(item, { reasons: [changedFiles('input', [name])], returnsTo });
+    }
+    return changes;
   }
 
   /** Null if it is unknown. A file that is gone is no edit, because its item could only fail. */
   private async contentNow(
-    current: CurrentItem,
+    current: StoredItem,
     origin: string,
     name: string,
   ): Promise<string | null> {
-    const [path, recorded] = [unescapeName(name), contentOf(current.ending)];
+    const [path, recorded] = [unescapeName(name), contentOf(current)];
     let status: FileStatus | undefined;
     const small = await hashFile(path, {
       maxBytes: BLOCK_BYTES,

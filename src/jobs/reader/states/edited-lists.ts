@@ -1,19 +1,22 @@
 /** Finds the lists and tables that were edited since the last run, and the items whose rows they lack. */
 import { realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { onFailure } from '../../../base/errors/expected-failures.ts';
+import { onFailure, unlessFailing } from '../../../base/errors/expected-failures.ts';
 import { INPUT_LISTS } from '../../../base/records/generated/input-lists.ts';
 import type { Parameters } from '../../../base/records/items/item.ts';
 import { valuesOf } from '../../../base/records/items/values.ts';
 import { layout } from '../../../base/records/layout.ts';
+import { ItemNames } from '../../../base/template/item-names.ts';
 import { sha256OfFile } from '../../../host/fs/content.ts';
 import type { Lists, ValuesReading } from '../../../host/inputs/stored-lists.ts';
 import { lastSelection } from '../../../runner/ledger/selection/selections.ts';
+import { changesOfRow, type InputChange } from '../../../runner/plan/plan.ts';
+import { changedFiles, columnsText } from '../../../runner/plan/reasons.ts';
+import type { InputFacts } from '../../../runner/plan/versions.ts';
 import type { JobReader } from '../open.ts';
 import { readStep } from '../step-record.ts';
 import { readHint } from '../stored-line.ts';
-import { visitCurrent, type Edit } from './current-items.ts';
-import { isSelected } from '../../../runner/ledger/rules/selection.ts';
+import { matchInputs } from './input-matching.ts';
 
 export interface EditedLists extends Lists {
   /** The edited files, as the user named them. A file that is gone does not count. */
@@ -53,8 +56,10 @@ const keyOf = (cells: Parameters): string =>
   JSON.stringify(cells.map(({ name, value }) => JSON.stringify([name, value])).toSorted());
 
 interface Rows {
-  readonly keys: ReadonlySet<string>;
-  /** Whether a row is refused or repeated, so that `keys` does not represent it. */
+  readonly byKey: ReadonlyMap<string, InputFacts>;
+  /** An input file or an earlier step contributes the first values of each item. */
+  readonly isCombined: boolean;
+  /** Whether a row is refused or repeated, so that `byKey` does not represent it. */
   readonly hasOtherRows: boolean;
   /** The key of the row from which an item with these values was made. */
   readonly keyOfItem: (cells: Parameters) => string;
@@ -72,43 +77,64 @@ const readRows = async (job: JobReader, { files, values }: Lists): Promise<Rows 
   const loaded = await load(moved, placeholders, {}).catch(onFailure(null));
   if (loaded === null) return null;
   const { columns, entries } = loaded;
-  const keys = new Set<string>();
+  const isCombined =
+    placeholders.hasOtherColumns === true ||
+    (spec.kind === 'combinations' && spec.multiplies === 'files');
+  const template = isCombined ? undefined : (await readStep(job.directory))?.nameTemplate;
+  const names = template === undefined ? null : new ItemNames(template);
+  const byKey = new Map<string, InputFacts>();
   let count = 0;
   for (const entry of entries()) {
     count += 1;
     if ('why' in entry) continue;
     const cells = entry.values.map((value, at) => ({ name: columns[at] as string, value }));
-    keys.add(keyOf([...cells, ...(entry.beside ?? [])]));
+    const parameters = [...cells, ...(entry.beside ?? [])];
+    const name =
+      names && unlessFailing(() => names.take(entry.values.join(' '), cells, `row ${count}`));
+    byKey.set(keyOf(parameters), { name, parameters });
   }
-  // An input file or an earlier step contributes the first values of such an item.
-  const isCombined =
-    placeholders.hasOtherColumns === true ||
-    (spec.kind === 'combinations' && spec.multiplies === 'files');
   const keyOfItem = (cells: Parameters): string =>
     keyOf(isCombined ? cells.filter(({ name }) => columns.includes(name)) : cells);
-  return { keys, hasOtherRows: count > keys.size, keyOfItem };
+  return { byKey, isCombined, hasOtherRows: count > byKey.size, keyOfItem };
 };
 
+export interface EditedRows {
+  readonly changes: ReadonlyMap<string, InputChange>;
+  /** The edit has also added or deleted rows, or has changed none. */
+  readonly hasOtherEdits: boolean;
+}
+
 /**
- * The finished items whose rows may have been edited. An edit replaces a row with a new one, so if no
- * row is new, the missing ones were deleted, and no run would redo their items.
+ * The items whose rows were edited or deleted. A row without a recognisable successor counts as edited
+ * if it has no `--name` and another row is new.
  */
-export const editedRows = async (job: JobReader, lists: EditedLists): Promise<Edit[]> => {
-  const { names } = lists;
-  if (names.length === 0) return [];
+export const editedRows = async (job: JobReader, lists: EditedLists): Promise<EditedRows> => {
+  const changes = new Map<string, InputChange>();
+  if (lists.names.length === 0) return { changes, hasOtherEdits: false };
   const rows = await readRows(job, lists);
-  const newRows = new Set(rows?.keys);
-  const edits: Edit[] = [];
-  await visitCurrent(job, ({ ending: { item, token, result } }) => {
-    const cells = valuesOf(result.parameters);
-    const key = rows?.keyOfItem(cells) ?? '';
-    if (rows?.keys.has(key) === true) newRows.delete(key);
-    else if (cells.length > 0) edits.push(...names.map((name) => ({ item, token, name })));
-  });
-  if (rows === null || rows.hasOtherRows || edits.length === 0) return edits;
-  // The values of an unfinished item are in its state.
-  for (const { items, selection } of (await job.ledger()).states)
-    for (const [, state] of items.notDone === 0 ? [] : items)
-      if (isSelected(state, selection)) newRows.delete(rows.keyOfItem(valuesOf(state.parameters)));
-  return newRows.size === 0 ? [] : edits;
+  const { mismatches, added } = await matchInputs(
+    job,
+    rows?.byKey ?? new Map<string, InputFacts>(),
+    ({ item, input }) => rows?.keyOfItem(valuesOf(input.parameters)) ?? item,
+  );
+  const ofLists = changedFiles('renamed', lists.names);
+  let hasOtherEdits = added.length > 0;
+  for (const { item, input, successor, returnsTo } of mismatches) {
+    if (valuesOf(input.parameters).length === 0) continue;
+    const mayBeEdited =
+      rows?.hasOtherRows !== false ||
+      (added.length > 0 && (rows.isCombined || input.origin === undefined));
+    if (successor !== undefined && rows?.isCombined === false) {
+      const reasons = changesOfRow(input, successor).map((reason) => ({
+        ...reason,
+        text: `${ofLists.text} in ${columnsText(reason.names ?? [])}`,
+      }));
+      changes.set(item, { reasons, returnsTo });
+    } else if (successor !== undefined || mayBeEdited) changes.set(item, { reasons: [ofLists] });
+    else {
+      changes.set(item, { reasons: [], isDropped: true });
+      hasOtherEdits = true;
+    }
+  }
+  return { changes, hasOtherEdits: hasOtherEdits || changes.size === 0 };
 };

@@ -6,6 +6,7 @@ import { hash } from 'node:crypto';
 import { realpathSync, type BigIntStats } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
+import type { ItemEntries } from '../../../base/ports/store.ts';
 import { hashFile, sha256OfFile } from '../../../host/fs/content.ts';
 import { existsNow, freshStatusAsync, timesOf } from '../../../host/fs/file-stamp.ts';
 import { pooledInputCalls } from '../../../host/fs/input-calls.ts';
@@ -35,6 +36,7 @@ import {
 import type { NamedFile } from '../../../base/records/items/item.ts';
 import { matchesStamp, parseStamp } from '../../../base/records/items/stamp.ts';
 import { bytesOfText } from '../../../base/strings/bytes.ts';
+import { itemStateIn } from '../../../runner/plan/plan.ts';
 import { shortDigest } from '../../store/file-digests.ts';
 import { outcomeFieldsOf } from '../../store/pickles.ts';
 import { ResultRecords } from '../../store/records.ts';
@@ -167,6 +169,18 @@ const outputsIn = (fields: OutcomeFields): UsedFile[] =>
 /** For a row of `filled`: the directory was absent or empty, so it holds no input of the call. */
 const isMade = ([, stamp]: UsedFile): boolean => stamp === 'absent';
 
+function* entriesOf(
+  items: ShardState['items'],
+  status: 'done' | 'failed',
+  only?: readonly string[],
+): ItemEntries {
+  if (only === undefined) yield* status === 'done' ? items.doneWhere() : items.started();
+  for (const item of only ?? []) {
+    const state = items.get(item);
+    if (state !== undefined) yield [item, state];
+  }
+}
+
 export class PythonFiles {
   private readonly output: string;
   private readonly project: string;
@@ -179,6 +193,8 @@ export class PythonFiles {
    * of one run, and "made PATH" for the calls that have made a directory.
    */
   private writers: Map<string, Set<string>> | undefined;
+  /** The ended calls that have written files. */
+  private writingCalls: Map<string, DoneCall> | undefined;
   /** The outputs of the calls that the present run has made so far. */
   private readonly writtenInRun = new Set<string>();
 
@@ -220,18 +236,34 @@ export class PythonFiles {
     for (const file of outputsIn(fields)) this.writtenInRun.add(this.pathNow(file, fields));
   }
 
-  /** Leaves out the files that several calls of one run write, because no outcome has their final state. */
-  async editedOutputs(): Promise<EditedOutput[]> {
-    const written = new Map<string, { file: UsedFile; identity: string; selection: number }[]>();
+  /** Reads the outcomes of all ended calls once, and afterwards only those of `started`. */
+  private async readWriters(started: readonly string[]): Promise<Iterable<DoneCall>> {
+    const only = this.writingCalls && started;
+    const calls = this.writingCalls ?? new Map<string, DoneCall>();
     for (const status of ['done', 'failed'] as const)
-      for (const { item, selection, fields } of this.endedCalls(status)) {
+      for (const call of this.endedCalls(status, only)) {
         await yieldIfDue();
-        for (const file of fields.written ?? []) {
-          const path = this.pathNow(file, fields);
-          if (!written.has(path)) written.set(path, []);
-          written.get(path)?.push({ file, identity: identityIn(item), selection });
-        }
+        if (call.fields.written !== undefined) calls.set(call.item, call);
       }
+    this.writingCalls = calls;
+    return calls.values();
+  }
+
+  /**
+   * `started` are the calls that may have run since the last search. Leaves out the files that several calls
+   * of one run write, because no outcome has their final state.
+   */
+  async editedOutputs(started: readonly string[]): Promise<EditedOutput[]> {
+    const written = new Map<string, { file: UsedFile; identity: string; selection: number }[]>();
+    const states = this.states();
+    for (const { item, fields } of await this.readWriters(started)) {
+      const { selection = 0 } = itemStateIn(states, item) ?? {};
+      for (const file of fields.written ?? []) {
+        const path = this.pathNow(file, fields);
+        if (!written.has(path)) written.set(path, []);
+        written.get(path)?.push({ file, identity: identityIn(item), selection });
+      }
+    }
     const edited: EditedOutput[] = [];
     await forEachConcurrently(written.entries(), CALLS_AT_ONCE, async ([path, writes]) => {
       const runs = new Set(writes.map(({ selection }) => selection));
@@ -249,12 +281,10 @@ export class PythonFiles {
     return edited;
   }
 
-  *endedCalls(status: 'done' | 'failed' = 'done'): Generator<DoneCall> {
+  *endedCalls(status: 'done' | 'failed' = 'done', only?: readonly string[]): Generator<DoneCall> {
     const records = new ResultRecords(this.output);
     for (const { epoch, items } of this.states())
-      for (const [item, { phase, grants: token, selection = 0 }] of status === 'done'
-        ? items.doneWhere()
-        : items.started())
+      for (const [item, { phase, grants: token, selection = 0 }] of entriesOf(items, status, only))
         try {
           if (phase !== status) continue;
           const attempt = { epoch, item, token };

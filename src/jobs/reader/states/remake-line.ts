@@ -1,33 +1,116 @@
-/** The line that remakes a result, from the command line that the job has stored. */
-import { shellLine } from '../../../base/template/expansion.ts';
+/** Builds the commands that readers suggest, from the command line that the job has stored. */
 import type { Loss } from '../../../base/ports/store.ts';
-import { workingDirectory } from '../../../host/process/raw-bytes.ts';
 import { printable } from '../../../base/strings/words.ts';
+import { shellLine } from '../../../base/template/expansion.ts';
+import { workingDirectory } from '../../../host/process/raw-bytes.ts';
+import { repeatText } from '../../../runner/plan/advice.ts';
+import type { Advice } from '../../../runner/plan/notices.ts';
 import { locateJob } from '../locate.ts';
-import type { JobReader } from '../open.ts';
+import { JobReader } from '../open.ts';
 import { readStoredLine } from '../stored-line.ts';
 import { hasCalls } from './python-files.ts';
 
 /** With more, the advice would not fit into the reason of a failure. */
-const LINE_CHARACTERS_MAX = 300;
+const REMAKE_CHARACTERS_MAX = 300;
+const COMMAND_CHARACTERS_MAX = 2000;
 
-const lineOf = ({ directory, view }: JobReader, rerun: string): string | null => {
-  const { line, repeatable } = readStoredLine(directory, view.epoch) ?? {};
-  // The line of a copied job would run the original.
-  if (repeatable === undefined || line?.job !== directory.root) return null;
-  const command = repeatable.replace(/^flockstep \w+/, `$& --rerun ${rerun}`);
-  const isHere = line.directory === workingDirectory();
-  const text = isHere ? command : `(${shellLine(['cd', line.directory])} && ${command})`;
-  return text.length <= LINE_CHARACTERS_MAX && printable(text) === text ? text : null;
-};
+/** The options that `submit` has and `run` lacks. Each takes a value. */
+export const BATCH_OPTIONS: readonly string[] = [
+  '--nodes',
+  '--time',
+  '--partition',
+  '--account',
+  '--cpus',
+  '--gpus',
+  '--batch-system',
+  '--batch-option',
+  '--sbatch',
+  '--max-replacements',
+  '--leave-idle',
+];
+
+/** One word as `shellLine` quotes it. */
+const QUOTED_WORD = /(?:\$'(?:\\.|[^'\\])*'|'[^']*'|\\.|[^\s'\\])+/g;
+
+export class SuggestedCommands {
+  private readonly name: string | null;
+  private readonly isOfCalls: boolean;
+  private readonly explores: boolean;
+  private readonly command: string;
+  /** The quoted words before the user's command, and from there on. */
+  private readonly options: readonly string[];
+  private readonly operands: readonly string[];
+  /** Null unless the stored line can be repeated as it is. */
+  private readonly directory: string | null;
+
+  /** `name` is what the user calls the job, if it is not the one that they asked about. */
+  constructor(job: JobReader, name: string | null) {
+    const { directory, view } = job;
+    const { line, repeatable } = readStoredLine(directory, view.epoch) ?? {};
+    const { output } = locateJob(directory.root);
+    const [, command = 'run', ...words] = (repeatable ?? line?.text)?.match(QUOTED_WORD) ?? [];
+    const end = words.indexOf('--');
+    this.name = name;
+    this.isOfCalls = output !== null && hasCalls(output);
+    this.explores = job.explores();
+    this.command = command;
+    this.options = words.slice(0, end).filter((word) => word !== '--retry-failed');
+    this.operands = words.slice(end);
+    // The line of a copied job would run the original.
+    this.directory =
+      repeatable !== undefined && line?.job === directory.root ? line.directory : null;
+  }
+
+  /** Whether the job takes `--only` and `--touch`. */
+  get mayName(): boolean {
+    const isOpenEnded = this.options.some((word) => word === '--watch' || word === '--feedback');
+    return !this.isOfCalls && !this.explores && !isOpenEnded;
+  }
+
+  /** A shell command, or else a description of one. */
+  commandFor(advice: Advice): string {
+    if (this.isOfCalls) return this.scriptText('changed');
+    const typed = { isSubmitted: this.command === 'submit', hasRerun: false };
+    return this.shellCommand(advice, COMMAND_CHARACTERS_MAX) ?? repeatText(advice, typed);
+  }
+
+  /** Continues "to remake it, ". */
+  remakeText(rerun: 'all' | 'changed'): string {
+    if (this.isOfCalls) return this.scriptText(rerun);
+    const line = this.shellCommand(
+      { purpose: 'rerun', options: ['--rerun', rerun] },
+      REMAKE_CHARACTERS_MAX,
+    );
+    return line === null
+      ? `repeat the line that ran ${this.name} with --rerun ${rerun}`
+      : `run: ${line}`;
+  }
+
+  private scriptText(rerun: string): string {
+    return `run the Python script of ${this.name ?? 'the job'} with rerun="${rerun}"`;
+  }
+
+  private shellCommand({ purpose, options }: Advice, charactersMax: number): string | null {
+    const { directory } = this;
+    if (directory === null) return null;
+    const command = purpose === 'keep' ? 'run' : this.command;
+    const stored: string[] = [];
+    for (let at = 0; at < this.options.length; at++) {
+      const word = this.options[at] as string;
+      if (command !== this.command && BATCH_OPTIONS.includes(word)) at += 1;
+      else stored.push(word);
+    }
+    const line = [shellLine(['flockstep', command, ...options]), ...stored, ...this.operands].join(
+      ' ',
+    );
+    const text =
+      directory === workingDirectory() ? line : `(${shellLine(['cd', directory])} && ${line})`;
+    return text.length <= charactersMax && printable(text) === text ? text : null;
+  }
+}
 
 /** Continues "to remake it, ". `name` is what the user calls the job. */
-export const remakeAdvice = (job: JobReader | null, name: string, state: Loss['state']): string => {
-  if (job === null) return `rerun ${name} from scratch`;
-  const rerun = state === 'freed' ? 'all' : 'changed';
-  const { output } = locateJob(job.directory.root);
-  if (output !== null && hasCalls(output))
-    return `run the Python script of ${name} with rerun="${rerun}"`;
-  const line = lineOf(job, rerun);
-  return line === null ? `repeat the line that ran ${name} with --rerun ${rerun}` : `run: ${line}`;
-};
+export const remakeAdvice = (job: JobReader | null, name: string, state: Loss['state']): string =>
+  job === null
+    ? `rerun ${name} from scratch`
+    : new SuggestedCommands(job, name).remakeText(state === 'freed' ? 'all' : 'changed');

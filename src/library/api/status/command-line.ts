@@ -27,6 +27,17 @@ type Line = CommandLine['line'];
 /** Standard input, or a process substitution, which the line alone does not repeat. */
 const PIPE = / (?:- |-$|\/dev\/(?:stdin|fd\/)|\/proc\/self\/fd\/)/;
 
+export const readsPipe = (line: string): boolean => PIPE.test(line);
+
+/** A line with `--only` would not finish the job, and what it restricts must not apply to all items. */
+const forAllItems = (parsed: Parsed): Parsed => {
+  if (parsed.flags.only === undefined) return parsed;
+  return {
+    ...parsed,
+    flags: { ...parsed.flags, only: undefined, rerun: undefined, 'retry-failed': undefined },
+  };
+};
+
 const textOf = ({ command, flags, typed, operands }: Parsed): string => {
   const options = namesOf(flags)
     // An inherited --notify may hold a secret address, and the job resumes without it.
@@ -41,10 +52,11 @@ const textOf = ({ command, flags, typed, operands }: Parsed): string => {
 
 /** Call this once the job has accepted the line. */
 export const storeCommandLine = (
-  parsed: Parsed,
+  typed: Parsed,
   { dir, master }: Settings,
   { epoch, folder }: { readonly epoch: string | null; readonly folder: string },
 ): void => {
+  const parsed = forAllItems(typed);
   // A Python executor makes its line up, and only its script resumes the job.
   if (parsed.operands.includes(RESIDENT_MARK)) return;
   try {
@@ -63,7 +75,7 @@ export const storeCommandLine = (
     const isRepeatable =
       ['run', 'submit'].includes(parsed.command.name) &&
       master.continuesSelection !== true &&
-      !PIPE.test(line.text);
+      !readsPipe(line.text);
     const repeatable = textOf({ ...parsed, flags: { ...parsed.flags, rerun: undefined } });
     const record = sealRecord({
       schema: COMMAND_LINE.schema,

@@ -1,78 +1,29 @@
-/** What `why`, `status` and the report say of results that are outdated, lost or edited. */
-import type { JobReader } from '../../../jobs/reader/open.ts';
-import { editedListText, readItemStates } from '../../../jobs/reader/states/item-states.ts';
-import type { Why } from '../../../base/records/generated/why.ts';
-import { hasCalls } from '../../../jobs/reader/states/python-files.ts';
-import { changeRemedy, changeText } from '../../../display/text/progress.ts';
+/** Presents the plan of a job for `why`, `status` and the report. */
+import { PlanReader, type JobPlan, type PlanOptions } from '../../../jobs/pipelines/job-plan.ts';
 import {
-  hasUnreadResults,
-  outdatedBefore,
-  remedyOfSteps,
-} from '../../../jobs/pipelines/outdated.ts';
+  messageLines,
+  messagesOfPlan,
+  reusesResults,
+  type PlanMessage,
+} from '../../../jobs/pipelines/plan-messages.ts';
+import type { JobReader } from '../../../jobs/reader/open.ts';
+import type { Why } from '../../../base/records/generated/why.ts';
 import { capabilityMark } from '../../../base/records/capabilities.ts';
 import { ADOPTED } from '../../../base/records/items/item.ts';
 import { compareNames } from '../../../base/strings/name-order.ts';
-import { fewNames, plural, printable, sentence } from '../../../base/strings/words.ts';
+import { fewNames, plural, printable } from '../../../base/strings/words.ts';
+import { readStoredLine } from '../../../jobs/reader/stored-line.ts';
 import { searchEnded } from '../../../runner/ledger/ended-items.ts';
 import { hasResult, isSelected } from '../../../runner/ledger/rules/selection.ts';
-import type { LossKind } from '../../../runner/changes/lost-items.ts';
 import { jobCause } from '../../../display/text/allocations.ts';
+import { readsPipe } from './command-line.ts';
 
-interface Notice {
-  readonly kind: LossKind | 'outdated' | 'not compared';
-  readonly text: string;
-  readonly remedy: string;
-}
+/** The limit of the schema. */
+const CAUSE_CHARACTERS_MAX = 4096;
 
-const noticeOf = (kind: Notice['kind'], text: string, remedy: string): Notice => ({
-  kind,
-  text: `${text.replace(/^t(he|his) /, 'T$1 ')}.`,
-  remedy,
-});
-
-const UNREAD_INPUTS = noticeOf(
-  'not compared',
-  'Large input files were touched',
-  '`flockstep why` shows whether results are outdated.',
-);
-
-/** One notice for each kind of loss, and one for each kind of change. */
-const readNotices = async (
-  job: JobReader,
-  output: string | null,
-  inputBytesMax?: number,
-): Promise<Notice[]> => {
-  if (!job.hasLedger()) return [];
-  const states = await readItemStates(job, output, { inputBytesMax });
-  const earlier = (await outdatedBefore(job.directory, inputBytesMax)).filter(
-    ({ isDoubt }) => isDoubt !== true,
-  );
-  const isOfCommands = output === null || !hasCalls(output);
-  const remedyOf = (mayTouch: boolean): string => `${changeRemedy(mayTouch && isOfCommands)}.`;
-  const changes = states.changes();
-  // New results of an earlier step become new items, which --touch does not accept.
-  const isBehind =
-    changes.length > 0 && (earlier.length > 0 || (await hasUnreadResults(job.directory)));
-  return [
-    ...states
-      .lossNotices()
-      .map(({ kind, text }) => noticeOf(kind, text, remedyOf(kind === 'edited'))),
-    ...changes.map((change) =>
-      noticeOf(
-        'outdated',
-        changeText(change),
-        remedyOf(!change.misfits && !change.hasNewInputs && !change.allFailed && !isBehind),
-      ),
-    ),
-    ...states.otherLists.map((name) =>
-      noticeOf('outdated', editedListText(name), 'Repeat the run.'),
-    ),
-    ...earlier.map((notice) =>
-      noticeOf('outdated', printable(notice.text), sentence(printable(remedyOfSteps(notice)))),
-    ),
-    ...(states.isComplete ? [] : [UNREAD_INPUTS]),
-  ];
-};
+/** Leaves out the doubts, which make no result outdated. */
+const problemsIn = async (plan: JobPlan): Promise<PlanMessage[]> =>
+  (await messagesOfPlan(plan)).filter(({ kind }) => kind !== 'doubt');
 
 const readAdopted = async (job: JobReader): Promise<Why['causes']> => {
   if (!job.hasLedger() || !job.directory.existsNow(capabilityMark('declared-paths'))) return [];
@@ -93,23 +44,50 @@ const readAdopted = async (job: JobReader): Promise<Why['causes']> => {
   return [jobCause('adopted-results', text)];
 };
 
+/** Sentences about what the plan does not cover, and about work that runs no command. */
+const remarksOn = (plan: JobPlan): string[] => {
+  const { directory, view } = plan.job;
+  const line = readStoredLine(directory, view.epoch)?.line;
+  return [
+    ...(line !== undefined && readsPipe(line.text)
+      ? ['Its input list came from a pipe, and was not compared.']
+      : []),
+    ...(plan.hasAllResults || reusesResults(plan)
+      ? ['It has results for its present inputs, but later steps get them only after its next run.']
+      : []),
+  ];
+};
+
 /** Also names the adopted items. */
-export const readOutdated = async (
+export const whyWithPlan = async (
+  why: Why,
   job: JobReader,
   output: string | null,
-): Promise<Why['causes']> => [
-  ...(await readNotices(job, output)).map(({ kind, text, remedy }) =>
-    jobCause(kind === 'outdated' ? 'outdated-results' : 'lost-results', text, remedy),
-  ),
-  ...(await readAdopted(job)),
-];
+): Promise<Why> => {
+  if (!job.hasLedger()) return why;
+  const plan = await new PlanReader().read(job, output);
+  const problems = (await problemsIn(plan)).map(({ kind, text, remedies }) =>
+    jobCause(
+      kind === 'outdated' ? 'outdated-results' : 'lost-results',
+      `${printable(text)}.`.slice(0, CAUSE_CHARACTERS_MAX),
+      remedies
+        .map((line) => `  ${printable(line)}`)
+        .join('\n')
+        .slice(0, CAUSE_CHARACTERS_MAX),
+    ),
+  );
+  const causes = why.causes.map((each) =>
+    each.cause === 'finished' ? { ...each, text: [each.text, ...remarksOn(plan)].join(' ') } : each,
+  );
+  return { ...why, causes: [...causes, ...problems, ...(await readAdopted(job))] };
+};
 
-/** The same as whole sentences, each with its remedy. */
+/** Each text is followed by an indented line for each remedy. */
+export const outdatedTexts = async (plan: JobPlan): Promise<string[]> =>
+  (await problemsIn(plan)).map((message) => `${message.kind}: ${messageLines(message)}`);
+
 export const readOutdatedTexts = async (
   job: JobReader,
   output: string | null,
-  inputBytesMax?: number,
-): Promise<string[]> =>
-  (await readNotices(job, output, inputBytesMax)).map(
-    ({ kind, text, remedy }) => `${kind}: ${text} ${remedy}`,
-  );
+  options: PlanOptions,
+): Promise<string[]> => outdatedTexts(await new PlanReader(options).read(job, output));

@@ -15,7 +15,7 @@ import type { Status } from '../../../base/records/generated/status.ts';
 import { statusBeforeJob, statusWithAllocations } from '../../../display/text/allocations.ts';
 import { isPausedInQueue } from '../steering/queued.ts';
 import { statusWithQueued } from './queued-status.ts';
-import { readEarlierSteps } from '../../../jobs/pipelines/overview.ts';
+import { readEarlierSteps, QUICK_PLAN } from '../../../jobs/pipelines/overview.ts';
 import { statusWithSteps } from '../../../display/text/steps.ts';
 import { readCommand } from './command-line.ts';
 import { arrivedMasters } from '../../../jobs/reader/why/masters.ts';
@@ -50,21 +50,22 @@ export const openUnlessQueued = async (directory: RealDirectory): Promise<JobRea
   return requireJob(job, directory.root, 'status');
 };
 
-/** `status` must stay quick, and a comparison reads the whole ledger and looks at every item's files. */
-const COMPARED_ITEMS_MAX = 10_000;
-const COMPARED_BYTES_MAX = 256 * 2 ** 20;
+/** In a larger job that depends on no file, `status` does not search the store for lost results. */
+const ALWAYS_PLANNED_ITEMS_MAX = 100;
 
 const outdatedIn = async (
   job: JobReader,
   { state, items }: Status,
   output: string | null,
 ): Promise<string[]> => {
-  if (state === 'running' || items.done + items.failed === 0) return [];
-  if (!mayBeStep(job.directory) && !(await mayBeOutdated(job))) return [];
-  if (items.items > COMPARED_ITEMS_MAX)
+  if (state === 'running' || items.items === 0) return [];
+  const isSmall = items.items <= ALWAYS_PLANNED_ITEMS_MAX;
+  if (!isSmall && items.done + items.failed === 0) return [];
+  if (!isSmall && !mayBeStep(job.directory) && !(await mayBeOutdated(job))) return [];
+  if (items.items > QUICK_PLAN.itemsMax)
     return ['not compared: The job is large. `flockstep why` shows whether results are outdated.'];
   const { readOutdatedTexts } = await import('./outdated.ts');
-  return readOutdatedTexts(job, output, COMPARED_BYTES_MAX);
+  return readOutdatedTexts(job, output, QUICK_PLAN);
 };
 
 export const readStatus = async ({ dir, output }: JobDirs): Promise<Status> => {

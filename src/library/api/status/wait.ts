@@ -1,4 +1,6 @@
 /** Waits until no master of a job is alive and no allocation will bring one, and gives its exit status. */
+import { unlessFailing } from '../../../base/errors/expected-failures.ts';
+import { storedArguments } from '../../../jobs/batch/arguments.ts';
 import { allocationsOf } from '../../../jobs/batch/queue.ts';
 import { MISSING_MS } from '../../../jobs/batch/rules/queue-plan.ts';
 import type { StoredSubmission } from '../../../jobs/batch/submission.ts';
@@ -15,9 +17,9 @@ import { MemberWatch } from '../../../runner/steering/member-watch.ts';
 import { areAllStuck, statusBeforeJob, stuckText } from '../../../display/text/allocations.ts';
 import { statusOf } from '../../../jobs/reader/status-record.ts';
 import { StatusFollower } from './follower.ts';
-import { readEarlierSteps } from '../../../jobs/pipelines/overview.ts';
+import { readEarlierSteps, problemsOfResults } from '../../../jobs/pipelines/overview.ts';
 import { statusWithSteps } from '../../../display/text/steps.ts';
-import { errorOf, problemsBefore, refusalIn } from '../../../jobs/pipelines/problems.ts';
+import { errorOf, refusalIn } from '../../../jobs/pipelines/problems.ts';
 import { goesOn, readActivity } from '../../../jobs/pipelines/activity.ts';
 
 const POLL_MS = 500;
@@ -36,6 +38,8 @@ interface WaitOutcome {
   readonly isFinal: boolean;
   /** For how long it must hold otherwise, if that is longer than usual. */
   readonly confirmMs?: number;
+  /** The submission had `--only`, so the other items do not count. */
+  readonly isRestricted?: true;
   /** Continues "the job" if it has refused an input, which counts as a failed item. */
   readonly refusal?: string;
 }
@@ -67,6 +71,11 @@ const hasWorkAfter = async (
   return lastOnItems > (record.request ?? Infinity);
 };
 
+const hasOnly = (submission: StoredSubmission): boolean => {
+  const words = unlessFailing(() => storedArguments(submission)) ?? [];
+  return words.slice(0, words.indexOf('--')).some((word) => word.startsWith('--only='));
+};
+
 const stuckStepOf = ({ from }: Status): string | undefined =>
   from?.steps.find(({ state }) => state === 'stuck')?.name;
 
@@ -92,6 +101,8 @@ const outcomeOfSubmission = async (
       isDone && end.code === 'E_INTERRUPTED' && status.campaign === undefined;
     if (hasRunSince || wasStoppedTooLate) return outcomeOfJob(status);
     if (end.code !== '') return failure(end.code, end.text, true);
+    if (hasOnly(submission))
+      return { exitCode: end.exitCode, error: null, isFinal: true, isRestricted: true };
     if (await hasWorkAfter(submission, end, status))
       return failure('E_INTERRUPTED', `work arrived after the last allocation; ${ASKS_AGAIN}`);
     return {
@@ -150,8 +161,13 @@ const judge = async (
   const hasArrivals =
     !hasSubmittedEnd && (await arrivedMasters(directory, job?.view ?? null)).length > 0;
   if (hasArrivals) return null;
-  const error = outcome.error ?? (from && errorOf(await problemsBefore(directory)));
-  const hasRefused = job !== null && (await readRefusal(directory, job.view.epoch)) !== null;
+  const error =
+    outcome.error ??
+    (from && !outcome.isRestricted ? errorOf(await problemsOfResults(directory)) : null);
+  const hasRefused =
+    job !== null &&
+    !outcome.isRestricted &&
+    (await readRefusal(directory, job.view.epoch)) !== null;
   const refusal = hasRefused ? await refusalIn(await readActivity(directory)) : null;
   return {
     ...outcome,

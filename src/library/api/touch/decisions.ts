@@ -1,17 +1,29 @@
-/** Decides what `--touch` does with each item. It changes nothing, so a dry run gets the same answers. */
+/** Collects what `--touch` needs to apply the plan's remedy to an item. It changes nothing, so a dry run gets the same answers. */
+import { resolve } from 'node:path';
 import type { ListedValues } from '../../../base/ports/inputs.ts';
 import type { AttemptResult, ItemState, MadePath } from '../../../base/records/items/item.ts';
 import type { Result } from '../../../base/records/result.ts';
 import { escapeRawBytes } from '../../../base/strings/bytes.ts';
 import { declaredPathsOf, type DeclaredPaths } from '../../../base/template/declared-paths.ts';
+import { fileWordsOf, type FileWords } from '../../../base/template/file-words.ts';
+import { targetsOfAll } from '../../../base/template/redirections.ts';
+import { namesFile } from '../../../host/inputs/named-files.ts';
 import { presentMade } from '../../../host/inputs/paths/made-paths.ts';
 import { OutputRecords } from '../../../host/inputs/paths/output-records.ts';
+import { exactEnvironment } from '../../../host/process/raw-bytes.ts';
 import { Losses } from '../../../jobs/store/lost-results.ts';
 import { ResultRecords } from '../../../jobs/store/records.ts';
-import { finishedState, whyOutdated } from '../../../runner/changes/rules/finished.ts';
 import { visitEndings } from '../../../runner/changes/verdicts.ts';
 import { hasResult } from '../../../runner/ledger/rules/selection.ts';
 import type { MasterOptions } from '../../../runner/master/options.ts';
+import { planItem, wasStarted, type PlanFacts } from '../../../runner/plan/plan.ts';
+import {
+  CANCELLED_BY_USER,
+  FAILED,
+  hasReason,
+  reasonsText,
+  type Reason,
+} from '../../../runner/plan/reasons.ts';
 import type { JudgedJob } from '../preview.ts';
 import type { OwnDirectories } from '../../../jobs/pipelines/step.ts';
 
@@ -22,7 +34,12 @@ export interface Taken {
   readonly values: ListedValues;
   readonly made: MadePath[] | undefined;
   /** Absent for an adopted item. */
-  readonly earlier?: { readonly result: AttemptResult; readonly record: Result | null };
+  readonly earlier?: {
+    readonly result: AttemptResult;
+    readonly record: Result | null;
+    /** The attempt ran on an earlier version of the input. */
+    readonly isOfPredecessor: boolean;
+  };
 }
 
 interface Left {
@@ -30,10 +47,17 @@ interface Left {
   readonly reason: string;
 }
 
+const NO_PATH = 'it has not run, and has no --makes path';
+
 const leave = (reason: string): Left => ({ action: 'leave', reason });
 
+type PlannedJob = JudgedJob & { readonly facts: PlanFacts };
+
 export class TouchDecisions {
-  private readonly job: JudgedJob | null;
+  private readonly job: PlannedJob | null;
+  /** The user has named the items, and so vouches for their results. */
+  private readonly areNamed: boolean;
+  private readonly wordsOf: FileWords;
   private readonly pathsOf: DeclaredPaths;
   private readonly records: OutputRecords | null;
   private readonly output: string;
@@ -43,11 +67,17 @@ export class TouchDecisions {
 
   /** `job` is null if the output directory holds none yet. */
   constructor(
-    job: JudgedJob | null,
+    job: PlannedJob | null,
     options: MasterOptions,
     { directory, output }: OwnDirectories,
   ) {
     this.job = job;
+    this.areNamed = options.scope !== undefined;
+    this.wordsOf = fileWordsOf(
+      options,
+      { environment: exactEnvironment(), here: process.cwd() },
+      namesFile,
+    );
     this.pathsOf = declaredPathsOf(options, process.cwd());
     this.output = output;
     this.losses = new Losses(output);
@@ -56,66 +86,83 @@ export class TouchDecisions {
 
   /** Null if the item is up to date. */
   async decide(item: string, state: ItemState, values: ListedValues): Promise<Taken | Left | null> {
-    if (hasResult(state) && this.job !== null) return this.ofDone(item, state, values, this.job);
-    if (state.phase === 'failed') return leave(state.cancelled ? 'it was cancelled' : 'it failed');
-    const { attempts, interruptions = 0, losses = 0 } = state;
-    if (attempts + interruptions + losses > 0 || state.phase !== 'pending')
-      return leave('it was interrupted');
-    return this.ofNew(item, values);
+    const { job, areNamed } = this;
+    if (job === null) return this.adopt(item, values, false);
+    const { state: found, reasons, remedies } = planItem(item, state, job.facts);
+    if (found === 'up-to-date' || found === 'freed') return null;
+    const allows = (remedy: 'touch' | 'adopt'): boolean =>
+      remedies.includes(remedy) || (areNamed && remedies.includes(`${remedy}-only`));
+    if (allows('touch')) return this.accept({ item, state, values }, reasons, job);
+    if (allows('adopt')) return this.adopt(item, values, found === 'failed');
+    const hint = remedies.includes('touch-only') ? '; to accept it, name it with --only' : '';
+    if (found === 'failed') return leave((state.cancelled ? CANCELLED_BY_USER : FAILED).text);
+    return leave(hasReason(reasons, 'new') ? NO_PATH : reasonsText(reasons) + hint);
   }
 
-  private async ofNew(item: string, values: ListedValues): Promise<Taken | Left> {
+  private async adopt(
+    item: string,
+    values: ListedValues,
+    hasFailed: boolean,
+  ): Promise<Taken | Left> {
     const made = await this.findMade(values, true);
     if ('reason' in made) return made;
-    if (made.length === 0) return leave('it has not run, and has no --makes path');
+    if (made.length === 0) return leave(hasFailed ? FAILED.text : NO_PATH);
     const conflictOf = this.job?.owners.conflictsOf({ ...values, item });
     for (const { template, name: path } of made) {
       const conflict = await conflictOf?.({ template, path });
       if (conflict && 'refusal' in conflict) return leave(conflict.refusal);
+      if (hasFailed) continue;
       if (conflict?.wasAttempted === true || (await this.records?.read(path)) !== undefined)
         return leave(`${escapeRawBytes(path)} is from another version of the input, or a failure`);
     }
-    return { action: 'adopt', reason: 'its output exists', values, made };
+    const reason = hasFailed ? 'it has failed, but its output exists' : 'its output exists';
+    return { action: 'adopt', reason, values, made };
   }
 
-  private async ofDone(
-    item: string,
-    state: ItemState,
-    found: ListedValues,
-    job: JudgedJob,
-  ): Promise<Taken | Left | null> {
-    const { judgement, epoch } = job;
-    const now = finishedState(item, state, judgement);
-    if (now.state === 'up-to-date' || now.state === 'freed') return null;
-    const isEdited = now.state === 'lost' && now.isEdited === true;
-    const why = whyOutdated(item, state, judgement);
-    if (!isEdited && now.state === 'lost') return leave(now.reason);
-    if (why !== null && 'misfit' in why)
-      return leave(isEdited ? 'it would end differently with the present options' : now.reason);
-    const result = (await (this.attempts ??= this.readAttempts(job))).get(item);
+  private async accept(
+    own: { readonly item: string; readonly state: ItemState; readonly values: ListedValues },
+    reasons: readonly Reason[],
+    job: PlannedJob,
+  ): Promise<Taken | Left> {
+    const predecessor = job.facts.predecessors.get(own.item);
+    const { item, state } = predecessor ?? own;
+    const result =
+      predecessor?.result ?? (await (this.attempts ??= this.readAttempts(job))).get(item);
     if (result === undefined) return leave('its attempt was not recorded');
     this.results ??= new ResultRecords(this.output);
     const record =
-      state.record === '' ? null : this.results.ofAttempt({ epoch, item, token: state.grants });
+      state.record === ''
+        ? null
+        : this.results.ofAttempt({ epoch: job.epoch, item, token: state.grants });
     const loss = state.record === '' ? null : this.losses.ofRecord(record);
     if (loss !== null) return leave(`its stored result is ${loss.state}: ${loss.reason}`);
-    const values = {
-      ...found,
-      id: result.content ?? item,
-      ...(result.parameters && { parameters: result.parameters }),
-    };
-    const taken = { reason: now.reason, values, earlier: { result, record } };
+    const { content = own.item, parameters } = predecessor ? own.state : result;
+    const values = { ...own.values, id: content, ...(parameters && { parameters }) };
+    const obstacle = predecessor && this.whyNotInherited(own.state, values, result);
+    if (obstacle) return obstacle;
+    const earlier = { result, record, isOfPredecessor: predecessor !== undefined };
+    const taken = { reason: reasonsText(reasons), values, earlier };
     // A later step takes any other stamp for other output.
-    if (!isEdited) return { ...taken, action: 'accept', made: result.made };
+    if (!hasReason(reasons, 'edited', 'other-version'))
+      return { ...taken, action: 'accept', made: result.made };
     const made = await this.findMade(values, false);
-    if ('reason' in made) return made;
-    for (const { name } of made) {
-      // Only the record knows of a killed attempt, and only the ledger of one without `--makes`.
-      const writers = [(await this.records?.read(name))?.item, await job.owners.lastItemAt(name)];
-      if (writers.some((writer) => writer !== undefined && writer !== item))
-        return leave(`${escapeRawBytes(name)} was written for another version of the input`);
-    }
-    return { ...taken, action: 'accept-edit', made };
+    return 'reason' in made ? made : { ...taken, action: 'accept-edit', made };
+  }
+
+  /** Checks what only the expanded command shows. */
+  private whyNotInherited(
+    state: ItemState,
+    values: ListedValues,
+    { made = [] }: AttemptResult,
+  ): Left | null {
+    for (const { template, path } of this.pathsOf({ ...values, out: '{out}' }))
+      if (made.some((each) => each.template === template && resolve(each.name) !== resolve(path)))
+        return leave(`it now declares ${escapeRawBytes(path)}, which its result does not have`);
+    const targets = wasStarted(state) ? targetsOfAll([values], this.wordsOf) : [];
+    const replaced = targets.find(({ isDeclared, isReplaced }) => isReplaced && !isDeclared);
+    return replaced
+      ? leave(`its interrupted command may have overwritten ${escapeRawBytes(replaced.name)}`)
+      : null;
   }
 
   /** The item's own declared paths as they are now. With `needsAll`, a path in `{out}` counts as missing. */
@@ -136,13 +183,13 @@ export class TouchDecisions {
   private async readAttempts({
     ports,
     states,
-    judgement,
-  }: JudgedJob): Promise<Map<string, AttemptResult>> {
+    facts,
+  }: PlannedJob): Promise<Map<string, AttemptResult>> {
     const attempts = new Map<string, AttemptResult>();
     const until = states.map(({ number }) => number);
     await visitEndings(ports, states, until, ({ ending: { item, result }, state }) => {
       if (state === null || !hasResult(state)) return;
-      if (finishedState(item, state, judgement).state !== 'up-to-date') attempts.set(item, result);
+      if (planItem(item, state, facts).state !== 'up-to-date') attempts.set(item, result);
     });
     return attempts;
   }

@@ -21,8 +21,21 @@ export type Store = (item: NewItem, state: ItemState, taken: Taken) => Promise<s
 
 const NO_STREAM = { bytes: 0, sha256: contentDigest(new Uint8Array()) };
 
+const inputOfAttempt = ({
+  name,
+  origin,
+  byName,
+  content,
+  parameters,
+}: Lease): Partial<AttemptResult> => ({
+  ...(name !== null && { name }),
+  ...(origin !== undefined && byName !== true && { origin }),
+  ...(content !== undefined && { content }),
+  ...(parameters !== undefined && { parameters }),
+});
+
 /** The record must have a duration. Readers show none for this cause. */
-const adoptedAttempt = ({ name, origin, byName, content, parameters }: Lease): AttemptResult => ({
+const adoptedAttempt = (lease: Lease): AttemptResult => ({
   exitStatus: null,
   signal: null,
   durationMs: 0,
@@ -30,15 +43,17 @@ const adoptedAttempt = ({ name, origin, byName, content, parameters }: Lease): A
   stderr: NO_STREAM,
   cause: ADOPTED,
   startedAt: Date.now(),
-  ...(name !== null && { name }),
-  ...(origin !== undefined && byName !== true && { origin }),
-  ...(content !== undefined && { content }),
-  ...(parameters !== undefined && { parameters }),
+  ...inputOfAttempt(lease),
 });
 
-const withoutDependencies = (attempt: AttemptResult): AttemptResult => {
-  const { programs: _a, namedFiles: _b, inputChanged: _c, paths: _d, ...others } = attempt;
-  return others;
+/** The earlier attempt without its dependencies, and with the input of the item that takes it over. */
+const acceptedAttempt = (
+  { result, isOfPredecessor }: NonNullable<Taken['earlier']>,
+  lease: Lease,
+): AttemptResult => {
+  const { programs: _a, namedFiles: _b, inputChanged: _c, paths: _d, ...attempt } = result;
+  const { content: _e, parameters: _f, watchedNs: _g, ...outcome } = attempt;
+  return isOfPredecessor ? { ...outcome, ...inputOfAttempt(lease) } : attempt;
 };
 
 export const storeIn = (job: JudgedJob, ports: MasterPorts, { accept }: ListedJob): Store => {
@@ -73,7 +88,7 @@ export const storeIn = (job: JudgedJob, ports: MasterPorts, { accept }: ListedJo
       .map(({ name }) => name);
     const atEnd = await recorder?.begin(lease, values, edited);
     const paths = (await atEnd?.(true))?.paths?.map(classified);
-    const attempt = earlier ? withoutDependencies(earlier.result) : adoptedAttempt(lease);
+    const attempt = earlier ? acceptedAttempt(earlier, lease) : adoptedAttempt(lease);
     return accept(
       lease,
       { ...attempt, ...(paths && { paths }), ...(made && { made }) },

@@ -7,20 +7,15 @@ import type { FoundInput, InputPort } from '../../../base/ports/inputs.ts';
 import type { MasterPorts } from '../../../base/ports/master.ts';
 import type { WorkerPool } from '../../../base/ports/workers.ts';
 import type { TouchedItem } from '../../../base/records/generated/touch.ts';
-import { previewCorpus, scanInputs } from '../../../host/inputs/preview.ts';
-import { ledgerCopy } from '../../../runner/ledger/copy.ts';
-import { emptyShard } from '../../../runner/ledger/rules/ledger.ts';
-import { restoreRetained } from '../../../runner/ledger/rules/retained.ts';
+import { isInScope } from '../../../runner/ledger/rules/scope.ts';
 import { Selector } from '../../../runner/ledger/selection/selector.ts';
 import type { MasterControl } from '../../../runner/master/membership.ts';
 import type { MasterOptions } from '../../../runner/master/options.ts';
-import { enteredJob, knownTo, newItemOf } from '../../../runner/scheduler/input-import.ts';
-import { identityRuleOf } from '../../../base/records/legacy/identity-rule.ts';
-import { silentLog } from '../../../base/ports/log.ts';
+import { newItemOf } from '../../../runner/scheduler/input-import.ts';
 import type { HostOptions } from '../../options/host-options.ts';
 import { directoriesOf } from '../host.ts';
-import { corpusOptions } from '../master.ts';
-import { copyJob, judgeJob, storedJob, type JudgedJob } from '../preview.ts';
+import { listInCopy } from '../listed-copy.ts';
+import { judgeJob, planFactsOf, type JudgedJob } from '../preview.ts';
 import { TouchDecisions } from './decisions.ts';
 import { storeIn, type Store } from './store.ts';
 
@@ -92,23 +87,13 @@ export class Touch {
   /** Finds what the master would do, and changes nothing. */
   async preview(): Promise<void> {
     const { host, options } = this;
-    const inputs = { ...(await corpusOptions(host, options)), isLocal: true };
-    const stored = await storedJob(inputs.directory, host.log ?? silentLog);
-    const epoch = stored?.job.epoch ?? '';
-    const { states, corpus, next } = stored
-      ? await copyJob(stored, inputs)
-      : { states: [emptyShard(epoch, 0, 1)], corpus: previewCorpus({ ...inputs, epoch }), next: 1 };
-    restoreRetained(states);
-    const job = stored && (await judgeJob({ ports: stored.ports, epoch, states }, host, options));
-    const run = { view: next, selection: next, outdated: new Set<number>() };
-    const selector = new Selector(run, ledgerCopy(states, run, silentLog));
-    selector.identity = stored
-      ? identityRuleOf(stored.job)
-      : { isNamed: options.oncePerContent !== true, byName: false };
-    corpus.enterJob(enteredJob(selector));
-    const take = (input: FoundInput): void => void this.inputs.push(input);
-    this.refused.push(...(await scanInputs(corpus, take, knownTo(selector, selector.count))));
-    await selector.add(this.inputs.map(newItemOf));
+    const copy = await listInCopy(host, options, { hashesLargeFiles: true });
+    const { stored, storedStates: states, selector, corpus } = copy;
+    const job =
+      stored &&
+      (await judgeJob({ ports: stored.ports, epoch: stored.job.epoch, states }, host, options));
+    for (const input of copy.inputs) this.inputs.push(input);
+    this.refused.push(...copy.refused);
     await this.touchAll(job, selector, corpus, async () => null);
   }
 
@@ -119,7 +104,11 @@ export class Touch {
     store: Store,
     signal?: AbortSignal,
   ): Promise<void> {
-    const decisions = new TouchDecisions(job, this.options, directoriesOf(this.host));
+    const decisions = new TouchDecisions(
+      job && { ...job, facts: await planFactsOf(job) },
+      this.options,
+      directoriesOf(this.host),
+    );
     const { seen } = this;
     const decided: (TouchedItem | undefined)[] = [];
     await forEachConcurrently(this.inputs.entries(), ITEMS_AT_ONCE, async ([at, input]) => {
@@ -129,6 +118,7 @@ export class Touch {
         signal?.aborted === true ||
         state === undefined ||
         values === undefined ||
+        !isInScope(this.options.scope, item) ||
         seen.has(item.item)
       )
         return;

@@ -1,7 +1,10 @@
 /** Builds the warnings about paths whose changes may have gone unnoticed in the results of a job. */
 import { DIRECTORY_NAMES_MAX } from '../../../base/records/limits.ts';
+import { compareNames } from '../../../base/strings/name-order.ts';
 import { fewNames } from '../../../base/strings/words.ts';
-import type { Doubts } from '../../ledger/rules/rerun-verdict.ts';
+import { shardOf, type ShardState } from '../../ledger/rules/ledger.ts';
+import type { Doubts, RerunVerdicts } from '../../ledger/rules/rerun-verdict.ts';
+import { hasResult, isSelected } from '../../ledger/rules/selection.ts';
 
 /** `line` names the command line of the job. */
 export const doubtsTexts = ({ doubted, unlisted, gone }: Doubts, line = 'the run'): string[] =>
@@ -15,3 +18,20 @@ export const doubtsTexts = ({ doubted, unlisted, gone }: Doubts, line = 'the run
     gone.length > 0 &&
       `missing or a dangling link: ${fewNames(gone)}; the results computed from it are kept`,
   ].filter((text) => text !== false);
+
+/** The doubts about the results of the selection. */
+export const doubtsIn = (
+  states: readonly ShardState[],
+  ...all: readonly RerunVerdicts[]
+): Doubts => {
+  const current = all
+    .flatMap((verdicts) => [...verdicts])
+    .filter(([item, { token }]) => {
+      const { items, selection = 0 } = states[shardOf(item, states.length)] ?? {};
+      const state = items?.get(item);
+      return state?.grants === token && hasResult(state) && isSelected(state, selection);
+    });
+  const namesOf = (kind: keyof Doubts): string[] =>
+    [...new Set(current.flatMap(([, verdict]) => verdict[kind] ?? []))].toSorted(compareNames);
+  return { doubted: namesOf('doubted'), unlisted: namesOf('unlisted'), gone: namesOf('gone') };
+};

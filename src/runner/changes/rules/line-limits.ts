@@ -3,6 +3,7 @@ import {
   accepts,
   type AcceptedEnds,
   type LimitName,
+  type StoredFailure,
 } from '../../../base/records/items/accepted-ends.ts';
 import type { AttemptResult } from '../../../base/records/items/item.ts';
 import { timeText } from '../../../base/strings/error-text.ts';
@@ -16,10 +17,10 @@ export interface LineLimits {
   readonly memory: number | null;
 }
 
-/** The last attempt of a finished item. `reason` is present if the item has failed. */
+/** The last attempt of a finished item. `failure` is present if the item has failed. */
 interface Ended {
   readonly result: AttemptResult;
-  readonly reason?: string | undefined;
+  readonly failure?: StoredFailure | undefined;
 }
 
 const TEXT_OF = { timeout: timeText, memory: sizeText };
@@ -29,26 +30,25 @@ const limitOf = ({ resources = {} }: AttemptResult, name: LimitName): number | u
   name === 'timeout' ? resources.timeoutMs : resources.memoryBytes;
 
 /** The item's own limit that ended the attempt. A kill by the kernel for lack of memory does not count. */
-const limitReachedBy = ({ result, reason }: Ended): LimitName | null => {
+const limitReachedBy = ({ result, failure }: Ended): LimitName | null => {
   if (result.timedOut === true) return 'timeout';
-  const isOwn = reason === undefined || reason.startsWith('exceeded its memory');
+  const isOwn = failure === undefined || failure === 'memory';
   return result.cause === 'memory' && isOwn ? 'memory' : null;
 };
 
 const misfitAtLimit = (
-  { result, reason }: Ended,
+  { result, failure }: Ended,
   name: LimitName,
   today: LineLimits,
 ): string | null => {
-  const isDone = reason === undefined;
+  const isDone = failure === undefined;
   // Formats 1 to 4 did not record the limit, which was at most the command's time.
   const before = limitOf(result, name) ?? result.durationMs;
   const now = today[name] ?? before;
   if (now === 0 || now > before || (isDone && now < before))
     return `its ${NOUN_OF[name]} was ${TEXT_OF[name](before)}`;
   // At an accepted limit, an item can still fail for its declared paths.
-  if (accepts(today.acceptExit, name) === isDone || reason?.startsWith('exceeded') === false)
-    return null;
+  if (accepts(today.acceptExit, name) === isDone || (!isDone && failure !== name)) return null;
   return `--accept-exit ${isDone ? 'no longer' : 'now'} includes ${name}`;
 };
 
@@ -67,13 +67,13 @@ const misfitOfDone = (result: AttemptResult, today: LineLimits, sinceMs: number)
 
 /** Why the attempt would have ended differently under the current limits, or null. They apply since `sinceMs`. */
 export const misfitOf = (ended: Ended, today: LineLimits, sinceMs: number): string | null => {
-  const { result, reason } = ended;
+  const { result, failure } = ended;
   const name = limitReachedBy(ended);
   if (name !== null) return misfitAtLimit(ended, name, today);
-  if (reason === undefined) return misfitOfDone(result, today, sinceMs);
+  if (failure === undefined) return misfitOfDone(result, today, sinceMs);
   const { exitStatus } = result;
   const isAccepted = exitStatus !== null && accepts(today.acceptExit, exitStatus);
-  return isAccepted && reason.startsWith('exit status')
+  return isAccepted && failure === 'exit'
     ? `--accept-exit now includes its exit status ${exitStatus}`
     : null;
 };

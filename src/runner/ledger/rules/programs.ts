@@ -7,6 +7,11 @@ export const hasSetup = (programs: readonly Program[]): boolean =>
 
 export const isFromSetup = ({ name }: Program): boolean => name.endsWith(FROM_SETUP);
 
+/** Whether the setup provides a program, or may provide one that is absent without it. */
+export const dependsOnSetup = (programs: readonly Program[]): boolean =>
+  hasSetup(programs) &&
+  programs.some((each) => isFromSetup(each) || each.sha256 === ABSENT_PROGRAM);
+
 /**
  * If two entries of `run` have one name, the later counts. A program that only one side has does
  * not count as edited, because the command may have written it or the release that ran it may not have detected it.

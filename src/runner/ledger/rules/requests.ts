@@ -121,7 +121,7 @@ export type Request =
   | OperationOf<'complete' | 'commit' | 'finish' | 'miss' | 'release' | 'revoke' | 'withdraw'>
   /** Withdraws a pending item that has had `token` grants. */
   | { readonly kind: 'retract'; readonly item: string; readonly token: number }
-  /** Reopens the item if it is done, claims it under `token` and ends that attempt, all in one transaction. */
+  /** Reopens the item if it has finished, claims it under `token` and ends that attempt, all in one transaction. */
   | {
       readonly kind: 'accept';
       readonly item: string;
@@ -523,13 +523,13 @@ const prepareAccept = (
   { item, token, input, revision, ending }: RequestOf<'accept'>,
 ): Outcome => {
   const state = draft.get(item);
-  const isDone = state?.phase === 'done';
+  const isFinished = state?.phase === 'done' || state?.phase === 'failed';
   const isOpen = state?.phase === 'pending' && isSelected(state, draft.selection);
-  if (!(isDone || isOpen) || nextToken(state) !== token)
+  if (!(isFinished || isOpen) || nextToken(state) !== token)
     return { kind: 'refused', refusal: 'stale' };
-  if (isDone) {
+  if (isFinished) {
     const refusal = draft.append({ kind: 'again', item, ...inputOf(input), token: state.grants });
-    check(refusal === null, 'a done item can be run again');
+    check(refusal === null, 'a finished item can be run again');
   }
   appendClaim(draft, item, token, revision);
   return prepareMove(draft, ending);

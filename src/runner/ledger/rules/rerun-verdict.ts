@@ -16,8 +16,6 @@ export interface RerunVerdict extends Partial<Doubts> {
   readonly token: number;
   /** The programs and files that differ now. Empty if the result is up to date. */
   readonly edited: readonly string[];
-  /** Its input file or row is among them. Only readers report this, because a run sees a new item. */
-  readonly hasNewInput?: true;
 }
 
 /** The verdict on each item. */

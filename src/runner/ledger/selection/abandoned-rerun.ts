@@ -11,7 +11,7 @@ import type { ShardState } from '../rules/ledger.ts';
 import { hasRetained } from '../rules/retained.ts';
 import type { JobRevision, RevisionRequest } from '../rules/revisions.ts';
 import { isSelected } from '../rules/selection.ts';
-import { endRevision, openRevision } from './revisions.ts';
+import { endRevision, openRevision, scopeOfRevision } from './revisions.ts';
 import { listNames, type ReadPorts } from '../../../base/async/record-reader.ts';
 
 interface AbandonedRevision {
@@ -20,15 +20,19 @@ interface AbandonedRevision {
   readonly reported: number;
 }
 
-/** The last revision with `--rerun all`, if another revision has followed before its end. */
+/** The last revision with an unrestricted `--rerun all`, if another revision has followed before its end. */
 export const abandonedRevision = async (
   { directory }: ReadPorts,
   epoch: string,
   revisions: readonly RevisionRequest[],
 ): Promise<AbandonedRevision | null> => {
-  const revision = revisions.findLastIndex(({ rerun }) => rerun === 'all') + 1;
-  if (revision === 0 || revision === revisions.length) return null;
+  if (!revisions.slice(0, -1).some(({ rerun }) => rerun === 'all')) return null;
   const names = await listNames(directory, layout.revisions(epoch));
+  const revision =
+    revisions.findLastIndex(
+      ({ rerun }, at) => rerun === 'all' && scopeOfRevision(names, at + 1) === undefined,
+    ) + 1;
+  if (revision === 0 || revision === revisions.length) return null;
   if (names.includes(`${revision}.ended`)) return null;
   const mark = new RegExp(`^${revision}\\.kept\\.([0-9]+)$`);
   return {

@@ -14,16 +14,24 @@ import {
 import { readRecord, listNames, type ReadPorts } from '../../../base/async/record-reader.ts';
 import { highestNumber } from '../../../base/records/segment.ts';
 import { capabilityMark } from '../../../base/records/capabilities.ts';
+import type { ItemScope } from '../rules/scope.ts';
+
+/** The digest of the `--only` names that restrict a rerun. `names` is the listing of the revisions. */
+export const scopeOfRevision = (names: readonly string[], revision: number): string | undefined =>
+  names.find((name) => name.startsWith(`${revision}.only.`))?.split('.')[2];
 
 /** The highest revision number, and whether a run with this request continues that revision. */
 const lastRevision = async (
   ports: ReadPorts,
   epoch: string,
   request: RevisionRequest,
+  scope: ItemScope | undefined,
 ): Promise<{ last: number; isContinued: boolean }> => {
   const names = await listNames(ports.directory, layout.revisions(epoch));
   const last = highestNumber(names, /^[1-9][0-9]{0,9}\.json$/);
   if (last === 0) return { last, isContinued: false };
+  if (request.rerun !== null && scopeOfRevision(names, last) !== scope?.digest)
+    return { last, isContinued: false };
   const record = await readRecord(ports, layout.revision(epoch, last), REVISION);
   return { last, isContinued: continuesRevision(record, request, names.includes(`${last}.ended`)) };
 };
@@ -46,13 +54,14 @@ export const openRevision = async (
   ports: ReadPorts,
   { epoch, incarnation }: Pick<Revision, 'epoch' | 'incarnation'>,
   request: RevisionRequest,
+  scope?: ItemScope,
 ): Promise<number> => {
   const { directory } = ports;
   await directory.makeContainers([layout.revisions(epoch)]);
   if (request.declared !== undefined)
     await directory.makeDirectory(capabilityMark('declared-paths'));
   for (;;) {
-    const { last, isContinued } = await lastRevision(ports, epoch, request);
+    const { last, isContinued } = await lastRevision(ports, epoch, request, scope);
     if (isContinued) return last;
     const revision = last + 1;
     const record = { schema: REVISION.schema, epoch, round: revision, ...request, incarnation };
@@ -60,7 +69,10 @@ export const openRevision = async (
       layout.revision(epoch, revision),
       sealRecord(record),
     );
-    if (outcome === 'created') return revision;
+    if (outcome !== 'created') continue;
+    if (scope !== undefined && request.rerun !== null)
+      await directory.makeDirectory(layout.revisionScope(epoch, revision, scope.digest));
+    return revision;
   }
 };
 
@@ -75,8 +87,9 @@ export const previewRevision = async (
   ports: ReadPorts,
   epoch: string,
   request: RevisionRequest,
+  scope?: ItemScope,
 ): Promise<JobRevision> => {
-  const { last, isContinued } = await lastRevision(ports, epoch, request);
+  const { last, isContinued } = await lastRevision(ports, epoch, request, scope);
   const revisions = await readRevisions(ports, epoch, last);
   return jobRevisionOf(isContinued ? revisions : [...revisions, request]);
 };

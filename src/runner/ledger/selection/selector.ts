@@ -27,6 +27,7 @@ import { chunksOf, isNewItem } from '../rules/new-items.ts';
 import { positionOf } from '../rules/order.ts';
 import { isMarkedWith } from '../rules/row-mark.ts';
 import { parseInlineResult } from '../../../base/records/result.ts';
+import { isInScope } from '../rules/scope.ts';
 import {
   hasOnlyMoved,
   hasResult,
@@ -109,9 +110,21 @@ export class Selector {
       const state = parent === null ? undefined : this.stateOf(parent);
       return state === undefined || isSelected(state, this.selection);
     });
-    const { outdated, verdicts, retriesFailed, numbers } = this.options;
+    const { outdated, verdicts, retriesFailed, numbers, scope } = this.options;
     const inputs = wanted.map((item) => this.withIdentityRule(item));
-    return this.addWithDescendants(inputs, { outdated, verdicts, retriesFailed, numbers }, signal);
+    const rule = { outdated, verdicts, retriesFailed, numbers };
+    if (scope === undefined) return this.addWithDescendants(inputs, rule, signal);
+    const tally = noTally();
+    await this.name(
+      inputs.filter((item) => !isInScope(scope, item)),
+      {},
+      tally,
+    );
+    return this.name(
+      inputs.filter((item) => isInScope(scope, item)),
+      rule,
+      tally,
+    );
   }
 
   /**
@@ -134,7 +147,8 @@ export class Selector {
     const { items } = this.shardOf(item.item);
     const known = items.get(item.item);
     if (known?.phase !== 'done' && known?.phase !== 'failed') return false;
-    if (operationFor(item.item, known, this.selection, this.options) !== 'select') return false;
+    const rule = isInScope(this.options.scope, item) ? this.options : {};
+    if (operationFor(item.item, known, this.selection, rule) !== 'select') return false;
     const input = item.isFinished === true ? null : selectedInput(known, item, items);
     return input === null || (known.phase === 'failed' && hasOnlyMoved(known, input));
   }
@@ -191,7 +205,9 @@ export class Selector {
 
   /** Makes every failed item of the selection pending again, with all its attempts. */
   async retryFailed(): Promise<void> {
-    const items = this.states.flatMap(({ failed }) => [...failed]);
+    const items = this.states
+      .flatMap(({ failed }) => [...failed])
+      .filter((item) => isInScope(this.options.scope, this.stateOf(item)));
     await Promise.all(items.map((item) => this.submit({ kind: 'retry', item })));
   }
 
@@ -254,13 +270,14 @@ export class Selector {
   /** See `KnownFiles.versionsOf`. */
   versionsOf(identity: string, now: SizeAndTime): KnownVersion[] {
     const digest = nameDigest(identity);
+    const rule = isInScope(this.options.scope, { name: identity }) ? this.options : {};
     return this.states.flatMap(({ items }) =>
       items.keysOf(identity, digest).map((item): KnownVersion => {
         const state = items.get(item);
         invariant(state !== undefined, 'an indexed item is known');
         const { phase, selection = 0, content = item } = state;
         // A row lacks the content of a twin, so an item that runs again needs its file to be read.
-        const isFinished = phase === 'done' && !isOutdated(item, state, this.options);
+        const isFinished = phase === 'done' && !isOutdated(item, state, rule);
         const isUnchanged =
           phase === 'done'
             ? isFinished && isMarkedWith(items.done.mark(items.done.find(item)), now)

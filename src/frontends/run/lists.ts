@@ -1,6 +1,6 @@
 /**
- * Reads each list and table of `submit` once. A file may change while the job is queued, and a pipe
- * exists only on the login node, so the check and all masters use these bytes.
+ * Reads each list and table once, for a command that needs them twice. With `submit`, a file may change
+ * while the job is queued, and a pipe exists only on the login node, so the check and all masters use these bytes.
  */
 import { createReadStream, statSync } from 'node:fs';
 import { resolve } from 'node:path';
@@ -87,7 +87,7 @@ export const readLists = async (
   const streams = new Set(names.filter(isStream));
   if (streams.size > 1)
     refuseUsage(
-      'submit reads only one list from standard input or a pipe: write the others to files',
+      `${given.only ? '--only' : 'submit'} reads only one list from standard input or a pipe: write the others to files`,
     );
   const settings = withoutPipes(given);
   const files = listFilesOf(settings);
@@ -107,4 +107,17 @@ export const readLists = async (
     inputs.map(({ name, sha256, content }) => [name, { sha256, read: () => content }]),
   );
   return { settings: { ...settings, copies }, inputs };
+};
+
+/** `--only` lists the inputs before the run does, so a pipe is read into memory first. */
+export const withRepeatableLists = async (
+  settings: Settings,
+  typed: readonly string[],
+): Promise<Settings> => {
+  const { only, copies, values, master } = settings;
+  if (only === undefined || copies !== undefined) return settings;
+  if (![...typed, ...(values === null ? [] : filesOf(values))].some(isStream)) return settings;
+  if (master.size > 1)
+    refuseUsage('--only with several masters cannot read a pipe: write the list to a file');
+  return (await readLists(settings, typed)).settings;
 };

@@ -1,0 +1,30 @@
+/** Finds the word that a user most likely meant. */
+
+const distance = (a: string, b: string): number => {
+  let previous = Array.from({ length: b.length + 1 }, (_, index) => index);
+  for (let row = 1; row <= a.length; row += 1) {
+    const current = [row];
+    for (let column = 1; column <= b.length; column += 1) {
+      const change = a[row - 1] === b[column - 1] ? 0 : 1;
+      current[column] = Math.min(
+        (previous[column] ?? 0) + 1,
+        (current[column - 1] ?? 0) + 1,
+        (previous[column - 1] ?? 0) + change,
+      );
+    }
+    previous = current;
+  }
+  return previous[b.length] ?? 0;
+};
+
+/** The first of the words with the smallest edit distance. Null if there are none. */
+export const closestWord = (typed: string, words: Iterable<string>): string | null => {
+  let closest: string | null = null;
+  let least = Infinity;
+  for (const word of words) {
+    if (Math.abs(word.length - typed.length) >= least) continue;
+    const found = distance(word, typed);
+    if (found < least) [closest, least] = [word, found];
+  }
+  return closest;
+};

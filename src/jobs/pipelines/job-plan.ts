@@ -1,0 +1,194 @@
+/** The plan (runner/plan) of a job and of the steps before it, for a reader outside the job. */
+import { isExpectedFailure, onFailure } from '../../base/errors/expected-failures.ts';
+import type { Parameters } from '../../base/records/items/item.ts';
+import { printable } from '../../base/strings/words.ts';
+import { countsOf } from '../../runner/ledger/rules/counts.ts';
+import {
+  changesOfRow,
+  itemStateIn,
+  mayHaveChanges,
+  planItem,
+  type ItemPlan,
+} from '../../runner/plan/plan.ts';
+import { reasonsText, type Reason } from '../../runner/plan/reasons.ts';
+import { JobReader } from '../reader/open.ts';
+import { visitCurrent, type StoredItem } from '../reader/states/current-items.ts';
+import { addChange } from '../reader/states/input-matching.ts';
+import { readJobFacts, type FactOptions, type ComparedJob } from '../reader/states/job-facts.ts';
+import { followLink, mayBeStep, readStep, type StepRecord } from '../reader/step-record.ts';
+import { whyAffected, type ReplacedResults, type WhyAffected } from './affected-items.ts';
+import {
+  changedShared,
+  earlierFacts,
+  endedJobIn,
+  isOutdatedText,
+  type NamedJob,
+} from './earlier-states.ts';
+import { THIS_STEP, unreadLinks, unreadText } from './problems.ts';
+import { itemSourcesOf } from './step.ts';
+
+export interface JobPlan extends ComparedJob {
+  /** What the user calls the job. */
+  readonly name: string;
+  /** The plans of the earlier steps that are not running. */
+  readonly earlier: readonly JobPlan[];
+  /** Why some earlier steps could not be examined. */
+  readonly unreadable: readonly string[];
+  /** Why the next runs may add or remove items. */
+  readonly whyOtherItems: string | undefined;
+  /** The results outside the selection that the next run adds to it as they are. */
+  readonly returning: readonly string[];
+  /** The values that items will inherit from the latest runs of the earlier steps. */
+  readonly values: ReadonlyMap<string, Parameters>;
+  /** The step has not read those runs, but already has a result for everything that they changed. */
+  readonly hasAllResults: boolean;
+}
+
+export interface PlanOptions extends FactOptions {
+  /** Replaces `inputBytesMax` for an earlier step with this many items. */
+  readonly earlierBytesMax?: (items: number) => number;
+}
+
+type Unread = Pick<JobPlan, 'returning' | 'values' | 'hasAllResults' | 'whyOtherItems'>;
+
+const NOTHING_UNREAD: Unread = {
+  returning: [],
+  values: new Map(),
+  hasAllResults: false,
+  whyOtherItems: undefined,
+};
+
+/** Null for an unknown item. */
+export const planIn = ({ facts }: ComparedJob, item: string): ItemPlan | null => {
+  const state = itemStateIn(facts.states, item);
+  return state === undefined ? null : planItem(item, state, facts);
+};
+
+const addReasons = (
+  { job, facts }: ComparedJob,
+  kind: Reason['kind'],
+  why: WhyAffected,
+): Promise<void> => {
+  const seen = new Set<string>();
+  const add = ({ item, input }: StoredItem): void => {
+    const text = seen.has(item) ? undefined : why(input);
+    seen.add(item);
+    if (text !== undefined) addChange(facts.inputs, item, { reasons: [{ kind, text }] });
+  };
+  return visitCurrent(job, add, (item) => facts.predecessors.has(item));
+};
+
+/** Adds the changes that the step will find in the latest runs of the earlier steps. */
+const addUnread = async (own: ComparedJob, name: string, record: StepRecord): Promise<Unread> => {
+  const { job, facts } = own;
+  const unread = await unreadLinks(job.directory, record);
+  if (unread[0] === undefined) return NOTHING_UNREAD;
+  const text = unreadText(name, unread[0]);
+  const sources = itemSourcesOf(record);
+  const isPredictable =
+    record.multiplies !== true && unread.every((link) => sources.includes(link));
+  const { predictStep } = await import('./step-prediction.ts');
+  const prediction = isPredictable ? await predictStep(job, record).catch(onFailure(null)) : null;
+  if (prediction === null) {
+    await addReasons(own, 'earlier-step', () => text);
+    return { ...NOTHING_UNREAD, whyOtherItems: text };
+  }
+  const { mismatches, added, values, isComplete } = prediction;
+  for (const { item, input, successor, returnsTo } of mismatches) {
+    const reasons: Reason[] = [{ kind: successor === undefined ? 'earlier-step' : 'input', text }];
+    if (successor !== undefined) reasons.push(...changesOfRow(input, successor));
+    const isDropped = successor === undefined && isComplete;
+    addChange(facts.inputs, item, { reasons, returnsTo, ...(isDropped && { isDropped }) });
+  }
+  const isUpToDate = (item: string | null): item is string =>
+    item !== null && planIn(own, item)?.state === 'up-to-date';
+  const hasAllResults =
+    isComplete && [...added, ...mismatches.map(({ item }) => item)].every(isUpToDate);
+  return { returning: added.filter(isUpToDate), values, hasAllResults, whyOtherItems: text };
+};
+
+/** The items of an earlier step whose results its next run replaces. */
+const replacedIn = async (plan: JobPlan): Promise<ReplacedResults> => {
+  const { name, job, facts, whyOtherItems } = plan;
+  const items: ReplacedResults['items'] = new Map();
+  if (!mayHaveChanges(facts)) return { items, whyOtherItems };
+  await visitCurrent(job, ({ item, input, state }) => {
+    const found = planItem(item, state, facts);
+    const isCurrent =
+      found.state !== 'outdated' && found.state !== 'edited' && found.state !== 'lost';
+    // An input that has returned to an earlier version needs no command, but has another result.
+    const reasons = isCurrent ? (facts.inputs.get(item)?.reasons ?? []) : found.reasons;
+    if (reasons.length === 0) return;
+    const inherited = reasons.find(({ kind }) => kind === 'earlier-step')?.text;
+    const reason = inherited ?? isOutdatedText(name, reasonsText(reasons));
+    items.set(input.name ?? item, { parameters: input.parameters ?? [], reason });
+  });
+  return { items, whyOtherItems };
+};
+
+/** Reads each job of a pipeline once. */
+export class PlanReader {
+  private readonly options: PlanOptions;
+  /** Null while the job is being read, so that a cycle of links ends. */
+  private readonly plans = new Map<string, JobPlan | null>();
+
+  constructor(options: PlanOptions = {}) {
+    this.options = options;
+  }
+
+  /** The job must have a ledger. */
+  async read(job: JobReader, output: string | null): Promise<JobPlan> {
+    return this.withEarlierSteps(await readJobFacts(job, output, this.options), THIS_STEP);
+  }
+
+  /** Null while the job is running, because that run may bring it up to date. */
+  async readEarlier(earlier: NamedJob): Promise<JobPlan | null> {
+    const { name, directory } = earlier;
+    const known = this.plans.get(directory.root);
+    if (known !== undefined) return known;
+    this.plans.set(directory.root, null);
+    const job = await endedJobIn(directory);
+    if (job === null) return null;
+    const { earlierBytesMax, inputBytesMax } = this.options;
+    const { items } = countsOf((await job.ledger()).states);
+    const facts = await earlierFacts(earlier, job, earlierBytesMax?.(items) ?? inputBytesMax);
+    const plan = await this.withEarlierSteps(facts, name);
+    this.plans.set(directory.root, plan);
+    return plan;
+  }
+
+  private async withEarlierSteps(own: ComparedJob, name: string): Promise<JobPlan> {
+    const { directory } = own.job;
+    const [earlier, unreadable]: [JobPlan[], string[]] = [[], []];
+    let whyOtherItems = own.lists.map((list) => isOutdatedText(name, `${list} has changed`))[0];
+    let unread = NOTHING_UNREAD;
+    // The results of a step can be read whatever has become of the jobs before it.
+    try {
+      const record = mayBeStep(directory) ? await readStep(directory) : null;
+      for (const text of record === null ? [] : await changedShared(directory))
+        await addReasons(own, 'input', () => text);
+      for (const link of record?.from ?? []) {
+        const linked = followLink(directory, link);
+        const plan = linked && (await this.readEarlier({ name: link.name, directory: linked }));
+        if (plan === null || record === null) continue;
+        earlier.push(plan);
+        whyOtherItems ??= plan.whyOtherItems;
+        const why = whyAffected(await replacedIn(plan), record, link);
+        if (why !== null) await addReasons(own, 'earlier-step', why);
+      }
+      if (record !== null) unread = await addUnread(own, name, record);
+    } catch (error) {
+      const text = unreadableText(error);
+      unreadable.push(text);
+      await addReasons(own, 'earlier-step', () => text);
+    }
+    whyOtherItems ??= unread.whyOtherItems;
+    return { ...own, ...unread, name, earlier, unreadable, whyOtherItems };
+  }
+}
+
+/** Rethrows a programming error. */
+export const unreadableText = (error: unknown): string => {
+  if (!isExpectedFailure(error)) throw error;
+  return printable(`an earlier step may be outdated, but cannot be read: ${error.message}`);
+};

@@ -1,0 +1,142 @@
+/** What the readers print about the plan of a job. These messages change no exit status. */
+import { HASHED_BYTES_MAX } from '../../base/records/limits.ts';
+import { printable } from '../../base/strings/words.ts';
+import { doubtsIn, doubtsTexts } from '../../runner/changes/rules/doubts.ts';
+import { purposeText } from '../../runner/plan/advice.ts';
+import { noticesOfPlan } from '../../runner/plan/notices.ts';
+import { mayHaveChanges } from '../../runner/plan/plan.ts';
+import { hasReason } from '../../runner/plan/reasons.ts';
+import { locateJob } from '../reader/locate.ts';
+import { isAnyMasterAlive, readLosses } from '../reader/states/job-facts.ts';
+import { SuggestedCommands } from '../reader/states/remake-line.ts';
+import type { NamedJob } from './earlier-states.ts';
+import { PlanReader, planIn, unreadableText, type JobPlan } from './job-plan.ts';
+
+export interface PlanMessage {
+  /** A doubt concerns a path whose changes may have gone unnoticed. It makes no result outdated. */
+  readonly kind: 'outdated' | 'lost' | 'edited' | 'doubt' | 'not compared';
+  readonly text: string;
+  /** One line for each, such as "to keep it: flockstep run …". */
+  readonly remedies: readonly string[];
+}
+
+/** A run compares the input files of an earlier step up to this many items. Each costs a request. */
+const COMPARED_BY_RUN_MAX = 1000;
+
+const IN_ORDER = 'then run the later steps again in order, with --rerun changed';
+
+const plain = (kind: PlanMessage['kind'], text: string): PlanMessage => ({
+  kind,
+  text,
+  remedies: [],
+});
+
+const UNREAD_INPUTS = plain(
+  'not compared',
+  'large input files were touched; `flockstep why` shows whether results are outdated',
+);
+
+export const messageLines = ({ text, remedies }: PlanMessage): string =>
+  [text, ...remedies].map(printable).join('\n  ');
+
+/** Whether the next run will select a stored result in place of a current one. */
+export const reusesResults = (plan: JobPlan): boolean =>
+  [...plan.facts.inputs].some(
+    ([item, { returnsTo }]) =>
+      returnsTo !== undefined && planIn(plan, item)?.state === 'up-to-date',
+  );
+
+const ownMessages = async (plan: JobPlan, isEarlier: boolean): Promise<PlanMessage[]> => {
+  const { job, facts, name, otherLists } = plan;
+  if (!mayHaveChanges(facts) && otherLists.length === 0) return [];
+  const line = new SuggestedCommands(job, isEarlier ? name : null);
+  const notices = await noticesOfPlan(job.ports, facts, { mayName: line.mayName });
+  const isRunning = notices.length > 0 && (await isAnyMasterAlive(job));
+  const update = (text: string): PlanMessage => ({
+    kind: 'outdated',
+    text,
+    remedies: [`to update the job: ${line.commandFor({ purpose: 'rerun', options: [] })}`],
+  });
+  return [
+    ...notices
+      .filter(({ reasons }) => !(isEarlier && hasReason(reasons, 'earlier-step')))
+      .filter(({ state }) => !(isRunning && state === 'waiting'))
+      .map(({ state, count, text, advice }): PlanMessage => ({
+        kind: state === 'lost' || state === 'edited' ? state : 'outdated',
+        text,
+        remedies: isRunning
+          ? []
+          : advice.map((each) => `${purposeText(each, count)}: ${line.commandFor(each)}`),
+      })),
+    ...otherLists.map((list) =>
+      update(`${list} has changed since the last run, so items may be missing or no longer wanted`),
+    ),
+    ...(isEarlier && reusesResults(plan)
+      ? [update('an input has changed back to an earlier version')]
+      : []),
+  ];
+};
+
+/** A later step does not need the stored files of an earlier one, but `--touch` does. */
+const withStoredLosses = async (plan: JobPlan): Promise<JobPlan> => {
+  const { job, facts } = plan;
+  return {
+    ...plan,
+    facts: { ...facts, losses: await readLosses(job, locateJob(job.directory.root).output) },
+  };
+};
+
+const messagesOfEarlier = async (plan: JobPlan): Promise<PlanMessage[]> => {
+  const { name, facts } = plan;
+  const hasMessages = (await ownMessages(plan, true)).length > 0;
+  const messages = hasMessages ? await ownMessages(await withStoredLosses(plan), true) : [];
+  const { doubted, gone } = doubtsIn(facts.states, facts.verdicts);
+  const step = `the earlier step ${name}`;
+  return [
+    ...messages.map(({ text, remedies }): PlanMessage => ({
+      kind: 'outdated',
+      text: `in ${step}, ${text}`,
+      remedies: [...remedies, IN_ORDER],
+    })),
+    ...plan.unreadable.map((text) => plain('outdated', text)),
+    ...doubtsTexts({ doubted, unlisted: [], gone: [] }, `the line that ran ${name}`).map((text) =>
+      plain('doubt', `${step} is ${text}`),
+    ),
+    ...doubtsTexts({ doubted: [], unlisted: [], gone }).map((text) =>
+      plain('doubt', `${step} has read what is now ${text}`),
+    ),
+  ];
+};
+
+/** Each plan once, after those of its earlier steps. */
+const inStepOrder = (plans: readonly JobPlan[]): JobPlan[] => [
+  ...new Set(plans.flatMap((plan) => [...inStepOrder(plan.earlier), plan])),
+];
+
+const messagesOfSteps = async (plans: readonly JobPlan[]): Promise<PlanMessage[]> =>
+  (await Promise.all(inStepOrder(plans).map(messagesOfEarlier))).flat();
+
+export const messagesOfPlan = async (plan: JobPlan): Promise<PlanMessage[]> => [
+  ...(await messagesOfSteps(plan.earlier)),
+  ...plan.unreadable.map((text) => plain('outdated', text)),
+  ...(await ownMessages(plan, false)),
+  ...doubtsTexts(doubtsIn(plan.facts.states, plan.facts.verdicts)).map((text) =>
+    plain('doubt', text),
+  ),
+  ...(inStepOrder([plan]).every(({ isComplete }) => isComplete) ? [] : [UNREAD_INPUTS]),
+];
+
+/** The lines that a step prints before it reads these jobs. */
+export const warningsOfEarlierSteps = async (jobs: readonly NamedJob[]): Promise<string[]> => {
+  const reader = new PlanReader({
+    earlierBytesMax: (items) => (items > COMPARED_BY_RUN_MAX ? 0 : HASHED_BYTES_MAX),
+  });
+  try {
+    const plans: (JobPlan | null)[] = [];
+    for (const job of jobs) plans.push(await reader.readEarlier(job));
+    const messages = await messagesOfSteps(plans.filter((plan) => plan !== null));
+    return messages.flatMap(({ text, remedies }) => [text, ...remedies]).map(printable);
+  } catch (error) {
+    return [unreadableText(error)];
+  }
+};

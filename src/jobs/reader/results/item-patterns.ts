@@ -1,0 +1,51 @@
+/** Finds the items that a value of `--only` names: one item as for `cancel`, or else a glob. */
+import { refuseUsage } from '../../../base/errors/errors.ts';
+import { closestWord } from '../../../base/strings/closest.ts';
+import { baseName } from '../../../base/strings/paths.ts';
+import { shellLine } from '../../../base/template/expansion.ts';
+import { inputIdentity, type InputFacts } from '../../../runner/plan/versions.ts';
+import { findAmong, refuseAmbiguous, type Searchable } from './item-query.ts';
+
+/** As in a shell's `case`, `*` also matches slashes and leading dots. */
+const globExpression = (glob: string): RegExp | null => {
+  const source = glob.replaceAll(/\*+|\?|\[[!^]?[^\]]+\]|\\?./gsu, (part) => {
+    if (part.startsWith('*')) return '.*';
+    if (part === '?') return '.';
+    if (part.length > 2 && part.startsWith('[')) return part.replace(/^\[!/, '[^');
+    return part.replace(/^\\(?=.)/s, '').replace(/[\\^$.*+?()[\]{}|]/, String.raw`\$&`);
+  });
+  try {
+    return new RegExp(`^${source}$`, 'su');
+  } catch (error) {
+    if (error instanceof SyntaxError) return null;
+    throw error;
+  }
+};
+
+type Candidates<T> = readonly (readonly [string, T])[];
+
+/** Empty if nothing matches. Throws E_USAGE if a name that is no glob fits several inputs. */
+export const itemsMatching = <T extends Searchable & InputFacts>(
+  items: Candidates<T>,
+  query: string,
+): T[] => {
+  const exact = findAmong(items, query).map(({ state }) => state);
+  const identities = [...new Set(exact.flatMap((each) => inputIdentity(each) ?? []))];
+  if (identities.length > 1) refuseAmbiguous(`--only ${shellLine([query])}`, identities);
+  const glob = exact.length === 0 && /[*?[]/.test(query) ? globExpression(query) : null;
+  if (glob === null) return exact;
+  return items
+    .map(([, each]) => each)
+    .filter(
+      ({ name }) => typeof name === 'string' && (glob.test(name) || glob.test(baseName(name))),
+    );
+};
+
+export const refuseUnmatched = (items: Candidates<Searchable>, query: string): never => {
+  const closest = closestWord(
+    query,
+    items.flatMap(([, { name }]) => name ?? []),
+  );
+  const hint = closest === null ? '' : `; the closest name is ${shellLine([closest])}`;
+  return refuseUsage(`--only ${shellLine([query])} matches no item${hint}`);
+};

@@ -1,0 +1,74 @@
+/** Matches the items of the selection with the inputs that the next run will list. */
+import { groupBy } from '../../../base/records/collections.ts';
+import type { InputChange } from '../../../runner/plan/plan.ts';
+import { firstCellOf, inputIdentity, type InputFacts } from '../../../runner/plan/versions.ts';
+import { JobReader } from '../open.ts';
+import { findReusable, visitCurrent, type StoredItem } from './current-items.ts';
+
+export interface Mismatch {
+  readonly item: string;
+  readonly input: InputFacts;
+  /** The input that takes the item's place, if one can be identified. */
+  readonly successor: InputFacts | undefined;
+  /** The done item that the successor will reuse. */
+  readonly returnsTo: string | undefined;
+}
+
+export interface Matching {
+  /** The items whose input is no longer listed as it was. */
+  readonly mismatches: readonly Mismatch[];
+  /** For each input that takes no item's place: the done item that it will reuse, or null. */
+  readonly added: readonly (string | null)[];
+  /** The key of each input that has an item, by that item. */
+  readonly keys: ReadonlyMap<string, string>;
+}
+
+/** `present` has the inputs by key. `keyOf` gives the key of the input from which an item was made. */
+export const matchInputs = async (
+  job: JobReader,
+  present: ReadonlyMap<string, InputFacts>,
+  keyOf: (stored: Pick<StoredItem, 'item' | 'input'>) => string,
+): Promise<Matching> => {
+  const unmatched = new Map(present);
+  const missing = new Map<string, InputFacts>();
+  const keys = new Map<string, string>();
+  const match = (stored: StoredItem): void => {
+    const key = keyOf(stored);
+    unmatched.delete(key);
+    if (present.has(key)) keys.set(stored.item, key);
+    else missing.set(stored.item, stored.input);
+  };
+  await visitCurrent(job, match, () => true);
+  const reusable = await findReusable(job, unmatched, keyOf);
+  for (const [key, item] of reusable) keys.set(item, key);
+  const indexes = [inputIdentity, firstCellOf].map((labelOf) => ({
+    labelOf,
+    inputs: groupBy([...unmatched], ([, input]) => labelOf(input)),
+    items: groupBy([...missing.values()], labelOf),
+  }));
+  const mismatches = Array.from(missing, ([item, input]): Mismatch => {
+    for (const { labelOf, inputs, items } of indexes) {
+      const label = labelOf(input);
+      const [found, rival] = inputs.get(label) ?? [];
+      if (label === null || found === undefined || rival !== undefined) continue;
+      if (items.get(label)?.length !== 1) continue;
+      const [key, successor] = found;
+      unmatched.delete(key);
+      return { item, input, successor, returnsTo: reusable.get(key) };
+    }
+    return { item, input, successor: undefined, returnsTo: undefined };
+  });
+  const added = Array.from(unmatched.keys(), (key) => reusable.get(key) ?? null);
+  return { mismatches, added, keys };
+};
+
+/** Adds to what is already known about the item's input. */
+export const addChange = (
+  changes: Map<string, InputChange>,
+  item: string,
+  change: InputChange,
+): void => {
+  const known = changes.get(item);
+  const reasons = [...(known?.reasons ?? []), ...change.reasons];
+  changes.set(item, { ...known, ...change, reasons });
+};

@@ -1,0 +1,117 @@
+/** Collects the facts for the plan of a job, as a reader outside the job. */
+import { faultOfMade } from '../../../host/inputs/paths/made-paths.ts';
+import { PathComparison } from '../../../host/inputs/paths/path-states.ts';
+import { readAllRevisions } from '../../../runner/ledger/selection/revisions.ts';
+import { findLosses, judgeResults, type LossSearch } from '../../../runner/changes/judgement.ts';
+import type { InputChange, PlanFacts } from '../../../runner/plan/plan.ts';
+import { findPredecessors } from '../../../runner/plan/versions.ts';
+import type { JobReader } from '../open.ts';
+import { workingDirectoryOfJob } from '../stored-line.ts';
+import { EditedInputs } from './edited-inputs.ts';
+import { editedLists, editedRows } from './edited-lists.ts';
+import type { Environment } from '../../../base/records/environment.ts';
+import { addChange } from './input-matching.ts';
+import { pathsOf, revisionsNow, type PathOf } from './present-line.ts';
+import { readCallVerdicts } from './python-files.ts';
+import { realStore } from '../../store/store-port.ts';
+import { restoreRetained, hasRetained } from '../../../runner/ledger/rules/retained.ts';
+import { hasSetup } from '../../../runner/ledger/rules/programs.ts';
+import type { LostAttempts } from '../../../base/ports/store.ts';
+
+export interface ComparedJob {
+  /** Its ledger has the results that an interrupted rerun retains, as the next run will. */
+  readonly job: JobReader;
+  readonly facts: PlanFacts & { readonly inputs: Map<string, InputChange> };
+  /** The retained results that count as up to date unless the plan has a reason against them. */
+  readonly undone: ReadonlySet<string>;
+  /** The lists and tables that were edited since the last run. */
+  readonly lists: readonly string[];
+  /** `lists`, unless the edited rows account for all changes. */
+  readonly otherLists: readonly string[];
+  /** False if `inputBytesMax` has kept an input file from being compared. */
+  readonly isComplete: boolean;
+}
+
+const lossSearchOf = (
+  job: JobReader,
+  output: string | null,
+  revisions: LossSearch['revisions'],
+  { pathOf, extendsIndex = false }: { pathOf: PathOf; extendsIndex?: boolean },
+): LossSearch => {
+  // If the job's working directory is only a guess, every path of `--makes` might seem to be missing.
+  const seesDeclared =
+    revisions.at(-1)?.declared !== undefined && workingDirectoryOfJob(job) !== null;
+  return {
+    epoch: job.view.epoch,
+    revisions,
+    // This host may not see all that the masters see.
+    files: { ...new PathComparison(pathOf).port, isGone: undefined },
+    store: output === null ? undefined : realStore(job.ports, output, { extendsIndex }),
+    faultOfMade: seesDeclared
+      ? (made, since) => faultOfMade({ ...made, name: pathOf(made.name) }, since)
+      : undefined,
+  };
+};
+
+/** The `losses` of `readJobFacts`, without examining the files that the items have read. */
+export const readLosses = async (job: JobReader, output: string | null): Promise<LostAttempts> => {
+  const { states } = await job.ledger();
+  const revisions = await readAllRevisions(job.ports, job.view.epoch);
+  const search = lossSearchOf(job, output, revisions, { pathOf: pathsOf(job) });
+  return findLosses(job.ports, states, search);
+};
+
+export interface FactOptions {
+  /** Counts if the job has not stored its own. */
+  readonly workingDirectory?: string;
+  readonly extendsIndex?: boolean;
+  /** The most that is read of input files that were touched. With 0, no input file is compared. */
+  readonly inputBytesMax?: number | undefined;
+  /** Where exported functions are looked up. Default: this process. */
+  readonly shell?: Environment;
+}
+
+export const isAnyMasterAlive = async (job: JobReader): Promise<boolean> =>
+  (await job.members()).members.some(({ alive }) => alive);
+
+/**
+ * Whether a retained result in which a reader finds no change is up to date. `--rerun all` needs no
+ * change, only a run sees that of a setup, and a live master replaces the result anyway.
+ */
+const mayBeUndone = async (job: JobReader): Promise<boolean> => {
+  const revisions = await readAllRevisions(job.ports, job.view.epoch);
+  const last = revisions.findLast(({ rerun }) => rerun !== null);
+  if (last?.rerun !== 'changed' || hasSetup(last.programs ?? [])) return false;
+  return !(await isAnyMasterAlive(job));
+};
+
+/** The job must have a ledger. Without `output`, only a declared path can be lost. */
+export const readJobFacts = async (
+  reader: JobReader,
+  output: string | null,
+  { workingDirectory = '.', extendsIndex = false, inputBytesMax, shell }: FactOptions = {},
+): Promise<ComparedJob> => {
+  const job = (await reader.ledger()).states.some(hasRetained) ? reader.afresh() : reader;
+  const { states } = await job.ledger();
+  const restored = restoreRetained(states);
+  const pathOf = pathsOf(job, workingDirectory);
+  const revisions = await revisionsNow(job, pathOf, shell);
+  const search = lossSearchOf(job, output, revisions, { pathOf, extendsIndex });
+  const compared = await judgeResults(job.ports, states, search);
+  for (const call of await readCallVerdicts(output, states)) compared.verdicts.set(...call);
+  const predecessors = await findPredecessors(job.ports, states);
+  const files = new EditedInputs(job, inputBytesMax);
+  const inputs =
+    inputBytesMax === 0 ? new Map<string, InputChange>() : await files.find(predecessors);
+  const lists = await editedLists(job);
+  const rows = await editedRows(job, lists);
+  for (const [item, change] of rows.changes) addChange(inputs, item, change);
+  return {
+    job,
+    facts: { ...compared, states, predecessors, inputs },
+    undone: restored.size > 0 && (await mayBeUndone(reader)) ? restored : new Set(),
+    lists: lists.names,
+    otherLists: rows.hasOtherEdits ? lists.names : [],
+    isComplete: files.isComplete,
+  };
+};

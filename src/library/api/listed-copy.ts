@@ -1,0 +1,78 @@
+/** Lists the inputs of a command line in a copy of the job's ledger, without reopening any item. */
+import type { FoundInput } from '../../base/ports/inputs.ts';
+import { silentLog } from '../../base/ports/log.ts';
+import { identityRuleOf } from '../../base/records/legacy/identity-rule.ts';
+import { RealCorpus } from '../../host/inputs/corpus.ts';
+import { SLOW_READ_BYTES } from '../../host/inputs/files/identifier.ts';
+import { previewCorpus, scanInputs, type Preview } from '../../host/inputs/preview.ts';
+import { ledgerCopy, storedPositionsOf } from '../../runner/ledger/copy.ts';
+import { emptyShard, type ShardState } from '../../runner/ledger/rules/ledger.ts';
+import { lastSelection } from '../../runner/ledger/selection/selections.ts';
+import { Selector } from '../../runner/ledger/selection/selector.ts';
+import type { MasterOptions } from '../../runner/master/options.ts';
+import { enteredJob, knownTo, newItemOf } from '../../runner/scheduler/input-import.ts';
+import { readLogEnd } from '../../runner/steering/log.ts';
+import type { HostOptions } from '../options/host-options.ts';
+import { corpusOptions } from './master.ts';
+import { copyJob, selectRequested, storedJob, type StoredJob } from './preview.ts';
+
+export interface ListedCopy {
+  /** Null if the output directory holds no job yet. */
+  readonly stored: StoredJob | null;
+  readonly selector: Selector;
+  /** The shards of the copy, at the positions up to which their transactions are stored. */
+  readonly storedStates: readonly ShardState[];
+  readonly corpus: RealCorpus;
+  readonly inputs: readonly FoundInput[];
+  readonly refused: Preview['refused'];
+  /** False if the earlier steps lack results. */
+  readonly isComplete: boolean;
+}
+
+export const listInCopy = async (
+  host: HostOptions,
+  options: MasterOptions,
+  { hashesLargeFiles }: { readonly hashesLargeFiles: boolean },
+): Promise<ListedCopy> => {
+  const sources = {
+    ...(await corpusOptions(host, options)),
+    isLocal: true,
+    ...(!hashesLargeFiles && { hashedBytesMax: SLOW_READ_BYTES }),
+  };
+  const stored = await storedJob(sources.directory, host.log ?? silentLog);
+  const epoch = stored?.job.epoch ?? '';
+  const { states, corpus, next } = stored
+    ? await copyJob(stored, sources)
+    : { states: [emptyShard(epoch, 0, 1)], corpus: previewCorpus({ ...sources, epoch }), next: 1 };
+  const atStoredPositions = storedPositionsOf(states);
+  const last =
+    stored && !corpus.namesInputs() ? await lastSelection(stored.ports.directory, epoch) : null;
+  const selection = last?.selection ?? next;
+  const selector = new Selector(
+    { selection },
+    ledgerCopy(states, { view: next, selection }, silentLog),
+  );
+  selector.identity = stored
+    ? identityRuleOf(stored.job)
+    : { isNamed: options.oncePerContent !== true, byName: false };
+  corpus.enterJob(enteredJob(selector));
+  if (stored !== null) {
+    const { ports } = stored;
+    const run = { epoch, selection, inputOptions: corpus.inputOptions() };
+    await selectRequested({ ports, run, selector }, await readLogEnd(ports, epoch), options);
+  }
+  const inputs: FoundInput[] = [];
+  const take = (input: FoundInput): void => void inputs.push(input);
+  const refused = await scanInputs(corpus, take, knownTo(selector, selector.count));
+  await selector.add(inputs.map(newItemOf));
+  const { problems = [] } = (await sources.step?.previewed()) ?? {};
+  return {
+    stored,
+    selector,
+    storedStates: atStoredPositions(),
+    corpus,
+    inputs,
+    refused,
+    isComplete: problems.length === 0,
+  };
+};

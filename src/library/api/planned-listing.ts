@@ -1,0 +1,107 @@
+/** Gives the rows of a job's listing the states that its plan has for them. */
+import { statSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { ITEM_NUMBER, differingColumns } from '../../base/records/items/values.ts';
+import { PlanReader, planIn, type JobPlan } from '../../jobs/pipelines/job-plan.ts';
+import { JobReader } from '../../jobs/reader/open.ts';
+import type { ItemResult } from '../../jobs/reader/results/item-result.ts';
+import { listsRetained, type ListOptions } from '../../jobs/reader/results/job-listing.ts';
+import { Listing } from '../../jobs/reader/results/listing.ts';
+import { mayBeOutdated } from '../../jobs/reader/states/present-line.ts';
+import { hasCalls } from '../../jobs/reader/states/python-files.ts';
+import { mayBeStep, readStep } from '../../jobs/reader/step-record.ts';
+import { ContentIndex, isMarkedWhole } from '../../jobs/store/content-index.ts';
+import { REPLACED } from '../../jobs/store/lost-results.ts';
+import { listStore } from '../../jobs/store/store-names.ts';
+import { countsOf } from '../../runner/ledger/rules/counts.ts';
+import { mayHaveChanges } from '../../runner/plan/plan.ts';
+import { reasonsText } from '../../runner/plan/reasons.ts';
+
+/** Like a stored listing, the index is worth its files only for a large job, and only its owner writes it. */
+const INDEXED_ITEMS_MIN = 20_000;
+
+/**
+ * Whether all done items are known to be up to date without the ledger, which takes more memory than
+ * anything else. The files of single items and calls can only be compared one by one.
+ */
+const isKnownUpToDate = async (
+  job: JobReader,
+  output: string,
+  { parts }: Listing,
+): Promise<boolean> => {
+  const attempts = parts.retained === undefined ? parts.digests?.attempts : undefined;
+  if (attempts === undefined || (await readsOtherJobs(job))) return false;
+  const files = new ContentIndex(job.directory, job.view.epoch).list();
+  if (files.marks.length === 0 || hasCalls(output) || (await mayBeOutdated(job))) return false;
+  const store = await listStore(resolve(output));
+  return store !== null && isMarkedWhole(files, { attempts, store });
+};
+
+const readsOtherJobs = async ({ directory }: JobReader): Promise<boolean> => {
+  const record = mayBeStep(directory) ? await readStep(directory) : null;
+  return record !== null && (record.from.length > 0 || record.with !== undefined);
+};
+
+const withoutState = ({ state: _state, stateReason: _reason, ...row }: ItemResult): ItemResult =>
+  row;
+
+const withState = (row: ItemResult, plan: JobPlan): ItemResult => {
+  const { state, reasons = [] } = (row.status === 'done' ? planIn(plan, row.item) : null) ?? {};
+  if (state === 'up-to-date') return plan.undone.has(row.item) ? withoutState(row) : row;
+  if (state === undefined || state === 'waiting' || state === 'failed') return row;
+  const stateReason = reasonsText(reasons);
+  if (!row.current && plan.facts.losses.get(row.item)?.loss === REPLACED)
+    return { ...row, state: 'freed', stateReason: REPLACED.reason };
+  return { ...row, state: state === 'edited' ? 'lost' : state, stateReason };
+};
+
+/** An input that has returned to an earlier version is listed with the result of that version. */
+export const listingWithPlan = (listing: Listing, plan: JobPlan): Listing => {
+  const { facts, undone, values } = plan;
+  if (!mayHaveChanges(facts) && undone.size + values.size === 0) return listing;
+  const [returning, leaving] = [new Set(plan.returning), new Set<string>()];
+  for (const [item, { returnsTo }] of facts.inputs) {
+    if (returnsTo === undefined || planIn(plan, item)?.state !== 'up-to-date') continue;
+    leaving.add(item).add(facts.predecessors.get(item)?.item ?? item);
+    returning.add(returnsTo);
+  }
+  const revise = (stored: ItemResult): ItemResult => {
+    const { item, parameters } = stored;
+    const present = values.get(item);
+    const row =
+      present === undefined || differingColumns(parameters, present).length === 0
+        ? stored
+        : {
+            ...stored,
+            parameters: [...parameters.filter(({ name }) => name === ITEM_NUMBER), ...present],
+          };
+    if (returning.has(item)) return { ...withoutState(row), current: true, superseded: false };
+    return leaving.has(item) ? { ...row, current: false, superseded: true } : withState(row, plan);
+  };
+  return new Listing({ ...listing.parts, samples: undefined, revise });
+};
+
+export interface PlannedListing {
+  readonly listing: Listing;
+  /** Null if the job has no records, or no listed result can be outdated. */
+  readonly plan: JobPlan | null;
+}
+
+export const readPlannedListing = async (
+  job: JobReader | null,
+  list: (options: ListOptions) => Promise<Listing>,
+  options: ListOptions,
+): Promise<PlannedListing> => {
+  const { output, failedOnly } = options;
+  let listing = await list(options);
+  if (job?.hasLedger() !== true || (await isKnownUpToDate(job, output, listing)))
+    return { listing, plan: null };
+  if (failedOnly === true && !(await readsOtherJobs(job))) return { listing, plan: null };
+  const isLarge = countsOf((await job.ledger()).states).done >= INDEXED_ITEMS_MIN;
+  const extendsIndex = isLarge && statSync(job.directory.root).uid === process.geteuid?.();
+  const plan = await new PlanReader({ extendsIndex }).read(job, output);
+  const upToDate = [...plan.undone].filter((item) => planIn(plan, item)?.state === 'up-to-date');
+  if (upToDate.length > 0 && !listsRetained(options))
+    listing = await list({ ...options, alsoRetained: new Set(upToDate) });
+  return { listing: listingWithPlan(listing, plan), plan };
+};

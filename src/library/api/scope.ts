@@ -1,0 +1,74 @@
+/** Resolves the names of `--only` against the items of a command line, before anything is changed. */
+import { hash } from 'node:crypto';
+import { resolve } from 'node:path';
+import { silentLog } from '../../base/ports/log.ts';
+import type { ItemState } from '../../base/records/items/item.ts';
+import { itemsMatching, refuseUnmatched } from '../../jobs/reader/results/item-patterns.ts';
+import type { Searchable } from '../../jobs/reader/results/item-query.ts';
+import { visitEnded } from '../../runner/ledger/ended-items.ts';
+import type { ItemScope } from '../../runner/ledger/rules/scope.ts';
+import { isSelected } from '../../runner/ledger/rules/selection.ts';
+import { inputIdentity, type InputFacts } from '../../runner/plan/versions.ts';
+import { newItemOf } from '../../runner/scheduler/input-import.ts';
+import type { Settings } from '../options/settings.ts';
+import { listInCopy, type ListedCopy } from './listed-copy.ts';
+
+interface Candidate extends Searchable, Pick<InputFacts, 'byName'> {
+  readonly origin?: string;
+  /** The step had this item before, but its earlier step has no result for it at present. */
+  readonly isAwaited?: true;
+}
+
+const findCandidates = async (copy: ListedCopy): Promise<[string, Candidate][]> => {
+  const { stored, selector, inputs, isComplete } = copy;
+  const candidates = new Map<string, Candidate>();
+  const add = (item: string, input: Candidate, state: ItemState): void => {
+    if (isSelected(state, selector.selection)) candidates.set(item, input);
+    else if (!isComplete) candidates.set(item, { ...input, isAwaited: true });
+  };
+  if (stored !== null)
+    await visitEnded(stored.ports, copy.storedStates, ({ ending: { item, result }, state }) => {
+      if (state?.phase === 'done') add(item, result, state);
+    });
+  for (const { items } of selector.states)
+    for (const [item, state] of items)
+      if (state.phase !== 'done' && state.phase !== 'withdrawn') add(item, state, state);
+  for (const input of inputs) {
+    const found = selector.itemOf(newItemOf(input));
+    // A finished item keeps its number, which is the one that `results` shows.
+    const { parameters = found.parameters } = candidates.get(found.item) ?? {};
+    candidates.set(found.item, { ...found, ...(parameters && { parameters }) });
+  }
+  return [...candidates];
+};
+
+/** The items whose input is the file at this path. */
+const itemsOfFile = ({ inputs, corpus, selector }: ListedCopy, path: string): Candidate[] =>
+  inputs
+    .filter((input) => resolve(corpus.valuesOf(input).path) === resolve(path))
+    .map((input) => selector.itemOf(newItemOf(input)));
+
+/** Adds the scope of `--only` to the settings, whose lists must not be pipes. Throws E_USAGE. */
+export const withScope = async (settings: Settings): Promise<Settings> => {
+  const { only, master } = settings;
+  if (only === undefined) return settings;
+  const copy = await listInCopy({ ...settings, log: silentLog }, master, {
+    hashesLargeFiles: false,
+  });
+  const candidates = await findCandidates(copy);
+  const named = only.flatMap((query) => {
+    const byName = itemsMatching(candidates, query);
+    const found = byName.length > 0 ? byName : itemsOfFile(copy, query);
+    return found.length > 0 ? found : refuseUnmatched(candidates, query);
+  });
+  const identitiesOf = (items: readonly Candidate[]): Set<string> =>
+    new Set(items.flatMap((each) => inputIdentity(each) ?? []));
+  const identities = identitiesOf(named);
+  const scope: ItemScope = {
+    identities,
+    digest: hash('sha256', JSON.stringify(only.toSorted())).slice(0, 32),
+    awaitsEarlierStep:
+      identitiesOf(named.filter(({ isAwaited }) => !isAwaited)).size < identities.size,
+  };
+  return { ...settings, master: { ...master, scope } };
+};

@@ -1,0 +1,59 @@
+/** Finds out whether a declared path that has changed was edited, or written by another item's command. */
+import type { AttemptResult } from '../../base/records/items/item.ts';
+import type { DeclaredPath } from '../../base/template/declared-paths.ts';
+import type { FoundEnding } from '../ledger/ended-items.ts';
+import type { Ending } from '../ledger/endings.ts';
+import { hasResult } from '../ledger/rules/selection.ts';
+
+type Writer = Pick<AttemptResult, 'name' | 'startedAt'>;
+
+export interface WriterSources {
+  readonly visit: (visit: (found: FoundEnding) => void) => Promise<void>;
+  readonly declaredBy: (result: AttemptResult, item: string) => DeclaredPath[];
+  /** The item whose command was last started on the path. Unlike the ledger, this covers killed attempts. */
+  readonly recordedWriter: (path: string) => Promise<string | undefined>;
+}
+
+interface Attempts {
+  /** The last attempt that declared each path, which may have run without `--makes`. */
+  readonly last: Map<string, { readonly item: string; readonly startedAt: number }>;
+  readonly done: Map<string, Writer>;
+}
+
+export class OutputWriters {
+  private readonly sources: WriterSources;
+  private attempts: Promise<Attempts> | undefined;
+
+  constructor(sources: WriterSources) {
+    this.sources = sources;
+  }
+
+  async hasLaterAttempt(path: string, { startedAt = 0 }: AttemptResult): Promise<boolean> {
+    const { last } = await (this.attempts ??= this.read());
+    return (last.get(path)?.startedAt ?? 0) > startedAt;
+  }
+
+  async causeOfChange(
+    path: string,
+    { item, result }: Ending,
+  ): Promise<'edited' | 'other-version' | 'overwritten'> {
+    const { last, done } = await (this.attempts ??= this.read());
+    const others = [await this.sources.recordedWriter(path), last.get(path)?.item]
+      .flatMap((writer) => (writer === undefined || writer === item ? [] : [done.get(writer)]))
+      // `--touch --only` copies an attempt to the new version of its input.
+      .filter((other) => other?.name !== result.name || other?.startedAt !== result.startedAt);
+    if (others.length === 0) return 'edited';
+    return others.every((other) => other?.name === result.name) ? 'other-version' : 'overwritten';
+  }
+
+  private async read(): Promise<Attempts> {
+    const { last, done }: Attempts = { last: new Map(), done: new Map() };
+    await this.sources.visit(({ ending: { item, result }, state }) => {
+      const { name = item, startedAt = 0 } = result;
+      if (state !== null && hasResult(state)) done.set(item, { name, startedAt });
+      for (const { path } of this.sources.declaredBy(result, item))
+        if (startedAt >= (last.get(path)?.startedAt ?? 0)) last.set(path, { item, startedAt });
+    });
+    return { last, done };
+  }
+}

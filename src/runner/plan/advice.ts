@@ -1,0 +1,48 @@
+/** Words the advice of a notice for a command that was given the job's command line. */
+import { shellLine } from '../../base/template/expansion.ts';
+import type { Advice, Notice } from './notices.ts';
+import { hasReason } from './reasons.ts';
+
+/** Such as "to keep them". */
+export const purposeText = ({ purpose, first }: Advice, count: number): string => {
+  if (first !== undefined) return `to ${purpose} the first ${first}`;
+  return `to ${purpose} ${count === 1 ? 'it' : 'them'}`;
+};
+
+export interface TypedLine {
+  /** Only `run` has `--touch`. */
+  readonly isSubmitted: boolean;
+  /** `--touch` cannot be combined with `--rerun`. */
+  readonly hasRerun: boolean;
+}
+
+/** Ends with the options, so that they are easy to copy. */
+export const repeatText = ({ purpose, options }: Advice, line: TypedLine): string => {
+  if (options.length === 0) return 'repeat the command';
+  const isOtherCommand = purpose === 'keep' && line.isSubmitted;
+  const omitted = [
+    ...(isOtherCommand ? ['the batch options'] : []),
+    ...(line.hasRerun ? ['--rerun'] : []),
+  ];
+  return (
+    `repeat the command${isOtherCommand ? ' as `flockstep run`' : ''} ` +
+    (omitted.length === 0 ? '' : `without ${omitted.join(' or ')}, and `) +
+    `with ${shellLine(options)}`
+  );
+};
+
+/** One line for each notice. Of the items that the run executes anyway, only edited rows are reported. */
+export const warningsOfRun = (
+  notices: readonly Notice[],
+  line: TypedLine & { readonly isRunning: boolean },
+): string[] =>
+  notices.flatMap(({ state, count, reasons, text, advice }) => {
+    const stop = state === 'waiting' && line.isRunning ? 'stop the job and ' : '';
+    const remedies = advice
+      .filter(({ purpose }) => state !== 'waiting' || purpose === 'keep')
+      .map((each) => `${purposeText(each, count)}, ${stop}${repeatText(each, line)}`);
+    if (state === 'waiting' && !hasReason(reasons, 'columns', 'renamed')) return [];
+    if (hasReason(reasons, 'renamed'))
+      remedies.push(`rows without --name keep their results only if you ${stop}undo the edit`);
+    return [text, ...remedies].join('; ');
+  });

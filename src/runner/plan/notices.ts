@@ -1,0 +1,183 @@
+/**
+ * Groups the items of the selection that are out of date for the same reasons, and chooses for each
+ * group the options that affect its items and no others.
+ */
+import type { ReadPorts } from '../../base/async/record-reader.ts';
+import { groupBy } from '../../base/records/collections.ts';
+import { compareNames } from '../../base/strings/name-order.ts';
+import { fewNames, plural, printable } from '../../base/strings/words.ts';
+import { shellLine } from '../../base/template/expansion.ts';
+import { visitEnded, type FoundEnding } from '../ledger/ended-items.ts';
+import { dependsOnSetup, isFromSetup } from '../ledger/rules/programs.ts';
+import { isSelected } from '../ledger/rules/selection.ts';
+import {
+  mayHaveChanges,
+  planItem,
+  wasStarted,
+  type ItemPlan,
+  type PlanFacts,
+  type Remedy,
+} from './plan.ts';
+import { hasReason, reasonsText, type Reason } from './reasons.ts';
+
+export interface Advice {
+  readonly purpose: 'rerun' | 'keep';
+  /** To be added to the job's command line. */
+  readonly options: readonly string[];
+  /** Present if the group is too large to name, so that the options cover only this many items. */
+  readonly first?: number;
+}
+
+export interface Notice {
+  readonly state: ItemPlan['state'];
+  readonly count: number;
+  /** Those of the first item. The other items have reasons of the same kinds. */
+  readonly reasons: readonly Reason[];
+  readonly text: string;
+  readonly advice: readonly Advice[];
+}
+
+export interface NoticeOptions {
+  /** False for a job that takes neither `--only` nor `--touch`, such as one with `--watch`. */
+  readonly mayName: boolean;
+  /** Reports the items with a predecessor as they were before this run started any of them. */
+  readonly isRunning?: boolean;
+}
+
+interface Member {
+  readonly item: string;
+  readonly plan: ItemPlan;
+  name: string | null;
+}
+
+type Group = [Member, ...Member[]];
+
+const NAMES_SHOWN = 3;
+/** Keeps a suggested command short enough to read and copy. */
+const NAMES_CHARACTERS_MAX = 1800;
+
+const needsNotice = ({ state, reasons, remedies }: ItemPlan): boolean => {
+  if (remedies.length === 0) return false;
+  if (state === 'waiting') return hasReason(reasons, 'columns', 'renamed', 'input');
+  if (state !== 'failed') return true;
+  return hasReason(reasons, 'command', 'files', 'limit', 'input', 'columns', 'renamed');
+};
+
+/** An item with one more change than the others gets its own notice, so that it is not accepted along with them. */
+const groupKeyOf = ({ state, reasons }: ItemPlan): string =>
+  JSON.stringify([
+    state,
+    reasons.map(({ kind, names }) => [kind, kind === 'columns' ? names : names?.length]),
+  ]);
+
+const UNSTARTED = { phase: 'pending', attempts: 0, interruptions: 0, losses: 0 } as const;
+
+function* plansOfSelection(facts: PlanFacts, { isRunning }: NoticeOptions): Generator<Member> {
+  for (const { items, selection } of facts.states)
+    for (const [item, state] of items) {
+      if (state.phase === 'withdrawn' || !isSelected(state, selection)) continue;
+      const predecessor = facts.predecessors.get(item);
+      const plan =
+        isRunning === true && predecessor !== undefined && wasStarted(state)
+          ? planItem(item, { ...state, ...UNSTARTED }, { ...facts, losses: new Map() })
+          : planItem(item, state, facts);
+      if (plan.remedies.length > 0) yield { item, plan, name: state.name };
+    }
+}
+
+/** Such as "2 results are lost" or "1 result was edited". */
+export const countedResults = (count: number, state: ItemPlan['state']): string => {
+  if (state === 'waiting') return `${plural(count, 'result')} will be recomputed`;
+  const [one, many] = state === 'edited' ? ['was', 'were'] : ['is', 'are'];
+  const [noun, adjective] = state === 'failed' ? ['failure', 'outdated'] : ['result', state];
+  return `${plural(count, noun)} ${count === 1 ? one : many} ${adjective}`;
+};
+
+const nameOf = ({ item, name }: Member): string => name || item.slice(0, 12);
+
+const textOf = (group: Group): string => {
+  const [{ plan }] = group;
+  const common = reasonsText(plan.reasons);
+  const items = group.every((each) => reasonsText(each.plan.reasons) === common)
+    ? `${fewNames(group.map(nameOf))} (${common})`
+    : fewNames(group.map((each) => `${nameOf(each)} (${reasonsText(each.plan.reasons)})`));
+  return printable(`${countedResults(group.length, plan.state)}: ${items}`);
+};
+
+const naming = (group: Group, purpose: Advice['purpose'], options: readonly string[]): Advice => {
+  const named = [...options];
+  let characters = 0;
+  for (const [at, name] of group.map(nameOf).entries()) {
+    const words = name.startsWith('-') ? [`--only=${name}`] : ['--only', name];
+    characters += shellLine(words).length + 1;
+    if (at > 0 && characters > NAMES_CHARACTERS_MAX) return { purpose, options: named, first: at };
+    named.push(...words);
+  }
+  return { purpose, options: named };
+};
+
+/** `totals` counts the items of the whole selection that have each remedy. */
+const adviceFor = (
+  group: Group,
+  totals: ReadonlyMap<Remedy, number>,
+  mayName: boolean,
+): Advice[] => {
+  const { reasons, remedies } = group[0].plan;
+  if (hasReason(reasons, 'earlier-step')) return [];
+  const affectsOthers = (...kinds: Remedy[]): boolean =>
+    kinds.some((kind) => (totals.get(kind) ?? 0) > (remedies.includes(kind) ? group.length : 0));
+  const rerun = (): Advice => {
+    const options = remedies.includes('run') ? [] : ['--rerun', 'changed'];
+    const isExact =
+      !affectsOthers('run') && (options.length === 0 || !affectsOthers('rerun-changed'));
+    // The name that an edited row will get is only known once a run has listed it.
+    if (isExact || !mayName || hasReason(reasons, 'renamed')) return { purpose: 'rerun', options };
+    return naming(group, 'rerun', ['--rerun', 'changed']);
+  };
+  const keep = (): Advice => {
+    if (group.length > NAMES_SHOWN) {
+      if (remedies.includes('touch') && !affectsOthers('touch', 'adopt'))
+        return { purpose: 'keep', options: ['--touch'] };
+      if (!affectsOthers('touch', 'touch-only', 'adopt', 'adopt-only'))
+        return { purpose: 'keep', options: ['--touch', '--only', '*'] };
+    }
+    return naming(group, 'keep', ['--touch']);
+  };
+  const mayKeep = mayName && (remedies.includes('touch') || remedies.includes('touch-only'));
+  return mayKeep ? [rerun(), keep()] : [rerun()];
+};
+
+export const noticesOfPlan = async (
+  ports: ReadPorts,
+  facts: PlanFacts,
+  options: NoticeOptions,
+): Promise<Notice[]> => {
+  if (!mayHaveChanges(facts)) return [];
+  const members = new Map<string, Member>();
+  const totals = new Map<Remedy, number>();
+  for (const member of plansOfSelection(facts, options)) {
+    for (const remedy of member.plan.remedies) totals.set(remedy, (totals.get(remedy) ?? 0) + 1);
+    if (needsNotice(member.plan)) members.set(member.item, member);
+  }
+  if (members.size === 0) return [];
+  // `--touch` does not run the setup, so it refuses a job whose programs come from there.
+  let needsSetup = dependsOnSetup(facts.revisions.at(-1)?.programs ?? []);
+  const readName = ({ ending: { item, result } }: FoundEnding): void => {
+    const member = members.get(item);
+    if (member !== undefined) member.name ??= result.name ?? null;
+    needsSetup ||= result.programs?.some(isFromSetup) === true;
+  };
+  const mentioning = [...members.keys()];
+  await visitEnded(ports, facts.states, readName, () => ({ mentioning }));
+  const sorted = [...members.values()].toSorted((a, b) => compareNames(nameOf(a), nameOf(b)));
+  const groups = [...groupBy(sorted, ({ plan }) => groupKeyOf(plan)).values()] as Group[];
+  return groups.map((group) => ({
+    state: group[0].plan.state,
+    count: group.length,
+    reasons: group[0].plan.reasons,
+    text: textOf(group),
+    advice: adviceFor(group, totals, options.mayName).filter(
+      ({ purpose }) => purpose === 'rerun' || !needsSetup,
+    ),
+  }));
+};

@@ -1,0 +1,217 @@
+/** The plan: for each item, its state, every reason for that state, and the remedies that work. */
+import type { ItemState } from '../../base/records/items/item.ts';
+import { differingColumns } from '../../base/records/items/values.ts';
+import type { FinishedFacts } from '../changes/rules/finished.ts';
+import { hasUndeclaredOutput } from '../changes/undeclared-outputs.ts';
+import { shardOf, type ShardState } from '../ledger/rules/ledger.ts';
+import { editedPrograms } from '../ledger/rules/programs.ts';
+import { editedFor } from '../ledger/rules/rerun-verdict.ts';
+import type { JobRevision } from '../ledger/rules/revisions.ts';
+import { hasResult } from '../ledger/rules/selection.ts';
+import {
+  ACCEPTED_BY,
+  CANCELLED_BY_USER,
+  FAILED,
+  INTERRUPTED_ATTEMPT,
+  NEW,
+  changedColumns,
+  changedFiles,
+  hasReason,
+  reasonOfLoss,
+  type Reason,
+} from './reasons.ts';
+import { inputIdentity, type InputFacts, type Predecessor } from './versions.ts';
+
+export type Remedy =
+  /** Any run of the command line executes the item. */
+  | 'run'
+  | 'rerun-changed'
+  | 'retry-failed'
+  /** `--touch` accepts the result. With `-only`, it does so only if the item is named. */
+  | 'touch'
+  | 'touch-only'
+  /** `--touch` takes the declared paths as the result, provided that they all exist. */
+  | 'adopt'
+  | 'adopt-only';
+
+export interface ItemPlan {
+  readonly state: 'up-to-date' | 'outdated' | 'edited' | 'lost' | 'freed' | 'failed' | 'waiting';
+  readonly reasons: readonly Reason[];
+  readonly remedies: readonly Remedy[];
+}
+
+/** A change of an input that no run has listed yet, so that only a reader sees it. */
+export interface InputChange {
+  readonly reasons: readonly Reason[];
+  /** The next run will not select the input at all. */
+  readonly isDropped?: true;
+  /** The input has returned to the version of this done item, which the next run will select. */
+  readonly returnsTo?: string | undefined;
+}
+
+export interface PlanFacts extends FinishedFacts, Pick<JobRevision, 'revisions'> {
+  readonly states: readonly ShardState[];
+  readonly predecessors: ReadonlyMap<string, Predecessor>;
+  readonly inputs?: ReadonlyMap<string, InputChange>;
+  /** The `--with` paths that differ from those of the predecessors. */
+  readonly shared?: readonly string[];
+}
+
+const UP_TO_DATE: ItemPlan = { state: 'up-to-date', reasons: [], remedies: [] };
+
+export const itemStateIn = (states: readonly ShardState[], item: string): ItemState | undefined =>
+  states[shardOf(item, states.length)]?.items.get(item);
+
+/** False if every done item is up to date, and no open item has a predecessor. */
+export const mayHaveChanges = (facts: PlanFacts): boolean => {
+  const { changes, verdicts, losses, misfits, predecessors, inputs } = facts;
+  return [changes, verdicts, losses, misfits, predecessors, inputs].some((each) => each?.size);
+};
+
+/** What has changed since the last attempt of a finished item, apart from its input. */
+const reasonsOfAttempt = (item: string, state: ItemState, facts: PlanFacts): Reason[] => {
+  const { round = 0, grants } = state;
+  const { changes, verdicts, revisions } = facts;
+  const reasons: Reason[] = [];
+  const change = changes.get(round);
+  const files = [...(editedFor(verdicts, item, state) ?? change?.edited ?? [])];
+  if (change?.edited.length === 0) {
+    reasons.push({ kind: 'command', text: 'the command has changed' });
+    const [before, now] = [revisions[round - 1], revisions.at(-1)];
+    files.push(...editedPrograms(before?.programs ?? [], now?.programs ?? []));
+  }
+  if (files.length > 0) reasons.push(changedFiles('files', [...new Set(files)]));
+  const [misfit, lost] = [facts.misfits.get(item), facts.losses.get(item)];
+  if (misfit?.token === grants) reasons.push({ kind: 'limit', text: misfit.reason });
+  if (lost?.token === grants) reasons.push(reasonOfLoss(lost.loss));
+  return reasons;
+};
+
+/** A result cannot be carried over to a version of its input that declares other paths. */
+const withDeclaredPaths = (reasons: readonly Reason[], { revisions }: PlanFacts): Reason[] => {
+  // `{}` stands for all cells of a row, unless the item has a file or an earlier result.
+  const isOnlyRow = !hasReason(reasons, 'input');
+  const words = reasons.flatMap(({ kind, names = [] }) => {
+    if (kind === 'columns') return ['id', ...names, ...(isOnlyRow ? [''] : [])];
+    return kind === 'input' ? ['id'] : [];
+  });
+  const usesWord = (template: string): boolean =>
+    [...template.matchAll(/\{([^{}]*?)[/.]*\}/g)].some(([, word = '']) => words.includes(word));
+  const template = words.length > 0 && revisions.at(-1)?.declared?.makes.find(usesWord);
+  return template
+    ? [...reasons, { kind: 'other-paths', text: `${template} is now a different path` }]
+    : [...reasons];
+};
+
+const acceptanceOf = (reasons: readonly Reason[]): Remedy[] => {
+  const needed = reasons.map(({ kind }) => ACCEPTED_BY[kind]);
+  if (needed.includes(null)) return [];
+  return [needed.includes('touch-only') ? 'touch-only' : 'touch'];
+};
+
+const stateOfResult = (reasons: readonly Reason[]): ItemPlan['state'] => {
+  if (hasReason(reasons, 'lost', 'other-version')) return 'lost';
+  if (hasReason(reasons, 'edited')) return 'edited';
+  return reasons.every(({ kind }) => kind === 'freed') ? 'freed' : 'outdated';
+};
+
+const declaresPaths = ({ revisions }: PlanFacts): boolean =>
+  revisions.at(-1)?.declared !== undefined;
+
+const planOfResult = (reasons: readonly Reason[], run: Remedy): ItemPlan => {
+  if (reasons.length === 0) return UP_TO_DATE;
+  const state = stateOfResult(reasons);
+  return { state, reasons, remedies: state === 'freed' ? [] : [run, ...acceptanceOf(reasons)] };
+};
+
+/** Empty if the two versions of an input have the same name and values. */
+export const changesOfRow = (before: InputFacts, now: InputFacts): Reason[] => {
+  const columns = differingColumns(before.parameters ?? [], now.parameters ?? []);
+  const kind = inputIdentity(before) === inputIdentity(now) ? 'columns' : 'renamed';
+  if (columns.length > 0) return [changedColumns(kind, columns)];
+  return kind === 'renamed' ? [{ kind, text: 'its name has changed' }] : [];
+};
+
+const changeSince = ({ result, successor }: Predecessor, { shared = [] }: PlanFacts): Reason[] => {
+  const reasons = changesOfRow(result, successor);
+  if (shared.length > 0) reasons.push(changedFiles('input', shared));
+  if (successor.from !== undefined && shared.length === 0)
+    reasons.push({ kind: 'input', text: 'its input from the earlier step has changed' });
+  return reasons.length > 0 ? reasons : [{ kind: 'input', text: 'its input has changed' }];
+};
+
+/** Whether the command of an open item may have started. */
+export const wasStarted = ({
+  phase,
+  attempts,
+  interruptions = 0,
+  losses = 0,
+}: ItemState): boolean => phase !== 'pending' || attempts + interruptions + losses > 0;
+
+const planOfSuccessor = (
+  state: ItemState,
+  predecessor: Predecessor,
+  facts: PlanFacts,
+): ItemPlan => {
+  const reasons = [
+    ...withDeclaredPaths(changeSince(predecessor, facts), facts),
+    ...reasonsOfAttempt(predecessor.item, predecessor.state, facts),
+  ];
+  // Without a record of the output, nothing shows whether the interrupted command has damaged it.
+  if (wasStarted(state) && hasUndeclaredOutput(predecessor.result, predecessor.state))
+    reasons.push(INTERRUPTED_ATTEMPT);
+  // Another tool may already have written the paths of the new version.
+  const mayAdopt =
+    !wasStarted(state) && declaresPaths(facts) && hasReason(reasons, 'other-paths', 'renamed');
+  return {
+    state: 'waiting',
+    reasons,
+    remedies: ['run', ...(mayAdopt ? ['adopt' as const] : acceptanceOf(reasons))],
+  };
+};
+
+const planOfOpen = (item: string, state: ItemState, facts: PlanFacts): ItemPlan => {
+  const predecessor = facts.predecessors.get(item);
+  if (predecessor !== undefined) return planOfSuccessor(state, predecessor, facts);
+  const isNew = !wasStarted(state) && state.retains !== true;
+  const remedies: Remedy[] = ['run'];
+  if (isNew && declaresPaths(facts)) remedies.push('adopt');
+  // Another command line first restores the result that a rerun has not replaced.
+  if (state.retains === true) remedies.push('touch');
+  return { state: 'waiting', reasons: [isNew ? NEW : INTERRUPTED_ATTEMPT], remedies };
+};
+
+const planOfFailure = (
+  { cancelled }: ItemState,
+  changes: readonly Reason[],
+  run: Remedy,
+  facts: PlanFacts,
+): ItemPlan => {
+  const remedies: Remedy[] = [changes.length > 0 ? run : 'retry-failed'];
+  if (cancelled !== true && run !== 'run' && declaresPaths(facts)) remedies.push('adopt-only');
+  const reasons = changes.length > 0 ? changes : [cancelled ? CANCELLED_BY_USER : FAILED];
+  return { state: 'failed', reasons, remedies };
+};
+
+const planOfListed = (item: string, state: ItemState, facts: PlanFacts): ItemPlan => {
+  const { reasons: ofInput = [], returnsTo } = facts.inputs?.get(item) ?? {};
+  const returning = returnsTo === undefined ? undefined : itemStateIn(facts.states, returnsTo);
+  if (returnsTo !== undefined && returning !== undefined) {
+    const reasons = reasonsOfAttempt(returnsTo, returning, facts);
+    const isReusable = reasons.length === 0 && !hasReason(ofInput, 'earlier-step');
+    return isReusable ? UP_TO_DATE : planOfResult([...ofInput, ...reasons], 'rerun-changed');
+  }
+  if (!hasResult(state) && state.phase !== 'failed') {
+    const plan = planOfOpen(item, state, facts);
+    if (ofInput.length === 0) return plan;
+    return { ...plan, reasons: [...ofInput, ...plan.reasons], remedies: ['run'] };
+  }
+  const reasons = [...withDeclaredPaths(ofInput, facts), ...reasonsOfAttempt(item, state, facts)];
+  const run = hasReason(ofInput, 'input', 'columns', 'renamed') ? 'run' : 'rerun-changed';
+  return hasResult(state) ? planOfResult(reasons, run) : planOfFailure(state, reasons, run, facts);
+};
+
+export const planItem = (item: string, state: ItemState, facts: PlanFacts): ItemPlan => {
+  const plan = planOfListed(item, state, facts);
+  return facts.inputs?.get(item)?.isDropped === true ? { ...plan, remedies: [] } : plan;
+};

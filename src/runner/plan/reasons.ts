@@ -1,0 +1,73 @@
+/** The reasons why an item is not up to date, and what it takes to accept its result despite each. */
+import type { Loss } from '../../base/ports/store.ts';
+import { fewNames } from '../../base/strings/words.ts';
+
+/** `touch-only` means that the user must name the item. Null means that the item has to run. */
+export const ACCEPTED_BY = {
+  command: 'touch',
+  /** A program, or a path on the command line. */
+  files: 'touch',
+  /** Declared output that no command has written. */
+  edited: 'touch',
+  /** The input file, a `--with` path or the output of an earlier step. */
+  input: 'touch-only',
+  /** The cells of a row that has kept its name. */
+  columns: 'touch-only',
+  /** The declared output is the result of another version of the same input. */
+  'other-version': 'touch-only',
+  /** The row has no `--name`, so the edit has made it an item with another name. */
+  renamed: null,
+  /** The new version of the input declares different paths. */
+  'other-paths': null,
+  /** An earlier step must be brought up to date first. */
+  'earlier-step': null,
+  limit: null,
+  lost: null,
+  freed: null,
+  failed: null,
+  cancelled: null,
+  interrupted: null,
+  new: null,
+} as const;
+
+export interface Reason {
+  readonly kind: keyof typeof ACCEPTED_BY;
+  /** For display only. */
+  readonly text: string;
+  /** The files or columns that have changed. */
+  readonly names?: readonly string[];
+}
+
+export const NEW: Reason = { kind: 'new', text: 'it has not run yet' };
+export const FAILED: Reason = { kind: 'failed', text: 'it has failed' };
+export const CANCELLED_BY_USER: Reason = { kind: 'cancelled', text: 'it was cancelled' };
+export const INTERRUPTED_ATTEMPT: Reason = { kind: 'interrupted', text: 'it is not done' };
+
+const changedText = (names: readonly string[], subject = fewNames(names)): string =>
+  `${subject} ${names.length === 1 ? 'has' : 'have'} changed`;
+
+export const changedFiles = (kind: Reason['kind'], names: readonly string[]): Reason => ({
+  kind,
+  names,
+  text: changedText(names),
+});
+
+export const columnsText = (names: readonly string[]): string =>
+  `${names.length === 1 ? 'column' : 'columns'} ${fewNames(names)}`;
+
+export const changedColumns = (kind: 'columns' | 'renamed', names: readonly string[]): Reason => ({
+  kind,
+  names,
+  text: changedText(names, columnsText(names)),
+});
+
+export const reasonOfLoss = ({ state, change, reason }: Loss): Reason => ({
+  kind: change ?? state,
+  text: reason,
+});
+
+export const hasReason = (reasons: readonly Reason[], ...kinds: Reason['kind'][]): boolean =>
+  reasons.some(({ kind }) => kinds.includes(kind));
+
+export const reasonsText = (reasons: readonly Reason[]): string =>
+  [...new Set(reasons.map(({ text }) => text))].join('; ');

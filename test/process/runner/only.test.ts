@@ -1,0 +1,145 @@
+/** `--only` restricts `--rerun`, `--retry-failed` and `--touch` to some items. */
+import assert from 'node:assert/strict';
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { Shell } from '../pipeline-helpers.ts';
+
+/** Runs a line, and returns what its commands have noted in `ran`. */
+const ranBy = async (
+  shell: Shell,
+  status: number,
+  ...line: Parameters<Shell['start']>
+): Promise<string[]> => {
+  shell.remove('ran');
+  await shell.expect(status, ...line);
+  return shell.lines('ran');
+};
+
+const ONE = 'run --output one --table sheet.csv --name {sample} --makes mid/{sample}';
+const FIT = 'echo {sample} >>ran; echo {dose} | tee mid/{sample}';
+const SHEET = 'sample,dose\nann,1\nbob,2\ncy,3\n';
+const WIDER_SHEET = 'sample,dose,batch\nann,1,may\nbob,2,may\ncy,3,june\n';
+
+test('P-324: one item of a pipeline is rerun, and a new column is accepted', async (context) => {
+  const shell = new Shell(context);
+  const laterSteps = async (): Promise<string[]> => [
+    ...(await ranBy(
+      shell,
+      0,
+      'run --output two --from one --rerun changed',
+      'echo {sample} >>ran; echo $$ {sample}',
+    )),
+    ...(await ranBy(
+      shell,
+      0,
+      'run --output all --from two --gather --rerun changed',
+      'echo all >>ran; ls {}',
+    )),
+  ];
+  shell.write('sheet.csv', SHEET);
+  await shell.expect(0, ONE, FIT);
+  await laterSteps();
+  assert.deepEqual(await ranBy(shell, 0, `${ONE} --rerun all --only ann`, FIT), ['ann']);
+  assert.deepEqual(await laterSteps(), ['ann', 'all']);
+  assert.equal((await shell.expect(0, 'results all --print')).stdout, 'ann\nbob\ncy\n');
+
+  shell.write('sheet.csv', WIDER_SHEET);
+  assert.match((await shell.expect(0, `${ONE} --touch`, FIT)).stderr, /0 accepted/);
+  assert.deepEqual(await ranBy(shell, 0, `${ONE} --touch --only *`, FIT), []);
+  assert.deepEqual(await ranBy(shell, 0, `${ONE} --rerun changed`, FIT), []);
+  for (const job of ['one', 'two'])
+    assert.equal(
+      (await shell.expect(0, `results ${job} --columns batch`)).stdout,
+      'may\nmay\njune\n',
+    );
+  assert.deepEqual(await laterSteps(), []);
+  await shell.expect(0, 'verify one');
+
+  shell.write('mid/bob', 'corrected\n');
+  assert.match((await shell.expect(0, `${ONE} --touch`, FIT)).stderr, /1 with edited output/);
+});
+
+test('P-324: other items neither run nor count for the exit status', async (context) => {
+  const shell = new Shell(context);
+  const run = (status: number, options: string): Promise<string[]> =>
+    ranBy(
+      shell,
+      status,
+      `run --each-line list --max-attempts 1 ${options}`,
+      'echo {} >>ran; [ -e ok-{} ]',
+    );
+  shell.write('list', 'ann\nbob\n');
+  await run(1, '--quiet');
+  shell.write('list', 'ann\nbob\nnew\n');
+  shell.write('ok-ann');
+  assert.deepEqual(await run(0, '--retry-failed --only ann'), ['ann']);
+  assert.deepEqual(await run(1, '--rerun all --only b* --only #1 --masters 2'), ['ann', 'bob']);
+  assert.match((await shell.expect(1, 'why')).stdout, /without\s--only/);
+  assert.deepEqual(await run(1, '--quiet'), ['new']);
+});
+
+test('a wrong use of --only changes nothing', async (context) => {
+  const shell = new Shell(context);
+  const files = () => readdirSync(join(shell.path, 'one'), { recursive: true });
+  shell.write('sheet.csv', SHEET);
+  await shell.expect(0, ONE, FIT);
+  const before = files();
+  for (const [options, message] of [
+    ['--rerun all --only ann --only bbo', /--only bbo matches no item; the closest name is bob/],
+    ['--touch --only z*', /--only 'z\*' matches no item/],
+    ['--only ann', /--only requires --rerun, --retry-failed or --touch/],
+  ] as const)
+    assert.match((await shell.expect(2, `${ONE} ${options}`, FIT)).stderr, message);
+  const preview = await shell.expect(0, `${ONE} --rerun all --only cy --dry-run`, FIT);
+  assert.match(preview.stderr, /would run: cy: .*2 done, 1 would run/s);
+  assert.deepEqual(files(), before);
+});
+
+test('a new column is accepted after an interruption, except for half-written output', async (context) => {
+  const shell = new Shell(context);
+  const script = `: >mid/{sample}; echo {sample} >>ran; while [ -e hold ]; do sleep 0.1; done; echo {dose} >mid/{sample}`;
+  shell.write('sheet.csv', SHEET);
+  await shell.expect(0, ONE, script);
+  shell.write('sheet.csv', WIDER_SHEET);
+  shell.write('hold');
+  shell.remove('ran');
+  const running = shell.start(`${ONE} --workers 1`, script);
+  await shell.untilLines('ran', 1);
+  await shell.expect(0, 'stop --output one --now');
+  const [, options] =
+    /column batch has changed.* with (--touch .*)/.exec((await running.ended).stderr) ?? [];
+  shell.remove('hold');
+  assert.match((await shell.expect(0, `${ONE} ${options}`, script)).stderr, /2 accepted/);
+  assert.deepEqual(await ranBy(shell, 0, ONE, script), ['ann']);
+});
+
+test('a failed item is adopted by name, but its next version does not inherit an older result', async (context) => {
+  const shell = new Shell(context);
+  const [line, script] = [`${ONE} --max-attempts 1`, `[ {dose} -lt 9 ] && { ${FIT}; }`];
+  shell.write('sheet.csv', 'sample,dose\nann,1\n');
+  await shell.expect(0, line, script);
+  shell.write('sheet.csv', 'sample,dose\nann,9\n');
+  await shell.expect(1, line, script);
+  shell.write('sheet.csv', 'sample,dose,batch\nann,9,may\n');
+  await shell.expect(0, `${line} --touch --only *`, script);
+  await shell.expect(1, line, script);
+  await shell.expect(0, `${line} --touch --only ann`, script);
+  await shell.expect(0, line, script);
+  await shell.expect(0, 'verify one');
+});
+
+test('a changed command does not hide replaced data from the preview of --touch', async (context) => {
+  const shell = new Shell(context);
+  shell.write('ann.dat', '1');
+  await shell.expect(0, 'run --makes mid/{}', 'cat {}.dat >mid/{}', ':::', 'ann');
+  for (const name of ['ann.dat', 'mid/ann']) shell.write(name, 'new');
+  const { stderr } = await shell.expect(
+    0,
+    'run --makes mid/{} --touch --dry-run',
+    'cat {}.dat >mid/{} #',
+    ':::',
+    'ann',
+  );
+  assert.match(stderr, /the command has changed; ann.dat has changed; mid\/ann has changed/);
+});

@@ -1,0 +1,30 @@
+/** The values of `--only`, and the options that a suggested `--touch` drops from a `submit` line. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { itemsMatching } from '../../../src/jobs/reader/results/item-patterns.ts';
+import { BATCH_OPTIONS } from '../../../src/jobs/reader/states/remake-line.ts';
+import { FLAGS } from '../../../src/library/options/flags.ts';
+import { COMMANDS } from '../../../src/library/options/table.ts';
+
+const NAMES = ['a*', 'ann', '.dot', 'x/s1.fq', 'y/s1.fq', 'y/s2.fq', 'f(x)'];
+const matching = (query: string): string[] =>
+  itemsMatching(
+    NAMES.map((name) => ['', { name }] as const),
+    query,
+  ).map(({ name }) => name);
+
+test('an exact name wins over a glob, which matches whole names or their last part', () => {
+  assert.deepEqual(matching('a*'), ['a*']);
+  assert.deepEqual(matching('*'), NAMES);
+  assert.deepEqual(matching('s[!2].f?'), ['x/s1.fq', 'y/s1.fq']);
+  assert.deepEqual(matching('f(*'), ['f(x)']);
+  assert.deepEqual(matching('[z-a]'), []);
+  assert.throws(() => matching('s1.fq'), /2 items match/);
+});
+
+test('the batch options are those that only submit has, and each takes a value', () => {
+  const flagsOf = (command: string) => COMMANDS.find(({ name }) => name === command)?.flags ?? [];
+  const own = flagsOf('submit').filter((name) => !flagsOf('run').includes(name));
+  assert.deepEqual(own.map((name) => `--${name}`).toSorted(), BATCH_OPTIONS.toSorted());
+  assert.ok(own.every((name) => FLAGS[name].value !== null));
+});
