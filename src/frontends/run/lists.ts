@@ -87,7 +87,8 @@ export const readLists = async (
   const streams = new Set(names.filter(isStream));
   if (streams.size > 1)
     refuseUsage(
-      `${given.only ? '--only' : 'submit'} reads only one list from standard input or a pipe: write the others to files`,
+      `${given.only ? '--only' : 'submit'} reads only one list from standard input or a pipe: ` +
+        'write the others to files',
     );
   const settings = withoutPipes(given);
   const files = listFilesOf(settings);

@@ -92,7 +92,8 @@ const itemsText = ({ items, open, unnamed, failed, awaited }: Checked): string =
   if (awaited.length > 0) return `this step starts after ${awaited.join(' and ')}`;
   const failures = failed === 0 ? '' : `, ${failed} failed (--retry-failed runs them again)`;
   const others = unnamed === 0 ? '' : `, ${unnamed} left for another run`;
-  return `${plural(items, 'item')}: ${Math.max(0, items - open - unnamed - failed)} done${failures}${others}, ${open} to run`;
+  const done = Math.max(0, items - open - unnamed - failed);
+  return `${plural(items, 'item')}: ${done} done${failures}${others}, ${open} to run`;
 };
 
 interface Submitted {

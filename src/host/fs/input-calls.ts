@@ -41,10 +41,13 @@ const localInputCalls: FileCalls = {
   read: pooledInputCalls.read,
 };
 
+export const isChmodRejected = (error: unknown): boolean =>
+  ['EPERM', 'EACCES', 'ENOTSUP', 'ENOSYS'].includes(errnoOf(error) ?? '');
+
 const COPY_CHUNK_BYTES = 1024 * 1024;
 
 /** Copies a file to a new one, which has `mode` from the start and so needs no chmod. */
-export const copyData = (source: Path, target: Path, mode: number): Promise<void> =>
+const copyData = (source: Path, target: Path, mode: number): Promise<void> =>
   withThread(() =>
     pipeline(
       createReadStream(source, { highWaterMark: COPY_CHUNK_BYTES }),
@@ -52,13 +55,16 @@ export const copyData = (source: Path, target: Path, mode: number): Promise<void
     ),
   );
 
-/** Copies a user's file to a new name, which occupies a thread until the copy is whole. */
-export const copyInput = (source: Path, target: Path): Promise<void> =>
+/**
+ * Copies a user's file to a new name, which occupies a thread until the copy is whole. Where chmod is
+ * rejected, the copy is created with only the permissions in `mask`.
+ */
+export const copyInput = (source: Path, target: Path, mask = 0o777): Promise<void> =>
   withThread(() => copyFile(source, target, constants.COPYFILE_EXCL)).catch(
     async (error: unknown) => {
       // `copyFile` removes its copy if the file system rejects chmod.
-      if (errnoOf(error) !== 'EPERM') throw error;
-      await copyData(source, target, (await withThread(() => stat(source))).mode & 0o777);
+      if (!isChmodRejected(error)) throw error;
+      await copyData(source, target, (await withThread(() => stat(source))).mode & mask);
     },
   );
 

@@ -49,7 +49,8 @@ export interface PlanOptions extends FactOptions {
   readonly earlierBytesMax?: (items: number) => number;
 }
 
-type Unread = Pick<JobPlan, 'returning' | 'values' | 'hasAllResults' | 'whyOtherItems'>;
+type Unread = Pick<JobPlan, 'returning' | 'values' | 'hasAllResults' | 'whyOtherItems'> &
+  Partial<Pick<JobPlan, 'unlisted'>>;
 
 const NOTHING_UNREAD: Unread = {
   returning: [],
@@ -104,7 +105,14 @@ const addUnread = async (own: ComparedJob, name: string, record: StepRecord): Pr
     item !== null && planIn(own, item)?.state === 'up-to-date';
   const hasAllResults =
     isComplete && [...added, ...mismatches.map(({ item }) => item)].every(isUpToDate);
-  return { returning: added.filter(isUpToDate), values, hasAllResults, whyOtherItems: text };
+  const returning = added.filter(isUpToDate);
+  return {
+    returning,
+    unlisted: added.length - returning.length,
+    values,
+    hasAllResults,
+    whyOtherItems: text,
+  };
 };
 
 /** The items of an earlier step whose results its next run replaces. */

@@ -47,10 +47,10 @@ export const reusesResults = (plan: JobPlan): boolean =>
   );
 
 const ownMessages = async (plan: JobPlan, isEarlier: boolean): Promise<PlanMessage[]> => {
-  const { job, facts, name, otherLists } = plan;
+  const { job, facts, name, otherLists, unlisted } = plan;
   if (!mayHaveChanges(facts) && otherLists.length === 0) return [];
   const line = new SuggestedCommands(job, isEarlier ? name : null);
-  const notices = await noticesOfPlan(job.ports, facts, { mayName: line.mayName });
+  const notices = await noticesOfPlan(job.ports, facts, { mayName: line.mayName, unlisted });
   const isRunning = notices.length > 0 && (await isAnyMasterAlive(job));
   const update = (text: string): PlanMessage => ({
     kind: 'outdated',

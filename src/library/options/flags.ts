@@ -353,7 +353,8 @@ const FAILURES = {
   ),
   only: flag(
     text('ITEM'),
-    'restrict --rerun, --retry-failed or --touch to this item, or to those that match a glob; no other item runs; may be repeated',
+    'restrict --rerun, --retry-failed or --touch to this item, or to those that match a glob; ' +
+      'no other item runs; may be repeated',
     { many: true, notForAgent, notFromEnvironment: true },
   ),
   epoch: flag(

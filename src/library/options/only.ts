@@ -9,7 +9,9 @@ export const checkOnly = (parsed: Parsed): void => {
   if (values.only === undefined) return;
   if (values.rerun === undefined && values['retry-failed'] !== true && values.touch !== true)
     refuseUsage(
-      `--only requires ${command.flags.includes('touch') ? '--rerun, --retry-failed or --touch' : '--rerun or --retry-failed'}`,
+      command.flags.includes('touch')
+        ? '--only requires --rerun, --retry-failed or --touch'
+        : '--only requires --rerun or --retry-failed',
     );
   if (isExploring(parsed)) refuseUsage('--only cannot be used in an exploration');
   for (const name of ['watch', 'feedback'] as const)

@@ -41,8 +41,7 @@ export const warningsOfRun = (
     const remedies = advice
       .filter(({ purpose }) => state !== 'waiting' || purpose === 'keep')
       .map((each) => `${purposeText(each, count)}, ${stop}${repeatText(each, line)}`);
-    if (state === 'waiting' && !hasReason(reasons, 'columns', 'renamed')) return [];
-    if (hasReason(reasons, 'renamed'))
-      remedies.push(`rows without --name keep their results only if you ${stop}undo the edit`);
+    const isEditedRow = hasReason(reasons, 'columns') && !hasReason(reasons, 'input');
+    if (state === 'waiting' && !isEditedRow) return [];
     return [text, ...remedies].join('; ');
   });

@@ -4,16 +4,20 @@
  */
 import type { ReadPorts } from '../../base/async/record-reader.ts';
 import { groupBy } from '../../base/records/collections.ts';
+import type { ItemState } from '../../base/records/items/item.ts';
 import { compareNames } from '../../base/strings/name-order.ts';
 import { fewNames, plural, printable } from '../../base/strings/words.ts';
 import { shellLine } from '../../base/template/expansion.ts';
 import { visitEnded, type FoundEnding } from '../ledger/ended-items.ts';
+import { countsOf } from '../ledger/rules/counts.ts';
 import { dependsOnSetup, isFromSetup } from '../ledger/rules/programs.ts';
 import { isSelected } from '../ledger/rules/selection.ts';
 import {
   mayHaveChanges,
   planItem,
   wasStarted,
+  itemStateIn,
+  remediesOfNew,
   type ItemPlan,
   type PlanFacts,
   type Remedy,
@@ -40,6 +44,8 @@ export interface Notice {
 export interface NoticeOptions {
   /** False for a job that takes neither `--only` nor `--touch`, such as one with `--watch`. */
   readonly mayName: boolean;
+  /** The number of inputs that the next run is known to add. */
+  readonly unlisted?: number;
   /** Reports the items with a predecessor as they were before this run started any of them. */
   readonly isRunning?: boolean;
 }
@@ -53,6 +59,7 @@ interface Member {
 type Group = [Member, ...Member[]];
 
 const NAMES_SHOWN = 3;
+const COMMAND_SHOWN = 80;
 /** Keeps a suggested command short enough to read and copy. */
 const NAMES_CHARACTERS_MAX = 1800;
 
@@ -72,17 +79,21 @@ const groupKeyOf = ({ state, reasons }: ItemPlan): string =>
 
 const UNSTARTED = { phase: 'pending', attempts: 0, interruptions: 0, losses: 0 } as const;
 
+/** Leaves out the new items, which may be millions and all have the same plan. */
 function* plansOfSelection(facts: PlanFacts, { isRunning }: NoticeOptions): Generator<Member> {
-  for (const { items, selection } of facts.states)
-    for (const [item, state] of items) {
-      if (state.phase === 'withdrawn' || !isSelected(state, selection)) continue;
-      const predecessor = facts.predecessors.get(item);
-      const plan =
-        isRunning === true && predecessor !== undefined && wasStarted(state)
-          ? planItem(item, { ...state, ...UNSTARTED }, { ...facts, losses: new Map() })
-          : planItem(item, state, facts);
-      if (plan.remedies.length > 0) yield { item, plan, name: state.name };
-    }
+  const { states, predecessors } = facts;
+  for (const { items, selection } of states)
+    for (const [item, state] of items.started())
+      if (state.phase !== 'withdrawn' && isSelected(state, selection) && !predecessors.has(item))
+        yield { item, plan: planItem(item, state, facts), name: state.name };
+  for (const [item, { successor }] of predecessors) {
+    const state = itemStateIn(states, item) as ItemState;
+    const plan =
+      isRunning === true && wasStarted(state)
+        ? planItem(item, { ...state, ...UNSTARTED }, { ...facts, losses: new Map() })
+        : planItem(item, state, facts);
+    yield { item, plan, name: successor.name ?? null };
+  }
 }
 
 /** Such as "2 results are lost" or "1 result was edited". */
@@ -101,7 +112,12 @@ const textOf = (group: Group): string => {
   const items = group.every((each) => reasonsText(each.plan.reasons) === common)
     ? `${fewNames(group.map(nameOf))} (${common})`
     : fewNames(group.map((each) => `${nameOf(each)} (${reasonsText(each.plan.reasons)})`));
-  return printable(`${countedResults(group.length, plan.state)}: ${items}`);
+  const before = plan.reasons.find(({ kind }) => kind === 'command')?.before;
+  const command =
+    before === undefined
+      ? ''
+      : `; ${nameOf(group[0])} ran ${JSON.stringify(before.slice(0, COMMAND_SHOWN))}`;
+  return printable(`${countedResults(group.length, plan.state)}: ${items}${command}`);
 };
 
 const naming = (group: Group, purpose: Advice['purpose'], options: readonly string[]): Advice => {
@@ -155,11 +171,18 @@ export const noticesOfPlan = async (
   if (!mayHaveChanges(facts)) return [];
   const members = new Map<string, Member>();
   const totals = new Map<Remedy, number>();
+  const count = (remedies: readonly Remedy[], items: number): void => {
+    for (const remedy of remedies) totals.set(remedy, (totals.get(remedy) ?? 0) + items);
+  };
+  const { items, earlier = 0 } = countsOf(facts.states);
+  let newItems = items - earlier;
   for (const member of plansOfSelection(facts, options)) {
-    for (const remedy of member.plan.remedies) totals.set(remedy, (totals.get(remedy) ?? 0) + 1);
+    newItems -= 1;
+    count(member.plan.remedies, 1);
     if (needsNotice(member.plan)) members.set(member.item, member);
   }
   if (members.size === 0) return [];
+  count(remediesOfNew(facts), newItems + (options.unlisted ?? 0));
   // `--touch` does not run the setup, so it refuses a job whose programs come from there.
   let needsSetup = dependsOnSetup(facts.revisions.at(-1)?.programs ?? []);
   const readName = ({ ending: { item, result } }: FoundEnding): void => {

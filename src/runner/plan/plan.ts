@@ -76,7 +76,7 @@ const reasonsOfAttempt = (item: string, state: ItemState, facts: PlanFacts): Rea
   const change = changes.get(round);
   const files = [...(editedFor(verdicts, item, state) ?? change?.edited ?? [])];
   if (change?.edited.length === 0) {
-    reasons.push({ kind: 'command', text: 'the command has changed' });
+    reasons.push({ kind: 'command', text: 'the command has changed', before: change.before });
     const [before, now] = [revisions[round - 1], revisions.at(-1)];
     files.push(...editedPrograms(before?.programs ?? [], now?.programs ?? []));
   }
@@ -161,8 +161,7 @@ const planOfSuccessor = (
   if (wasStarted(state) && hasUndeclaredOutput(predecessor.result, predecessor.state))
     reasons.push(INTERRUPTED_ATTEMPT);
   // Another tool may already have written the paths of the new version.
-  const mayAdopt =
-    !wasStarted(state) && declaresPaths(facts) && hasReason(reasons, 'other-paths', 'renamed');
+  const mayAdopt = !wasStarted(state) && declaresPaths(facts) && hasReason(reasons, 'other-paths');
   return {
     state: 'waiting',
     reasons,
@@ -170,12 +169,15 @@ const planOfSuccessor = (
   };
 };
 
+/** The remedies of an item that has neither an attempt nor a predecessor. */
+export const remediesOfNew = (facts: PlanFacts): Remedy[] =>
+  declaresPaths(facts) ? ['run', 'adopt'] : ['run'];
+
 const planOfOpen = (item: string, state: ItemState, facts: PlanFacts): ItemPlan => {
   const predecessor = facts.predecessors.get(item);
   if (predecessor !== undefined) return planOfSuccessor(state, predecessor, facts);
   const isNew = !wasStarted(state) && state.retains !== true;
-  const remedies: Remedy[] = ['run'];
-  if (isNew && declaresPaths(facts)) remedies.push('adopt');
+  const remedies: Remedy[] = isNew ? remediesOfNew(facts) : ['run'];
   // Another command line first restores the result that a rerun has not replaced.
   if (state.retains === true) remedies.push('touch');
   return { state: 'waiting', reasons: [isNew ? NEW : INTERRUPTED_ATTEMPT], remedies };

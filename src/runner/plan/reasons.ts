@@ -36,6 +36,8 @@ export interface Reason {
   readonly text: string;
   /** The files or columns that have changed. */
   readonly names?: readonly string[];
+  /** The command with which the item ran. */
+  readonly before?: string;
 }
 
 export const NEW: Reason = { kind: 'new', text: 'it has not run yet' };

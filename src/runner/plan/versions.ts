@@ -4,7 +4,6 @@
  */
 import type { ReadPorts } from '../../base/async/record-reader.ts';
 import type { Parameters, AttemptResult, ItemState } from '../../base/records/items/item.ts';
-import { valuesOf } from '../../base/records/items/values.ts';
 import { visitEnded } from '../ledger/ended-items.ts';
 import { countsOf } from '../ledger/rules/counts.ts';
 import type { ShardState } from '../ledger/rules/ledger.ts';
@@ -30,44 +29,6 @@ export interface Predecessor {
 export const inputIdentity = ({ name, origin, byName }: InputFacts): string | null =>
   (byName === true ? name : (origin ?? name)) ?? null;
 
-/** A row without `--name` is recognised by its first cell, which usually names it. */
-export const firstCellOf = ({ parameters }: InputFacts): string | null => {
-  const [first] = valuesOf(parameters);
-  return first === undefined ? null : `${first.name}\0${first.value}`;
-};
-
-const headerOf = ({ parameters }: InputFacts): string =>
-  valuesOf(parameters)
-    .map(({ name }) => name)
-    .filter((name) => !/^\d+$/.test(name))
-    .toSorted()
-    .join('\0');
-
-type Finished = Omit<Predecessor, 'successor'>;
-
-/** The finished items outside the selection that were selected last, by identity and by first cell. */
-class LatestVersions {
-  private readonly versions = new Map<string, Finished>();
-
-  add(version: Finished): void {
-    const { result, state } = version;
-    const cell = result.origin === undefined ? firstCellOf(result) : null;
-    for (const key of [inputIdentity(result), cell]) {
-      if (key === null) continue;
-      const latest = this.versions.get(key)?.state.selection ?? 0;
-      if ((state.selection ?? 0) >= latest) this.versions.set(key, version);
-    }
-  }
-
-  before(input: InputFacts): Finished | undefined {
-    const [same, similar] = [inputIdentity(input), firstCellOf(input)].map((key) =>
-      key === null ? undefined : this.versions.get(key),
-    );
-    // Under the same header, a row with an equal first cell may simply be another row.
-    return same ?? (similar && headerOf(similar.result) !== headerOf(input) ? similar : undefined);
-  }
-}
-
 /**
  * The predecessors of the open items, by the key of the open item. A predecessor that failed is left out.
  * With `since`, a position in each shard, the items that have finished after it count as open.
@@ -80,21 +41,26 @@ export const findPredecessors = async (
   const predecessors = new Map<string, Predecessor>();
   const { earlier = 0, pending, leased } = countsOf(states);
   if (earlier === 0 || (since === undefined && pending + leased === 0)) return predecessors;
-  const latest = new LatestVersions();
+  const latest = new Map<string | null, Omit<Predecessor, 'successor'>>();
+  // An item that is being rerun has had an outcome of its own.
   const hasFinished = new Set<string>();
   for (const shard of states)
     await visitEnded(
       ports,
       [shard],
       ({ ending: { item, result }, state }) => {
-        if (state !== null && !isSelected(state, shard.selection))
-          latest.add({ item, state, result });
-        else if (state?.phase !== 'done') hasFinished.add(item);
+        if (state === null || isSelected(state, shard.selection)) {
+          if (state?.phase !== 'done') hasFinished.add(item);
+          return;
+        }
+        const identity = inputIdentity(result);
+        const isLatest = (state.selection ?? 0) >= (latest.get(identity)?.state.selection ?? 0);
+        if (identity !== null && isLatest) latest.set(identity, { item, state, result });
       },
       () => ({ until: since?.[shard.shard] ?? shard.number }),
     );
   const link = (item: string, successor: Predecessor['successor']): void => {
-    const version = hasFinished.has(item) ? undefined : latest.before(successor);
+    const version = hasFinished.has(item) ? undefined : latest.get(inputIdentity(successor));
     if (version?.state.phase === 'done') predecessors.set(item, { ...version, successor });
   };
   for (const shard of states)

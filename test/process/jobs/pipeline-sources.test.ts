@@ -71,7 +71,7 @@ test('names stand in results, exports and groups, and a corrected row replaces i
   shell.write('sheet', 'sample,value\ndee,3\n');
   const listed = await shell.expect(0, 'results --columns state');
   assert.equal(listed.stdout, 'outdated\n');
-  assert.match(listed.stderr, /step a is outdated: sheet has changed/);
+  assert.match(listed.stderr, /step a, sheet has changed/);
 });
 
 test('the last step names an edited input file of the first, but not a touched one', async (context) => {
@@ -86,7 +86,7 @@ test('the last step names an edited input file of the first, but not a touched o
   shell.write('in/ann', 'old');
   assert.equal(await notice(), '');
   shell.write('in/bob', 'new');
-  assert.match(await notice(), /step a is outdated: in\/bob has changed/);
+  assert.match(await notice(), /step a, 1 result is outdated: bob \(in\/bob has changed/);
   await steps();
   assert.equal(await notice(), '');
 });
@@ -148,5 +148,5 @@ test('the index of a shared file is watched, and one that a command adds to a di
   const { stderr } = await shell.expect(0, line, 'mv {db}/.nfs0001 {db}/a.index', ':::', '1');
   assert.match(stderr, /a\.index .* was added/);
   shell.write('ref.index', 'rebuilt');
-  assert.match((await shell.expect(0, 'why')).stdout, /ref\.index has changed/);
+  assert.match((await shell.expect(0, 'why')).stdout, /ref\.index\shas\schanged/);
 });

@@ -71,6 +71,13 @@ class Stored(unittest.TestCase):
         write("output", "again")
         self.assertEqual(copies_after(30), [["corrected"], ["again"]])
 
+    def test_a_file_corrected_between_two_calls_is_kept(self):
+        with flockstep.Executor(workers=1) as pool:
+            pool.submit(save, 10).result()
+            write("output", "corrected")
+            pool.submit(save, 20).result()
+        self.assertEqual(lines("output.yours"), ["corrected"])
+
     def test_the_calls_of_a_moved_job_stay_up_to_date(self):
         for output in ("first", "moved"):
             with flockstep.Executor(output, workers=1) as pool:

@@ -46,7 +46,7 @@ test('--rerun changed finds exactly the items that ran another version of a prog
   assert.deepEqual(kept.stdout.match(/\d/g), ['1', '2', '4', '5'], 'item 3 has run this version');
 
   write('work.sh', version('first'));
-  assert.match((await run('--quiet')).stderr, /work\.sh has changed: 3 finished items keep/);
+  assert.match((await run('--quiet')).stderr, /3 results are outdated: .*work\.sh has changed/);
   assert.equal((await run('--rerun', 'changed')).ran, '2 3 4');
   assert.doesNotMatch((await call('why')).stdout, /changed/);
   const lines = [];
@@ -70,7 +70,7 @@ test('a file that a column names counts as it was when its command ended', async
   fs.chmodSync(join(cwd, 'b.dat'), 0o600);
   fs.rmSync(join(cwd, 'c.dat'));
   write('d.dat', 'corrected');
-  const notice = /a\.dat, d\.dat have changed: 2 finished items keep/;
+  const notice = /a\.dat \(a\.dat has changed\).*d\.dat \(d\.dat has changed\)/s;
   assert.match((await call(...words('--dry-run'))).stderr, notice);
   assert.match((await call('why')).stdout.replaceAll('\n', ' '), notice);
   assert.equal((await call(...words('--rerun', 'changed'))).ran, 'a.dat d.dat');
@@ -205,7 +205,7 @@ test('another setup counts as a change, and so does a program that it provides o
   write('tool.in', '#!/bin/sh\necho $1$1 >>ran\n');
   assert.equal(await rerun(), 'aa');
   assert.equal(await rerun(), '');
-  assert.match((await run(`${setup}; :`)).stderr, /--setup has changed: 1 finished item keeps/);
+  assert.match((await run(`${setup}; :`)).stderr, /1 result is outdated: .*--setup has changed/);
 });
 
 test('without running the setup, its programs are named as not compared, and mixed versions are found', async (t) => {
@@ -223,7 +223,7 @@ test('without running the setup, its programs are named as not compared, and mix
     );
   const install = (version: string) => write('in/tool', `#!/bin/sh\necho $1-${version} >>ran\n`);
   const notCompared = /not compared: the programs that --setup provides/;
-  const changed = /tool \(from --setup\) has changed: 1 finished item/;
+  const changed = /1 result is outdated: .*tool \(from --setup\) has changed/;
   install('old');
   assert.doesNotMatch((await run('a')).stderr, notCompared);
   install('new');

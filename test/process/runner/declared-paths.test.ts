@@ -43,11 +43,11 @@ test('a mirror tree stays right after a source is added, edited or restored, and
   shell.remove('thumbs/day one');
   shell.write('thumbs/a.jpg', 'OWN');
   const lost =
-    /1 result is lost: day one\/a.png \(.* is missing\).*1 result was edited: a.png \(thumbs\/a.jpg has changed\)/;
+    /1 result was edited: a.png \(thumbs\/a.jpg has changed\).*1 result is lost: day one\/a.png \(.* is missing\)/s;
   assert.match((await shell.expect(0, 'why')).stdout.replaceAll('\n', ' '), lost);
   const listed = await shell.expect(0, 'results --csv --columns state');
   assert.match(listed.stdout, /^lost\s+lost\s/m);
-  assert.match(listed.stderr, /1 result is lost: day one.*\n.*1 result was edited: a.png/);
+  assert.match(listed.stderr, lost);
   assert.match((await shell.expect(0, `${MIRROR} --dry-run`, CONVERT)).stderr, /2 would run/);
   const withCopy = { ...both, 'a.jpg.yours': 'OWN' };
   await expect(['a.png', 'day one/a.png'], withCopy);
@@ -99,7 +99,10 @@ test('a declared directory is lost with a file below it, and a later step runs a
   assert.deepEqual(await ranBy(shell, ...first), ['a', 'b']);
   assert.deepEqual(await ranBy(shell, ...last), ['all']);
   shell.remove('runs/y/deep/f');
-  assert.match((await shell.expect(0, ...last)).stderr, /earlier step first .*runs\/y has changed/);
+  assert.match(
+    (await shell.expect(0, ...last)).stderr,
+    /earlier step first, .*runs\/y has changed/,
+  );
   assert.deepEqual(await ranBy(shell, ...first), ['b']);
   assert.deepEqual(await ranBy(shell, ...last), ['all']);
   shell.remove('all.txt');

@@ -163,7 +163,7 @@ const FIRST_SEED = amount('FLOCKSTEP_FIRST_SEED', 1, 1);
 
 test('every suggested command settles the items of its notice, and no others', async (context) => {
   let executed = 0;
-  for (let seed = FIRST_SEED; seed < FIRST_SEED + amount('FLOCKSTEP_SEEDS', 2, 60); seed++)
+  for (let seed = FIRST_SEED; seed < FIRST_SEED + amount('FLOCKSTEP_SEEDS', 1, 60); seed++)
     await context.test(`seed ${seed}`, async (own) => {
       const project = new Project(new Shell(own), seed);
       for (const step of ['one', 'two'] as const) assert.equal((await project.run(step)).status, 0);

@@ -14,7 +14,7 @@ test('another command is told, and runs what is left, what has changed, or all',
   const left = await runToEnd(fixture, echo('NEW'));
   const reported = left.words.split('\n').filter((line) => line.includes('command has changed'));
   assert.equal(reported.length, 1, left.words);
-  assert.match(reported[0] ?? '', /3 finished items keep .*echo OLD.*--rerun changed/);
+  assert.match(reported[0] ?? '', /3 results are outdated.*echo OLD.*--rerun changed/);
   const mixed = { '0.txt': 'OLD\n', '1.txt': 'OLD\n', '2.txt': 'OLD\n', 'new.txt': 'NEW\n' };
   assert.deepEqual(printedIn(fixture.output), mixed);
   assert.deepEqual([left.status, left.report.attempts], [0, 1]);

@@ -102,7 +102,10 @@ test('an edited script is reported, and --rerun changed runs its items again onc
   project.write({ 'work.sh': `${readFileSync(project.at('work.sh'), 'utf8')}# edited\n` });
   const reported = await project.run('', values('a', 'c'));
   assert.deepEqual(outcomeOf(reported), [0, 'c']);
-  assert.match(reported.stderr, /\.\/work\.sh has changed: 1 finished item keeps.*--rerun changed/);
+  assert.match(
+    reported.stderr,
+    /1 result is outdated: .*\.\/work\.sh has changed.*--rerun changed/,
+  );
   assert.deepEqual(outcomeOf(await project.run('--rerun changed', values('a', 'c'))), [0, 'a']);
   const plain = await project.run('', values('a', 'b', 'c'));
   assert.deepEqual(outcomeOf(plain), [0], 'a run without --rerun runs no finished item');

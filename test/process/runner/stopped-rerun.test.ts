@@ -32,7 +32,7 @@ test('the items that a stopped rerun has not begun keep their results', async (t
   await succeed(['gc', '--replaced', '--yes']);
   await succeed(['verify']);
   const exported = await succeed(['results', '--export', 'exported']);
-  assert.match(exported.stderr, /3 results are outdated, such as c \(its rerun has not begun\)/);
+  assert.match(exported.stderr, /3 results are outdated: c \(its rerun has not begun\)/);
   assert.match(exported.stderr, /the job is unfinished: 3 items left/);
   assert.equal(readFileSync(join(cwd, 'exported/e/stdout'), 'utf8'), 'of e\n');
   assert.equal((await succeed(['results', '--print'])).stdout, 'of a\nof c\nof d\nof e\n');

@@ -6,6 +6,7 @@ import { syncBuiltinESMExports } from 'node:module';
 import { test } from 'node:test';
 import { sealRecord } from '../../../src/base/records/envelope.ts';
 import { layout } from '../../../src/base/records/layout.ts';
+import { replaceRestricted } from '../../../src/host/fs/user-files.ts';
 import { DeclaredOutputs } from '../../../src/host/inputs/paths/declared-outputs.ts';
 import { digestsOfAll } from '../../../src/host/inputs/paths/path-states.ts';
 import { readTree } from '../../../src/host/inputs/paths/trees.ts';
@@ -184,6 +185,42 @@ test('the command does not start if a file cannot be saved', async (t) => {
   syncBuiltinESMExports();
   assert.match(JSON.stringify(prepared), /"refusal":.*out\/a\/notes: ENOSPC/);
   assert.deepEqual(names(), ['a', 'a/log', 'a/notes']);
+});
+
+test('a file is saved where chmod is rejected, and each replacement is reported', async (t) => {
+  enterNewDirectory(t);
+  const reject = () => Promise.reject(Object.assign(new Error('not permitted'), { code: 'EPERM' }));
+  for (const name of ['copyFile', 'chmod'] as const) t.mock.method(fs.promises, name, reject);
+  syncBuiltinESMExports();
+  t.after(() => {
+    t.mock.restoreAll();
+    syncBuiltinESMExports();
+  });
+  const warn = t.mock.fn();
+  for (let run = 0; run < 3; run++) {
+    await attempt('a', writing({ a: 'result' }), { cleans: false, warn });
+    put('out', { a: 'mine' });
+  }
+  assert.deepEqual([names(), warn.mock.callCount()], [['a', 'a.yours'], 2]);
+  assert.equal(fs.readFileSync('out/a.yours', 'utf8'), 'mine');
+  assert.equal(fs.statSync('out/a.yours').mode & 0o777, 0o600);
+});
+
+test('a command that restores a shortened file is not suspected of appending', async (t) => {
+  enterNewDirectory(t);
+  await attempt('a', writing({ a: 'one two' }));
+  put('out', { a: 'one' });
+  const prepared = await begin('a', { cleans: false });
+  assert.ok(prepared && 'findMade' in prepared);
+  put('out', { a: 'one two' });
+  assert.deepEqual(Object.keys(await prepared.findMade(false)), ['made']);
+});
+
+test('a replaced report is no more accessible than the old one', async (t) => {
+  enterNewDirectory(t);
+  fs.writeFileSync('report', '', { mode: 0o600 });
+  await replaceRestricted('./report', Buffer.from('new'));
+  assert.equal(fs.statSync('report').mode & 0o777, 0o600);
 });
 
 test('a file that is too large to copy is named, and --clean keeps it', async (t) => {

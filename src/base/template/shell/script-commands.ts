@@ -21,7 +21,8 @@ const OF_SHELL: ReadonlySet<string> = new Set([
 
 /**
  * The definition of an exported Bash function. Bash names its variable `BASH_FUNC_NAME%%`, and Red Hat's builds
- * of Bash 4 end it with `()`. Functions that sites export, such as Lmod's, are left out, because their text differs between hosts.
+ * of Bash 4 end it with `()`. Functions that sites export, such as Lmod's, are left out, because
+ * their text differs between hosts.
  */
 export const exportedFunction = (name: string, environment: Environment): string | undefined =>
   OF_SHELL.has(name)

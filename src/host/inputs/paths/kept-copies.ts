@@ -13,6 +13,7 @@ import { bytesOfText } from '../../../base/strings/bytes.ts';
 import { yoursName } from '../../../base/strings/yours.ts';
 import { renameWithRetry } from '../../fs/durable.ts';
 import { cachedStatusAsync } from '../../fs/file-stamp.ts';
+import { isChmodRejected } from '../../fs/input-calls.ts';
 import { beside, cachedLstat, contentOf, freshLstat, pathIn, type Tree } from './trees.ts';
 
 export interface Settled {
@@ -28,11 +29,16 @@ export const copyOwner = async (path: Buffer, { uid, gid }: BigIntStats): Promis
   await lchown(path, owner, Number(gid)).catch(ignoreFailure);
 };
 
+/** Leaves only the owner's part of `mode`. On a share that rejects chmod, the server decides who has access. */
+export const makePrivate = (path: Buffer, mode: number): Promise<void> =>
+  chmod(path, (mode & 0o700) | 0o400).catch((error: unknown) => {
+    if (!isChmodRejected(error)) throw error;
+  });
+
 /** Creates the directory for the copies from `original`, or restricts the one that exists. */
 export const mirrorDirectory = async (path: string, original: BigIntStats): Promise<void> => {
   if ((await cachedLstat(path)) === null) await mkdir(bytesOfText(path), 0o700);
-  // On a share that rejects chmod, the server alone decides who has access.
-  else await chmod(bytesOfText(path), 0o700).catch(ignoreFailure);
+  else await makePrivate(bytesOfText(path), 0o700);
   await copyOwner(bytesOfText(path), original);
 };
 

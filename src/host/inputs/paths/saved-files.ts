@@ -16,11 +16,17 @@ import { pathsUpFrom } from '../../../base/strings/paths.ts';
 import { fewNames } from '../../../base/strings/words.ts';
 import { fsyncDirectory, renameWithRetry } from '../../fs/durable.ts';
 import { modifiedUsOf } from '../../fs/file-stamp.ts';
-import { makeInputDirectory, pooledInputCalls, copyData } from '../../fs/input-calls.ts';
+import { makeInputDirectory, pooledInputCalls, copyInput } from '../../fs/input-calls.ts';
 import { listEntryNames } from '../../fs/listing.ts';
 import { makeAccessible, removeGradually } from '../../fs/remove-gradually.ts';
 import { secondsOf, syncFile, temporaryName } from '../../fs/user-files.ts';
-import { keepChanged, mirrorDirectory, copyOwner, type Settled } from './kept-copies.ts';
+import {
+  keepChanged,
+  mirrorDirectory,
+  copyOwner,
+  makePrivate,
+  type Settled,
+} from './kept-copies.ts';
 import { beside, freshLstat, pathIn, readTree, type Tree } from './trees.ts';
 
 const INCOMPLETE = 'incomplete';
@@ -57,7 +63,8 @@ export const moveAside = async (path: string, source: string): Promise<string> =
 
 const copyFile = async (source: Buffer, copy: Buffer, status: BigIntStats): Promise<void> => {
   if (status.isSymbolicLink()) return symlink(await pooledInputCalls.readlink(source), copy);
-  await copyData(source, copy, (Number(status.mode) & 0o700) | 0o400);
+  await copyInput(source, copy, 0o700);
+  await makePrivate(copy, Number(status.mode));
   await utimes(copy, new Date(), secondsOf(modifiedUsOf(status))).catch(ignoreFailure);
   await syncFile(copy);
   await copyOwner(copy, status);

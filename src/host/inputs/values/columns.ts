@@ -28,7 +28,7 @@ const remarkOn = (columns: readonly string[], before: readonly string[]): string
   ];
   return (
     `the columns of the table have changed (${changes.join('; ')}): ` +
-    'every row is a new item and runs; the earlier results stay listed'
+    'every row is a new item; the earlier results are kept, and count again if you undo the edit'
   );
 };
 

@@ -97,9 +97,8 @@ export const checkCommand = (source: CommandSource, path?: string | null): void 
   const meant = join(source.workdir ?? '', program).replace(/^[^/]*$/, './$&');
   const hint = isOfWorkdir ? `; for one in --workdir, write ${meant}` : '';
   const isFunction = missing && exportedFunction(program, exactEnvironment()) !== undefined;
-  const ofFunction =
-    isFunction &&
-    `${program} is a Bash function; run it as ${shellLine(['bash', '-c', `${program} "$@"`, 'bash', ...command.slice(1)])}`;
+  const inBash = ['bash', '-c', `${program} "$@"`, 'bash', ...command.slice(1)];
+  const ofFunction = isFunction && `${program} is a Bash function; run it as ${shellLine(inBash)}`;
   const why = refusal || ofFunction || (missing && missing + hint) || whyAlwaysTooLong(source);
   if (why !== '') throw new FlockstepError('E_COMMAND', `command: ${escapeRawBytes(why)}`);
 };

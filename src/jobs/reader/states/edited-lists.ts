@@ -102,6 +102,8 @@ export interface EditedRows {
   readonly changes: ReadonlyMap<string, InputChange>;
   /** The edit has also added or deleted rows, or has changed none. */
   readonly hasOtherEdits: boolean;
+  /** The number of new rows. */
+  readonly added: number;
 }
 
 /**
@@ -110,7 +112,7 @@ export interface EditedRows {
  */
 export const editedRows = async (job: JobReader, lists: EditedLists): Promise<EditedRows> => {
   const changes = new Map<string, InputChange>();
-  if (lists.names.length === 0) return { changes, hasOtherEdits: false };
+  if (lists.names.length === 0) return { changes, added: 0, hasOtherEdits: false };
   const rows = await readRows(job, lists);
   const { mismatches, added } = await matchInputs(
     job,
@@ -136,5 +138,5 @@ export const editedRows = async (job: JobReader, lists: EditedLists): Promise<Ed
       hasOtherEdits = true;
     }
   }
-  return { changes, hasOtherEdits: hasOtherEdits || changes.size === 0 };
+  return { changes, added: added.length, hasOtherEdits: hasOtherEdits || changes.size === 0 };
 };

@@ -1,7 +1,8 @@
 /** Matches the items of the selection with the inputs that the next run will list. */
 import { groupBy } from '../../../base/records/collections.ts';
+import { valuesOf } from '../../../base/records/items/values.ts';
 import type { InputChange } from '../../../runner/plan/plan.ts';
-import { firstCellOf, inputIdentity, type InputFacts } from '../../../runner/plan/versions.ts';
+import { inputIdentity, type InputFacts } from '../../../runner/plan/versions.ts';
 import { JobReader } from '../open.ts';
 import { findReusable, visitCurrent, type StoredItem } from './current-items.ts';
 
@@ -22,6 +23,12 @@ export interface Matching {
   /** The key of each input that has an item, by that item. */
   readonly keys: ReadonlyMap<string, string>;
 }
+
+/** A row without `--name` is recognised by its first cell, which usually names it. */
+const firstCellOf = ({ parameters }: InputFacts): string | null => {
+  const [first] = valuesOf(parameters);
+  return first === undefined ? null : `${first.name}\0${first.value}`;
+};
 
 /** `present` has the inputs by key. `keyOf` gives the key of the input from which an item was made. */
 export const matchInputs = async (

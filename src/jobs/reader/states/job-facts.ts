@@ -28,6 +28,8 @@ export interface ComparedJob {
   readonly lists: readonly string[];
   /** `lists`, unless the edited rows account for all changes. */
   readonly otherLists: readonly string[];
+  /** The number of inputs that the next run is known to add. */
+  readonly unlisted: number;
   /** False if `inputBytesMax` has kept an input file from being compared. */
   readonly isComplete: boolean;
 }
@@ -112,6 +114,7 @@ export const readJobFacts = async (
     undone: restored.size > 0 && (await mayBeUndone(reader)) ? restored : new Set(),
     lists: lists.names,
     otherLists: rows.hasOtherEdits ? lists.names : [],
+    unlisted: rows.added,
     isComplete: files.isComplete,
   };
 };

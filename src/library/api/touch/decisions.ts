@@ -1,4 +1,7 @@
-/** Collects what `--touch` needs to apply the plan's remedy to an item. It changes nothing, so a dry run gets the same answers. */
+/**
+ * Collects what `--touch` needs to apply the plan's remedy to an item. It changes nothing, so a dry run
+ * gets the same answers.
+ */
 import { resolve } from 'node:path';
 import type { ListedValues } from '../../../base/ports/inputs.ts';
 import type { AttemptResult, ItemState, MadePath } from '../../../base/records/items/item.ts';
