@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { AttemptResult } from '../../../src/base/records/items/item.ts';
+import { decodeFailure } from '../../../src/base/records/items/accepted-ends.ts';
 import { misfitOf, type LineLimits } from '../../../src/runner/changes/rules/line-limits.ts';
 import { limitsOf } from '../../../src/runner/scheduler/attempt-limits.ts';
 import { failureOf, noResult } from '../../../src/runner/scheduler/attempt.ts';
@@ -47,14 +48,19 @@ const ROWS: Readonly<Record<string, Row>> = {
     { timeout: 400 },
     null,
   ],
-  'a timeout at the same limit': [TIMED_OUT, 'exceeded', { timeout: 1000 }, null],
-  'a timeout at a raised limit': [TIMED_OUT, 'exceeded', { timeout: 1001 }, /its limit was 1s/],
-  'a timeout without a limit': [TIMED_OUT, 'exceeded', {}, /its limit was 1s/],
-  'a timeout at a lowered limit': [TIMED_OUT, 'exceeded', { timeout: 500 }, null],
-  'a timeout with limits in a column': [TIMED_OUT, 'exceeded', { timeout: null }, null],
+  'a timeout at the same limit': [TIMED_OUT, 'exceeded its time', { timeout: 1000 }, null],
+  'a timeout at a raised limit': [
+    TIMED_OUT,
+    'exceeded its time',
+    { timeout: 1001 },
+    /its limit was 1s/,
+  ],
+  'a timeout without a limit': [TIMED_OUT, 'exceeded its time', {}, /its limit was 1s/],
+  'a timeout at a lowered limit': [TIMED_OUT, 'exceeded its time', { timeout: 500 }, null],
+  'a timeout with limits in a column': [TIMED_OUT, 'exceeded its time', { timeout: null }, null],
   'a timeout that is accepted now': [
     TIMED_OUT,
-    'exceeded',
+    'exceeded its time',
     { timeout: 1000, acceptExit: ['timeout'] },
     /now includes/,
   ],
@@ -102,7 +108,14 @@ for (const [name, [result, reason, limits, expected]] of Object.entries(ROWS))
   test(`${name} is ${expected === null ? 'up to date' : 'outdated'}`, () => {
     const today = { acceptExit: [0], timeout: 0, memory: 0, ...limits };
     assert.match(
-      misfitOf({ result: { ...ENDED, ...result }, reason }, today, 10) ?? '',
+      misfitOf(
+        {
+          result: { ...ENDED, ...result },
+          failure: reason === undefined ? undefined : decodeFailure(reason),
+        },
+        today,
+        10,
+      ) ?? '',
       expected ?? /^$/,
     );
   });
