@@ -227,7 +227,7 @@ export class GroupClient {
     const { guarded = false } = options;
     const head = { type: 'call', peer, procedure, guarded, toldView: this.notifiedViews.ranks };
     const site = new CallSite();
-    const value = await this.transfer.prepareObject(args ?? {})();
+    const value = await this.transfer.prepareObject(args === undefined ? {} : args)();
     const question = { ...head, arguments: value.json, packed: value.packed } as Question;
     const answer = (await this.lines.begin(question, options, site)) as AgentMessageOf<'answer'>;
     const { outcome, ok, status, text, packed, receipt } = answer;
