@@ -45,3 +45,4 @@ export type { IterateOptions, IterationError, RoundPlace, Step } from './library
 export type { MapOptions } from './library/client/map/maps.ts';
 export type { MapError } from './library/client/map/outcomes.ts';
 export type { LockOption } from './base/records/lock-kinds.ts';
+export type { HeldLock } from './library/client/locks.ts';

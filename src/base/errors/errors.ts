@@ -219,7 +219,7 @@ export const ERRORS = {
   E_EXCHANGE: {
     exitCode: 75,
     cause:
-      'A collective or message failed because the membership changed, the members disagree, or a deadline expired.',
+      'A collective, message or lock request failed because the membership changed, the members disagree, or a deadline expired.',
     remedy: 'After a collective, call `recover` on all members and retry.',
   },
   E_SHUTDOWN: {

@@ -9,7 +9,7 @@ import type { Clock } from '../../base/ports/clock.ts';
 import type { AgentRequestOf } from '../wire/messages.ts';
 
 export type GroupOperation = AgentRequestOf<
-  'call' | 'exchange' | 'recover' | 'iterate' | 'send' | 'receive' | 'probe'
+  'call' | 'exchange' | 'recover' | 'iterate' | 'send' | 'receive' | 'probe' | 'lock'
 >;
 
 export interface ProcessUse {
@@ -26,6 +26,11 @@ export interface ProgramWatch {
   readonly isServing: () => boolean;
   /** Null if the program's process cannot be seen. */
   readonly processUse: () => ProcessUse | null;
+}
+
+interface HeldLocks {
+  /** Each has the id of the request that acquired it. */
+  readonly held: readonly { readonly id: number }[];
 }
 
 export interface Lasting {
@@ -52,6 +57,7 @@ export class Activity {
   private isComputing = false;
   private readonly clock: Clock;
   private readonly program: ProgramWatch;
+  private readonly locks: HeldLocks;
   /** The start of each open operation, the oldest first. */
   private readonly open = new Map<GroupOperation, number>();
   /** The messages that the program keeps polling for without success. */
@@ -62,9 +68,10 @@ export class Activity {
   private gaveUpAtMs = Number.NEGATIVE_INFINITY;
   private sampled: { readonly atMs: number; readonly usedMs: number } | null = null;
 
-  constructor(clock: Clock, program: ProgramWatch) {
+  constructor(clock: Clock, program: ProgramWatch, locks: HeldLocks) {
     this.clock = clock;
     this.program = program;
+    this.locks = locks;
     this.activeAtMs = clock.now();
     this.workedAtMs = this.activeAtMs;
   }
@@ -72,8 +79,21 @@ export class Activity {
   /** For how long the program has done nothing but wait. */
   get idleMs(): number {
     const isWaiting = this.open.size > 0 || this.program.awaitsItem();
-    const isBusy = this.isComputing || this.program.isServing();
+    const isBusy = this.isComputing || this.program.isServing() || this.hasWorkingHolder;
     return isWaiting && !isBusy ? this.clock.now() - this.activeAtMs : 0;
+  }
+
+  /**
+   * Whether some tasks wait for locks while another one holds a lock and waits for no member. That task
+   * will release its lock, even if it uses no CPU meanwhile, as during a download.
+   */
+  private get hasWorkingHolder(): boolean {
+    const blocked = new Set<number>();
+    for (const request of this.open.keys()) {
+      if (request.type !== 'lock') return false;
+      for (const id of request.inside ?? []) blocked.add(id);
+    }
+    return this.locks.held.some(({ id }) => !blocked.has(id));
   }
 
   /** For how long the program has done nothing but poll, as of its last poll. */

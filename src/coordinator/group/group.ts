@@ -1,4 +1,4 @@
-/** Everything that one agent has with the other members: collectives, messages and calls. */
+/** Everything that one agent has with the other members: collectives, messages, calls and locks. */
 import type { Procedure } from '../rpc/index.ts';
 import type { MemberLink } from './member-link.ts';
 import type { Clock } from '../../base/ports/clock.ts';
@@ -6,7 +6,7 @@ import { assertNever } from '../../base/errors/assert.ts';
 import { GROUP_REQUEST } from '../../base/records/generated/group-request.ts';
 import type { View } from '../../base/records/record-kinds.ts';
 import { Iterations } from './iterate/iterations.ts';
-import type { AgentMessage } from '../wire/messages.ts';
+import type { AgentMessage, AgentRequestOf } from '../wire/messages.ts';
 import type { Wait } from '../wire/wait.ts';
 import { Activity, type GroupOperation } from './activity.ts';
 import { Callee } from './callee.ts';
@@ -18,6 +18,7 @@ import { Crc32Support } from './crc32-support.ts';
 import { Departures } from './departures.ts';
 import { IdleMembers } from './idle-members.ts';
 import { Inbox } from './inbox.ts';
+import { NamedLocks } from './locks/named-locks.ts';
 import { Outbox } from './outbox.ts';
 import { Recoveries } from './recoveries.ts';
 import { Reductions } from './reductions.ts';
@@ -48,6 +49,7 @@ export class Group implements GroupContext {
   private readonly outbox: Outbox;
   private readonly caller: Caller;
   private readonly callee: Callee;
+  readonly locks: NamedLocks;
   readonly stateFile: StateFile;
 
   constructor(link: MemberLink, view: View, agent: AgentHooks) {
@@ -60,7 +62,8 @@ export class Group implements GroupContext {
     const crc32Support = new Crc32Support(directory, this.rosters);
     crc32Support.announce();
     this.store = new ValueStore(link, agent, crc32Support);
-    this.activity = new Activity(clock, agent.program);
+    this.locks = new NamedLocks(this);
+    this.activity = new Activity(clock, agent.program, this.locks);
     const reductions = new Reductions(this);
     const requests = new RootRequests(this, (request) => this.answers.answerOwn(request));
     this.collectives = new Collectives(this, requests, new Delivery(this, reductions));
@@ -86,6 +89,7 @@ export class Group implements GroupContext {
       ...this.inbox.procedures,
       this.callee.procedure,
       this.idle.procedure,
+      this.locks.procedure,
     ];
     this.iterations = new Iterations(this);
     this.stateFile = new StateFile(this, view);
@@ -98,6 +102,7 @@ export class Group implements GroupContext {
     this.inbox.onView();
     this.outbox.onView();
     this.caller.onView();
+    this.locks.onView();
   }
 
   async answer(request: GroupOperation, wait: Wait): Promise<AgentMessage> {
@@ -110,6 +115,12 @@ export class Group implements GroupContext {
       const hasFoundNothing = answer?.type === 'probed' && answer.message === null;
       this.activity.end(request, answer === null ? wait.signal.aborted : hasFoundNothing);
     }
+  }
+
+  async unlock({ id, lock }: AgentRequestOf<'unlock'>): Promise<AgentMessage> {
+    this.activity.noteActive();
+    await this.locks.release(lock);
+    return { type: 'unlocked', id };
   }
 
   async close(how: { readonly isInterrupted: boolean }): Promise<void> {
@@ -141,6 +152,8 @@ export class Group implements GroupContext {
         return this.inbox.receive(request, wait);
       case 'probe':
         return { type: 'probed', id, message: await this.inbox.probe(request) };
+      case 'lock':
+        return { type: 'locked', id, token: await this.locks.acquire(request, wait) };
       default:
         return assertNever(request, 'request');
     }

@@ -58,6 +58,8 @@ const TYPES = new Set([
   'send',
   'receive',
   'probe',
+  'lock',
+  'unlock',
   'read',
   'cancel',
   'leave',

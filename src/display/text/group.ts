@@ -2,6 +2,7 @@
 import { fit, widthOf } from '../../base/strings/columns.ts';
 import { plural, sentence } from '../../base/strings/words.ts';
 import type { Status } from '../../base/records/generated/status.ts';
+import { describeLock } from '../../base/records/lock-names.ts';
 import { isRound } from '../../base/records/member-state.ts';
 import type { Group, Member, Wait } from '../../jobs/reader/rules/group.ts';
 import { roughly } from './job-tables.ts';
@@ -44,6 +45,8 @@ const messagesText = ({ count, tag }: { count: number; tag?: number }): string =
 const objectOf = (wait: Wait, whom = ranksText(wait.ranks)): string => {
   const { type, name, ranks, count } = wait;
   if (type === 'claim') return 'for an item';
+  if (wait.lock !== undefined)
+    return `for ${describeLock(wait.lock)}${ranks.length === 0 ? '' : `, held by ${whom}`}`;
   if (isRound(wait)) return `in ${name ?? type}${ranks.length === 0 ? '' : ` for ${whom}`}`;
   const partner = ranks.length === 0 ? 'any rank' : whom;
   if (type === 'send') return `to send ${messagesText(wait)} to ${partner}`;
@@ -153,6 +156,17 @@ const unreceivedSentences = ({ members }: Group): string[] =>
       } in its inbox.`;
     });
 
+/** Continues "rank 1". It is empty if the member holds no lock. */
+const holdingTexts = ({ locks = [] }: Member): string[] => {
+  const texts = locks.map(({ name, seconds }) => `${describeLock(name)} for ${roughly(seconds)}`);
+  return texts.length === 0 ? [] : [`has held ${listOf(texts)}`];
+};
+
+const holderSentences = ({ members }: Group): string[] =>
+  members
+    .flatMap((member) => holdingTexts(member).map((text) => `Rank ${member.rank} ${text}.`))
+    .slice(0, SENTENCES_MAX);
+
 const circleText = (circle: readonly number[]): string => {
   const [first] = circle;
   if (circle.length === 1) return `only rank ${first} itself could end its wait`;
@@ -165,6 +179,7 @@ export const groupText = (group: Group): string =>
   [
     ...(group.deadlock === undefined ? [] : [`Probable deadlock: ${circleText(group.deadlock)}.`]),
     ...new Explanation(group).sentences(),
+    ...holderSentences(group),
     ...unreceivedSentences(group),
   ].join(' ');
 
@@ -224,19 +239,21 @@ export const iterationText = (iteration: NonNullable<Status['iteration']>): stri
 };
 
 const activityOf = (member: Member): string => {
-  if (mainWaitOf(member) === undefined) return conditionOf(member);
+  const holding = holdingTexts(member);
+  if (mainWaitOf(member) === undefined) return [conditionOf(member), ...holding].join('; ');
   const waits = member.waits.map((wait) => `has ${lastingOf(wait)}`);
-  return [...(member.state === 'computes' ? ['computes'] : []), ...waits].join('; ');
+  return [...(member.state === 'computes' ? ['computes'] : []), ...holding, ...waits].join('; ');
 };
 
 /**
  * A table with a row for each member, of at most `rowsMax` rows below its head. If not all fit, the
- * members that do not wait are kept, because the others wait for them.
+ * holders of locks and the members that do not wait are shown, because the others wait for them.
  */
 export const memberLines = ({ members }: Group, rowsMax: number): string[] => {
   const isCut = members.length > rowsMax;
   const shown = members
     .toSorted((a, b) => Number(a.state === 'waits') - Number(b.state === 'waits'))
+    .toSorted((a, b) => Number(a.locks === undefined) - Number(b.locks === undefined))
     .slice(0, isCut ? Math.max(0, rowsMax - 1) : rowsMax)
     .toSorted((a, b) => a.rank - b.rank);
   const hosts = ['host', ...shown.map(({ host }) => host)];

@@ -48,6 +48,7 @@ import { deferred, limitTo } from '../../base/async/queues.ts';
 import { bytesOf, type WriteFile } from './completion.ts';
 import { whyInexact } from '../../coordinator/wire/exact-json.ts';
 import { Wait, ignoreRefusal, type FailureReason } from '../../coordinator/wire/wait.ts';
+import { describeLock } from '../../base/records/lock-names.ts';
 import { within } from '../../base/async/waiting.ts';
 
 export interface AgentWorld {
@@ -72,7 +73,7 @@ export interface AgentWorld {
   readonly reportOf?: (outcome: MasterOutcome) => object | null;
 }
 
-type OpenRequest = AgentRequestOf<'publish' | 'map-wait'> | GroupOperation;
+type OpenRequest = AgentRequestOf<'publish' | 'map-wait' | 'unlock'> | GroupOperation;
 
 /** Finds a collective in a line that is no valid request. */
 const EXCHANGE_HEAD = /^\s*\{[^{]*"type"\s*:\s*"exchange"/;
@@ -110,6 +111,18 @@ const refusalOf = (id: number, error: unknown): AgentMessage => {
   const reason = known?.details.reason as FailureReason | undefined;
   const text = messageOf(error);
   return { type: 'refused', id, code, text, ...(reason !== undefined && { reason }) };
+};
+
+const waitOf = (request: OpenRequest, clock: Clock): Wait => {
+  const deadlineMs = 'deadlineMs' in request ? request.deadlineMs : undefined;
+  // A call has a deadline of its own, which also says whether it was sent.
+  if (request.type === 'call') return new Wait(request.type, clock, undefined);
+  if (request.type === 'lock') {
+    // A single try must wait for root's answer.
+    const limitMs = deadlineMs === 0 ? undefined : deadlineMs;
+    return new Wait(`the request for ${describeLock(request.name)}`, clock, limitMs);
+  }
+  return new Wait(request.type === 'exchange' ? request.kind : request.type, clock, deadlineMs);
 };
 
 export class Agent {
@@ -334,6 +347,7 @@ export class Agent {
           },
         });
         this.joined.resolve(this.group);
+        whenAborted(this.leaving.signal, () => this.giveUpLocks());
         return this.group.procedures;
       },
       onView: (view) => this.group?.enter(view),
@@ -358,6 +372,13 @@ export class Agent {
     this.leaving.abort(this.world.leave.reason ?? 'asked to leave');
   }
 
+  /** The program hears of this before the view change that passes its locks on. */
+  private giveUpLocks(): void {
+    if (this.group === null || this.state === 'ended') return;
+    this.group.locks.onLeaving();
+    if (this.group.locks.held.length > 0) this.world.send({ type: 'locks-lost' });
+  }
+
   // --- Requests that are answered asynchronously ---
 
   private begin(request: OpenRequest, characters: number): void {
@@ -368,11 +389,7 @@ export class Agent {
       if ('packed' in request) this.group?.store.discard([{ json: null, packed: request.packed }]);
       throw refusal;
     }
-    // A call has a deadline of its own, which also says whether it was sent.
-    const deadlineMs =
-      'deadlineMs' in request && request.type !== 'call' ? request.deadlineMs : undefined;
-    const what = request.type === 'exchange' ? request.kind : request.type;
-    const wait = new Wait(what, this.world.clock, deadlineMs);
+    const wait = waitOf(request, this.world.clock);
     this.openRequests.add(request, wait, characters);
     void this.answer(request, wait).then(
       (message) => this.close(id, message),
@@ -384,6 +401,7 @@ export class Agent {
     if (request.type === 'publish') return this.withPublishSlot(() => this.publish(request));
     if (request.type === 'map-wait') return this.maps.wait(request, wait.signal);
     const group = this.group ?? (await this.joined.promise);
+    if (request.type === 'unlock') return group.unlock(request);
     return request.type === 'receive'
       ? this.receiveMessages(group, request, wait)
       : group.answer(request, wait);

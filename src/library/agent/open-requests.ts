@@ -48,7 +48,7 @@ export class OpenRequests {
     const megabytes = Math.round(operations.characters / 1e6);
     return new FlockstepError(
       'E_BUDGET',
-      `${type}: this member has ${operations.count} open sends, receives and calls with ${megabytes} MB, ` +
+      `${type}: this member has ${operations.count} open sends, receives, calls and lock requests with ${megabytes} MB, ` +
         'which is the limit; await some of them first',
     );
   }
@@ -85,6 +85,6 @@ export class OpenRequests {
   /** A collective has no limit, because the members would no longer agree on the round after a refusal. */
   private loadOf(type: string): Load | null {
     if (type === 'publish') return this.publishes;
-    return ['send', 'receive', 'call'].includes(type) ? this.operations : null;
+    return ['send', 'receive', 'call', 'lock'].includes(type) ? this.operations : null;
   }
 }

@@ -18,6 +18,7 @@ import {
 } from '../../coordinator/wire/messages.ts';
 import { Item } from './item.ts';
 import { Lines, errorOfEnd } from './lines.ts';
+import { LockClient, type HeldLock } from './locks.ts';
 import { Maps, type MapOptions } from './map/maps.ts';
 import { deferred, type Deferred } from '../../base/async/queues.ts';
 import { handledElsewhere } from '../../base/errors/expected-failures.ts';
@@ -131,6 +132,7 @@ export class Cluster<P = any> {
   private readonly channel: AgentChannel;
   private readonly transfer: Transfer;
   private readonly group: GroupClient;
+  private readonly locks: LockClient;
   private readonly maps: Maps;
   private readonly iterations: IterationClient;
   private readonly lines: Lines;
@@ -167,6 +169,7 @@ export class Cluster<P = any> {
     );
     this.transfer = new Transfer(files);
     this.group = new GroupClient(this.lines, this.transfer, this.membership);
+    this.locks = new LockClient(this.lines);
     this.maps = new Maps(this.lines, files, this.claimsEnded.promise);
     this.iterations = new IterationClient(this.group, this.transfer, this.maps.history, channel);
     this.ended.then(this.claimsEnded.resolve, this.claimsEnded.reject);
@@ -520,6 +523,34 @@ export class Cluster<P = any> {
     return new Communicator(this.group, this.membership.readMembers());
   }
 
+  /**
+   * Waits for the lock `name`, runs `block`, releases the lock, and resolves to the block's result. The
+   * name is any string of 1 to 1024 characters. Members and their tasks get the lock in the order of
+   * their requests. The rules are in docs/reference/groups.md#locks.
+   *
+   * `options` limit only the wait, and a `deadlineMs` of 0 tries once. **A holder that is paused or cut
+   * off can lose the lock before its `signal` aborts,** so have the resource check `token` where that
+   * matters.
+   *
+   * @throws `E_EXCHANGE` with the reason `deadline` if the lock was not acquired in time.
+   * @throws `E_USAGE` if the name is invalid, or inside a block that holds the same lock.
+   * @throws `E_EVICTED`, `E_CONTROL` or `E_INTERRUPTED` if the lock was lost, once the block has ended.
+   *
+   * @example
+   * const page = await cluster.withLock(
+   *   'downloads',
+   *   async ({ signal }) => (await fetch('https://example.org/', { signal })).text(),
+   *   { deadlineMs: 60_000 },
+   * );
+   */
+  withLock<T>(
+    name: string,
+    block: (lock: HeldLock) => T,
+    options: WaitOptions = {},
+  ): Promise<Awaited<T>> {
+    return this.locks.withLock(name, block, options);
+  }
+
   /** Subscribes to future events and returns a function that unsubscribes. */
   onEvent(listener: (event: ClusterEvent) => void): () => void {
     this.listeners.add(listener);
@@ -601,6 +632,8 @@ export class Cluster<P = any> {
         break;
       case 'request':
         return void serve(message, this.options.procedures ?? {}, this.lines, this.transfer);
+      case 'locks-lost':
+        return this.locks.loseAll(new FlockstepError('E_INTERRUPTED', 'this member left the group'));
       case 'open':
         this.transfer.prefix = message.valuePrefix;
         this.isOpen = true;
@@ -659,6 +692,7 @@ export class Cluster<P = any> {
     this.end = { exitCode, error, ...(failedRenewal && { failedRenewal }) };
     const cause = errorOfEnd(ended);
     this.opened.reject(cause ?? new FlockstepError('E_INTERRUPTED', 'it has ended'));
+    this.locks.loseAll(cause ?? new FlockstepError('E_INTERRUPTED', 'the member has ended'));
     if (cause?.code !== 'E_INTERRUPTED') this.failure = cause;
     for (const { resolve, reject } of this.claimants.splice(0))
       this.claimAfterEnd().then(resolve, reject);
@@ -706,6 +740,7 @@ export class Cluster<P = any> {
     this.gone.resolve();
     if (this.end !== null) return;
     this.failure = error;
+    this.locks.loseAll(error);
     this.opened.reject(error);
     this.isFailureReported = this.claimants.length > 0;
     for (const { reject } of this.claimants.splice(0)) reject(error);

@@ -14,6 +14,7 @@ from ._errors import BrokenExecutor, CallFailed, ResumeWarning
 from ._flockstep_error import FlockstepError
 from ._inference.reads import reads
 from ._member.iteration import IterationError
+from ._member.locks import HeldLock
 from ._member.master import Communicator, Group, Item, Journal, Marked, Master, Message
 
 if TYPE_CHECKING:
@@ -46,6 +47,7 @@ __all__ = [
     "Executor",
     "FlockstepError",
     "Group",
+    "HeldLock",
     "Item",
     "IterationError",
     "Job",

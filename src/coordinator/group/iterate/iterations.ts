@@ -69,7 +69,8 @@ export class Iterations {
     const { running } = this;
     if (running === null && type === 'exchange' && !this.context.rosters.isFounder)
       return perform().catch((error: unknown) => this.explainFailedCollective(error));
-    if (running === null || type === 'iterate') return perform();
+    // A lock belongs to no round, so a repeated round must not end the wait for it.
+    if (running === null || type === 'iterate' || type === 'lock') return perform();
     if (type === 'recover') refuseUsage('recover: iterate recovers by itself; let the step throw');
     if (running.action !== 'step')
       return type === 'exchange'

@@ -46,20 +46,37 @@ const missingFrom = (observed: readonly ObservedMember[], type: Wait['type']): s
     .filter(({ isAlive, state }) => !isAlive || !state?.waits.some((wait) => wait.type === type))
     .map(({ incarnation }) => incarnation);
 
+/** The holder of each lock. The states are not of one moment, so the highest token counts. */
+const holdersOf = (observed: readonly ObservedMember[]): Map<string, string> => {
+  const holdings = observed
+    .filter((member) => !hasEnded(member))
+    .flatMap(({ incarnation, state }) =>
+      (state?.locks ?? []).map((lock) => ({ ...lock, incarnation })),
+    )
+    .toSorted((a, b) => a.token - b.token);
+  return new Map(holdings.map(({ name, incarnation }) => [name, incarnation]));
+};
+
 const membersOf = (observed: readonly ObservedMember[], nowMs: number): Member[] => {
   const ranks = new Map(ranksOf(observed).map((id, rank) => [id, rank]));
   const missing = {
     collective: missingFrom(observed, 'collective'),
     recover: missingFrom(observed, 'recover'),
   };
+  const holders = holdersOf(observed);
+  const holderOf = (lock: string): string[] => {
+    const holder = holders.get(lock);
+    return holder === undefined ? [] : [holder];
+  };
   return observed.map((member) => {
     const { incarnation, host, pid, isAlive, silentMs, state } = member;
     const ageMs = Math.max(0, nowMs - (state?.at ?? nowMs));
     const waits = (state?.waits ?? []).map(({ members, waitedMs, ...wait }): Wait => {
+      const named = wait.lock === undefined ? members : holderOf(wait.lock);
       const ids =
         wait.type === 'collective' || wait.type === 'recover'
           ? missing[wait.type].filter((id) => id !== incarnation)
-          : members;
+          : named;
       const awaited = ids.flatMap((id) => ranks.get(id) ?? []).toSorted((a, b) => a - b);
       return { ...wait, ranks: awaited, seconds: seconds(waitedMs + ageMs) };
     });
@@ -67,6 +84,9 @@ const membersOf = (observed: readonly ObservedMember[], nowMs: number): Member[]
       rank: ranks.get(sender) ?? null,
       ...message,
     }));
+    const locks = (state?.locks ?? [])
+      .filter(({ name }) => holders.get(name) === incarnation)
+      .map(({ heldMs, ...lock }) => ({ ...lock, seconds: seconds(heldMs + ageMs) }));
     return {
       rank: ranks.get(incarnation) ?? 0,
       host,
@@ -75,6 +95,7 @@ const membersOf = (observed: readonly ObservedMember[], nowMs: number): Member[]
       state: stateOf(member),
       ...(!isAlive && silentMs !== null && { silentSeconds: seconds(silentMs) }),
       waits,
+      ...(locks.length > 0 && { locks }),
       unreceived,
     };
   });
@@ -84,7 +105,7 @@ const hasClaim = ({ waits }: Member): boolean => waits.some(({ type }) => type =
 
 /** The members that could end this wait. An open claim ends once all members have one. */
 const partnersOf = (member: Member, wait: Wait, members: readonly Member[]): number[] => {
-  if (wait.ranks.length > 0 || isRound(wait)) return wait.ranks;
+  if (wait.ranks.length > 0 || isRound(wait) || wait.type === 'lock') return wait.ranks;
   return members
     .filter((other) => other !== member && !(wait.type === 'claim' && hasClaim(other)))
     .map(({ rank }) => rank);
@@ -98,7 +119,7 @@ const stuckAmong = (members: readonly Member[]): Map<number, Member> => {
   const mayEnd = (member: Member, wait: Wait): boolean => {
     const partners = partnersOf(member, wait, members);
     const isFree = (rank: number): boolean => !stuck.has(rank);
-    if (isRound(wait)) return partners.every(isFree);
+    if (isRound(wait) || wait.type === 'lock') return partners.every(isFree);
     return partners.some(isFree) || (wait.type === 'claim' && partners.length === 0);
   };
   for (let before = 0; before !== stuck.size;) {

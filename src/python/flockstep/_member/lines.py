@@ -31,6 +31,7 @@ class Lines:
         self.pid = os.getpid()
         # The error of every request once the agent has ended.
         self.gone: FlockstepError | None = None
+        self.on_gone: Callable[[FlockstepError], None] = lambda error: None
         self.items: queue.SimpleQueue[Any] = queue.SimpleQueue()
         self.opened: queue.SimpleQueue[Any] = queue.SimpleQueue()
         # The exit status that the agent has announced. Only a killed one announces none.
@@ -81,6 +82,9 @@ class Lines:
     def check_process(self) -> None:
         if os.getpid() != self.pid:
             raise FlockstepError("E_USAGE", "a forked child cannot use the Master of its parent")
+
+    def next_id(self) -> int:
+        return next(self._ids)
 
     def ask(self, deadline: float | None = None, **request: Any) -> Json:
         """An interrupt cancels the request, which would otherwise take a message or a round."""
@@ -154,6 +158,7 @@ class Lines:
             cause = with_task_limit(end["message"])
         with self._lock:
             self.gone = FlockstepError(end["code"], cause or end["message"])
+            self.on_gone(self.gone)
             for answer in {*self._waiting.values(), self.items}:
                 answer.put(self.gone)
 

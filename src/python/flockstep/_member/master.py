@@ -16,7 +16,7 @@ import sys
 import threading
 import traceback
 import warnings
-from typing import Any, Callable, Iterator, Mapping, Sequence, TypeVar, Union
+from typing import Any, Callable, ContextManager, Iterator, Mapping, Sequence, TypeVar, Union
 
 from .._flags import flags_of
 from .._flockstep_error import FlockstepError
@@ -25,14 +25,15 @@ from .collectives import Collectives, Group
 from .items import Item, Items, base64_of, failure_of
 from .iteration import IterationError, Iterations
 from .lines import Lines, in_background
+from .locks import HeldLock, Locks, check_lock_name, lock_deadline_ms
 from .messages import Communicator, Membership, Message, Messages, RelayCommunicator
 from .pack import Json
 from .procedures import Journal, Marked, Procedure, effect_class_of, response_to
 from .transfer import Copies, Transfer
 
 __all__ = [
-    "Communicator", "FlockstepError", "Group", "Item", "IterationError", "Journal", "Marked",
-    "Master", "Message",
+    "Communicator", "FlockstepError", "Group", "HeldLock", "Item", "IterationError", "Journal",
+    "Marked", "Master", "Message",
 ]
 
 _T = TypeVar("_T")
@@ -181,6 +182,8 @@ class Master(Messages):
         Messages.__init__(self, Transfer(lines), None, None)
         self._collectives = Collectives(self._transfer)
         self._iterations = Iterations(self._transfer, self._collectives)
+        self._locks = Locks(lines)
+        lines.on_gone = self._locks.lose_all
         _watch_program()
         lines.listen()
         _open_masters.add(self)
@@ -596,6 +599,31 @@ class Master(Messages):
         place = self._iterations.round or self._read_members()
         return Communicator(self._transfer, place, self._collectives.recovery)
 
+    def lock(self, name: str, deadline: float | None = None) -> ContextManager[HeldLock]:
+        """Returns a context manager that holds a named lock for one `with` block.
+
+        Members and their threads get the lock in the order of their requests. A holder that is
+        paused or cut off can lose the lock before `lost` shows it, so have the resource check
+        `token` where that matters. See docs/reference/groups.md#locks.
+
+        Example:
+            >>> with master.lock("model", deadline=60) as held:
+            ...     print(held.name, held.lost)
+            model False
+
+        Args:
+            name: Any string of 1 to 1024 characters. It is not a path.
+            deadline: The maximum time to wait, in seconds, or None for no limit. 0 tries once.
+
+        Raises:
+            FlockstepError: `E_EXCHANGE` with the reason `deadline` if the lock was not acquired in
+                time, and `E_USAGE` if the name is invalid or this thread already holds the lock. If
+                the lock was lost, the end of the block raises `E_EVICTED`, `E_CONTROL` or
+                `E_INTERRUPTED`.
+        """
+        check_lock_name(name)
+        return self._locks.hold(name, lock_deadline_ms(deadline))
+
     def _read_members(self) -> Membership:
         place = self._membership
         self._view_of_members = place.view
@@ -658,6 +686,8 @@ class Master(Messages):
         elif kind == "notice" and message["kind"] == "iterate":
             with contextlib.suppress(OSError, ValueError):
                 print(f"flockstep: {message['text']}", file=sys.stderr, flush=True)
+        elif kind == "locks-lost":
+            self._locks.lose_all(FlockstepError("E_INTERRUPTED", "this member left the group"))
         elif kind == "open":
             self._transfer.prefix = message["valuePrefix"]
         elif kind in ("settled", "revoked"):
@@ -667,6 +697,8 @@ class Master(Messages):
         elif kind == "ended":
             self.exit_code, self.error = message["exitCode"], message["error"]
             self.failed_renewal = message.get("failedRenewal")
+            end = self.error or {"code": "E_INTERRUPTED", "message": "the member has ended"}
+            self._locks.lose_all(FlockstepError(end["code"], end["message"]))
 
     def _respond(self, request: Json) -> None:
         response = response_to(request, self._serve[request["procedure"]], self._transfer)

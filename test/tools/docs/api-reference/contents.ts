@@ -68,6 +68,7 @@ of \`join\`, and \`world\` is the result of \`cluster.communicator()\`.`,
         'ReceivedMessage',
       ],
     },
+    { title: 'Locks', names: ['Cluster.withLock', 'HeldLock'] },
     {
       title: 'Computations that resume',
       names: [

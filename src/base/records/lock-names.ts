@@ -1,0 +1,16 @@
+/** The names that programs give their locks. */
+import { printable } from '../strings/words.ts';
+
+/** In code points. `lockName` in schemas/shared.json has the same limit. */
+export const LOCK_NAME_CHARACTERS_MAX = 1024;
+
+const SHOWN_CHARACTERS_MAX = 80;
+
+/** For example `lock "model"`. A long name keeps both ends, where paths and URLs differ. */
+export const describeLock = (name: string): string => {
+  const characters = Array.from(name);
+  const half = SHOWN_CHARACTERS_MAX / 2;
+  if (characters.length > SHOWN_CHARACTERS_MAX)
+    characters.splice(half, characters.length - 2 * half, '…');
+  return `lock ${printable(JSON.stringify(characters.join('')))}`;
+};

@@ -1,0 +1,33 @@
+/** The calls that agents make for named locks. Each of them is safe to repeat. */
+import type { LockCall } from '../../../base/records/generated/lock-call.ts';
+import { isLockReply, type LockReply } from '../../../base/records/generated/lock-reply.ts';
+import { HEARTBEAT_MS } from '../../../base/records/limits.ts';
+import type { GroupContext } from '../context.ts';
+
+export const LOCK_PROCEDURE = 'flockstep.lock';
+/** The length of each list in a call or a reply. Both then fit into a register. */
+export const LOCK_BATCH_MAX = 24;
+
+export type LockCallOf<Type extends LockCall['type']> = Extract<LockCall, { type: Type }>;
+
+/** `unsupported` stands for an agent of 0.4.0 or earlier. */
+export type LockCallOutcome = LockReply | { readonly type: 'unsupported' };
+
+/**
+ * Reports any failure as `again`, because a call that may have taken effect must be repeated until it is
+ * answered or its member is gone. Stays pending if this member ends first.
+ */
+export const callLockProcedure = async (
+  { link, rosters, clock }: GroupContext,
+  member: string,
+  call: LockCall,
+): Promise<LockCallOutcome> => {
+  const answer = await link.calls.call(member, LOCK_PROCEDURE, call, { guarded: true });
+  if (answer.kind === 'replied') {
+    if (answer.ok && isLockReply(answer.result)) return answer.result;
+    if (!answer.ok && answer.status === 'OP_ILLEGAL') return { type: 'unsupported' };
+  }
+  if (link.calls.isClosed) return new Promise(() => {});
+  if (rosters.has(member)) await clock.sleep(HEARTBEAT_MS);
+  return { type: 'again' };
+};

@@ -1,0 +1,109 @@
+/** The locks that an agent holds or awaits for its program, and the errors that the program gets. */
+import { unlessAborted } from '../../../base/async/waiting.ts';
+import { FlockstepError, refuseUsage } from '../../../base/errors/errors.ts';
+import { LOCK_CALL } from '../../../base/records/generated/lock-call.ts';
+import { describeLock } from '../../../base/records/lock-names.ts';
+import type { Procedure } from '../../rpc/index.ts';
+import type { AgentRequestOf } from '../../wire/messages.ts';
+import { groupFailure, type Wait } from '../../wire/wait.ts';
+import { procedureOf, type GroupContext } from '../context.ts';
+import { nameIn } from '../rosters.ts';
+import { LOCK_PROCEDURE } from './calls.ts';
+import { LockRequester, type LockRefusal, type LockRequest } from './requester.ts';
+import { LockServer } from './server.ts';
+
+export interface Holding {
+  /** The id of the program's request. */
+  readonly id: number;
+  readonly name: string;
+  readonly token: number;
+  readonly sinceMs: number;
+}
+
+const leavingError = (name: string): FlockstepError =>
+  new FlockstepError('E_INTERRUPTED', `${describeLock(name)}: this member is leaving the group`);
+
+export class NamedLocks {
+  readonly procedure: Procedure;
+  private readonly context: GroupContext;
+  private readonly server: LockServer;
+  private readonly requester: LockRequester;
+  /** Those that wait or hold, by the id of the program's request. */
+  private readonly requests = new Map<number, { request: LockRequest; wait: Wait }>();
+  private readonly holdings = new Map<number, Holding>();
+  private isLeaving = false;
+
+  constructor(context: GroupContext) {
+    this.context = context;
+    this.server = new LockServer(context);
+    this.requester = new LockRequester(context);
+    this.procedure = procedureOf(LOCK_PROCEDURE, LOCK_CALL, (call, caller) => {
+      if (call.type === 'report') return this.requester.report(call, caller.signal);
+      if (call.type === 'update') return this.server.update(call, caller);
+      return this.server.watch(call, caller);
+    });
+  }
+
+  /** The oldest first. */
+  get held(): Holding[] {
+    return [...this.holdings.values()];
+  }
+
+  onView(): void {
+    this.server.onView();
+  }
+
+  /** Fails all pending and future waits, because the next view may drop this member at any moment. */
+  onLeaving(): void {
+    this.isLeaving = true;
+    for (const { wait } of this.requests.values()) wait.cancel();
+  }
+
+  /** Resolves to the token. After a failure, the request is withdrawn even if root has granted it. */
+  async acquire(lock: AgentRequestOf<'lock'>, wait: Wait): Promise<number> {
+    const { id, name, deadlineMs, inside = [] } = lock;
+    if (this.requests.has(id)) refuseUsage(`id ${id} is in use until its lock is released`);
+    if (inside.some((outer) => this.holdings.get(outer)?.name === name))
+      refuseUsage(`${describeLock(name)} was requested inside its own block, and is not reentrant`);
+    if (this.isLeaving) throw leavingError(name);
+    const request = this.requester.add(name, { mayWait: deadlineMs !== 0 });
+    this.requests.set(id, { request, wait });
+    try {
+      const outcome = await unlessAborted(request.outcome.promise, wait.signal);
+      wait.signal.throwIfAborted();
+      if (typeof outcome !== 'number') throw this.errorOf(name, outcome);
+      this.holdings.set(id, { id, name, token: outcome, sinceMs: this.context.clock.now() });
+      return outcome;
+    } catch (error) {
+      void this.release(id);
+      throw this.isLeaving ? leavingError(name) : error;
+    }
+  }
+
+  /**
+   * Ends a request in any state. It resolves when root has acknowledged that, which shows that this
+   * member was not evicted while it held the lock [P-269].
+   */
+  async release(id: number): Promise<void> {
+    const entry = this.requests.get(id);
+    if (entry === undefined) return;
+    this.requests.delete(id);
+    if (!this.holdings.delete(id)) entry.wait.cancel();
+    await this.requester.remove(entry.request);
+  }
+
+  private errorOf(name: string, refusal: LockRefusal): FlockstepError {
+    const { current, rootId } = this.context.rosters;
+    const lock = describeLock(name);
+    if (refusal === 'busy') return groupFailure('deadline', `${lock} is already held`);
+    if (refusal === 'exhausted')
+      return new FlockstepError(
+        'E_BUDGET',
+        `${lock}: the group has run out of tokens; see the limits in docs/reference/groups.md#locks`,
+      );
+    return new FlockstepError(
+      'E_USAGE',
+      `${lock}: ${nameIn(current, rootId)} runs a release of flockstep without named locks; upgrade it`,
+    );
+  }
+}

@@ -1,0 +1,164 @@
+/**
+ * A member's end of named locks: it sends its requests to root, and reports them to a new root
+ * [P-267, P-268]. However many requests it has, it makes two calls at a time: one update, and one
+ * watch for grants.
+ */
+import { deferred, type Deferred } from '../../../base/async/queues.ts';
+import { doublingPauses } from '../../../base/async/waiting.ts';
+import { contentDigest } from '../../../base/records/content.ts';
+import type { LockReply } from '../../../base/records/generated/lock-reply.ts';
+import { HEARTBEAT_MS } from '../../../base/records/limits.ts';
+import type { GroupContext } from '../context.ts';
+import { callLockProcedure, LOCK_BATCH_MAX, type LockCallOf } from './calls.ts';
+import type { LockDecision } from './rules/table.ts';
+
+export type LockRefusal = 'busy' | 'exhausted' | 'unsupported';
+
+export interface LockRequest {
+  readonly serial: number;
+  readonly key: string;
+  readonly mayWait: boolean;
+  /** Null until root has queued the request. */
+  token: number | null;
+  /** Resolves to the token once the lock is granted. */
+  readonly outcome: Deferred<number | LockRefusal>;
+}
+
+const firstBatch = <T>(values: Iterable<T>): T[] => {
+  const batch: T[] = [];
+  for (const value of values) if (batch.push(value) === LOCK_BATCH_MAX) break;
+  return batch;
+};
+
+export class LockRequester {
+  private readonly context: GroupContext;
+  /** The requests that hold a lock or wait for one, in the order of their serial numbers. */
+  private readonly requests = new Map<number, LockRequest>();
+  private readonly unanswered = new Set<LockRequest>();
+  private readonly queued = new Set<LockRequest>();
+  /** The removals that root has not acknowledged, by serial number. */
+  private readonly removals = new Map<number, Deferred>();
+  /** The grants in the reply to the last watch. */
+  private lastGrants: number[] = [];
+  private lastSerial = 0;
+  private lastSequence = 0;
+  private isUpdating = false;
+  private isWatching = false;
+
+  constructor(context: GroupContext) {
+    this.context = context;
+  }
+
+  add(name: string, { mayWait }: { readonly mayWait: boolean }): LockRequest {
+    this.lastSerial += 1;
+    const serial = this.lastSerial;
+    const key = contentDigest(Buffer.from(name));
+    const request: LockRequest = { serial, key, mayWait, token: null, outcome: deferred() };
+    this.requests.set(serial, request);
+    this.unanswered.add(request);
+    void this.sendUpdates();
+    return request;
+  }
+
+  /** Releases the lock or withdraws the request. Resolves when root has done so. */
+  async remove(request: LockRequest): Promise<void> {
+    if (!this.requests.has(request.serial)) return;
+    this.forget(request);
+    const removal = deferred();
+    this.removals.set(request.serial, removal);
+    void this.sendUpdates();
+    await removal.promise;
+  }
+
+  /** Answers only in the new root's view, in which no former root can add to the report. */
+  async report({ view, after }: LockCallOf<'report'>, signal: AbortSignal): Promise<LockReply> {
+    await this.context.rosters.reach(view, signal);
+    if (signal.aborted) return { type: 'again' };
+    return { type: 'reported', requests: firstBatch(this.requestsWithTokens(after)) };
+  }
+
+  private *requestsWithTokens(
+    after: number,
+  ): Generator<{ serial: number; key: string; token: number }> {
+    for (const { serial, key, token } of this.requests.values())
+      if (token !== null && serial > after) yield { serial, key, token };
+  }
+
+  private async sendUpdates(): Promise<void> {
+    if (this.isUpdating) return;
+    this.isUpdating = true;
+    while (this.unanswered.size > 0 || this.removals.size > 0) {
+      const remove = firstBatch(this.removals.keys());
+      // A request must not overtake a removal, or it could find its own member in the way.
+      const added = remove.length < this.removals.size ? [] : firstBatch(this.unanswered);
+      this.lastSequence += 1;
+      const decisions = await this.callRoot({
+        type: 'update',
+        view: this.context.rosters.view,
+        sequence: this.lastSequence,
+        remove,
+        add: added.map(({ serial, key, mayWait }) => ({ serial, key, mayWait })),
+      });
+      if (decisions === null) continue;
+      for (const serial of remove) {
+        this.removals.get(serial)?.resolve();
+        this.removals.delete(serial);
+      }
+      void this.watchGrants();
+    }
+    this.isUpdating = false;
+  }
+
+  private async watchGrants(): Promise<void> {
+    if (this.isWatching) return;
+    this.isWatching = true;
+    while (this.queued.size > 0) {
+      const { view } = this.context.rosters;
+      const grants = await this.callRoot({ type: 'watch', view, confirm: this.lastGrants });
+      if (grants !== null) this.lastGrants = grants.map(({ serial }) => serial);
+    }
+    this.isWatching = false;
+  }
+
+  /** Applies root's decisions and returns them. Null if the call must be repeated. */
+  private async callRoot(call: LockCallOf<'update' | 'watch'>): Promise<LockDecision[] | null> {
+    const { link, rosters, clock } = this.context;
+    const root = rosters.rootId;
+    const reply = await callLockProcedure(this.context, root, call);
+    // After a pause, the reply may be older than this member's eviction.
+    const nextPauseMs = doublingPauses(1, HEARTBEAT_MS);
+    while (!link.calls.mayAnswer) await clock.sleep(nextPauseMs());
+    // The new root may already have this member's report.
+    if (rosters.rootId !== root) return null;
+    if (reply.type === 'unsupported') {
+      for (const request of [...this.unanswered, ...this.queued]) this.refuse(request, reply.type);
+      return [];
+    }
+    if (reply.type !== 'decided') return null;
+    for (const decision of reply.decisions) this.apply(decision);
+    return reply.decisions;
+  }
+
+  private apply(decision: LockDecision): void {
+    const request = this.requests.get(decision.serial);
+    if (request === undefined) return;
+    if (!('token' in decision)) return this.refuse(request, decision.state);
+    request.token = decision.token;
+    // The grant of a watch can overtake the reply to the update.
+    if (this.unanswered.delete(request)) this.queued.add(request);
+    if (decision.state !== 'granted') return;
+    this.queued.delete(request);
+    request.outcome.resolve(decision.token);
+  }
+
+  private refuse(request: LockRequest, refusal: LockRefusal): void {
+    this.forget(request);
+    request.outcome.resolve(refusal);
+  }
+
+  private forget(request: LockRequest): void {
+    this.requests.delete(request.serial);
+    this.unanswered.delete(request);
+    this.queued.delete(request);
+  }
+}

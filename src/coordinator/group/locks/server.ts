@@ -1,0 +1,93 @@
+/** Root's end of named locks: it builds the table, and answers the members' calls from it [P-267]. */
+import { Condition } from '../../../base/async/waiting.ts';
+import type { LockReply } from '../../../base/records/generated/lock-reply.ts';
+import type { CallContext } from '../../rpc/index.ts';
+import type { GroupContext } from '../context.ts';
+import { callLockProcedure, LOCK_BATCH_MAX, type LockCallOf } from './calls.ts';
+import { LockTable, type QueuedRequest } from './rules/table.ts';
+
+const AGAIN: LockReply = { type: 'again' };
+
+export class LockServer {
+  private readonly context: GroupContext;
+  private readonly changed = new Condition();
+  /** The sequence number of each member's latest update. */
+  private readonly sequences = new Map<string, number>();
+  /** Null until this member is root and knows what earlier roots have decided. */
+  private table: LockTable | null;
+  private rebuilding: Promise<void> | null = null;
+
+  constructor(context: GroupContext) {
+    const { isFounder, rank } = context.rosters;
+    this.context = context;
+    this.table = isFounder && rank === 0 ? new LockTable([]) : null;
+  }
+
+  onView(): void {
+    const { rosters } = this.context;
+    this.table?.retainMembers(rosters.current.ids);
+    for (const id of this.sequences.keys()) if (!rosters.has(id)) this.sequences.delete(id);
+    this.changed.notifyAll();
+  }
+
+  async update(call: LockCallOf<'update'>, { from, signal }: CallContext): Promise<LockReply> {
+    const { rosters } = this.context;
+    const table = await this.awaitTable(call.view, signal);
+    if (table === null || !rosters.has(from)) return AGAIN;
+    // A call with an unknown outcome may run late, and must not bring back a removed request.
+    if (call.sequence < (this.sequences.get(from) ?? 0)) return AGAIN;
+    this.sequences.set(from, call.sequence);
+    for (const serial of call.remove) table.remove(from, serial);
+    const decisions = call.add.map((request) => table.add(from, request, rosters.view));
+    // The member repeats an update until it has the reply, so these grants need no other delivery.
+    for (const { serial } of decisions) table.confirm(from, serial);
+    if (call.remove.length > 0) this.changed.notifyAll();
+    return { type: 'decided', decisions };
+  }
+
+  /** Holds the call until the member is granted a lock, or no longer waits for any. */
+  async watch(call: LockCallOf<'watch'>, { from, signal }: CallContext): Promise<LockReply> {
+    const table = await this.awaitTable(call.view, signal);
+    if (table === null) return AGAIN;
+    for (const serial of call.confirm) table.confirm(from, serial);
+    while (!signal.aborted) {
+      const decisions = table.unconfirmedGrants(from).slice(0, LOCK_BATCH_MAX);
+      if (decisions.length > 0 || !table.isWaiting(from)) return { type: 'decided', decisions };
+      await this.changed.wait(signal);
+    }
+    return AGAIN;
+  }
+
+  /** `view` is one in which this member is root. Null if `signal` aborts first. */
+  private async awaitTable(view: number, signal: AbortSignal): Promise<LockTable | null> {
+    await this.context.rosters.reach(view, signal);
+    while (this.table === null && !signal.aborted) {
+      this.rebuilding ??= this.rebuild();
+      await this.changed.wait(signal);
+    }
+    return signal.aborted ? null : this.table;
+  }
+
+  /** A member that joins meanwhile has known no other root, so it has nothing to report. */
+  private async rebuild(): Promise<void> {
+    const { rosters } = this.context;
+    const reports = await Promise.all(rosters.current.ids.map((id) => this.collectReport(id)));
+    this.table = new LockTable(reports.flat().filter(({ member }) => rosters.has(member)));
+    this.changed.notifyAll();
+  }
+
+  private async collectReport(member: string): Promise<QueuedRequest[]> {
+    const { rosters } = this.context;
+    const requests: QueuedRequest[] = [];
+    while (rosters.has(member)) {
+      const after = requests.at(-1)?.serial ?? 0;
+      const call = { type: 'report', view: rosters.view, after } as const;
+      const reply = await callLockProcedure(this.context, member, call);
+      if (reply.type === 'unsupported') break;
+      if (reply.type !== 'reported') continue;
+      requests.push(...reply.requests.map((request) => ({ ...request, member })));
+      if (reply.requests.length < LOCK_BATCH_MAX) break;
+    }
+    return requests;
+  }
+}

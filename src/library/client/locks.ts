@@ -1,0 +1,101 @@
+/** The client's side of named locks. The agent holds them, and this side runs the blocks. */
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { FlockstepError, isFlockstepError, refuseUsage } from '../../base/errors/errors.ts';
+import { describeLock, LOCK_NAME_CHARACTERS_MAX } from '../../base/records/lock-names.ts';
+import type { AgentMessageOf } from '../../coordinator/wire/messages.ts';
+import type { WaitOptions } from '../../coordinator/wire/wait.ts';
+import { CallSite } from './call-site.ts';
+import { orAbort, type Lines } from './lines.ts';
+
+/** What the block of `Cluster.withLock` receives. */
+export interface HeldLock {
+  /**
+   * A fencing token: an integer below 2⁵³ that is greater than that of every earlier holder of this
+   * name, even in earlier runs. Tokens are not consecutive.
+   */
+  readonly token: number;
+  /** Aborts when this member learns that it has lost the lock. `withLock` rejects with its reason. */
+  readonly signal: AbortSignal;
+}
+
+interface Block {
+  /** The id of the request that acquired the lock. */
+  readonly id: number;
+  readonly name: string;
+  readonly site: CallSite;
+  readonly lost: AbortController;
+  isRunning: boolean;
+}
+
+/** The blocks around the current task, of all members in this process. */
+const enclosingBlocks = new AsyncLocalStorage<readonly Block[]>();
+
+const checkArguments = (name: unknown, block: unknown, { deadlineMs = 0 }: WaitOptions): void => {
+  if (typeof name !== 'string' || name === '' || Array.from(name).length > LOCK_NAME_CHARACTERS_MAX)
+    refuseUsage(`withLock: the name must be a string of 1 to ${LOCK_NAME_CHARACTERS_MAX} characters`);
+  if (typeof block !== 'function')
+    refuseUsage('withLock: the second argument must be a function; options come third');
+  if (typeof deadlineMs !== 'number' || !(deadlineMs >= 0))
+    refuseUsage('withLock: deadlineMs must be a number, 0 or more; omit it to wait without a limit');
+};
+
+const abort = ({ name, site, lost }: Block, { code, message, details }: FlockstepError): void => {
+  const error = new FlockstepError(code, `${describeLock(name)} was lost: ${message}`, { details });
+  lost.abort(site.locate(error));
+};
+
+export class LockClient {
+  private readonly lines: Lines;
+  private readonly running = new Set<Block>();
+  /** Why this member can no longer hold locks, or null. */
+  private loss: FlockstepError | null = null;
+
+  constructor(lines: Lines) {
+    this.lines = lines;
+  }
+
+  async withLock<T>(
+    name: string,
+    run: (lock: HeldLock) => T,
+    options: WaitOptions,
+  ): Promise<Awaited<T>> {
+    checkArguments(name, run, options);
+    options.signal?.throwIfAborted();
+    const site = new CallSite();
+    // A task can outlive the block that started it.
+    const enclosing = (enclosingBlocks.getStore() ?? []).filter(({ isRunning }) => isRunning);
+    const inside = enclosing.filter((outer) => this.running.has(outer)).map(({ id }) => id);
+    const answer = this.lines.begin({ type: 'lock', name, inside }, options, site);
+    const { id, token } = (await orAbort(answer, options)) as AgentMessageOf<'locked'>;
+    const block: Block = { id, name, site, lost: new AbortController(), isRunning: true };
+    const { signal } = block.lost;
+    this.running.add(block);
+    try {
+      // A loss or a cancellation can cross the grant.
+      if (this.loss !== null) abort(block, this.loss);
+      signal.throwIfAborted();
+      options.signal?.throwIfAborted();
+      return await enclosingBlocks.run([...enclosing, block], run, { token, signal });
+    } finally {
+      await this.release(block);
+    }
+  }
+
+  loseAll(cause: FlockstepError): void {
+    this.loss ??= cause;
+    for (const block of this.running) abort(block, cause);
+  }
+
+  /** Throws if the lock was lost. That replaces the block's own error, which the abort often causes. */
+  private async release(block: Block): Promise<void> {
+    block.isRunning = false;
+    this.running.delete(block);
+    try {
+      await this.lines.begin({ type: 'unlock', lock: block.id }, {}, block.site);
+    } catch (error) {
+      if (!isFlockstepError(error)) throw error;
+      abort(block, error);
+    }
+    block.lost.signal.throwIfAborted();
+  }
+}
