@@ -8,6 +8,7 @@
  */
 import type { AgentMessage, AgentRequest } from '../coordinator/wire/messages.ts';
 import { VISIBILITY_TIMEOUT_MS } from '../base/records/limits.ts';
+import { describeLock } from '../base/records/lock-names.ts';
 import { RealWork } from './real-work.ts';
 import type { SimulatedWorld } from './sim/index.ts';
 
@@ -32,6 +33,13 @@ interface Operation {
   readonly isLimited: boolean;
 }
 
+/** Both maps are keyed by the ids of requests. */
+interface WatchedMember {
+  readonly open: Map<number, Operation>;
+  /** The descriptions of the locks that it holds. */
+  readonly held: Map<number, string>;
+}
+
 interface Moment {
   readonly virtualMs: number;
   readonly realMs: number;
@@ -44,23 +52,29 @@ const describe = (request: AgentRequest): string | null => {
     return request.root === undefined ? request.kind : `${request.kind} with root ${request.root}`;
   if (request.type === 'send') return `send to ${request.to} with tag ${request.tag}`;
   if (request.type === 'call') return `a call of ${request.procedure} on ${request.peer}`;
+  if (request.type === 'lock') return describeLock(request.name);
   if (request.type !== 'receive') return null;
   const { from = 'anybody', tag } = request;
   return `receive from ${from}${tag === undefined ? '' : ` with tag ${tag}`}`;
 };
 
-const describeMember = (index: number, operations: Iterable<Operation>): string => {
-  const texts = [...new Set(Array.from(operations, ({ text }) => text))];
-  const more = texts.length > 3 ? ' and others' : '';
-  return texts.length === 0
-    ? `member ${index} has begun no operation`
-    : `member ${index} waits in ${texts.slice(0, 3).join(', ')}${more}`;
+const listOf = (texts: Iterable<string>): string => {
+  const distinct = [...new Set(texts)];
+  return `${distinct.slice(0, 3).join(', ')}${distinct.length > 3 ? ' and others' : ''}`;
+};
+
+const describeMember = (index: number, { open, held }: WatchedMember): string => {
+  const clauses: string[] = [];
+  if (held.size > 0) clauses.push(`holds ${listOf(held.values())}`);
+  if (open.size > 0)
+    clauses.push(`waits in ${listOf(Array.from(open.values(), ({ text }) => text))}`);
+  return `member ${index} ${clauses.length === 0 ? 'has begun no operation' : clauses.join(' and ')}`;
 };
 
 export class DeadlockWatch {
   private readonly world: SimulatedWorld;
-  /** The open operations of each living member, by the ids of their requests. */
-  private readonly members = new Map<number, Map<number, Operation>>();
+  /** The living members. */
+  private readonly members = new Map<number, WatchedMember>();
   private longestTimeoutMs: number;
   private readonly realWork = new RealWork();
   private lastActivity: Moment = { virtualMs: 0, realMs: performance.now() };
@@ -78,17 +92,20 @@ export class DeadlockWatch {
 
   watch(index: number): LineWatcher {
     const open = new Map<number, Operation>();
-    this.members.set(index, open);
+    const held = new Map<number, string>();
+    this.members.set(index, { open, held });
     return {
       request: (line, signal) => {
         const request = JSON.parse(line) as AgentRequest;
         const text = describe(request);
         const isLimited = signal !== undefined || 'deadlineMs' in request;
         if (text !== null && 'id' in request) open.set(request.id, { text, isLimited });
+        if (request.type === 'unlock') held.delete(request.lock);
         if (request.type === 'serve') this.allow(PROCEDURE_ATTEMPTS * (request.deadlineMs ?? 0));
         this.noteActivity();
       },
       message: (message) => {
+        if (message.type === 'locked') held.set(message.id, open.get(message.id)?.text ?? 'a lock');
         if ('id' in message && message.type !== 'request') open.delete(message.id);
         if (!IDLE_MESSAGES.has(message.type)) this.noteActivity();
       },
@@ -114,7 +131,7 @@ export class DeadlockWatch {
   }
 
   private report(): string {
-    const members = [...this.members].map(([index, open]) => describeMember(index, open.values()));
+    const members = [...this.members].map(([index, member]) => describeMember(index, member));
     return `deadlock: ${members.join('; ')}`;
   }
 
@@ -130,7 +147,7 @@ export class DeadlockWatch {
   private areMembersStuck(): boolean {
     const { now, scheduler, faults } = this.world;
     const { visibility, negativeEntryMs, partition } = faults.plan;
-    const operations = [...this.members.values()].flatMap((open) => [...open.values()]);
+    const operations = [...this.members.values()].flatMap(({ open }) => [...open.values()]);
     if (
       operations.length === 0 ||
       operations.some(({ isLimited }) => isLimited) ||

@@ -16,18 +16,25 @@ import type { Iterations } from './iterate/iterations.ts';
 import { LASTING_MS, type GroupOperation, type Lasting } from './activity.ts';
 import type { GroupContext } from './context.ts';
 import type { Inbox } from './inbox.ts';
+import type { NamedLocks } from './locks/named-locks.ts';
 import type { Rosters } from './rosters.ts';
 
 const SAMPLE_MS = 1_000;
+/** A state lists this many held locks, and as many awaited ones. */
+const LOCKS_LISTED_MAX = 32;
 
 /** It has `sinceMs` in place of `waitedMs`, so it stays equal while a wait goes on. */
 type OpenWait = Omit<MemberState['waits'][number], 'waitedMs'> & { readonly sinceMs: number };
-type State = Omit<MemberState, 'schema' | 'at' | 'waits'> & { readonly waits: readonly OpenWait[] };
+type State = Omit<MemberState, 'schema' | 'at' | 'waits' | 'locks'> & {
+  readonly waits: readonly OpenWait[];
+  readonly locks: NamedLocks['held'];
+};
 
 /** The id of the member that an operation names. */
 const partnerOf = (rosters: Rosters, request: GroupOperation): string | undefined => {
   if (request.type === 'exchange' || request.type === 'recover' || request.type === 'iterate')
     return undefined;
+  if (request.type === 'lock') return undefined;
   if (request.type === 'call') return rosters.idOf(request.peer, rosters.known(request.toldView));
   const peer = request.member ?? (request.type === 'send' ? request.to : request.from);
   return peer === undefined ? undefined : rosters.idOf(peer, rosters.meant(request.view));
@@ -40,6 +47,7 @@ const waitOf = (rosters: Rosters, { request, sinceMs }: Lasting): OpenWait => {
     ...(request.type === 'iterate' && { name: request.type }),
     ...(request.type === 'exchange' && { name: request.kind }),
     ...(request.type === 'call' && { name: request.procedure }),
+    ...(request.type === 'lock' && { lock: request.name }),
     members: partner === undefined ? [] : [partner],
     ...('tag' in request && request.tag !== undefined && { tag: request.tag }),
     count: 1,
@@ -63,15 +71,17 @@ const summaryOf = (waits: readonly OpenWait[]): OpenWait[] => {
   const alike = new Map<string, { first: OpenWait; others: OpenWait[] }>();
   for (const wait of waits.toSorted((a, b) => a.sinceMs - b.sinceMs)) {
     // Rounds run one at a time, so only the first one waits for other members.
-    const key = isRound(wait) ? 'round' : `${wait.type} ${wait.members.length}`;
+    const key = isRound(wait) ? 'round' : `${wait.type} ${wait.lock ?? wait.members.length}`;
     const known = alike.get(key);
     if (known === undefined) alike.set(key, { first: wait, others: [] });
     else if (!isRound(wait)) known.others.push(wait);
   }
-  return Array.from(alike.values(), ({ first, others }) => merged(first, others));
+  const summary = Array.from(alike.values(), ({ first, others }) => merged(first, others));
+  const unlisted = new Set(summary.filter(({ type }) => type === 'lock').slice(LOCKS_LISTED_MAX));
+  return summary.filter((wait) => !unlisted.has(wait));
 };
 
-type Context = GroupContext & { inbox: Inbox; iterations: Iterations };
+type Context = GroupContext & { inbox: Inbox; iterations: Iterations; locks: NamedLocks };
 
 export class StateFile {
   private readonly context: Context;
@@ -139,8 +149,8 @@ export class StateFile {
 
   private async publish(): Promise<void> {
     const { link, clock } = this.context;
-    const state = this.state();
-    const content = JSON.stringify(state);
+    const { locks, ...state } = this.state();
+    const content = JSON.stringify([state, locks]);
     if (content === this.written?.content) return;
     const record: MemberState = {
       schema: 'flockstep-member-state-v1',
@@ -150,6 +160,13 @@ export class StateFile {
         ...wait,
         waitedMs: Math.round(clock.now() - sinceMs),
       })),
+      ...(locks.length > 0 && {
+        locks: locks.map(({ name, token, sinceMs }) => ({
+          name,
+          token,
+          heldMs: Math.round(clock.now() - sinceMs),
+        })),
+      }),
     };
     if (this.written === null) await link.directory.makeDirectory(layout.memberStates(link.epoch));
     this.number += 1;
@@ -171,7 +188,7 @@ export class StateFile {
   }
 
   private state(): State {
-    const { rosters, activity, inbox, iterations } = this.context;
+    const { rosters, activity, inbox, iterations, locks } = this.context;
     const { lasting, claimSinceMs, idleMs, isStopped } = activity;
     const waits = lasting.map((each) => waitOf(rosters, each));
     if (claimSinceMs !== null)
@@ -188,6 +205,7 @@ export class StateFile {
       rank: roster.ids.indexOf(rosters.ownId),
       program: isStopped ? 'stopped' : isWaiting ? 'waits' : 'computes',
       waits: summaryOf(waits),
+      locks: locks.held.slice(0, LOCKS_LISTED_MAX),
       unreceived: isWaiting ? inbox.unreceived : [],
       ...(iteration && { iteration }),
       ...(waits.length > 0 && { ranks: [...roster.ids] }),

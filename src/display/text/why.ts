@@ -164,6 +164,15 @@ const slowClientText = ({ clients, masters, areAll, deadlineMs }: Of<'slow-clien
   };
 };
 
+const deadlockRemedy = ({ group: { members, deadlock = [] } }: Of<'deadlock'>): string => {
+  const waits = members.flatMap((member) => (deadlock.includes(member.rank) ? member.waits : []));
+  return waits.some(({ type }) => type === 'lock')
+    ? 'Stop the program and fix it: all members must take nested locks in the same order, ' +
+        'and a holder must not wait for a member that needs its lock.'
+    : 'Stop the program and fix it: all members must call the collectives in the same order, ' +
+        'and each receive needs a send that can come before it.';
+};
+
 const heldUpRemedy = ({ group }: Of<'held-up-group'>): string => {
   const stopped = group.members.find(({ state }) => state === 'stopped');
   if (stopped !== undefined)
@@ -172,16 +181,17 @@ const heldUpRemedy = ({ group }: Of<'held-up-group'>): string => {
       `it is the parent of process ${stopped.pid} on ${stopped.host}.`
     );
   const hosts = group.members.filter(({ state }) => state === 'silent').map(({ host }) => host);
-  return (
-    `Look at ${someOf([...new Set(hosts)])}. Once a silent member counts as lost (--member-ttl), ` +
-    'the operations that wait for it fail, and the others can recover.'
-  );
+  const waits = group.members.flatMap((member) => member.waits);
+  const effect = waits.every(({ type }) => type === 'lock')
+    ? 'its locks are released, and the others continue'
+    : 'the operations that wait for it fail, and the others can recover';
+  return `Look at ${someOf([...new Set(hosts)])}. Once a silent member counts as lost (--member-ttl), ${effect}.`;
 };
 
 const workingRemedy = ({ group: { members } }: Of<'working-group'>): string => {
   const awaited = new Set(members.flatMap(({ waits }) => waits.flatMap(({ ranks }) => ranks)));
   const member = members.find(({ state, rank }) => state === 'computes' && awaited.has(rank));
-  if (members.every(({ waits }) => waits.length === 0))
+  if (members.every(({ waits, locks }) => waits.length === 0 && locks === undefined))
     return 'If the programs should have exited: a TypeScript program keeps running until it calls leave().';
   return member === undefined
     ? ''
@@ -192,12 +202,7 @@ const workingRemedy = ({ group: { members } }: Of<'working-group'>): string => {
 type Describe<K extends Cause['kind']> = (cause: Of<K>, place: JobArguments) => CauseText;
 
 const SENTENCES: { readonly [K in Cause['kind']]: Describe<K> } = {
-  deadlock: ({ group }) => ({
-    text: groupText(group),
-    remedy:
-      'Stop the program and fix it: all members must call the collectives in the same order, ' +
-      'and each receive needs a send that can come before it.',
-  }),
+  deadlock: (cause) => ({ text: groupText(cause.group), remedy: deadlockRemedy(cause) }),
   'held-up-group': (cause) => ({ text: groupText(cause.group), remedy: heldUpRemedy(cause) }),
   'working-group': (cause) => ({ text: groupText(cause.group), remedy: workingRemedy(cause) }),
   'interrupted-group': ({ group, gone }) => ({

@@ -633,7 +633,9 @@ export class Cluster<P = any> {
       case 'request':
         return void serve(message, this.options.procedures ?? {}, this.lines, this.transfer);
       case 'locks-lost':
-        return this.locks.loseAll(new FlockstepError('E_INTERRUPTED', 'this member left the group'));
+        return this.locks.loseAll(
+          new FlockstepError('E_INTERRUPTED', 'this member left the group'),
+        );
       case 'open':
         this.transfer.prefix = message.valuePrefix;
         this.isOpen = true;

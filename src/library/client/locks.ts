@@ -32,11 +32,15 @@ const enclosingBlocks = new AsyncLocalStorage<readonly Block[]>();
 
 const checkArguments = (name: unknown, block: unknown, { deadlineMs = 0 }: WaitOptions): void => {
   if (typeof name !== 'string' || name === '' || Array.from(name).length > LOCK_NAME_CHARACTERS_MAX)
-    refuseUsage(`withLock: the name must be a string of 1 to ${LOCK_NAME_CHARACTERS_MAX} characters`);
+    refuseUsage(
+      `withLock: the name must be a string of 1 to ${LOCK_NAME_CHARACTERS_MAX} characters`,
+    );
   if (typeof block !== 'function')
     refuseUsage('withLock: the second argument must be a function; options come third');
   if (typeof deadlineMs !== 'number' || !(deadlineMs >= 0))
-    refuseUsage('withLock: deadlineMs must be a number, 0 or more; omit it to wait without a limit');
+    refuseUsage(
+      'withLock: deadlineMs must be a number, 0 or more; omit it to wait without a limit',
+    );
 };
 
 const abort = ({ name, site, lost }: Block, { code, message, details }: FlockstepError): void => {
