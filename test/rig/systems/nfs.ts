@@ -5,8 +5,8 @@ import { cut, heal, networkOfGuests } from '../network.ts';
 import { run } from '../processes.ts';
 import type { Expectation, Rig, RigSpec } from '../rig.ts';
 
-/** Of NFSv4 leases and of the time of grace after a restart; the kernel's own default is 90. */
-const LEASE_SECONDS = 10;
+/** The default of nfsd, for both NFSv4 leases and the grace period after a restart. */
+const LEASE_SECONDS = 90;
 const SERVER = '10.231.0.2';
 const EXPORT = '/run/exp';
 const SHARED = '/mnt/shared';
@@ -21,12 +21,24 @@ rpc.statd --no-notify
 
 const EXPORTED = `exportfs -o rw,no_root_squash,fsid=0,no_subtree_check,insecure,sync '*:${EXPORT}'`;
 
+/**
+ * A restart begins two grace periods, and the server grants no new lock until both have ended.
+ *
+ * - That of nfsd also delays OPEN, REMOVE and RENAME in NFSv4. It ends early once every client that
+ *   nfsdcld has recorded has reclaimed its state (`inc_reclaim_complete` in fs/nfsd/nfs4state.c).
+ * - That of lockd does not depend on the clients. It would last 50 s (fs/lockd/svc.c), so it is set
+ *   to the same length as nfsd's.
+ *
+ * At the first start there is nothing to reclaim: nfsd skips its period, and the rig ends lockd's.
+ */
 const SERVER_SETUP = `
 modprobe nfsd
 mkdir -p ${EXPORT}
 mount -t ext4 /dev/ubda ${EXPORT}
 mount -t nfsd nfsd /proc/fs/nfsd
 ${STATD}
+mount -t rpc_pipefs rpc_pipefs /var/lib/nfs/rpc_pipefs
+nfsdcld --pipefsdir /var/lib/nfs/rpc_pipefs
 echo ${LEASE_SECONDS} >/proc/fs/nfsd/nfsv4leasetime
 echo ${LEASE_SECONDS} >/proc/fs/nfsd/nfsv4gracetime
 modprobe lockd
@@ -34,6 +46,7 @@ echo ${LEASE_SECONDS} >/proc/sys/fs/nfs/nlm_grace_period
 ${EXPORTED}
 rpc.mountd
 rpc.nfsd 4
+echo Y >/proc/fs/lockd/nlm_end_grace
 `;
 
 const CLIENT_SETUP = `
@@ -49,7 +62,7 @@ const faultsOf = (directory: string, guests: Record<'srv' | 'a' | 'b', Guest>): 
     heal: async () => heal('ta'),
   },
   'server-restart': {
-    what: 'nfsd threads stopped and the export taken back, 2 s later served again',
+    what: `nfsd stopped for 2 s, then a grace period of ${LEASE_SECONDS} s`,
     begin: async () => {
       await guests.srv.shell(`rpc.nfsd 0; exportfs -ua; sleep 2; ${EXPORTED}; rpc.nfsd 4`);
     },
@@ -98,7 +111,7 @@ const up = async (directory: string, version: string, options: string): Promise<
   const words = `vers=${version}${options === '' ? '' : `,${options}`}`;
   const mount = `mkdir -p ${SHARED} && mount -t nfs -o ${words} ${source} ${SHARED}`;
   await Promise.all([a, b].map((guest) => guest.shell(mount)));
-  // A server that has just started grants nothing new for a lease: the first lock waits for that.
+  // No scenario may start during a grace period.
   await a.shell(`flock ${SHARED}/.grace true && rm ${SHARED}/.grace`);
   const client = (guest: Guest, name: string): Rig['clients'][0] =>
     guestClient(guest, { name, directory: SHARED, local: join(directory, `local-${name}`) });
