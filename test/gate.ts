@@ -20,6 +20,7 @@ const MANUAL: readonly Entry[] = [
   ['process/docs/tutorial'],
   ['process/docs/manual'],
   ['process/docs/how-to'],
+  ['process/docs/locks'],
   ['process/docs/coming-from'],
   ['process/docs/launch-scripts'],
   ['process/docs/api-reference'],

@@ -43,6 +43,20 @@ test('a recovery that one member never begins is a deadlock', async () => {
   await assert.rejects(cluster.close(), expected);
 });
 
+test('a deadlock names the locks that members hold and await', async () => {
+  const cluster = await startCluster({ masters: 2, options });
+  const expected = /member 0 holds lock "0" and waits in lock "1"; member 1 holds lock "1" and/;
+  const programs = cluster.members.map(async (member, rank) => {
+    await member.withLock('released', () => {});
+    await member.withLock(`${rank}`, async () => {
+      await member.barrier();
+      await member.withLock(`${1 - rank}`, () => {});
+    });
+  });
+  await Promise.all(programs.map((program) => assert.rejects(program, expected)));
+  await assert.rejects(cluster.close(), expected);
+});
+
 type Delay = (cluster: TestCluster, other: TestMember) => Promise<unknown>;
 
 /** Far more virtual time than a machine simulates within the watch's real time. */

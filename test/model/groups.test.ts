@@ -324,3 +324,17 @@ test('a member that gives up a recovery as it completes learns of its mismatch a
   await Promise.all([again, b.recover()]);
   assert.deepEqual(await all([a, b], (each) => each.allreduce(1, add)), [2, 2]);
 });
+
+test('a null argument arrives as null, and an omitted one as an empty object', async (context) => {
+  const received: unknown[] = [];
+  const procedures = {
+    note: { effect: 'none', run: (args: unknown) => void received.push(args) },
+  } as const;
+  const cluster = await startCluster({ masters: 2, memberOf: () => ({ procedures }) });
+  context.after(() => cluster.close());
+  for (const args of [null, undefined]) {
+    const answer = await cluster.members[1]?.call(0, 'note', args);
+    assert.deepEqual(answer, { kind: 'replied', ok: true, result: {} });
+  }
+  assert.deepEqual(received, [null, {}]);
+});

@@ -3,6 +3,7 @@
  * whatever reason, the kernel ends what it has started, and its mounts and networks are gone.
  *
  *   node dist/test/rig/inside.js NAME DIRECTORY RECORD [short|full|latency|calls|locks|commands|replaced|operations|mpi|patterns|faults|shell] [FAULT…]
+ *   node dist/test/rig/inside.js NAME DIRECTORY RECORD named-locks counter|comparison
  *   node dist/test/rig/inside.js NAME DIRECTORY RECORD kmeans PROJECT
  *   node dist/test/rig/inside.js NAME DIRECTORY RECORD large-group MEMBERS
  *
@@ -34,6 +35,7 @@ import {
 import { runKmeans } from './kmeans.ts';
 import { runLargeGroup } from './large-group.ts';
 import { seeLockKinds } from './lock-kinds.ts';
+import { runNamedLocks } from './named-locks/scenarios.ts';
 import { countOperations } from './operations.ts';
 import { runAfterReplacement, useFromSecondClient } from './second-client.ts';
 
@@ -126,6 +128,8 @@ const examine = async (
     const see = () => seeLockKinds(rig, expected, options.directory);
     return { ...facts, locks: await step('kinds of lock', see) };
   }
+  if (options.depth === 'named-locks')
+    return runNamedLocks(rig, spec, options.only).then(() => facts);
   if (options.depth === 'mpi') return runMpi(rig, spec, options.directory).then(() => facts);
   if (expected.kind === 'refused') {
     const refusal = await step('refused', () => seeRefusal(rig, expected));

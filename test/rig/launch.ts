@@ -14,6 +14,7 @@ export type Depth =
   | 'calls'
   | 'items'
   | 'locks'
+  | 'named-locks'
   | 'commands'
   | 'replaced'
   | 'operations'

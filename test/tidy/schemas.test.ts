@@ -9,12 +9,12 @@ import { projectRoot } from './files.ts';
 
 /** Change a digest only after reading the schema's diff: a published field is a promise. */
 const PUBLISHED: Readonly<Record<string, string>> = {
-  'agent-message': '9136585c3c498687d50cfc02c0994ebb8586c3c0ebd4783d61303abec0814c54',
-  'agent-request': '6363cf202455ce373f47d0cb1682e29f7f1c36511cf01b34786287f078717bfe',
+  'agent-message': '73fd7e8d92546e08d1b6727ed6b8e7fe02ca73be79db5c6b02f7ac12a1632718',
+  'agent-request': '52183b2898cd5255a3a00912eb3c1cca05ef622dd5f97a03aa42555fee21e336',
   'packed-header': '708ad0b7f8c342451a4cee25c2847cd1d17630e3bf2296b8d8974bc4d43b272c',
   report: '6607da9ce8bc827528d230d051cf05e5af0500633e094d0a3715f93f3a85acf1',
   result: '1bfd58683df7baf855c4d09ca9d80bc11dd074f70332946b57c115e964df026e',
-  status: 'b676906dfcfa87ed435db515ee531bb85f463b1e0ca7cafaadbd813eefd9d6e9',
+  status: 'dd549446e2f0967fbcb261a63028f225ae89f535bc702232966294dda03cbd3b',
 };
 
 /** Shorter blocks, such as a list of strings with its limits, are equal by coincidence. */

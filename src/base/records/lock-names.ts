@@ -4,7 +4,7 @@ import { printable } from '../strings/words.ts';
 /** In code points. `lockName` in schemas/shared.json has the same limit. */
 export const LOCK_NAME_CHARACTERS_MAX = 1024;
 
-const SHOWN_CHARACTERS_MAX = 80;
+const SHOWN_CHARACTERS_MAX = 60;
 
 /** For example `lock "model"`. A long name keeps both ends, where paths and URLs differ. */
 export const describeLock = (name: string): string => {

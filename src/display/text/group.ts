@@ -156,16 +156,17 @@ const unreceivedSentences = ({ members }: Group): string[] =>
       } in its inbox.`;
     });
 
-/** Continues "rank 1". It is empty if the member holds no lock. */
-const holdingTexts = ({ locks = [] }: Member): string[] => {
-  const texts = locks.map(({ name, seconds }) => `${describeLock(name)} for ${roughly(seconds)}`);
-  return texts.length === 0 ? [] : [`has held ${listOf(texts)}`];
-};
+/** Each continues "has held". */
+const heldLockTexts = ({ locks = [] }: Member): string[] =>
+  locks.map(({ name, seconds }) => `${describeLock(name)} for ${roughly(seconds)}`);
 
-const holderSentences = ({ members }: Group): string[] =>
-  members
-    .flatMap((member) => holdingTexts(member).map((text) => `Rank ${member.rank} ${text}.`))
-    .slice(0, SENTENCES_MAX);
+const holderSentences = ({ members }: Group): string[] => {
+  const sentences = members.flatMap((member) =>
+    heldLockTexts(member).map((text) => `Rank ${member.rank} has held ${text}.`),
+  );
+  if (sentences.length <= SENTENCES_MAX) return sentences;
+  return [...sentences.slice(0, SENTENCES_MAX), '`flockstep status --json` lists more locks.'];
+};
 
 const circleText = (circle: readonly number[]): string => {
   const [first] = circle;
@@ -239,7 +240,7 @@ export const iterationText = (iteration: NonNullable<Status['iteration']>): stri
 };
 
 const activityOf = (member: Member): string => {
-  const holding = holdingTexts(member);
+  const holding = member.locks === undefined ? [] : [`has held ${listOf(heldLockTexts(member))}`];
   if (mainWaitOf(member) === undefined) return [conditionOf(member), ...holding].join('; ');
   const waits = member.waits.map((wait) => `has ${lastingOf(wait)}`);
   return [...(member.state === 'computes' ? ['computes'] : []), ...holding, ...waits].join('; ');

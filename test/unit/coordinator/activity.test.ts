@@ -1,10 +1,14 @@
 /** Whether a program with an open receive counts as idle, by the processor time that it uses. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Activity } from '../../../src/coordinator/group/activity.ts';
+import { Activity, type GroupOperation } from '../../../src/coordinator/group/activity.ts';
 
 /** The idle time after each second, given the processor time that the program uses in it. */
-const idleTimes = (usedMsBySecond: readonly number[]): number[] => {
+const idleTimes = (
+  usedMsBySecond: readonly number[],
+  operation: GroupOperation = { type: 'receive', id: 1 },
+  held: readonly { id: number }[] = [],
+): number[] => {
   let [nowMs, usedMs] = [0, 0];
   const activity = new Activity(
     { now: () => nowMs, wall: () => nowMs, sleep: async () => {} },
@@ -13,8 +17,9 @@ const idleTimes = (usedMsBySecond: readonly number[]): number[] => {
       isServing: () => false,
       processUse: () => ({ usedMs, isStopped: false }),
     },
+    { held },
   );
-  activity.begin({ type: 'receive', id: 1 });
+  activity.begin(operation);
   activity.sample();
   return usedMsBySecond.map((ms) => {
     nowMs += 1_000;
@@ -31,4 +36,12 @@ test('P-301: a program that computes beside an open receive is never idle, even 
 
 test('P-301: the idle time begins at the end of a computation, and reading events does not end it', () => {
   assert.deepEqual(idleTimes([0, 0, 1_000, 10, 10]), [1_000, 2_000, 0, 1_000, 2_000]);
+});
+
+test('a program that waits for a lock is idle only if its holders wait too', () => {
+  const lock = { type: 'lock', id: 2, name: 'b' } as const;
+  const held = [{ id: 1 }];
+  assert.deepEqual(idleTimes([0], lock, held), [0]);
+  assert.deepEqual(idleTimes([0], { ...lock, inside: [1] }, held), [1_000]);
+  assert.deepEqual(idleTimes([0], { type: 'receive', id: 2 }, held), [1_000]);
 });

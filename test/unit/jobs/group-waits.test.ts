@@ -28,6 +28,8 @@ const waitIn = (type: Wait['type'], ranks: number[] = [], more: Partial<Wait> = 
 const waits = (...all: Wait[]): Program => ({ program: 'waits', waits: all });
 const IN_ALLREDUCE = waits(waitIn('collective', [], { name: 'allreduce' }));
 const receives = (...ranks: number[]): Program => waits(waitIn('receive', ranks));
+const awaitsLock = (lock: string): Program => waits(waitIn('lock', [], { lock }));
+const holds = (name: string, token = 1): Program => ({ locks: [{ name, token, heldMs: 240_000 }] });
 const COMPUTES: Program = {};
 
 /** The states are a minute old. A null stands for a member that has left. */
@@ -53,6 +55,24 @@ const CASES: Readonly<Record<string, readonly [readonly (Program | null)[], stri
     [IN_ALLREDUCE, receives(0), IN_ALLREDUCE],
     'Probable deadlock: ranks 0 and 1 wait for each other. Ranks 0 and 2 have waited 4 min in allreduce ' +
       'for rank 1 (node1), which waits for a message from rank 0.',
+  ],
+  'two locks that are taken in opposite orders': [
+    [
+      { ...holds('a'), ...awaitsLock('b') },
+      { ...holds('b'), ...awaitsLock('a') },
+    ],
+    'Probable deadlock: ranks 0 and 1 wait for each other. Rank 0 has waited 4 min for lock "b", held by ' +
+      'rank 1 (node1), which waits for lock "a", held by rank 0. Rank 0 has held lock "a" for 5 min. ' +
+      'Rank 1 has held lock "b" for 5 min.',
+  ],
+  'a lock with an unknown holder and a control character': [
+    [awaitsLock('a\n'), awaitsLock('a\n')],
+    'Ranks 0 and 1 have waited 4 min for lock "a\\n".',
+  ],
+  'a lock that an outdated state still lists': [
+    [holds('a', 2), { ...holds('a', 1), ...awaitsLock('a') }],
+    'Rank 1 has waited 4 min for lock "a", held by rank 0 (node0), which computes. ' +
+      'Rank 0 has held lock "a" for 5 min.',
   ],
   'a circle of three behind a fourth member': [
     [receives(1), receives(2), receives(3), receives(1)],

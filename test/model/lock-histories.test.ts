@@ -1,0 +1,141 @@
+/**
+ * Random programs contend for two locks on a slow, faulty file system, while members are killed, paused
+ * until they are evicted, and added, and while all of them stall as in an outage. Half of the victims are
+ * root. A member is current if the newest view on the simulated server names it.
+ */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { hasCode } from '../../src/base/errors/errors.ts';
+import type { View } from '../../src/base/records/record-kinds.ts';
+import { startCluster, type TestCluster, type TestMember } from '../../src/testing/index.ts';
+import { SeededRandom } from '../../src/testing/sim/random.ts';
+import { amount } from '../support/long.ts';
+
+const TTL_MS = 4_000;
+const NAMES = ['a', 'b'];
+const FAULTS = ['kill', 'evict', 'leave', 'outage', 'stall'] as const;
+
+interface Holder {
+  readonly member: TestMember;
+  readonly name: string;
+  isOvertaken: boolean;
+}
+
+class History {
+  readonly violations: string[] = [];
+  acquisitions = 0;
+  private readonly cluster: TestCluster;
+  private readonly random: SeededRandom;
+  private readonly holders = new Set<Holder>();
+  private readonly lastTokens = new Map<string, number>();
+  private readonly healthy = new Set<TestMember>();
+  private readonly tasks = new Set<Promise<unknown>>();
+  private isOver = false;
+
+  constructor(cluster: TestCluster, seed: number) {
+    this.cluster = cluster;
+    this.random = new SeededRandom(`locks ${seed}`);
+    for (const member of cluster.members) this.startProgram(member);
+  }
+
+  async run(): Promise<void> {
+    const { cluster, random } = this;
+    const faults = [...FAULTS, ...FAULTS].map((fault) => ({ fault, order: random.unit() }));
+    for (const { fault } of faults.toSorted((a, b) => a.order - b.order)) {
+      await cluster.sleep(random.below(TTL_MS));
+      await this.inject(fault);
+      if (this.healthy.size < 3) this.startProgram(await cluster.add());
+    }
+    this.isOver = true;
+    await cluster.world?.until(() => this.tasks.size === 0, 100 * TTL_MS, 'every waiter');
+    const last = await cluster.add();
+    for (const name of NAMES) await last.withLock(name, () => {}, { deadlineMs: 5 * TTL_MS });
+  }
+
+  private async inject(fault: (typeof FAULTS)[number]): Promise<void> {
+    const { random } = this;
+    const members = [...this.healthy].toSorted((a, b) => a.rank - b.rank);
+    const victim = random.pick(random.chance(0.5) ? members.slice(0, 1) : members.slice(1));
+    if (fault === 'outage') return this.pause(this.cluster.members, 3 * TTL_MS);
+    if (fault === 'stall') return this.pause([victim], random.below(TTL_MS / 2));
+    this.healthy.delete(victim);
+    if (fault === 'evict') victim.pause(TTL_MS + random.below(2 * TTL_MS));
+    else void victim[fault]();
+  }
+
+  /** Waits until the members are back, because a new member would rightly evict them. */
+  private async pause(members: readonly TestMember[], durationMs: number): Promise<void> {
+    for (const member of members) member.pause(durationMs);
+    await this.cluster.sleep(durationMs + TTL_MS / 4);
+  }
+
+  private startProgram(member: TestMember): void {
+    this.healthy.add(member);
+    for (let count = 0; count < 2; count += 1) {
+      const task = this.contend(member).finally(() => this.tasks.delete(task));
+      this.tasks.add(task);
+    }
+  }
+
+  private async contend(member: TestMember): Promise<void> {
+    const { random } = this;
+    while (!this.isOver) {
+      const holder = { member, name: random.pick(NAMES), isOvertaken: false };
+      const deadlineMs = random.pick([undefined, undefined, 0, random.below(1_000)]);
+      try {
+        await member.withLock(holder.name, ({ token }) => this.hold(holder, token), { deadlineMs });
+        if (holder.isOvertaken) this.violations.push('a block succeeded after losing its lock');
+      } catch (error) {
+        if (hasCode(error, 'E_EXCHANGE') && deadlineMs !== undefined) continue;
+        if (this.healthy.has(member)) this.violations.push(`a healthy member got ${String(error)}`);
+        return;
+      }
+    }
+  }
+
+  private async hold(holder: Holder, token: number): Promise<void> {
+    const { member, name } = holder;
+    const current = this.currentMembers();
+    const last = this.lastTokens.get(name) ?? 0;
+    if (token <= last) this.violations.push(`token ${token} follows ${last}`);
+    this.lastTokens.set(name, token);
+    for (const other of this.holders) {
+      if (other.name !== name) continue;
+      other.isOvertaken = true;
+      if (current.includes(other.member.id))
+        this.violations.push(`${member.id} entered while ${other.member.id} held ${name}`);
+    }
+    this.acquisitions += 1;
+    this.holders.add(holder);
+    await this.cluster.sleep(this.random.below(this.random.chance(0.1) ? 3 * TTL_MS : 300));
+    this.holders.delete(holder);
+  }
+
+  private currentMembers(): string[] {
+    const { files } = this.cluster.world ?? assert.fail();
+    const newest = Math.max(
+      ...(files.pristineNames('shared/views') ?? []).map((name) => parseInt(name)),
+    );
+    const bytes = files.pristine(`shared/views/${newest}.json`) ?? assert.fail('no view');
+    const view = JSON.parse(Buffer.from(bytes).toString()) as View;
+    return view.members.map(({ incarnation }) => incarnation);
+  }
+}
+
+const firstSeed = amount('FLOCKSTEP_FIRST_SEED', 1, 1);
+for (let seed = firstSeed; seed < firstSeed + amount('FLOCKSTEP_SEEDS', 4, 200); seed += 1)
+  test(`P-265: no two current members hold a lock, and tokens increase (seed ${seed})`, async (context) => {
+    const cluster = await startCluster({
+      masters: 4,
+      clients: 3,
+      join: true,
+      seed,
+      options: { memberTtlMs: TTL_MS, ...(seed % 2 === 0 && { lock: 'names' }) },
+      faults: { drawn: { visibilityMsMax: 200 } },
+    });
+    context.after(() => cluster.close());
+    const history = new History(cluster, seed);
+    await history.run();
+    assert.deepEqual(history.violations, []);
+    assert.ok(history.acquisitions >= 10, `only ${history.acquisitions} acquisitions`);
+  });

@@ -1,0 +1,105 @@
+/** The programs of docs/how-to/locks.md, and Python's locks, with real processes. */
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { mkdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { test, type TestContext } from 'node:test';
+import { temporaryDirectory } from '../../support/fs.ts';
+import {
+  capture,
+  cleanEnvironment,
+  isRunning,
+  signalEach,
+  withDescendants,
+} from '../../support/processes.ts';
+import { waitUntil } from '../../support/wait.ts';
+import { inDirectory } from '../mpi-helpers.ts';
+import { repository, startCli } from '../targets/support.ts';
+
+const page = readFileSync(join(repository, 'docs/how-to/locks.md'), 'utf8');
+const blockOf = (language: string, index: number): string =>
+  [...page.matchAll(new RegExp(`^\`\`\`${language}\n([^]*?)^\`\`\``, 'gm'))][index]?.[1] ??
+  assert.fail();
+
+const python = (index: number): string[] => ['python3', '-B', '-c', blockOf('python', index)];
+const node = (index: number): string[] => [
+  process.execPath,
+  '--input-type=module',
+  '-e',
+  blockOf('js', index),
+];
+
+const project = (context: TestContext, memberTtl = '1h') => {
+  const roots: number[] = [];
+  context.after(async () => {
+    const pids = roots.filter(isRunning).flatMap(withDescendants);
+    signalEach(pids, 'SIGKILL');
+    await waitUntil(() => !pids.some(isRunning), 'the programs to exit');
+  });
+  const cwd = temporaryDirectory(context);
+  mkdirSync(join(cwd, 'node_modules'));
+  symlinkSync(repository, join(cwd, 'node_modules/flockstep'));
+  const env = { ...cleanEnvironment, FLOCKSTEP_MEMBER_TTL: memberTtl };
+  const [program = '', ...prefix] = inDirectory(cwd);
+  const start = (argv: readonly string[]) => {
+    const { child, ended } = capture(spawn(program, [...prefix, ...argv], { env }));
+    const pid = child.pid ?? assert.fail(`cannot start ${program}`);
+    roots.push(pid);
+    let stdout = '';
+    child.stdout?.on('data', (text: string) => (stdout += text));
+    const printed = async (pattern: RegExp): Promise<string> => {
+      await waitUntil(() => pattern.test(stdout), `${pattern}`);
+      return pattern.exec(stdout)?.[0] ?? assert.fail();
+    };
+    return { pid, child, ended, printed };
+  };
+  const read = async (command: string): Promise<string> =>
+    (await startCli(context, [command, join(cwd, 'locks')]).ended).stdout;
+  return { start, read };
+};
+
+test('separately started programs in both languages fill a cache once', async (context) => {
+  const { start } = project(context);
+  const ends = await Promise.all([python(0), node(0), python(0)].map((argv) => start(argv).ended));
+  for (const { status, stderr } of ends) assert.deepEqual([status, stderr], [0, '']);
+  const lines = ends.flatMap(({ stdout }) => stdout.trimEnd().split('\n'));
+  assert.equal(`${lines.toSorted().join('\n')}\n`, blockOf('text', 0));
+});
+
+test('status shows the leader, and a standby takes over when it is killed', async (context) => {
+  const { start, read } = project(context);
+  const leader = start(node(1));
+  const token = Number(await leader.printed(/\d+\n/));
+  const standby = start(node(1));
+  const masked = (text: string): string =>
+    text.replaceAll(/^ +(\d|rank) +\S+ +/gm, '$1 ').replaceAll(/\d+ (s|min)\b/g, 'TIME');
+  const table = masked(blockOf('text', 1));
+  await waitUntil(async () => masked(await read('status')).includes(table), table);
+  assert.match(await read('why'), /Rank\s0\shas\sheld\slock\s"scheduler"/);
+  assert.equal((await start(python(1)).ended).stdout, 'another scheduler is running\n');
+  leader.child.kill('SIGKILL');
+  assert.ok(Number(await standby.printed(/\d+\n/)) > token);
+  await waitUntil(async () => /1 member:/.test(await read('status')), 'one member');
+});
+
+test('the token rejects the write of a holder whose host was paused', async (context) => {
+  const { start } = project(context, '5');
+  const stale = start(python(2));
+  await stale.printed(/with: /);
+  const host = withDescendants(stale.pid);
+  signalEach(host, 'SIGSTOP');
+  const successor = start(python(2));
+  successor.child.stdin?.end('new\n');
+  assert.match((await successor.ended).stdout, /stored/);
+  stale.child.stdin?.end('stale\n');
+  signalEach(host, 'SIGCONT');
+  const { stdout, stderr } = await stale.ended;
+  assert.match(stdout, /rejected/);
+  assert.match(stderr, /lock 'setting' was lost: .*\[E_EVICTED\]/);
+});
+
+test("Python's locks handle threads, misuse, interrupts, forks and loss", async (context) => {
+  const program = join(repository, 'test/process/python/locks.py');
+  const { status, stderr } = await project(context).start(['python3', '-B', program]).ended;
+  assert.equal(status, 0, stderr);
+});

@@ -1,0 +1,14 @@
+/** Chooses the scenario of the depth `named-locks`, and the kind of lock that the mount needs. */
+import type { Rig, RigSpec } from '../rig.ts';
+import { compareLocks } from './comparison.ts';
+import { countUnderLock } from './counter.ts';
+
+export const runNamedLocks = async (
+  rig: Rig,
+  { expected }: RigSpec,
+  [scenario]: readonly string[],
+): Promise<void> => {
+  const lock = expected.kind === 'refused' ? 'names' : 'auto';
+  if (scenario === 'comparison') await compareLocks(rig.clients, lock);
+  else console.error(`  counter: ${JSON.stringify(await countUnderLock(rig, lock))}`);
+};

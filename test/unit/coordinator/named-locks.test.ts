@@ -1,0 +1,136 @@
+/** The races of the lock protocol that a simulation rarely produces, with each call answered by hand. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { setImmediate as settle } from 'node:timers/promises';
+import { Condition } from '../../../src/base/async/waiting.ts';
+import type { LockCall } from '../../../src/base/records/generated/lock-call.ts';
+import type { LockReply } from '../../../src/base/records/generated/lock-reply.ts';
+import type { View } from '../../../src/base/records/record-kinds.ts';
+import type { GroupContext } from '../../../src/coordinator/group/context.ts';
+import { LockRequester } from '../../../src/coordinator/group/locks/requester.ts';
+import { nextToken, TOKENS_PER_VIEW } from '../../../src/coordinator/group/locks/rules/table.ts';
+import { LockServer } from '../../../src/coordinator/group/locks/server.ts';
+import { Rosters } from '../../../src/coordinator/group/rosters.ts';
+import type { CallResult } from '../../../src/coordinator/rpc/index.ts';
+
+const { signal } = new AbortController();
+const KEY = '0'.repeat(64);
+const replied = (result: LockReply): CallResult => ({ kind: 'replied', ok: true, result });
+const granted = (serial: number, token: number): LockReply => ({
+  type: 'decided',
+  decisions: [{ serial, state: 'granted', token }],
+});
+const NO_PROCEDURE: CallResult = {
+  kind: 'replied',
+  ok: false,
+  status: 'OP_ILLEGAL',
+  text: 'no such procedure',
+  result: null,
+};
+
+const viewOf = (view: number, ...ids: string[]): View =>
+  ({
+    view,
+    cause: { kind: 'founded' },
+    members: ids.map((incarnation) => ({ incarnation })),
+  }) as View;
+
+/** One of the members a, b and c of view 1. */
+const memberOf = (id: string) => {
+  const rosters = new Rosters(id, viewOf(1, 'a', 'b', 'c'), null as never);
+  const pending: { member: string; resolve: (result: CallResult) => void }[] = [];
+  const timers = new Condition();
+  const calls = {
+    mayAnswer: true,
+    call: (member: string) => new Promise((resolve) => pending.push({ member, resolve })),
+  };
+  const context = {
+    rosters,
+    link: { calls },
+    clock: { sleep: () => timers.wait() },
+  } as unknown as GroupContext;
+  const tick = async (): Promise<void> => {
+    timers.notifyAll();
+    await settle();
+  };
+  const answer = async (member: string, result: CallResult): Promise<void> => {
+    await tick();
+    const call = pending.shift();
+    assert.equal(call?.member, member);
+    call.resolve(result);
+    await settle();
+  };
+  const server = new LockServer(context);
+  const update = (from: string, sequence: number, change: { add?: number; remove?: number }) => {
+    const add = change.add === undefined ? [] : [{ serial: change.add, key: KEY, mayWait: true }];
+    const remove = change.remove === undefined ? [] : [change.remove];
+    const call: LockCall = { type: 'update', view: rosters.view, sequence, add, remove };
+    return server.update(call, { from, mark: 'mark', signal });
+  };
+  return { rosters, calls, requester: new LockRequester(context), tick, answer, update };
+};
+
+test('P-266: a token never reaches the range of the next view, or exceeds the safe integers', () => {
+  assert.equal(nextToken(2 * TOKENS_PER_VIEW - 2, 1), 2 * TOKENS_PER_VIEW - 1);
+  assert.equal(nextToken(2 * TOKENS_PER_VIEW - 1, 1), null);
+  assert.equal(nextToken(2 * TOKENS_PER_VIEW - 1, 2), 2 * TOKENS_PER_VIEW + 1);
+  assert.equal(nextToken(0, 9_007_200), null);
+});
+
+test('P-268: a grant from a former root is ignored', async () => {
+  const { rosters, requester, answer } = memberOf('c');
+  const request = requester.add('name', { mayWait: true });
+  rosters.enter(viewOf(2, 'b', 'c'));
+  await answer('a', replied(granted(1, 5)));
+  assert.equal(request.token, null);
+  await answer('b', replied(granted(1, 9)));
+  assert.equal(await request.outcome.promise, 9);
+});
+
+test('P-268: a member that may have been evicted holds a grant back', async () => {
+  const { calls, requester, answer, tick } = memberOf('c');
+  const request = requester.add('name', { mayWait: true });
+  calls.mayAnswer = false;
+  await answer('a', replied(granted(1, 5)));
+  assert.equal(request.token, null);
+  calls.mayAnswer = true;
+  await tick();
+  assert.equal(request.token, 5);
+});
+
+test("P-267: a report includes the grants that arrive before the new root's view", async () => {
+  const { rosters, requester, answer } = memberOf('c');
+  const { key } = requester.add('name', { mayWait: true });
+  const report = requester.report({ type: 'report', view: 2, after: 0 }, signal);
+  await answer('a', replied(granted(1, 5)));
+  rosters.enter(viewOf(2, 'b', 'c'));
+  assert.deepEqual(await report, { type: 'reported', requests: [{ serial: 1, key, token: 5 }] });
+});
+
+test('P-267: a new root repeats a failed call, and omits members that were dropped meanwhile', async () => {
+  const { rosters, answer, update } = memberOf('b');
+  rosters.enter(viewOf(2, 'b', 'c', 'old'));
+  const reply = update('b', 1, { add: 1 });
+  await answer('b', { kind: 'unknown', text: 'lost', known: null });
+  await answer('c', replied({ type: 'reported', requests: [{ serial: 1, key: KEY, token: 5 }] }));
+  await answer('old', NO_PROCEDURE);
+  rosters.enter(viewOf(3, 'b', 'old'));
+  await answer('b', replied({ type: 'reported', requests: [] }));
+  assert.deepEqual(await reply, granted(1, 3 * TOKENS_PER_VIEW + 1));
+});
+
+test('P-265: a repeated update, a late one and one of a dropped member add no request', async () => {
+  const { update } = memberOf('a');
+  assert.deepEqual(await update('b', 1, { add: 1 }), await update('b', 2, { add: 1 }));
+  await update('b', 3, { remove: 1 });
+  await update('b', 1, { add: 1 });
+  await update('dropped', 1, { add: 1 });
+  assert.deepEqual(await update('c', 1, { add: 1 }), granted(1, TOKENS_PER_VIEW + 2));
+});
+
+test('a root without named locks refuses the request', async () => {
+  const { requester, answer } = memberOf('c');
+  const request = requester.add('name', { mayWait: true });
+  await answer('a', NO_PROCEDURE);
+  assert.equal(await request.outcome.promise, 'unsupported');
+});
