@@ -14,6 +14,7 @@ import {
   CALL_ROOM_BYTES,
   MASTERS_INLINE_MAX,
   registerCapacityBytes,
+  HEARTBEAT_MS,
 } from '../../base/records/limits.ts';
 import { whyAlone } from '../../base/mounts/mount-diagnoses.ts';
 import { newFrameState } from '../members/rules/register.ts';
@@ -32,10 +33,11 @@ import { RetryPolicy, retryingPorts, withRetry } from '../../base/async/retry-po
 import { PeerRegister, peersOf, type Peers } from '../members/peers.ts';
 import { OwnRegister } from '../members/register.ts';
 import { rendezvous, type Joined } from '../members/rendezvous.ts';
-import { LOCK_TEXTS } from '../../base/records/lock-texts.ts';
 import { runHeartbeat } from './heartbeat.ts';
 import { failedOutcome } from './outcome.ts';
 import { latestView } from '../members/stored-view.ts';
+import { decodeFailure } from '../../base/records/proof-failure.ts';
+import { within } from '../../base/async/waiting.ts';
 
 export interface Entry<O = MembershipOptions, P = ControlPorts> {
   readonly options: O;
@@ -102,6 +104,7 @@ export const enterView = async <O extends MembershipOptions, P extends ControlPo
       decision: null,
     });
     const peers = followPeers(ports, own, view);
+    for (const each of peers.ranks) peers.get(each).allowReconnection(joined.reconnectMs);
     const membership = {
       options,
       ports,
@@ -175,15 +178,29 @@ const withMountHint = (
 export const isAskedToStop = ({ drain, now, leave }: LifecycleControl): boolean =>
   drain.aborted || now.aborted || leave?.aborted === true;
 
+/** Probes normally finish and clean up before a stop takes effect, but an outage may last too long. */
+const unlessStoppedInOutage = async (
+  { ports, control }: Entry,
+  probing: Promise<LocalLock>,
+): Promise<LocalLock> => {
+  if (ports.outages === undefined) return probing;
+  for (;;) {
+    const local = await within(ports.clock, HEARTBEAT_MS, probing);
+    if (local !== undefined) return local;
+    if (ports.outages.sinceLastMs === 0 && isAskedToStop(control)) throw stoppedEarly();
+  }
+};
+
 /** A failed probe does not end a founding master yet, so that its peers learn the cause in the proof. */
 const probeLocally = async (entry: Entry): Promise<LocalLock> => {
   const { options, ports, control } = entry;
-  const local = await probeAtStart(ports, options.lock ?? 'auto', () => joinsByNames(entry));
+  const probing = probeAtStart(ports, options.lock ?? 'auto', () => joinsByNames(entry));
+  const local = await unlessStoppedInOutage(entry, probing);
   // A signal to the process group may have killed the probe processes, which says nothing about
   // the mount.
   if (isAskedToStop(control)) throw stoppedEarly();
   // A joiner whose lock probe has failed still takes the probation, so that the members learn of it.
-  if (!local.observation.localError.includes(LOCK_TEXTS.probe))
+  if (!decodeFailure(local.observation.localError).isFromLockProbe)
     checkFitToJoin(options, local.observation);
   return local;
 };
