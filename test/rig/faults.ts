@@ -1,12 +1,12 @@
 /**
  * Injects a fault into the file system under a job on both clients, heals it and resumes the job.
  *
- * A fault is survived if no item is published twice or replaced, every result ran to its end under its own
- * token, `verify` finds nothing, and every master ends with an expected status within its bound. A fault
- * counts as detected at the first new view or the first master that fails.
+ * A fault is handled safely if no item is published twice or replaced, every result ran to its end
+ * under its own token, `verify` finds nothing, and every master ends with an expected status within its
+ * bound. Surviving it takes more: see `outcomeOf`. A fault counts as detected at the first new view or
+ * the first master that fails.
  */
 import assert from 'node:assert/strict';
-import { callDeadlineMs } from '../../src/host/fs/hangs/deadline.ts';
 import { MEMBERSHIP_DEFAULTS } from '../../src/coordinator/members/options.ts';
 import { lastWords, slowJob, startMasters, viewsOf, witnessed, type Job } from './jobs.ts';
 import { resume, untilUnderWay } from './scenarios.ts';
@@ -17,14 +17,10 @@ interface Times {
   readonly renewSeconds: number;
   /** Whoever is still there has noticed a fault by then, and has ended if it cannot go on. */
   readonly boundSeconds: number;
-  /** A master whose file call does not return has said by then that it ends by force. */
-  readonly forcedBoundSeconds: number;
 }
 
 /** What a master says when its view waits for the next one, for 2 x TTL + cluster timeout at most. */
 const SUSPENDED = /until the lock of the shared directory is proved again/;
-/** Two ticks of the guard, and what a busy machine adds. */
-const GUARD_MARGIN_SECONDS = 4;
 
 const timesOf = (ttlSeconds: number, renewSeconds: number): Times => {
   // Silence for the TTL, a heartbeat, the slowest visibility measured, commands that are let die.
@@ -32,31 +28,27 @@ const timesOf = (ttlSeconds: number, renewSeconds: number): Times => {
   // The next renewal is due, does not come about within a third of the TTL, and all leave.
   const lockSeconds = renewSeconds * 1.1 + ttlSeconds / 3 + 4;
   const boundSeconds = Math.round(Math.max(memberSeconds, lockSeconds) * 10) / 10;
-  const forcedBoundSeconds = callDeadlineMs(ttlSeconds * 1_000) / 1_000 + GUARD_MARGIN_SECONDS;
-  return { ttlSeconds, renewSeconds, boundSeconds, forcedBoundSeconds };
+  return { ttlSeconds, renewSeconds, boundSeconds };
 };
 
-/**
- * A renewal has a third of the TTL: 3.3 s are not enough for kernels that share busy processors. And
- * a master that hangs in a call for longer than the TTL is ended by its guard.
- */
-const timesFor = ({ isSlow, hangsMs = 0 }: Rig): Times => {
-  if (hangsMs > 0) return timesOf((2 * hangsMs) / 1_000, 20);
-  return isSlow ? timesOf(30, 20) : timesOf(10, 10);
-};
+/** At the default interval, these short jobs would end before their first renewal. */
+const RENEW_SECONDS = 20;
 
-/** After the fault was taken back: whoever hung in a call of the file system gets out of it. */
-const HEALED_SECONDS_MAX = 120;
+/** A TTL below the default would ask for quick failure. The manual recommends a longer one for CephFS. */
+const timesFor = ({ hangsMs = 0 }: Rig): Times =>
+  timesOf(Math.max(MEMBERSHIP_DEFAULTS.memberTtlMs, 2 * hangsMs) / 1_000, RENEW_SECONDS);
+
+/** After a fault has ended, a client may still wait for TCP's backoff (120 s) and a grace period. */
+const HEALED_SECONDS_MAX = 300;
 /** The run that finishes the job afterwards, on whatever load the machine has. */
 const RESUMED_SECONDS_MAX = 600;
 const ITEMS = 240;
 const ITEMS_SLOW = 64;
-const FORCED = 137;
 /**
- * 0 finished, 69 a directory cannot be used (read-only), 70 control lost, 75 stopped resumably, 137 a call
- * hung; 65 belongs to a start.
+ * 0 finished, 69 a directory cannot be used (read-only), 70 control lost, 75 stopped resumably. No fault
+ * lasts as long as the outage timeout, so the watchdog must not kill a master.
  */
-const HONEST = [0, 69, 70, 75, FORCED];
+const HONEST = [0, 69, 70, 75];
 const NOT_ENDED = 'did not end';
 
 export interface FaultPlan {
@@ -85,7 +77,7 @@ export const plansOf = (rig: Rig): FaultPlan[] => {
     plan(`partition of ${longer} s`, 'partition', longer),
     plan('server restarted', 'server-restart', null),
     plan('server paused for 5 s', 'server-pause', 5),
-    plan('server paused for 25 s', 'server-pause', 25),
+    plan('server paused for 45 s', 'server-pause', 45),
     plan('disk full', 'disk-full', null),
     plan('read-only', 'read-only', null),
     // Last: the client does not come back.
@@ -100,8 +92,6 @@ export interface MasterEnd {
   readonly status: number | null;
   /** After the fault began. */
   readonly seconds: number;
-  /** When it said that it ends by force; `seconds` is when the kernel let go of it. */
-  readonly forcedAfterSeconds?: number;
   readonly words: string;
   /** Its view waited for the next one. */
   readonly wasSuspended?: true;
@@ -115,7 +105,6 @@ export interface FaultRecord {
   /** First sign that anybody noticed: a new view, or a master that ended other than with 0. */
   readonly detectedAfterSeconds: number | null;
   readonly boundSeconds: number;
-  readonly forcedBoundSeconds?: number;
   readonly ttlSeconds: number;
   readonly renewSeconds: number;
   readonly masters: readonly MasterEnd[];
@@ -126,6 +115,24 @@ export interface FaultRecord {
   /** What did not hold; empty is what is wanted. */
   readonly violations: readonly string[];
 }
+
+export type Outcome = 'survived' | 'finished' | 'resumed' | 'failed';
+
+/**
+ * - `survived`: every master exited with status 0, and no command was restarted.
+ * - `finished`: a master completed the job, but another was lost or a command was restarted.
+ * - `resumed`: the run ended, and a later one completed the job.
+ */
+export const outcomeOf = ({
+  masters,
+  executedAgain,
+  violations,
+}: Pick<FaultRecord, 'masters' | 'executedAgain' | 'violations'>): Outcome => {
+  if (violations.length > 0) return 'failed';
+  const successes = masters.filter(({ status }) => status === 0).length;
+  if (successes === 0) return 'resumed';
+  return successes === masters.length && executedAgain === 0 ? 'survived' : 'finished';
+};
 
 const rounded = (durationMs: number): number => Math.max(0, Math.round(durationMs / 100) / 10);
 /** Null for a master that has not ended although nothing was executed any more for a while. */
@@ -200,15 +207,10 @@ const inflict = async (
   return { fromMs, healedAfterMs, ends };
 };
 
-const endOf = (
-  client: string,
-  { end, forcedAtMs }: { readonly end: Ended | null; readonly forcedAtMs: number | null },
-  fromMs: number,
-): MasterEnd => ({
+const endOf = (client: string, end: Ended | null, fromMs: number): MasterEnd => ({
   client,
-  status: forcedAtMs === null ? (end?.status ?? null) : FORCED,
+  status: end?.status ?? null,
   seconds: rounded((end?.endedAtMs ?? performance.now()) - fromMs),
-  ...(forcedAtMs === null ? {} : { forcedAfterSeconds: rounded(forcedAtMs - fromMs) }),
   words: end === null ? NOT_ENDED : end.status === 0 ? '' : lastWords(end),
   ...(end !== null && SUSPENDED.test(end.stderr) ? { wasSuspended: true } : {}),
 });
@@ -219,22 +221,19 @@ const violationsOf = (
   killed: readonly string[],
   limits: {
     readonly ownSeconds: number;
-    readonly forcedSeconds: number;
     readonly suspendedSeconds: number;
   },
 ): string[] =>
   masters
     .filter(({ client }) => !killed.includes(client))
-    .flatMap(({ client, status, seconds, forcedAfterSeconds, words, wasSuspended }) => {
+    .flatMap(({ client, status, seconds, words, wasSuspended }) => {
       if (!HONEST.includes(status ?? -1))
         return [`master on ${client}: ${words === NOT_ENDED ? words : `${status}: ${words}`}`];
-      const tookSeconds = forcedAfterSeconds ?? seconds;
       const waitedSeconds = wasSuspended === true ? limits.suspendedSeconds : 0;
-      const limitSeconds =
-        waitedSeconds + (status === FORCED ? limits.forcedSeconds : limits.ownSeconds);
+      const limitSeconds = waitedSeconds + limits.ownSeconds;
       // One that finished may have had work for longer.
-      return status !== 0 && tookSeconds > limitSeconds
-        ? [`master on ${client} stopped after ${tookSeconds} s, the bound is ${limitSeconds} s`]
+      return status !== 0 && seconds > limitSeconds
+        ? [`master on ${client} stopped after ${seconds} s, the bound is ${limitSeconds} s`]
         : [];
     });
 
@@ -252,7 +251,7 @@ const detectionOf = (
 ): number | null => {
   const ends = reported
     .filter(({ client, status }) => !about.killed.includes(client) && status !== 0)
-    .map(({ seconds, forcedAfterSeconds }) => forcedAfterSeconds ?? seconds);
+    .map(({ seconds }) => seconds);
   const signs = about.viewSeconds === null ? ends : [...ends, about.viewSeconds];
   const first = Math.min(Infinity, ...signs);
   return first <= about.untilSeconds ? first : null;
@@ -266,7 +265,7 @@ export const runFault = async (
   const fault = rig.faults[plan.fault];
   assert.ok(fault !== undefined, `the rig has ${plan.fault}`);
   const times = timesFor(rig);
-  const { ttlSeconds, renewSeconds, boundSeconds, forcedBoundSeconds } = times;
+  const { ttlSeconds, renewSeconds, boundSeconds } = times;
   const ttl = ['--member-ttl', `${ttlSeconds}`, '--renew-interval', `${renewSeconds}`];
   const job = slowJob(
     directory,
@@ -284,31 +283,21 @@ export const runFault = async (
     { masters, progress: () => witnessed(rig.clients, job.name).length },
   );
   const viewAtMs = await views.stop();
-  const reported = ends.map((end, index) => {
-    const forcedAtMs = masters[index]?.forcedAtMs() ?? null;
-    return endOf(rig.clients[index]?.name ?? '', { end, forcedAtMs }, fromMs);
-  });
+  const reported = ends.map((end, index) => endOf(rig.clients[index]?.name ?? '', end, fromMs));
   for (const [index, end] of ends.entries()) if (end === null) await masters[index]?.kill();
   const killed = fault.kills ?? [];
   const healed = healedAfterMs === null ? null : rounded(healedAfterMs);
   // Calls that hung return when the fault ends: who meets it then counts from there.
   const ownSeconds = (healed ?? 0) + boundSeconds;
-  const forcedSeconds = Math.max(ownSeconds, forcedBoundSeconds);
   const suspendedSeconds = 2 * ttlSeconds + MEMBERSHIP_DEFAULTS.clusterTimeoutMs / 1_000;
-  const violations = violationsOf(reported, killed, {
-    ownSeconds,
-    forcedSeconds,
-    suspendedSeconds,
-  });
-  const isForced = reported.some(({ status }) => status === FORCED);
-  const untilSeconds = isForced ? forcedSeconds : ownSeconds;
+  const violations = violationsOf(reported, killed, { ownSeconds, suspendedSeconds });
   const detectedAfterSeconds = detectionOf(reported, {
     viewSeconds: viewAtMs === null ? null : rounded(viewAtMs - fromMs),
     killed,
-    untilSeconds,
+    untilSeconds: ownSeconds,
   });
   if (plan.isNoticed && detectedAfterSeconds === null)
-    violations.push(`nobody noticed within ${untilSeconds} s`);
+    violations.push(`nobody noticed within ${ownSeconds} s`);
   const living = rig.clients.filter(({ name }) => !killed.includes(name));
   const tooLate = async (): Promise<never> => {
     await sleep(RESUMED_SECONDS_MAX * 1_000);

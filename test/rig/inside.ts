@@ -5,6 +5,8 @@
  *   node dist/test/rig/inside.js NAME DIRECTORY RECORD [short|full|latency|calls|locks|commands|replaced|operations|mpi|patterns|faults|shell] [FAULT…]
  *   node dist/test/rig/inside.js NAME DIRECTORY RECORD kmeans PROJECT
  *   node dist/test/rig/inside.js NAME DIRECTORY RECORD large-group MEMBERS
+ *   node dist/test/rig/inside.js NAME DIRECTORY RECORD failover SCENARIO
+ *   node dist/test/rig/inside.js NAME DIRECTORY RECORD pause WORKLOAD SECONDS
  *
  * Everything of the rig stands below PLACE, as whoever is inside sees it: no record names a directory
  * of this one machine.
@@ -18,6 +20,8 @@ import { join } from 'node:path';
 import { notRun, plansOf, runFault, type FaultRecord } from './faults.ts';
 import { bagJob, demoJob, lastEvidence, slowCalls, treeJob } from './jobs.ts';
 import { runMpi } from './mpi.ts';
+import { FAILOVERS, pauseServer } from './outages/scenarios.ts';
+import type { Found } from './records.ts';
 import { runPatterns } from './patterns.ts';
 import { run } from './processes.ts';
 import { output, type Rig, type RigSpec } from './rig.ts';
@@ -143,6 +147,21 @@ const examine = async (
         options.write({ ...facts, faults }),
       ),
     };
+  if (options.depth === 'failover') {
+    const [name = ''] = options.only;
+    const scenario = FAILOVERS[name];
+    if (scenario === undefined) throw new Error(`no failover ${name}`);
+    const result = await step(name, () => scenario(rig, options.directory));
+    const { date, load } = facts;
+    return { ...facts, failovers: { [name]: { date, load, ...result } } };
+  }
+  if (options.depth === 'pause') {
+    const [workload = '', seconds] = options.only;
+    return {
+      ...facts,
+      pause: await pauseServer(rig, options.directory, workload, Number(seconds)),
+    };
+  }
   if (options.depth === 'latency') {
     const qualification = await step('lock proved', () => proveLock(rig, RENEWALS_LATENCY));
     const evidence = await evidenceOf(rig);
@@ -187,6 +206,9 @@ const examine = async (
   return { ...facts, doctor, qualification, evidence, demo, kill, latency };
 };
 
+const violationsIn = ({ faults = [], failovers = {}, pause }: Found): string[] =>
+  [...faults, ...Object.values(failovers), pause].flatMap((result) => result?.violations ?? []);
+
 /** A shell among the rig's mounts and networks; the rig ends with it. */
 const openShell = (rig: Rig): number => {
   const [a, b] = rig.clients;
@@ -223,8 +245,7 @@ const main = async (): Promise<number> => {
       only,
       write: (part) => write({ upSeconds, ...part }),
     });
-    const faults = (found['faults'] ?? []) as FaultRecord[];
-    const violations = faults.flatMap((fault) => fault.violations);
+    const violations = violationsIn(found);
     write({ upSeconds, ...found });
     for (const violation of violations) say(`VIOLATION ${violation}`);
     return violations.length === 0 ? 0 : 1;

@@ -22,6 +22,8 @@ export type Depth =
   | 'mpi'
   | 'patterns'
   | 'faults'
+  | 'failover'
+  | 'pause'
   | 'shell';
 
 export interface Launched {

@@ -6,6 +6,7 @@
  *   --faults          faults in flight as well
  *   --faults-only     nothing but faults in flight
  *   --fault FAULT     nothing but this one (partition, server-restart, …, or the name of a row); repeatable
+ *   --failovers       nothing but outages under long commands, on FAILOVER_RIGS unless others are named
  *   --latency         nothing but proofs and what words between the clients take
  *   --calls           nothing but durable calls beside raw appends
  *   --items           nothing but small items: 31 in a tree, 300 in a bag
@@ -21,11 +22,13 @@
 import { parseArgs } from 'node:util';
 import { reasonToSkip, rigNamed, RIGS } from './catalogue.ts';
 import { launchRig, type Depth } from './launch.ts';
+import { FAILOVERS } from './outages/scenarios.ts';
 import { examineMounts } from './own.ts';
 import { saveRecord } from './records.ts';
 import { FAULT_NAMES, type RigSpec } from './rig.ts';
 
 const INTERRUPTED = 130;
+const FAILOVER_RIGS = ['nfs4.2', 'nfs3'];
 const LOCK_RIGS = [
   'moosefs',
   'nfs4.2',
@@ -43,9 +46,16 @@ interface Options {
   readonly only: readonly string[];
 }
 
+interface Start {
+  readonly depth: Depth;
+  readonly only: readonly string[];
+}
+
 /** A disk that was full is not what it was before (trash, chunks given out): a rig of its own. */
-const startsOf = ({ depths, only }: Options): { depth: Depth; only: readonly string[] }[] =>
-  depths.flatMap((depth) => {
+const startsOf = ({ depths, only }: Options): Start[] =>
+  depths.flatMap((depth): Start[] => {
+    if (depth === 'failover')
+      return Object.keys(FAILOVERS).map((name) => ({ depth, only: [name] }));
     if (depth !== 'faults' || only.length > 0) return [{ depth, only }];
     const others = FAULT_NAMES.filter((name) => name !== 'disk-full');
     return [others, ['disk-full']].map((names) => ({ depth, only: names }));
@@ -92,6 +102,7 @@ const main = async (): Promise<number> => {
       faults: { type: 'boolean' },
       'faults-only': { type: 'boolean' },
       fault: { type: 'string', multiple: true, default: [] },
+      failovers: { type: 'boolean' },
       latency: { type: 'boolean' },
       calls: { type: 'boolean' },
       items: { type: 'boolean' },
@@ -106,7 +117,9 @@ const main = async (): Promise<number> => {
     await examineMounts(values.mount, (text) => console.log(text));
     return 0;
   }
-  const named = values.locks === true && positionals.length === 0 ? LOCK_RIGS : positionals;
+  const defaults =
+    values.locks === true ? LOCK_RIGS : values.failovers === true ? FAILOVER_RIGS : [];
+  const named = positionals.length === 0 ? defaults : positionals;
   const names = values.shell === undefined ? named : [values.shell];
   const unknown = names.find((name) => rigNamed(name) === undefined);
   if (unknown !== undefined) {
@@ -124,9 +137,10 @@ const main = async (): Promise<number> => {
     return 0;
   }
   const { save, fault: only } = values;
-  const measured = (['latency', 'calls', 'items', 'locks', 'commands'] as const).filter(
+  const measured: Depth[] = (['latency', 'calls', 'items', 'locks', 'commands'] as const).filter(
     (depth) => values[depth] === true,
   );
+  if (values.failovers === true) measured.push('failover');
   const isPart = values['faults-only'] === true || only.length > 0 || measured.length > 0;
   const before: Depth[] = isPart ? [] : [values.short === true ? 'short' : 'full'];
   const isFaults = values.faults === true || values['faults-only'] === true || only.length > 0;

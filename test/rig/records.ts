@@ -14,6 +14,7 @@ import type {
 import type { LargeGroupRecord } from './large-group.ts';
 import type { LockKindsRecord } from './lock-kinds.ts';
 import type { MemberCounts } from './operations-member.ts';
+import type { OutageResult } from './outages/scenarios.ts';
 
 /** docs/evidence/NAME.run.json; parts that a run did not look at stay as an earlier one left them. */
 export interface RunRecord {
@@ -49,11 +50,14 @@ export interface RunRecord {
   /** Of the run that looked at the faults. */
   readonly faultsDate?: string;
   readonly faultsLoad?: number;
+  /** By the name of the scenario. */
+  readonly failovers?: Readonly<Record<string, OutageResult & Pick<RunRecord, 'date' | 'load'>>>;
 }
 
 /** What a rig hands back: the parts that it looked at, or why there are none. */
 export interface Found extends Partial<RunRecord> {
   readonly failed?: string;
+  readonly pause?: OutageResult;
   readonly operations?: readonly MemberCounts[];
   readonly largeGroup?: LargeGroupRecord;
   /** The last record of the product's own, byte for byte. */
@@ -84,9 +88,17 @@ export const saveRecord = (directory: string, name: string, found: Found): void 
   // Circumstances are those of the proof; a run that looked at faults alone adds its own date and load.
   const isMore = record.qualification === undefined && before.qualification !== undefined;
   const ofFaults = { faultsDate: record.date, faultsLoad: record.load };
+  const failovers = { ...before.failovers, ...record.failovers };
+  const hasFailovers = Object.keys(failovers).length > 0;
   const kept = {
     note: NOTE,
     reproduce: `npm run test:rig -- --faults --save docs/evidence ${name}`,
+    ...(hasFailovers
+      ? {
+          failovers,
+          reproduceFailovers: `npm run test:rig -- --failovers --save docs/evidence ${name}`,
+        }
+      : {}),
   };
   write(path, {
     ...(isMore ? { ...record, ...before } : { ...before, ...record }),

@@ -16,11 +16,6 @@ export interface Ended {
 export interface Running {
   readonly ended: Promise<Ended>;
   readonly isOver: () => boolean;
-  /**
-   * When it said that it ends by SIGKILL (src/frontends/run/guard.ts); null: it has not. The kernel may keep what is
-   * left of it for as long as the call that it waits for is not answered.
-   */
-  readonly forcedAtMs: () => number | null;
   /** SIGKILL to that one process. */
   readonly kill: () => Promise<void>;
 }
@@ -103,9 +98,6 @@ export const waitFor = async (
     await sleep(50);
   }
 };
-
-/** The last words of a process of ours that ends by force. */
-export const isForced = (stderr: string): boolean => /ended by SIGKILL \(137\)/.test(stderr);
 
 /** The whole of a client's command, which must end with 0. */
 export const output = async (client: Client, argv: readonly string[]): Promise<string> => {

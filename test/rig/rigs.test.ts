@@ -11,6 +11,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { reasonToSkip, RIGS } from './catalogue.ts';
+import { outcomeOf } from './faults.ts';
 import { repository } from './jobs.ts';
 import { launchRig } from './launch.ts';
 import { waitFor } from './rig.ts';
@@ -56,6 +57,18 @@ test('the evidence that is kept in docs/evidence holds', async () => {
       /[ "'=:,(](\/tmp\/[^",: ]*)/.exec(readFileSync(join(place, name), 'utf8')) ?? [];
     assert.equal(path, undefined, `${name} names a directory of one machine`);
   }
+});
+
+test('a fault is survived only with status 0 everywhere and no restarted command', () => {
+  const outcome = (statuses: (number | null)[], executedAgain = 0, violations: string[] = []) => {
+    const masters = statuses.map((status) => ({ client: 'a', status, seconds: 1, words: '' }));
+    return outcomeOf({ masters, executedAgain, violations });
+  };
+  assert.equal(outcome([0, 0]), 'survived');
+  assert.equal(outcome([0, 0], 1), 'finished');
+  assert.equal(outcome([null, 0]), 'finished');
+  assert.equal(outcome([70, 137]), 'resumed');
+  assert.equal(outcome([0, 0], 0, ['two results']), 'failed');
 });
 
 const namespaceOf = (pid: string): string => readlinkSync(`/proc/${pid}/ns/pid`);

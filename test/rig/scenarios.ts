@@ -248,7 +248,8 @@ export const resume = async (
   );
   for (const { item, token } of after.values())
     assert.ok(completed.has(`${item} ${token}`), 'what is published ran to its end');
-  const again = lines.filter(({ what, token }) => what === 'start' && token > 1).length;
+  const starts = lines.filter(({ what }) => what === 'start').map(({ item }) => item);
+  const again = starts.length - new Set(starts).size;
   return { before: before.size, again, resumes };
 };
 

@@ -3,8 +3,8 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { buildLyingFileSystem, type LyingSettings } from '../../../src/testing/faults/index.ts';
 import { CLIENT_NAMES } from '../network.ts';
-import { isMounted, mountClient, run, startDaemon, untilReady } from '../processes.ts';
-import type { Client, Rig, RigSpec } from '../rig.ts';
+import { isMounted, mountClient, run, startDaemon, untilReady, type Daemon } from '../processes.ts';
+import type { Client, Fault, Rig, RigSpec } from '../rig.ts';
 
 const clientOf = (directory: string, name: string): Client =>
   mountClient(name, join(directory, name), join(directory, `local-${name}`));
@@ -12,6 +12,7 @@ const clientOf = (directory: string, name: string): Client =>
 const bindfsUp = async (directory: string, options: readonly string[]): Promise<Rig> => {
   const back = join(directory, 'back');
   mkdirSync(back);
+  const daemons: Daemon[] = [];
   for (const name of CLIENT_NAMES) {
     const point = join(directory, name);
     mkdirSync(point);
@@ -20,9 +21,15 @@ const bindfsUp = async (directory: string, options: readonly string[]): Promise<
       log,
     });
     await untilReady(daemon, () => isMounted(point), `the mount ${name}`);
+    daemons.push(daemon);
   }
+  const pause: Fault = {
+    what: 'SIGSTOP to both bindfs processes',
+    begin: async () => daemons.forEach(({ signal }) => signal('SIGSTOP')),
+    heal: async () => daemons.forEach(({ signal }) => signal('SIGCONT')),
+  };
   const clients = [clientOf(directory, 'a'), clientOf(directory, 'b')] as const;
-  return { clients, faults: {}, lockLeaseMs: null, isSlow: false };
+  return { clients, faults: { 'server-pause': pause }, lockLeaseMs: null, isSlow: false };
 };
 
 const BINDFS = { programs: { bindfs: 'bindfs' }, packages: ['bindfs'], devices: ['/dev/fuse'] };
