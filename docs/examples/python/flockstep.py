@@ -52,7 +52,7 @@ import typing
 import warnings
 import zlib
 from typing import (
-    Any, Callable, Dict, Iterable, Iterator, Mapping, NamedTuple, NoReturn, Sequence, TypeVar, Union
+    Any, Callable, ContextManager, Dict, Iterable, Iterator, Mapping, NamedTuple, NoReturn, Sequence, TypeVar, Union
 )
 
 
@@ -477,6 +477,7 @@ class Lines:
         self.pid = os.getpid()
         # The error of every request once the agent has ended.
         self.gone: FlockstepError | None = None
+        self.on_gone: Callable[[FlockstepError], None] = lambda error: None
         self.items: queue.SimpleQueue[Any] = queue.SimpleQueue()
         self.opened: queue.SimpleQueue[Any] = queue.SimpleQueue()
         # The exit status that the agent has announced. Only a killed one announces none.
@@ -527,6 +528,9 @@ class Lines:
     def check_process(self) -> None:
         if os.getpid() != self.pid:
             raise FlockstepError("E_USAGE", "a forked child cannot use the Master of its parent")
+
+    def next_id(self) -> int:
+        return next(self._ids)
 
     def ask(self, deadline: float | None = None, **request: Any) -> Json:
         """An interrupt cancels the request, which would otherwise take a message or a round."""
@@ -600,6 +604,7 @@ class Lines:
             cause = with_task_limit(end["message"])
         with self._lock:
             self.gone = FlockstepError(end["code"], cause or end["message"])
+            self.on_gone(self.gone)
             for answer in {*self._waiting.values(), self.items}:
                 answer.put(self.gone)
 
@@ -3017,6 +3022,122 @@ def _fields_of(error: Exception) -> Json:
     return {key: without_middle(text, REASON_CHARACTERS_MAX) for key, text in texts.items()}
 
 
+# --- Named locks. The agent holds them, and this side tracks which thread is in which block.
+
+# The limits of `lock` in schemas/agent-request.json.
+_LOCK_NAME_CHARACTERS_MAX = 1024
+_LOCK_DEADLINE_MS_MAX = 2**31 - 1
+
+
+class HeldLock:
+    """A lock that this member has acquired with `Master.lock`.
+
+    Attributes:
+        name: The name of the lock.
+        token: A fencing token, which is greater than that of every earlier holder of this name,
+            even in earlier runs. Tokens are not consecutive, and need a 64-bit integer.
+    """
+
+    def __init__(self, name: str, token: int) -> None:
+        self.name: str = name
+        self.token: int = token
+        self._thread = threading.current_thread()
+        self._lost = threading.Event()
+
+    def __repr__(self) -> str:
+        return f"HeldLock(name={self.name!r}, token={self.token}, lost={self.lost})"
+
+    @property
+    def lost(self) -> bool:
+        """True once this member has learned that it lost the lock. Check it during long work."""
+        return self._lost.is_set()
+
+    def wait_lost(self, timeout: float | None = None) -> bool:
+        """Sleeps until the lock is lost or the timeout expires, and returns `lost`.
+
+        Args:
+            timeout: The maximum time to sleep, in seconds, or None for no limit.
+        """
+        return self._lost.wait(timeout)
+
+
+class Locks:
+    def __init__(self, lines: Lines) -> None:
+        self._lines = lines
+        # By the id of the request that acquired the lock.
+        self._held: dict[int, HeldLock] = {}
+        self._loss: FlockstepError | None = None
+
+    def lose_all(self, cause: FlockstepError) -> None:
+        self._loss = self._loss or cause
+        for held in self._held.copy().values():
+            held._lost.set()
+
+    @contextlib.contextmanager
+    def hold(self, name: str, deadline_ms: int | None) -> Iterator[HeldLock]:
+        # `unlock` ends a request in any state, so an interrupt at any point leaves no lock behind.
+        request = self._lines.next_id()
+        try:
+            held = self._acquire(request, name, deadline_ms)
+            try:
+                self._raise_if_lost(held, self._loss)
+                yield held
+            except Exception:
+                self._release(request, held)
+                raise
+            self._release(request, held)
+        except BaseException:
+            self._held.pop(request, None)
+            if not self._is_forked_child():
+                self._lines.say(None, type="unlock", id=self._lines.next_id(), lock=request)
+            raise
+
+    def _acquire(self, request: int, name: str, deadline_ms: int | None) -> HeldLock:
+        thread = threading.current_thread()
+        inside = [outer for outer, held in self._held.copy().items() if held._thread is thread]
+        answer = self._lines.wait(
+            ("id", request), type="lock", id=request, name=name, deadlineMs=deadline_ms,
+            inside=inside,
+        )
+        held = self._held[request] = HeldLock(name, answer["token"])
+        return held
+
+    def _release(self, request: int, held: HeldLock) -> None:
+        if self._is_forked_child():
+            return
+        del self._held[request]
+        loss = self._loss
+        try:
+            self._lines.ask(type="unlock", lock=request)
+        except FlockstepError as error:
+            loss = loss or error
+        self._raise_if_lost(held, loss)
+
+    def _raise_if_lost(self, held: HeldLock, cause: FlockstepError | None) -> None:
+        if cause is not None:
+            held._lost.set()
+            raise FlockstepError(cause.code, f"lock {held.name!r} was lost: {cause.text}")
+
+    def _is_forked_child(self) -> bool:
+        return os.getpid() != self._lines.pid
+
+
+def check_lock_name(name: object) -> None:
+    if not isinstance(name, str) or not 0 < len(name) <= _LOCK_NAME_CHARACTERS_MAX:
+        text = f"lock: the name must be a str of 1 to {_LOCK_NAME_CHARACTERS_MAX} characters"
+        raise FlockstepError("E_USAGE", text)
+
+
+def lock_deadline_ms(deadline: object) -> int | None:
+    if deadline is None or deadline == math.inf:
+        return None
+    seconds_max = _LOCK_DEADLINE_MS_MAX // 1000
+    if not isinstance(deadline, numbers.Real) or not 0 <= float(deadline) <= seconds_max:
+        text = f"lock: the deadline must be 0 to {seconds_max} seconds, or None for no limit"
+        raise FlockstepError("E_USAGE", text)
+    return math.ceil(float(deadline) * 1000)
+
+
 # --- Answers the calls of other members.
 
 _STORED_BYTES_MAX = 1_000_000
@@ -3118,8 +3239,8 @@ def _stored(value: object) -> Any:
 # --- Makes a Python program a member of a flockstep group. It needs only Python 3.9 or newer.
 
 __all__ = [
-    "Communicator", "FlockstepError", "Group", "Item", "IterationError", "Journal", "Marked",
-    "Master", "Message",
+    "Communicator", "FlockstepError", "Group", "HeldLock", "Item", "IterationError", "Journal",
+    "Marked", "Master", "Message",
 ]
 
 _T = TypeVar("_T")
@@ -3272,6 +3393,8 @@ class Master(Messages):
         Messages.__init__(self, Transfer(lines), None, None)
         self._collectives = Collectives(self._transfer)
         self._iterations = Iterations(self._transfer, self._collectives)
+        self._locks = Locks(lines)
+        lines.on_gone = self._locks.lose_all
         _watch_program()
         lines.listen()
         _open_masters.add(self)
@@ -3687,6 +3810,31 @@ class Master(Messages):
         place = self._iterations.round or self._read_members()
         return Communicator(self._transfer, place, self._collectives.recovery)
 
+    def lock(self, name: str, deadline: float | None = None) -> ContextManager[HeldLock]:
+        """Returns a context manager that holds a named lock for one `with` block.
+
+        Members and their threads get the lock in the order of their requests. A holder that is
+        paused or cut off can lose the lock before `lost` shows it, so have the resource check
+        `token` where that matters. See docs/reference/groups.md#locks.
+
+        Example:
+            >>> with master.lock("model", deadline=60) as held:
+            ...     print(held.name, held.lost)
+            model False
+
+        Args:
+            name: Any string of 1 to 1024 characters. It is not a path.
+            deadline: The maximum time to wait, in seconds, or None for no limit. 0 tries once.
+
+        Raises:
+            FlockstepError: `E_EXCHANGE` with the reason `deadline` if the lock was not acquired in
+                time, and `E_USAGE` if the name is invalid or this thread already holds the lock. If
+                the lock was lost, the end of the block raises `E_EVICTED`, `E_CONTROL` or
+                `E_INTERRUPTED`.
+        """
+        check_lock_name(name)
+        return self._locks.hold(name, lock_deadline_ms(deadline))
+
     def _read_members(self) -> Membership:
         place = self._membership
         self._view_of_members = place.view
@@ -3749,6 +3897,8 @@ class Master(Messages):
         elif kind == "notice" and message["kind"] == "iterate":
             with contextlib.suppress(OSError, ValueError):
                 print(f"flockstep: {message['text']}", file=sys.stderr, flush=True)
+        elif kind == "locks-lost":
+            self._locks.lose_all(FlockstepError("E_INTERRUPTED", "this member left the group"))
         elif kind == "open":
             self._transfer.prefix = message["valuePrefix"]
         elif kind in ("settled", "revoked"):
@@ -3758,6 +3908,8 @@ class Master(Messages):
         elif kind == "ended":
             self.exit_code, self.error = message["exitCode"], message["error"]
             self.failed_renewal = message.get("failedRenewal")
+            end = self.error or {"code": "E_INTERRUPTED", "message": "the member has ended"}
+            self._locks.lose_all(FlockstepError(end["code"], end["message"]))
 
     def _respond(self, request: Json) -> None:
         response = response_to(request, self._serve[request["procedure"]], self._transfer)
