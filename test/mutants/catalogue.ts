@@ -1010,6 +1010,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'reply.requests.length < LOCK_BATCH_MAX',
     replacement: 'true',
     tests: ['model/named-locks'],
+    pattern: /root's kill/,
   },
   {
     name: 'named-lock-report-of-a-dropped-member-counts',

@@ -52,7 +52,7 @@ import typing
 import warnings
 import zlib
 from typing import (
-    Any, Callable, ContextManager, Dict, Iterable, Iterator, Mapping, NamedTuple, NoReturn, Sequence, TypeVar, Union
+    Any, Callable, Dict, Iterable, Iterator, Mapping, NamedTuple, NoReturn, Sequence, TypeVar, Union
 )
 
 
@@ -3810,7 +3810,9 @@ class Master(Messages):
         place = self._iterations.round or self._read_members()
         return Communicator(self._transfer, place, self._collectives.recovery)
 
-    def lock(self, name: str, deadline: float | None = None) -> ContextManager[HeldLock]:
+    def lock(
+        self, name: str, deadline: float | None = None
+    ) -> contextlib.AbstractContextManager[HeldLock]:
         """Returns a context manager that holds a named lock for one `with` block.
 
         Members and their threads get the lock in the order of their requests. A holder that is

@@ -220,7 +220,8 @@ export const ERRORS = {
   E_EXCHANGE: {
     exitCode: 75,
     cause:
-      'A collective, message or lock request failed because the membership changed, the members disagree, or a deadline expired.',
+      'A collective, message or lock request failed because the membership changed, ' +
+      'the members disagree, or a deadline expired.',
     remedy: 'After a collective, call `recover` on all members and retry.',
   },
   E_SHUTDOWN: {

@@ -48,8 +48,8 @@ export class OpenRequests {
     const megabytes = Math.round(operations.characters / 1e6);
     return new FlockstepError(
       'E_BUDGET',
-      `${type}: this member has ${operations.count} open sends, receives, calls and lock requests with ${megabytes} MB, ` +
-        'which is the limit; await some of them first',
+      `${type}: this member has ${operations.count} open sends, receives, calls and lock requests ` +
+        `with ${megabytes} MB, which is the limit; await some of them first`,
     );
   }
 

@@ -16,7 +16,7 @@ import sys
 import threading
 import traceback
 import warnings
-from typing import Any, Callable, ContextManager, Iterator, Mapping, Sequence, TypeVar, Union
+from typing import Any, Callable, Iterator, Mapping, Sequence, TypeVar, Union
 
 from .._flags import flags_of
 from .._flockstep_error import FlockstepError
@@ -603,7 +603,9 @@ class Master(Messages):
         place = self._iterations.round or self._read_members()
         return Communicator(self._transfer, place, self._collectives.recovery)
 
-    def lock(self, name: str, deadline: float | None = None) -> ContextManager[HeldLock]:
+    def lock(
+        self, name: str, deadline: float | None = None
+    ) -> contextlib.AbstractContextManager[HeldLock]:
         """Returns a context manager that holds a named lock for one `with` block.
 
         Members and their threads get the lock in the order of their requests. A holder that is
