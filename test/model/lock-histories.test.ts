@@ -45,11 +45,17 @@ class History {
       await cluster.sleep(random.below(TTL_MS));
       await this.inject(fault);
       if (this.healthy.size < 3) this.startProgram(await cluster.add());
+      if (random.chance(0.5)) await this.awaitProgress();
     }
     this.isOver = true;
     await cluster.world?.until(() => this.tasks.size === 0, 100 * TTL_MS, 'every waiter');
-    const last = await cluster.add();
-    for (const name of NAMES) await last.withLock(name, () => {}, { deadlineMs: 5 * TTL_MS });
+    await this.awaitProgress();
+  }
+
+  /** A later change of root would rebuild the table, and so hide a lock that is stuck. */
+  private async awaitProgress(): Promise<void> {
+    const member = this.random.pick([...this.healthy]);
+    for (const name of NAMES) await member.withLock(name, () => {}, { deadlineMs: 30 * TTL_MS });
   }
 
   private async inject(fault: (typeof FAULTS)[number]): Promise<void> {

@@ -1002,7 +1002,8 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'coordinator/group/locks/server.ts',
     text: 'this.table?.retainMembers(rosters.current.ids);',
     replacement: '',
-    tests: ['model/lock-histories'],
+    tests: ['model/named-locks'],
+    pattern: /evicted holder/,
   },
   {
     name: 'named-lock-report-ends-after-one-batch',
@@ -1059,7 +1060,8 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'coordinator/group/locks/requester.ts',
     text: 'await removal.promise;',
     replacement: '',
-    tests: ['model/lock-histories'],
+    tests: ['model/named-locks'],
+    pattern: /evicted holder/,
   },
   {
     name: 'named-lock-stays-after-an-expired-wait',
