@@ -11,6 +11,7 @@
  */
 import fs from 'node:fs';
 import { createRequire, syncBuiltinESMExports } from 'node:module';
+import '../support/inherit-preloads.ts';
 
 /** A master that is silent for so long is lost: no call may take it. */
 const WAIT_MS = 10_000;
@@ -225,6 +226,5 @@ try {
 syncBuiltinESMExports();
 
 const self = `--import=${import.meta.url}`;
-process.env['FLOCKSTEP_KEEP_PRELOADS'] = '1';
 const given = process.env['NODE_OPTIONS'] ?? '';
 if (!given.split(' ').includes(self)) process.env['NODE_OPTIONS'] = `${given} ${self}`.trim();
