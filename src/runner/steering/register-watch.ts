@@ -11,9 +11,10 @@ import { PeerRegister, pollQuietly, REGISTER_BYTES_MAX } from '../../coordinator
 import { BEAT_MS_MAX, paceFor } from '../../coordinator/members/rules/pace.ts';
 import { hasEnded } from '../../coordinator/members/rules/register.ts';
 import type { Clock } from '../../base/ports/clock.ts';
-import { VISIBILITY_DEADLINE_MS } from '../../base/records/limits.ts';
+import { VISIBILITY_DEADLINE_MS, OUTAGE_MS_MIN } from '../../base/records/limits.ts';
 import type { View } from '../../base/records/record-kinds.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';
+import { RECONNECT_MS_MAX } from '../../coordinator/members/outage-policy.ts';
 
 /** The pauses between polls double, so that a user waits little and a long watch costs few requests. */
 const POLL_MS = { first: 25, max: 250 };
@@ -28,7 +29,7 @@ const RECENT_MS = 2_000;
 
 type Member = View['members'][number];
 
-export interface LivenessPorts extends Pick<ControlPorts, 'directory' | 'clock'> {
+export interface LivenessPorts extends Pick<ControlPorts, 'directory' | 'clock' | 'outages'> {
   /** Whether the member's process is known to be gone. */
   readonly isMissing?: (member: Member) => boolean;
   readonly isStopped?: (member: Member) => boolean;
@@ -123,6 +124,9 @@ export class RegisterWatch {
   private isLost(now: number): boolean {
     const { register, ttlMs } = this;
     if (ttlMs === undefined) return false;
+    // After an outage, the master's host may reach the server later than this one [P-333].
+    const sinceOutageMs = this.ports.outages?.sinceLastMs ?? Infinity;
+    if (sinceOutageMs < RECONNECT_MS_MAX + ttlMs && !this.isMissing) return false;
     const watchedMs = register.silentForMs(now);
     // A live master shows itself within this time, even if file times are wrong.
     const isWatched = watchedMs > paceFor(ttlMs, false).beatMs + VISIBILITY_DEADLINE_MS;
@@ -144,18 +148,19 @@ export class RegisterWatch {
   }
 }
 
-/** Calls `poll` after each pause, until `isEnough` or for `limitMs`. */
+/** Calls `poll` after each pause, until `isEnough` or for `limitMs`. An outage restarts the wait. */
 export const watchUntil = async (
   clock: Clock,
   poll: () => void,
   isEnough: (waitedMs: number) => boolean,
   limitMs = Infinity,
 ): Promise<void> => {
-  const sinceMs = clock.now();
+  let sinceMs = clock.now();
   let waitedMs = 0;
   while (waitedMs < limitMs && !isEnough(waitedMs)) {
     const pauseMs = Math.min(POLL_MS.max, Math.max(POLL_MS.first, waitedMs));
     await clock.sleep(Math.min(pauseMs, Math.ceil(limitMs - waitedMs)));
+    if (clock.now() - sinceMs - waitedMs >= OUTAGE_MS_MIN) sinceMs = clock.now();
     waitedMs = clock.now() - sinceMs;
     poll();
   }

@@ -91,6 +91,8 @@ class Master(Messages):
         run_id: The name by which the members of one run find each other. The default is the
             launcher's job and step, or else `"default"`.
         member_ttl: A member that is silent for this long counts as lost. The default is 30 s.
+        outage_timeout: How long to wait for a file server that does not respond. The default is
+            30 minutes, but about one `member_ttl` with `fail_fast` or a shortened `member_ttl`.
         join_timeout: How long to wait for the other members to start. The default is 60 s.
         renew_interval: The interval between proofs that the file lock works. The default is 60 s.
             With 0, the lock is proved only when the membership changes.
@@ -142,6 +144,7 @@ class Master(Messages):
         fail_fast: bool = False,
         run_id: str | None = None,
         member_ttl: _Seconds | None = None,
+        outage_timeout: _Seconds | None = None,
         join_timeout: _Seconds | None = None,
         renew_interval: _Seconds | None = None,
         lock: str | None = None,
@@ -157,6 +160,7 @@ class Master(Messages):
             fail_fast=fail_fast, run_id=run_id, member_ttl=member_ttl, join_timeout=join_timeout,
             renew_interval=renew_interval, lock=lock, input=input, workers=workers,
             timeout=timeout, max_attempts=max_attempts, feedback=feedback,
+            outage_timeout=outage_timeout,
         )
         self._dir = os.path.realpath(dir)
         if size in (None, 1):
@@ -234,7 +238,7 @@ class Master(Messages):
     def __exit__(self, _type: object, error: BaseException | None, _traceback: object) -> None:
         self._close(error)
 
-    def close(self, timeout: float | None = 60) -> int:
+    def close(self, timeout: float | None = None) -> int:
         """Leaves the group, waits for the agent to exit, and returns its exit status.
 
         The status is 0 if no items remain, 1 if some failed, and 75 if some are unfinished. If the
@@ -614,10 +618,13 @@ class Master(Messages):
 
         return self._collectives.run(kind, self._seen_view(place), root, deadline, contribute)
 
-    def _close(self, error: BaseException | None, timeout: float | None = 60) -> int:
+    def _close(self, error: BaseException | None, timeout: float | None = None) -> int:
         if os.getpid() != self._lines.pid:
             return 0
         is_finished = error is None or (isinstance(error, SystemExit) and error.code in (None, 0))
+        # Otherwise the agent limits the wait, which may include an outage of the file server.
+        if timeout is None and not is_finished:
+            timeout = 60
         # A process that C code has forked may keep the pipe open, so closing it is not enough.
         self._lines.say(None, type="leave", finished=is_finished or None)
         self._abandon(list(self._held.values()), error)
