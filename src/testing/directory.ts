@@ -1,4 +1,5 @@
 /** Runs the members of a test cluster in this process, with real files, locks and time. */
+import { AsyncResource } from 'node:async_hooks';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { refuseUsage } from '../base/errors/errors.ts';
@@ -45,12 +46,14 @@ export const startInDirectory = async (
   const ends: Promise<unknown>[] = [];
   const start = async (rank: number): Promise<TestMember> => {
     const master = optionsOf(options, rank);
+    // Like a pipe, a line does not carry its sender's async context, such as the locks that it holds.
+    const deliver = AsyncResource.bind((action: () => void) => void setImmediate(action));
     const host: MemberHost = {
       clock,
       files: memberFiles,
       writeFile: writeWithParents,
-      toAgent: (action) => void setImmediate(action),
-      toMember: (action) => void setImmediate(action),
+      toAgent: deliver,
+      toMember: deliver,
       ports: (pool) =>
         openHost(
           {

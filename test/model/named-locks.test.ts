@@ -145,6 +145,37 @@ test('a member that leaves aborts its blocks before their locks pass on', async 
   await waiting;
 });
 
+test('a leaving member holds its lock while its block cleans up', async (context) => {
+  const { cluster, second, third } = await start(context);
+  const held = await hold(second, 'a');
+  const waiter = third.withLock('a', () => cluster.now);
+  void second.leave();
+  await cluster.sleep(4_000);
+  const releasedAtMs = cluster.now;
+  await assert.rejects(held.release(), { code: 'E_INTERRUPTED' });
+  assert.ok((await waiter) >= releasedAtMs);
+});
+
+test('a stopping member can lock until its items are done, and then aborts its blocks', async (context) => {
+  const { cluster, root, second } = await start(context);
+  await second.publish({ content: 'input' });
+  const [item, last] = [await second.claim(), await hold(root, 'b')];
+  void root.stop();
+  await cluster.sleep(SETTLE_MS);
+  assert.ok(last.signal.aborted);
+  await take(second, 'a');
+  await item?.complete({});
+});
+
+test('a successor that finishes leaves no sign of an interruption', async (context) => {
+  const { cluster, root, second, third } = await start(context);
+  await hold(second, 'a');
+  second.kill();
+  await take(third, 'a');
+  await Promise.all([root.leave(), third.leave()]);
+  assert.deepEqual(cluster.world?.files.pristineNames(`shared/epochs/${root.epoch}/members`), []);
+});
+
 test('a failed proof aborts the holder', async (context) => {
   const { second } = await start(context, {
     options: { renewIntervalMs: 10_000 },

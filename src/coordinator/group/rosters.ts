@@ -160,7 +160,11 @@ export class Rosters {
 
   /** The members that have gone, and of whose loss the program has been notified. */
   get knownLosses(): string[] {
-    const known = this.at(this.notifiedView);
+    return this.lossesUpTo(this.notifiedView);
+  }
+
+  lossesUpTo(lastView: number): string[] {
+    const known = this.at(lastView);
     const before = this.history.filter(({ view }) => view < known.view).flatMap(({ ids }) => ids);
     return [...new Set(before)].filter((id) => !known.ids.includes(id));
   }

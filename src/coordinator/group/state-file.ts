@@ -112,7 +112,9 @@ export class StateFile {
     if (this.written !== null) await this.remove(this.written.path);
     const { rosters } = this.context;
     const predecessors = this.earlierMembers.filter((id) => !rosters.hasSeen(id));
-    const lost = [...predecessors, ...rosters.knownLosses];
+    // A program that acquires a lock takes over from the members that were lost until then.
+    const replaced = rosters.lossesUpTo(this.context.locks.lastGrantView);
+    const lost = [...predecessors, ...replaced, ...rosters.knownLosses];
     if (lost.length > 0) await this.removeStatesOf((id) => lost.includes(id));
   }
 

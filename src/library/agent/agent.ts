@@ -200,6 +200,7 @@ export class Agent {
     this.group?.stateFile.freeze();
     if (this.state !== 'running')
       return this.end({ exitCode: 0, error: null, rank: null, summary: null });
+    this.group?.locks.onClientGone();
     const { hasClientDied, leave } = this.world;
     const wasLeaving = this.askedToLeave !== null || this.drain.signal.aborted || this.failed;
     const hasItems = this.pool.disconnect();
@@ -319,7 +320,14 @@ export class Agent {
     // The program gets the whole idle time to react, even if it has waited for long before the signal.
     this.group?.activity.noteActive();
     // A program may rely on the signal to end its wait, and other members on the end of this one's claims.
-    void this.group?.idle.awaitAll().then(() => this.leaving.abort(reason));
+    if (this.group !== null) void this.leaveWhenIdle(this.group, reason);
+  }
+
+  /** The holder of a lock may only seem idle, as while a subprocess does its work. */
+  private async leaveWhenIdle({ idle, locks }: Group, reason: unknown): Promise<void> {
+    do await idle.awaitAll();
+    while (locks.held.length > 0);
+    this.leaving.abort(reason);
   }
 
   /** A batch system kills the job soon after, so the items go back while they can. */
@@ -350,7 +358,6 @@ export class Agent {
           },
         });
         this.joined.resolve(this.group);
-        whenAborted(this.leaving.signal, () => this.giveUpLocks());
         return this.group.procedures;
       },
       onView: (view) => this.group?.enter(view),
@@ -369,6 +376,11 @@ export class Agent {
   private async leave({ finished }: AgentRequestOf<'leave'>): Promise<void> {
     const { group } = this;
     this.isProgramOver = finished !== undefined;
+    if (group !== null && group.locks.held.length > 0 && !this.pool.holdsItems) {
+      this.pool.stopClaims();
+      this.giveUpLocks();
+      await group.locks.awaitBlocks();
+    }
     group?.stateFile.freeze();
     if (finished !== undefined && group !== null && group.rosters.current.ids.length > 1)
       await group.announceDeparture(finished ? 'finished' : 'left');
@@ -465,6 +477,8 @@ export class Agent {
   }
 
   private forwardEvent(event: MasterEvent): void {
+    // A stopping member stays until its items are done, and they may need locks.
+    if (event.kind === 'draining') void this.pool.whenEmpty().then(() => this.giveUpLocks());
     const message = messageOfEvent(event, this.group?.rosters.current.ids ?? []);
     if (message !== null) this.world.send(message);
   }

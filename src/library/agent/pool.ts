@@ -13,6 +13,7 @@ import { FlockstepError, refuseUsage } from '../../base/errors/errors.ts';
 import { invariant } from '../../base/errors/assert.ts';
 import { isMapCall } from '../../base/records/items/map-call.ts';
 import type { FollowedMap, MapCall } from '../../base/ports/map-calls.ts';
+import { Condition } from '../../base/async/waiting.ts';
 import { deferred } from '../../base/async/queues.ts';
 import type { Clock } from '../../base/ports/clock.ts';
 import type {
@@ -70,6 +71,7 @@ export class ClientPool implements WorkerPool {
   /** The number of open claims: the plain ones, and those of each open map. */
   private readonly claims = new Map<Wanted, number>([[PLAIN, 0]]);
   private readonly held = new Set<Held>();
+  private readonly emptied = new Condition();
   private events: WorkerEvents | null = null;
   private readonly started = deferred<WorkerEvents>();
   private hold: boolean | null = null;
@@ -86,6 +88,10 @@ export class ClientPool implements WorkerPool {
   /** Whether the client has asked for an item, and holds none. */
   get isAwaited(): boolean {
     return this.held.size === 0 && [...this.claims.values()].some((count) => count > 0);
+  }
+
+  get holdsItems(): boolean {
+    return this.held.size > 0;
   }
 
   // --- Called for the client ---
@@ -146,6 +152,11 @@ export class ClientPool implements WorkerPool {
   disconnect(): boolean {
     this.gone = true;
     return this.held.size > 0;
+  }
+
+  /** Resolves when the client holds no item. */
+  async whenEmpty(): Promise<void> {
+    while (this.held.size > 0) await this.emptied.wait();
   }
 
   /** Releases the client's items, or fails their attempts for this reason. */
@@ -278,6 +289,7 @@ export class ClientPool implements WorkerPool {
     if (!this.held.delete(held)) return;
     const { worker } = held;
     held.timer.abort();
+    if (this.held.size === 0) this.emptied.notifyAll();
     this.unclaimed.push(worker);
     const nothing = digestOf(EMPTY);
     this.events?.result({

@@ -1,6 +1,7 @@
 """`Master.lock` with a real agent. process/docs/locks.test.ts runs it in an empty directory."""
 from __future__ import annotations
 
+import asyncio
 import os
 import signal
 import sys
@@ -30,9 +31,10 @@ class Locks(unittest.TestCase):
 
     def test_threads_take_turns(self) -> None:
         tokens: list[int] = []
+        lock = self.master.lock("turns")
 
         def enter(_: int) -> None:
-            with self.master.lock("turns") as held:
+            with lock as held:
                 tokens.append(held.token)
                 time.sleep(0.002)
                 tokens.append(held.token)
@@ -81,12 +83,32 @@ class Locks(unittest.TestCase):
             if child == 0:
                 os._exit(0 if sys.exc_info()[1] is None else 1)
 
+    def test_a_discarded_context_manager_keeps_its_lock(self) -> None:
+        self.master.lock("discarded").__enter__()
+        with ThreadPoolExecutor(1) as pool, self.assertRaisesRegex(FlockstepError, "E_EXCHANGE"):
+            pool.submit(self.take, "discarded").result()
+
+    def test_tasks_fail_instead_of_hanging(self) -> None:
+        async def sibling() -> None:
+            self.take("tasks", 60)
+
+        async def main() -> None:
+            task = asyncio.create_task(sibling())
+            with self.master.lock("tasks"):
+                with self.assertRaisesRegex(FlockstepError, "to_thread"):
+                    await task
+                with self.assertRaisesRegex(FlockstepError, "its own block"):
+                    await asyncio.to_thread(self.take, "tasks", 60)
+
+        asyncio.run(main())
+
     def test_a_dead_agent_loses_the_lock(self) -> None:
         with open_master("killed") as master:
             with self.assertRaisesRegex(FlockstepError, "E_CONTROL"), master.lock("x") as held:
                 observed = [held.lost]
                 master._lines.agent.kill()
                 observed.append(held.wait_lost(60))
+                sys.exit(0)
         self.assertEqual(observed, [False, True])
 
 

@@ -1,5 +1,6 @@
 /** The locks that an agent holds or awaits for its program, and the errors that the program gets. */
-import { unlessAborted } from '../../../base/async/waiting.ts';
+import { deferred } from '../../../base/async/queues.ts';
+import { unlessAborted, within } from '../../../base/async/waiting.ts';
 import { FlockstepError, refuseUsage } from '../../../base/errors/errors.ts';
 import { LOCK_CALL } from '../../../base/records/generated/lock-call.ts';
 import { describeLock } from '../../../base/records/lock-names.ts';
@@ -20,17 +21,23 @@ export interface Holding {
   readonly sinceMs: number;
 }
 
+/** How long a leaving member waits for its blocks. One may never end, or may itself await the leave. */
+const LEAVE_GRACE_MS = 5_000;
+
 const leavingError = (name: string): FlockstepError =>
   new FlockstepError('E_INTERRUPTED', `${describeLock(name)}: this member is leaving the group`);
 
 export class NamedLocks {
   readonly procedure: Procedure;
+  /** The view in which the program last acquired a lock, or 0. */
+  lastGrantView = 0;
   private readonly context: GroupContext;
   private readonly server: LockServer;
   private readonly requester: LockRequester;
   /** Those that wait or hold, by the id of the program's request. */
   private readonly requests = new Map<number, { request: LockRequest; wait: Wait }>();
   private readonly holdings = new Map<number, Holding>();
+  private readonly blocksEnded = deferred();
   private isLeaving = false;
 
   constructor(context: GroupContext) {
@@ -59,6 +66,16 @@ export class NamedLocks {
     for (const { wait } of this.requests.values()) wait.cancel();
   }
 
+  /** After `onLeaving`, gives the running blocks time to end while they still hold their locks. */
+  awaitBlocks(): Promise<void> {
+    return within(this.context.clock, LEAVE_GRACE_MS, this.blocksEnded.promise);
+  }
+
+  onClientGone(): void {
+    this.onLeaving();
+    this.blocksEnded.resolve();
+  }
+
   /** Resolves to the token. After a failure, the request is withdrawn even if root has granted it. */
   async acquire(lock: AgentRequestOf<'lock'>, wait: Wait): Promise<number> {
     const { id, name, deadlineMs, inside = [] } = lock;
@@ -73,6 +90,7 @@ export class NamedLocks {
       wait.signal.throwIfAborted();
       if (typeof outcome !== 'number') throw this.errorOf(name, outcome);
       this.holdings.set(id, { id, name, token: outcome, sinceMs: this.context.clock.now() });
+      this.lastGrantView = this.context.rosters.view;
       return outcome;
     } catch (error) {
       void this.release(id);
@@ -89,6 +107,7 @@ export class NamedLocks {
     if (entry === undefined) return;
     this.requests.delete(id);
     if (!this.holdings.delete(id)) entry.wait.cancel();
+    if (this.isLeaving && this.holdings.size === 0) this.blocksEnded.resolve();
     await this.requester.remove(entry.request);
   }
 

@@ -25,7 +25,7 @@ from .collectives import Collectives, Group
 from .items import Item, Items, base64_of, failure_of
 from .iteration import IterationError, Iterations
 from .lines import Lines, in_background
-from .locks import HeldLock, Locks, check_lock_name, lock_deadline_ms
+from .locks import HeldLock, Locks, NamedLock
 from .messages import Communicator, Membership, Message, Messages, RelayCommunicator
 from .pack import Json
 from .procedures import Journal, Marked, Procedure, effect_class_of, response_to
@@ -606,7 +606,7 @@ class Master(Messages):
     def lock(
         self, name: str, deadline: float | None = None
     ) -> contextlib.AbstractContextManager[HeldLock]:
-        """Returns a context manager that holds a named lock for one `with` block.
+        """Returns a reusable context manager that holds a named lock during a `with` block.
 
         Members and their threads get the lock in the order of their requests. A holder that is
         paused or cut off can lose the lock before `lost` shows it, so have the resource check
@@ -627,8 +627,7 @@ class Master(Messages):
                 the lock was lost, the end of the block raises `E_EVICTED`, `E_CONTROL` or
                 `E_INTERRUPTED`.
         """
-        check_lock_name(name)
-        return self._locks.hold(name, lock_deadline_ms(deadline))
+        return NamedLock(self._locks, name, deadline)
 
     def _read_members(self) -> Membership:
         place = self._membership
@@ -658,6 +657,7 @@ class Master(Messages):
         # A process that C code has forked may keep the pipe open, so closing it is not enough.
         self._lines.say(None, type="leave", finished=is_finished or None)
         self._abandon(list(self._held.values()), error)
+        self._locks.await_other_threads()
         try:
             return self._lines.close(timeout)
         finally:
