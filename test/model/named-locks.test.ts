@@ -69,6 +69,8 @@ test('names are compared exactly, and invalid arguments are refused', async (con
     await assert.rejects(take(root, name), { code: 'E_USAGE' });
   for (const deadlineMs of [-1, NaN, 2 ** 31])
     await assert.rejects(take(root, 'b', deadlineMs), { code: 'E_USAGE' });
+  for (const options of [{ ifAvailable: true }, 100, null])
+    await assert.rejects(root.withLock('b', () => {}, options as never), { code: 'E_USAGE' });
   await assert.rejects(root.withLock('b', {} as never), { code: 'E_USAGE' });
 });
 
@@ -143,6 +145,8 @@ test('a member that leaves aborts its blocks before their locks pass on', async 
   assert.ok(await third.withLock('a', () => held.signal.aborted));
   await assert.rejects(held.release(), { code: 'E_INTERRUPTED' });
   await waiting;
+  await second.ended;
+  await assert.rejects(take(second, 'a'), { code: 'E_INTERRUPTED' });
 });
 
 test('a leaving member holds its lock while its block cleans up', async (context) => {

@@ -30,13 +30,19 @@ interface Block {
 /** The blocks around the current task, of all members in this process. */
 const enclosingBlocks = new AsyncLocalStorage<readonly Block[]>();
 
-const checkArguments = (name: unknown, block: unknown, { deadlineMs = 0 }: WaitOptions): void => {
+const checkArguments = (name: unknown, block: unknown, options: WaitOptions): void => {
   if (typeof name !== 'string' || name === '' || Array.from(name).length > LOCK_NAME_CHARACTERS_MAX)
     refuseUsage(
       `withLock: the name must be a string of 1 to ${LOCK_NAME_CHARACTERS_MAX} characters`,
     );
+  if (/\p{Surrogate}/u.test(name)) refuseUsage('withLock: the name is not valid Unicode');
   if (typeof block !== 'function')
     refuseUsage('withLock: the second argument must be a function; options come third');
+  // An ignored option of another library, such as `timeout`, would mean waiting for ever.
+  const isKnown = (key: string): boolean => key === 'deadlineMs' || key === 'signal';
+  if (typeof options !== 'object' || options === null || !Object.keys(options).every(isKnown))
+    refuseUsage('withLock: the options are { deadlineMs, signal }; a deadlineMs of 0 tries once');
+  const { deadlineMs = 0 } = options;
   if (typeof deadlineMs !== 'number' || !(deadlineMs >= 0))
     refuseUsage(
       'withLock: deadlineMs must be a number, 0 or more; omit it to wait without a limit',
@@ -66,6 +72,7 @@ export class LockClient {
     checkArguments(name, run, options);
     options.signal?.throwIfAborted();
     const site = new CallSite();
+    if (this.loss !== null) throw site.locate(this.loss);
     // A task can outlive the block that started it.
     const enclosing = (enclosingBlocks.getStore() ?? []).filter(({ isRunning }) => isRunning);
     const inside = enclosing.filter((outer) => this.running.has(outer)).map(({ id }) => id);

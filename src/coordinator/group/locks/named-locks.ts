@@ -1,7 +1,7 @@
 /** The locks that an agent holds or awaits for its program, and the errors that the program gets. */
 import { deferred } from '../../../base/async/queues.ts';
 import { unlessAborted, within } from '../../../base/async/waiting.ts';
-import { FlockstepError, refuseUsage } from '../../../base/errors/errors.ts';
+import { FlockstepError, hasCode, refuseUsage } from '../../../base/errors/errors.ts';
 import { LOCK_CALL } from '../../../base/records/generated/lock-call.ts';
 import { describeLock } from '../../../base/records/lock-names.ts';
 import type { Procedure } from '../../rpc/index.ts';
@@ -94,7 +94,9 @@ export class NamedLocks {
       return outcome;
     } catch (error) {
       void this.release(id);
-      throw this.isLeaving ? leavingError(name) : error;
+      if (this.isLeaving) throw leavingError(name);
+      const isLate = hasCode(error, 'E_EXCHANGE') && error.details.reason === 'deadline';
+      throw isLate && request.mayWait ? this.deadlineError(name, request) : error;
     }
   }
 
@@ -109,6 +111,15 @@ export class NamedLocks {
     if (!this.holdings.delete(id)) entry.wait.cancel();
     if (this.isLeaving && this.holdings.size === 0) this.blocksEnded.resolve();
     await this.requester.remove(entry.request);
+  }
+
+  private deadlineError(name: string, { token }: LockRequest): FlockstepError {
+    const { current, rootId } = this.context.rosters;
+    const cause =
+      token === null
+        ? `${nameIn(current, rootId)}, which grants locks, has not answered`
+        : 'it was held; `flockstep status` shows the holder';
+    return groupFailure('deadline', `${describeLock(name)} was not acquired in time: ${cause}`);
   }
 
   private errorOf(name: string, refusal: LockRefusal): FlockstepError {

@@ -47,6 +47,8 @@ class HeldLock:
     def wait_lost(self, timeout: float | None = None) -> bool:
         """Sleeps until the lock is lost or the timeout expires, and returns `lost`.
 
+        A normal release is not a loss, so stop your helper threads before the block ends.
+
         Args:
             timeout: The maximum time to sleep, in seconds, or None for no limit.
         """
@@ -82,6 +84,8 @@ class Locks:
 
     def acquire(self, name: str, deadline_ms: int | None) -> HeldLock:
         self._lines.check_process()
+        if self._loss is not None:
+            raise FlockstepError(self._loss.code, f"lock {name!r}: {self._loss.text}")
         enclosing = [held for held in _enclosing_locks.get() if not held._released.is_set()]
         inside = [request for held, request in self._held.copy().items() if held in enclosing]
         if deadline_ms != 0 and self._would_block_holder(name, enclosing):
@@ -168,6 +172,8 @@ def _check_lock_name(name: object) -> None:
     if not isinstance(name, str) or not 0 < len(name) <= _LOCK_NAME_CHARACTERS_MAX:
         text = f"lock: the name must be a str of 1 to {_LOCK_NAME_CHARACTERS_MAX} characters"
         raise FlockstepError("E_USAGE", text)
+    if any(0xD800 <= ord(character) <= 0xDFFF for character in name):
+        raise FlockstepError("E_USAGE", f"lock: the name {name!r} is not valid Unicode")
 
 
 def _lock_deadline_ms(deadline: object) -> int | None:
@@ -175,6 +181,6 @@ def _lock_deadline_ms(deadline: object) -> int | None:
         return None
     seconds_max = _LOCK_DEADLINE_MS_MAX // 1000
     if not isinstance(deadline, numbers.Real) or not 0 <= float(deadline) <= seconds_max:
-        text = f"lock: the deadline must be 0 to {seconds_max} seconds, or None for no limit"
+        text = f"lock: the deadline must be None or a number of seconds from 0 to {seconds_max}"
         raise FlockstepError("E_USAGE", text)
     return math.ceil(float(deadline) * 1000)
