@@ -659,6 +659,8 @@ class Master(Messages):
         self._abandon(list(self._held.values()), error)
         self._locks.await_other_threads()
         try:
+            if is_finished and self._serve:
+                self._lines.drain(timeout)
             return self._lines.close(timeout)
         finally:
             _open_masters.discard(self)
