@@ -3,8 +3,11 @@
  * whatever reason, the kernel ends what it has started, and its mounts and networks are gone.
  *
  *   node dist/test/rig/inside.js NAME DIRECTORY RECORD [short|full|latency|calls|locks|commands|replaced|operations|mpi|patterns|faults|shell] [FAULT…]
+ *   node dist/test/rig/inside.js NAME DIRECTORY RECORD named-locks counter|comparison
  *   node dist/test/rig/inside.js NAME DIRECTORY RECORD kmeans PROJECT
  *   node dist/test/rig/inside.js NAME DIRECTORY RECORD large-group MEMBERS
+ *   node dist/test/rig/inside.js NAME DIRECTORY RECORD failover SCENARIO
+ *   node dist/test/rig/inside.js NAME DIRECTORY RECORD pause WORKLOAD SECONDS
  *
  * Everything of the rig stands below PLACE, as whoever is inside sees it: no record names a directory
  * of this one machine.
@@ -18,6 +21,8 @@ import { join } from 'node:path';
 import { notRun, plansOf, runFault, type FaultRecord } from './faults.ts';
 import { bagJob, demoJob, lastEvidence, slowCalls, treeJob } from './jobs.ts';
 import { runMpi } from './mpi.ts';
+import { FAILOVERS, pauseServer } from './outages/scenarios.ts';
+import type { Found } from './records.ts';
 import { runPatterns } from './patterns.ts';
 import { run } from './processes.ts';
 import { output, type Rig, type RigSpec } from './rig.ts';
@@ -34,6 +39,7 @@ import {
 import { runKmeans } from './kmeans.ts';
 import { runLargeGroup } from './large-group.ts';
 import { seeLockKinds } from './lock-kinds.ts';
+import { runNamedLocks } from './named-locks/scenarios.ts';
 import { countOperations } from './operations.ts';
 import { runAfterReplacement, useFromSecondClient } from './second-client.ts';
 
@@ -126,6 +132,8 @@ const examine = async (
     const see = () => seeLockKinds(rig, expected, options.directory);
     return { ...facts, locks: await step('kinds of lock', see) };
   }
+  if (options.depth === 'named-locks')
+    return runNamedLocks(rig, spec, options.only).then(() => facts);
   if (options.depth === 'mpi') return runMpi(rig, spec, options.directory).then(() => facts);
   if (expected.kind === 'refused') {
     const refusal = await step('refused', () => seeRefusal(rig, expected));
@@ -143,6 +151,21 @@ const examine = async (
         options.write({ ...facts, faults }),
       ),
     };
+  if (options.depth === 'failover') {
+    const [name = ''] = options.only;
+    const scenario = FAILOVERS[name];
+    if (scenario === undefined) throw new Error(`no failover ${name}`);
+    const result = await step(name, () => scenario(rig, options.directory));
+    const { date, load } = facts;
+    return { ...facts, failovers: { [name]: { date, load, ...result } } };
+  }
+  if (options.depth === 'pause') {
+    const [workload = '', seconds] = options.only;
+    return {
+      ...facts,
+      pause: await pauseServer(rig, options.directory, workload, Number(seconds)),
+    };
+  }
   if (options.depth === 'latency') {
     const qualification = await step('lock proved', () => proveLock(rig, RENEWALS_LATENCY));
     const evidence = await evidenceOf(rig);
@@ -187,6 +210,9 @@ const examine = async (
   return { ...facts, doctor, qualification, evidence, demo, kill, latency };
 };
 
+const violationsIn = ({ faults = [], failovers = {}, pause }: Found): string[] =>
+  [...faults, ...Object.values(failovers), pause].flatMap((result) => result?.violations ?? []);
+
 /** A shell among the rig's mounts and networks; the rig ends with it. */
 const openShell = (rig: Rig): number => {
   const [a, b] = rig.clients;
@@ -223,8 +249,7 @@ const main = async (): Promise<number> => {
       only,
       write: (part) => write({ upSeconds, ...part }),
     });
-    const faults = (found['faults'] ?? []) as FaultRecord[];
-    const violations = faults.flatMap((fault) => fault.violations);
+    const violations = violationsIn(found);
     write({ upSeconds, ...found });
     for (const violation of violations) say(`VIOLATION ${violation}`);
     return violations.length === 0 ? 0 : 1;

@@ -14,6 +14,7 @@ export type Depth =
   | 'calls'
   | 'items'
   | 'locks'
+  | 'named-locks'
   | 'commands'
   | 'replaced'
   | 'operations'
@@ -22,6 +23,8 @@ export type Depth =
   | 'mpi'
   | 'patterns'
   | 'faults'
+  | 'failover'
+  | 'pause'
   | 'shell';
 
 export interface Launched {

@@ -48,6 +48,7 @@ import { deferred, limitTo } from '../../base/async/queues.ts';
 import { bytesOf, type WriteFile } from './completion.ts';
 import { whyInexact } from '../../coordinator/wire/exact-json.ts';
 import { Wait, ignoreRefusal, type FailureReason } from '../../coordinator/wire/wait.ts';
+import { describeLock } from '../../base/records/lock-names.ts';
 import { within } from '../../base/async/waiting.ts';
 import type { OutagePort } from '../../base/ports/outages.ts';
 
@@ -75,7 +76,7 @@ export interface AgentWorld {
   readonly reportOf?: (outcome: MasterOutcome) => object | null;
 }
 
-type OpenRequest = AgentRequestOf<'publish' | 'map-wait'> | GroupOperation;
+type OpenRequest = AgentRequestOf<'publish' | 'map-wait' | 'unlock'> | GroupOperation;
 
 /** Finds a collective in a line that is no valid request. */
 const EXCHANGE_HEAD = /^\s*\{[^{]*"type"\s*:\s*"exchange"/;
@@ -113,6 +114,18 @@ const refusalOf = (id: number, error: unknown): AgentMessage => {
   const reason = known?.details.reason as FailureReason | undefined;
   const text = messageOf(error);
   return { type: 'refused', id, code, text, ...(reason !== undefined && { reason }) };
+};
+
+const waitOf = (request: OpenRequest, clock: Clock): Wait => {
+  const deadlineMs = 'deadlineMs' in request ? request.deadlineMs : undefined;
+  // A call has a deadline of its own, which also says whether it was sent.
+  if (request.type === 'call') return new Wait(request.type, clock, undefined);
+  if (request.type === 'lock') {
+    // A single try must wait for root's answer.
+    const limitMs = deadlineMs === 0 ? undefined : deadlineMs;
+    return new Wait(`the request for ${describeLock(request.name)}`, clock, limitMs);
+  }
+  return new Wait(request.type === 'exchange' ? request.kind : request.type, clock, deadlineMs);
 };
 
 export class Agent {
@@ -187,6 +200,7 @@ export class Agent {
     this.group?.onClientGone();
     if (this.state !== 'running')
       return this.end({ exitCode: 0, error: null, rank: null, summary: null });
+    this.group?.locks.onClientGone();
     const { hasClientDied, leave } = this.world;
     const wasLeaving = this.askedToLeave !== null || this.drain.signal.aborted || this.failed;
     const hasItems = this.pool.disconnect();
@@ -306,7 +320,14 @@ export class Agent {
     // The program gets the whole idle time to react, even if it has waited for long before the signal.
     this.group?.activity.noteActive();
     // A program may rely on the signal to end its wait, and other members on the end of this one's claims.
-    void this.group?.idle.awaitAll().then(() => this.leaving.abort(reason));
+    if (this.group !== null) void this.leaveWhenIdle(this.group, reason);
+  }
+
+  /** The holder of a lock may only seem idle, as while a subprocess does its work. */
+  private async leaveWhenIdle({ idle, locks }: Group, reason: unknown): Promise<void> {
+    do await idle.awaitAll();
+    while (locks.held.length > 0);
+    this.leaving.abort(reason);
   }
 
   /** A batch system kills the job soon after, so the items go back while they can. */
@@ -355,6 +376,11 @@ export class Agent {
   private async leave({ finished }: AgentRequestOf<'leave'>): Promise<void> {
     const { group } = this;
     this.isProgramOver = finished !== undefined;
+    if (group !== null && group.locks.held.length > 0 && !this.pool.holdsItems) {
+      this.pool.stopClaims();
+      this.giveUpLocks();
+      await group.locks.awaitBlocks();
+    }
     group?.stateFile.freeze();
     if (finished !== undefined && group !== null && group.rosters.current.ids.length > 1) {
       // A member keeps its rank until its items are done, and they may depend on calls to it.
@@ -363,6 +389,13 @@ export class Agent {
       await group.announceDeparture(finished ? 'finished' : 'left', { drainsCalls });
     }
     this.leaving.abort(this.world.leave.reason ?? 'asked to leave');
+  }
+
+  /** The program hears of this before the view change that passes its locks on. */
+  private giveUpLocks(): void {
+    if (this.group === null || this.state === 'ended') return;
+    this.group.locks.onLeaving();
+    if (this.group.locks.held.length > 0) this.world.send({ type: 'locks-lost' });
   }
 
   // --- Requests that are answered asynchronously ---
@@ -375,11 +408,7 @@ export class Agent {
       if ('packed' in request) this.group?.store.discard([{ json: null, packed: request.packed }]);
       throw refusal;
     }
-    // A call has a deadline of its own, which also says whether it was sent.
-    const deadlineMs =
-      'deadlineMs' in request && request.type !== 'call' ? request.deadlineMs : undefined;
-    const what = request.type === 'exchange' ? request.kind : request.type;
-    const wait = new Wait(what, this.world.clock, deadlineMs);
+    const wait = waitOf(request, this.world.clock);
     this.openRequests.add(request, wait, characters);
     void this.answer(request, wait).then(
       (message) => this.close(id, message),
@@ -391,6 +420,7 @@ export class Agent {
     if (request.type === 'publish') return this.withPublishSlot(() => this.publish(request));
     if (request.type === 'map-wait') return this.maps.wait(request, wait.signal);
     const group = this.group ?? (await this.joined.promise);
+    if (request.type === 'unlock') return group.unlock(request);
     return request.type === 'receive'
       ? this.receiveMessages(group, request, wait)
       : group.answer(request, wait);
@@ -451,6 +481,8 @@ export class Agent {
   }
 
   private forwardEvent(event: MasterEvent): void {
+    // A stopping member stays until its items are done, and they may need locks.
+    if (event.kind === 'draining') void this.pool.whenEmpty().then(() => this.giveUpLocks());
     const message = messageOfEvent(event, this.group?.rosters.current.ids ?? []);
     if (message !== null) this.world.send(message);
   }
