@@ -2,7 +2,7 @@
  * Decodes the text of a failed proof or probe into typed facts. Masters exchange and store a failure
  * only as text, possibly across releases. No other module inspects that text.
  */
-import { isFullDisk } from '../errors/file-failure.ts';
+import { isFullDisk, momentaryErrnoIn } from '../errors/file-failure.ts';
 import { KERNEL_KINDS } from './lock-kinds.ts';
 import { LOCK_TEXTS, lockCallFailed, lockHangs } from './lock-texts.ts';
 import { BEGAN_LATE, NOT_RETURNED, TIMED_OUT } from './timeout-texts.ts';
@@ -14,6 +14,8 @@ export type FailureKind =
   | 'file-call-hung'
   /** A call on a lock file was still running at the deadline. */
   | 'lock-call-hung'
+  /** The client has no connection to its server, and fails calls instead of blocking, as GlusterFS does. */
+  | 'disconnected'
   /** Two processes held the same lock. */
   | 'granted-twice'
   /** The mount does not implement this type of lock. */
@@ -73,6 +75,7 @@ const kindOf = (text: string): FailureKind => {
   const hangs = [`${lockFile} ${NOT_RETURNED}`, serviceHangs, ...KERNEL_KINDS.map(lockHangs)];
   if (includesAny(text, ...hangs)) return 'lock-call-hung';
   if (text.endsWith(NOT_RETURNED)) return 'file-call-hung';
+  if (momentaryErrnoIn(text) === 'ENOTCONN') return 'disconnected';
   return includesAny(text, processEnded, LOCK_TEXTS.processGone) ? 'lock-process-lost' : 'other';
 };
 
@@ -100,7 +103,7 @@ export const isSlow = ({ kind }: ProofFailure): boolean =>
 
 /** Whether a master or the server gave no answer, as opposed to a wrong one. */
 export const isUnanswered = (failure: ProofFailure): boolean =>
-  isSlow(failure) || failure.kind === 'lock-call-hung';
+  isSlow(failure) || failure.kind === 'lock-call-hung' || failure.kind === 'disconnected';
 
 /**
  * Whether this type of lock is local or missing. A lock that hangs or fails in another way is a fault

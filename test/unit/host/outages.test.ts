@@ -15,6 +15,8 @@ import { mergeOutages } from '../../../src/jobs/reader/rules/outages.ts';
 
 /** As release 0.4.0 writes them. */
 const FAILURES = {
+  disconnected:
+    'master 0 local probe failed: client identity probe raised: look at /job: ENOTCONN (socket is not connected)',
   timeout: 'timed out waiting for masters [1]',
   'file-call-hung':
     'master 0 released failed: writing the nonce did not return before the deadline',
@@ -37,7 +39,12 @@ test('P-331: only an unanswered proof is repeated, and never one with a double g
       .map(decodeFailure)
       .filter((each) => isInconclusive(each, { ...MEMBERSHIP_DEFAULTS, ...options }, wasStalled))
       .map(({ kind }) => kind);
-  assert.deepEqual(repeated({}, false), ['timeout', 'file-call-hung', 'lock-call-hung']);
+  assert.deepEqual(repeated({}, false), [
+    'disconnected',
+    'timeout',
+    'file-call-hung',
+    'lock-call-hung',
+  ]);
   assert.deepEqual(repeated({ memberTtlMs: 5_000 }, true), ['timeout']);
   assert.deepEqual(
     repeated({}, true),
