@@ -70,7 +70,10 @@ test('names are compared exactly, and invalid arguments are refused', async (con
   for (const deadlineMs of [-1, NaN, 2 ** 31])
     await assert.rejects(take(root, 'b', deadlineMs), { code: 'E_USAGE' });
   for (const options of [{ ifAvailable: true }, 100, null])
-    await assert.rejects(root.withLock('b', () => {}, options as never), { code: 'E_USAGE' });
+    await assert.rejects(
+      root.withLock('b', () => {}, options as never),
+      { code: 'E_USAGE' },
+    );
   await assert.rejects(root.withLock('b', {} as never), { code: 'E_USAGE' });
 });
 
