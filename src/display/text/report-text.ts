@@ -24,6 +24,8 @@ export interface TextContext {
   readonly logsOptions: readonly string[];
   /** The flockstep command whose help a usage error refers to, such as "run". */
   readonly commandName?: string;
+  /** The run had `--only`. */
+  readonly hasOnly?: boolean;
   /** Also show the epoch, the proof of the lock and the work of each master. */
   readonly isVerbose?: boolean;
   /** The job has stored files, which this run has not exported. */
@@ -54,7 +56,14 @@ const stateOf = ({ published, failed, remaining, incomplete }: Report): string =
 
 type Headline = readonly ['red' | 'green' | 'yellow', string, string?];
 
-const headlineOf = ({ earlier = 0, ...whole }: Report): Headline => {
+/** A run with `--only` ends well although other items are open or have failed. */
+const concernsOtherItems = (report: Report, { hasOnly }: TextContext): boolean =>
+  hasOnly === true &&
+  report.exitCode === 0 &&
+  report.error === null &&
+  report.remaining + report.failed > 0;
+
+const headlineOf = ({ earlier = 0, ...whole }: Report, context: TextContext): Headline => {
   const report = { ...whole, items: whole.items - earlier, published: whole.published - earlier };
   const { error, exitCode, failed, items, published } = report;
   if (error !== null) {
@@ -65,8 +74,7 @@ const headlineOf = ({ earlier = 0, ...whole }: Report): Headline => {
     const isStopped = ['E_INTERRUPTED', 'E_FINDING'].includes(error.code) || exitCode === 75;
     return isStopped ? ['yellow', 'stopped', state] : ['red', 'failed', state];
   }
-  // Only a run with --only ends well while other items are open or have failed.
-  if (exitCode === 0 && report.quiescence !== null && report.remaining + failed > 0)
+  if (concernsOtherItems(report, context))
     return [
       'green',
       'the named items are done',
@@ -104,7 +112,7 @@ const ranText = ({ resumed, attempts, error, campaign, perMaster, masters }: Rep
 
 const headline = (report: Report, context: TextContext): string => {
   const { colour } = context;
-  const [how, verdict, more = ''] = headlineOf(report);
+  const [how, verdict, more = ''] = headlineOf(report, context);
   const counts = more + limitEndsText(context) + ranText(report);
   return `${paint('flockstep', 'bold', colour)}: ${paint(verdict, how, colour)}${counts} ${timeOf(report)}`;
 };
@@ -150,7 +158,7 @@ const moreRow = (count: number): string[] => (count > 0 ? [`  and ${count} more`
 
 const failedRows = (report: Report, context: TextContext): string[] => {
   const shown = failureGroups(report, context).slice(0, FAILURES_SHOWN);
-  if (shown.length === 0) return [];
+  if (shown.length === 0 || concernsOtherItems(report, context)) return [];
   const reasons = report.failedItems.map(({ reason }) => reason);
   const hasLogs = reasons.length < report.failed || report.failedItems.some(isFailureOfCommand);
   const logs = shellWords(['flockstep', 'logs', '--failed', ...context.logsOptions]);

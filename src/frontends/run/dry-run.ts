@@ -34,7 +34,12 @@ const namesLines = (title: string, { count, first }: Names): string[] => [
 
 /** The results that the run would keep although they are lost or outdated. */
 const noticesOf = ({ job }: RunPreview, { master }: Settings): string[] => {
-  const line = { isSubmitted: false, isRunning: false, hasRerun: master.rerun !== undefined };
+  const line = {
+    isSubmitted: false,
+    isRunning: false,
+    hasRerun: master.rerun !== undefined,
+    hasOnly: master.scope !== undefined,
+  };
   return job === undefined ? [] : [...warningsOfRun(job.notices, line), ...doubtsTexts(job.doubts)];
 };
 
@@ -124,7 +129,7 @@ export const dryRun = async (settings: Settings): Promise<number> => {
   }
   for (const { name, refusal } of found.planned.refused) await refuse(name, NOT_RUN + refusal);
   for (const { name, text } of found.refused)
-    if (master.scope === undefined) await refuse(name, text, 'input refused: ');
+    if (master.scope?.hasRefused !== false) await refuse(name, text, 'input refused: ');
     else await say(`input refused: ${name}: ${text}`);
   const paths = await classifiedPathsIn(found, settings);
   const hasSetup = settings.equipment?.setup !== undefined;

@@ -124,7 +124,8 @@ const contextOf = (settings: Settings, report: Report): TextContext => {
 };
 
 /** The context for a report that does not go to a terminal. */
-const plainContext = ({ outputAsTyped, commandName }: Settings): TextContext => ({
+const plainContext = ({ outputAsTyped, commandName, only }: Settings): TextContext => ({
+  hasOnly: only !== undefined,
   commandName,
   colour: false,
   output: outputAsTyped,

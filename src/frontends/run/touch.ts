@@ -99,12 +99,12 @@ const withAction = (
   ...actions: TouchedItem['action'][]
 ): TouchedItem[] => items.filter(({ action }) => actions.includes(action));
 
-const reportOf = ({ items, count, refused }: Touch, { only }: Settings): TouchReport => {
+const reportOf = ({ items, count, refused }: Touch, { master }: Settings): TouchReport => {
   const accepted = withAction(items, 'accept', 'accept-edit').length;
   const adopted = withAction(items, 'adopt').length;
   const report: TouchReport = {
     schema: 'flockstep-touch-v1',
-    exitCode: refused.length === 0 || only !== undefined ? 0 : 1,
+    exitCode: refused.length === 0 || master.scope?.hasRefused === false ? 0 : 1,
     accepted,
     edited: withAction(items, 'accept-edit').length,
     adopted,

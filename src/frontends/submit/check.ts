@@ -90,13 +90,14 @@ export const checkOrder = async (order: Order, isDry = false): Promise<Checked> 
       isSubmitted: true,
       isRunning: !isDry,
       hasRerun: settings.master.rerun !== undefined,
+      hasOnly: settings.only !== undefined,
     };
     for (const text of warningsOfRun(job.notices, line)) warn(text);
     const skipsSetup = settings.equipment?.setup !== undefined && !settings.master.rerun;
     for (const text of notComparedTexts([], { skipsSetup })) say(text);
   }
   const { pending, leased, committing, failed } = job?.counts ?? facts.counts;
-  const refusals = settings.master.scope === undefined ? refused.length : 0;
+  const refusals = settings.master.scope?.hasRefused !== false ? refused.length : 0;
   const counts = {
     items,
     open: preview.toRun + leased + committing,

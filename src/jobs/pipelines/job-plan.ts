@@ -8,6 +8,7 @@ import {
   itemStateIn,
   mayHaveChanges,
   planItem,
+  hasBuiltInId,
   type ItemPlan,
 } from '../../runner/plan/plan.ts';
 import { reasonsText, type Reason } from '../../runner/plan/reasons.ts';
@@ -96,7 +97,13 @@ const addUnread = async (own: ComparedJob, name: string, record: StepRecord): Pr
   }
   const { mismatches, added, values, isComplete } = prediction;
   for (const { item, input, successor, returnsTo } of mismatches) {
-    const reasons: Reason[] = [{ kind: successor === undefined ? 'earlier-step' : 'input', text }];
+    const reasons: Reason[] = [
+      {
+        kind: successor === undefined ? 'earlier-step' : 'input',
+        text,
+        changesId: hasBuiltInId(input),
+      },
+    ];
     if (successor !== undefined) reasons.push(...changesOfRow(input, successor));
     const isDropped = successor === undefined && isComplete;
     addChange(facts.inputs, item, { reasons, returnsTo, ...(isDropped && { isDropped }) });
@@ -174,7 +181,7 @@ export class PlanReader {
     try {
       const record = mayBeStep(directory) ? await readStep(directory) : null;
       for (const text of record === null ? [] : await changedShared(directory))
-        await addReasons(own, 'input', () => text);
+        await addReasons(own, 'shared', () => text);
       for (const link of record?.from ?? []) {
         const linked = followLink(directory, link);
         const plan = linked && (await this.readEarlier({ name: link.name, directory: linked }));

@@ -48,9 +48,14 @@ export const reusesResults = (plan: JobPlan): boolean =>
 
 const ownMessages = async (plan: JobPlan, isEarlier: boolean): Promise<PlanMessage[]> => {
   const { job, facts, name, otherLists, unlisted } = plan;
-  if (!mayHaveChanges(facts) && otherLists.length === 0) return [];
+  const mustSelect = isEarlier && (plan.hasAllResults || reusesResults(plan));
+  if (!mayHaveChanges(facts) && otherLists.length === 0 && !mustSelect) return [];
   const line = new SuggestedCommands(job, isEarlier ? name : null);
-  const notices = await noticesOfPlan(job.ports, facts, { mayName: line.mayName, unlisted });
+  const notices = await noticesOfPlan(job.ports, facts, {
+    mayName: line.mayName,
+    unlisted,
+    unseen: plan.isComplete ? 'new-inputs' : 'changed-inputs',
+  });
   const isRunning = notices.length > 0 && (await isAnyMasterAlive(job));
   const update = (text: string): PlanMessage => ({
     kind: 'outdated',
@@ -71,9 +76,7 @@ const ownMessages = async (plan: JobPlan, isEarlier: boolean): Promise<PlanMessa
     ...otherLists.map((list) =>
       update(`${list} has changed since the last run, so items may be missing or no longer wanted`),
     ),
-    ...(isEarlier && reusesResults(plan)
-      ? [update('an input has changed back to an earlier version')]
-      : []),
+    ...(mustSelect ? [update('the inputs have changed, although no command needs to run')] : []),
   ];
 };
 

@@ -7,6 +7,7 @@ import { JobReader } from '../../jobs/reader/open.ts';
 import type { ItemResult } from '../../jobs/reader/results/item-result.ts';
 import { listsRetained, type ListOptions } from '../../jobs/reader/results/job-listing.ts';
 import { Listing } from '../../jobs/reader/results/listing.ts';
+import { AWAITS_NEW_CONTENT } from '../../jobs/reader/results/retained.ts';
 import { mayBeOutdated } from '../../jobs/reader/states/present-line.ts';
 import { hasCalls } from '../../jobs/reader/states/python-files.ts';
 import { mayBeStep, readStep } from '../../jobs/reader/step-record.ts';
@@ -65,6 +66,15 @@ export const listingWithPlan = (listing: Listing, plan: JobPlan): Listing => {
     leaving.add(item).add(facts.predecessors.get(item)?.item ?? item);
     returning.add(returnsTo);
   }
+  // An old result stands in for a waiting item, unless a version in between has invalidated it.
+  const predecessors = new Set(Array.from(facts.predecessors.values(), ({ item }) => item));
+  for (const [item, state] of listing.parts.retained ?? [])
+    if (
+      state === AWAITS_NEW_CONTENT &&
+      !predecessors.has(item) &&
+      planIn(plan, item)?.state !== 'up-to-date'
+    )
+      leaving.add(item);
   const revise = (stored: ItemResult): ItemResult => {
     const { item, parameters } = stored;
     const present = values.get(item);

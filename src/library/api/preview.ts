@@ -346,7 +346,7 @@ const describePlan = async (
   const { scope, feedback, explore, rerun } = options;
   const { states, verdicts } = facts;
   const mayName = !feedback && explore === undefined && host.watch !== true;
-  const isRequested = rerun === 'all' || scope !== undefined;
+  const isRequested = rerun === 'all' && scope === undefined;
   return {
     notices: isRequested ? [] : await noticesOfPlan(ports, facts, { mayName }),
     failures: countInScope(scope, states, 'failed'),

@@ -2,6 +2,7 @@
 import { hash } from 'node:crypto';
 import { resolve } from 'node:path';
 import { silentLog } from '../../base/ports/log.ts';
+import { groupBy } from '../../base/records/collections.ts';
 import type { ItemState } from '../../base/records/items/item.ts';
 import { itemsMatching, refuseUnmatched } from '../../jobs/reader/results/item-patterns.ts';
 import type { Searchable } from '../../jobs/reader/results/item-query.ts';
@@ -17,6 +18,7 @@ interface Candidate extends Searchable, Pick<InputFacts, 'byName'> {
   readonly origin?: string;
   /** The step had this item before, but its earlier step has no result for it at present. */
   readonly isAwaited?: true;
+  readonly isRefused?: true;
 }
 
 const findCandidates = async (copy: ListedCopy): Promise<[string, Candidate][]> => {
@@ -39,6 +41,7 @@ const findCandidates = async (copy: ListedCopy): Promise<[string, Candidate][]> 
     const { parameters = found.parameters } = candidates.get(found.item) ?? {};
     candidates.set(found.item, { ...found, ...(parameters && { parameters }) });
   }
+  for (const { name } of copy.refused) candidates.set(`refused ${name}`, { name, isRefused: true });
   return [...candidates];
 };
 
@@ -56,8 +59,9 @@ export const withScope = async (settings: Settings): Promise<Settings> => {
     hashesLargeFiles: false,
   });
   const candidates = await findCandidates(copy);
+  const exact = groupBy(candidates, ([, { name }]) => name);
   const named = only.flatMap((query) => {
-    const byName = itemsMatching(candidates, query);
+    const byName = itemsMatching(exact.get(query) ?? candidates, query);
     const found = byName.length > 0 ? byName : itemsOfFile(copy, query);
     return found.length > 0 ? found : refuseUnmatched(candidates, query);
   });
@@ -66,6 +70,7 @@ export const withScope = async (settings: Settings): Promise<Settings> => {
   const identities = identitiesOf(named);
   const scope: ItemScope = {
     identities,
+    hasRefused: named.some(({ isRefused }) => isRefused),
     digest: hash('sha256', JSON.stringify(only.toSorted())).slice(0, 32),
     awaitsEarlierStep:
       identitiesOf(named.filter(({ isAwaited }) => !isAwaited)).size < identities.size,

@@ -3,10 +3,10 @@ import { refuseUsage } from '../../base/errors/errors.ts';
 import type { Parsed } from './parse.ts';
 import { isExploring } from './unused.ts';
 
-/** Throws E_USAGE. */
-export const checkOnly = (parsed: Parsed): void => {
+/** The values of `--only`. Throws E_USAGE. */
+export const onlyOf = (parsed: Parsed): { readonly only?: readonly string[] } => {
   const { values, command } = parsed;
-  if (values.only === undefined) return;
+  if (values.only === undefined) return {};
   if (values.rerun === undefined && values['retry-failed'] !== true && values.touch !== true)
     refuseUsage(
       command.flags.includes('touch')
@@ -16,4 +16,5 @@ export const checkOnly = (parsed: Parsed): void => {
   if (isExploring(parsed)) refuseUsage('--only cannot be used in an exploration');
   for (const name of ['watch', 'feedback'] as const)
     if (values[name] === true) refuseUsage(`--only cannot be used with --${name}`);
+  return { only: [values.only].flat() };
 };

@@ -11,7 +11,7 @@ import type { TableOptions } from '../../host/inputs/values/table.ts';
 import { sourcesOf } from '../../base/records/items/combinations.ts';
 import { MASTER_DEFAULTS, type MasterOptions } from '../../runner/master/options.ts';
 import { isOneOfSeveral, type Launched } from '../../jobs/site/launcher.ts';
-import { checkOnly } from './only.ts';
+import { onlyOf } from './only.ts';
 import type { Parsed } from './parse.ts';
 import { FLAGS, optionsOfFlags, WORKERS_MAX, type FlagValues } from './flags.ts';
 import { isColumn, plainValue } from './values.ts';
@@ -344,6 +344,11 @@ const checkWatch = (values: FlagValues, items: Sources): void => {
     refuseUsage('--watch-idle requires --watch');
 };
 
+const checkAgentInputs = (inputs: readonly string[]): void => {
+  if (inputs.includes('-'))
+    refuseUsage('--input - is not allowed: standard input is reserved for the client');
+};
+
 export const settingsOf = (parsed: Parsed, launched: Launched, host: HostFacts): Settings => {
   const { values, command } = parsed;
   const isRun = command.name === 'run' || command.name === 'explore';
@@ -353,10 +358,8 @@ export const settingsOf = (parsed: Parsed, launched: Launched, host: HostFacts):
   const isAgent = command.name === 'agent';
   const items = sourcesOfItems(parsed);
   const { inputs } = items;
-  if (isAgent && inputs.includes('-'))
-    return refuseUsage('--input - is not allowed: standard input is reserved for the client');
+  if (isAgent) checkAgentInputs(inputs);
   checkWatch(values, items);
-  checkOnly(parsed);
   const outputAsTyped = present(values.output, '--output');
   const output = resolve(host.directory, outputAsTyped);
   const dir = coordinationPathOf(values, host.directory);
@@ -388,7 +391,7 @@ export const settingsOf = (parsed: Parsed, launched: Launched, host: HostFacts):
       (values.join !== true && membership.size === membership.localMasters),
     values: items.values,
     ...(step && { step }),
-    ...(values.only !== undefined && { only: [values.only].flat() }),
+    ...onlyOf(parsed),
     ...(stored === undefined ? {} : { copies: storedCopies(dir, [stored].flat()) }),
     output,
     dir,

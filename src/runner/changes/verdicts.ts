@@ -162,16 +162,19 @@ const withLastSetup = async (
 
 /** The results of an earlier command are outdated anyway, but whoever accepts them must see what else changed. */
 class OtherCommands {
+  private readonly rule: PathRule;
   private readonly now: PathsNow;
   private readonly declaredBy: ReturnType<typeof declaredByAttempts>;
   private readonly differing = new Map<string, RerunVerdict>();
 
-  constructor(now: PathsNow, declaredBy: ReturnType<typeof declaredByAttempts>) {
+  constructor(rule: PathRule, now: PathsNow, declaredBy: ReturnType<typeof declaredByAttempts>) {
+    this.rule = rule;
     this.now = now;
     this.declaredBy = declaredBy;
   }
 
   async note(found: FoundEnding, recorded: readonly ComparedPath[]): Promise<void> {
+    this.rule.noteWrites(recorded, null);
     if (found.state?.round === undefined) return;
     const { now } = this;
     const paths = withDeclared(
@@ -185,10 +188,10 @@ class OtherCommands {
     if (edited.length > 0) this.differing.set(item, { token, edited });
   }
 
-  *verdicts(rule: PathRule): Generator<[string, RerunVerdict]> {
+  *verdicts(): Generator<[string, RerunVerdict]> {
     for (const [item, { token, edited: names }] of this.differing) {
       const edited = names
-        .filter((name) => !rule.isCreated(name))
+        .filter((name) => !this.rule.isCreated(name))
         .map((name) => escapeRawBytes(name));
       if (edited.length > 0) yield [item, { token, edited }];
     }
@@ -207,6 +210,14 @@ const listsAnyPath = ({ edited, doubted, unlisted, gone }: RerunVerdict & Doubts
 /** A revision that was stored after a quick `--setup` lists the setup's programs, and its attempts do not. */
 const covers = (recorded: readonly Program[], present: readonly Program[]): boolean =>
   present.every(({ name }) => recorded.some((each) => each.name === name));
+
+const visitConcurrently: typeof visitEndings = async (ports, states, until, visit) => {
+  const batch: Promise<void>[] = [];
+  await visitEndings(ports, states, until, async (...given) => {
+    if (batch.push(Promise.resolve(visit(...given))) === BATCH) await Promise.all(batch.splice(0));
+  });
+  await Promise.all(batch);
+};
 
 export const readVerdicts = async (
   ports: Ports,
@@ -229,7 +240,7 @@ export const readVerdicts = async (
   if (isLineUnchanged && !(await isMarked(ports, first.epoch))) return compared;
   if (now.programs === undefined) programs = await withLastSetup(programs, ports, states, until);
   const declaredBy = declaredByAttempts(now.revisions);
-  const others = new OtherCommands(now, declaredBy);
+  const others = new OtherCommands(rule, now, declaredBy);
   const open = new Map<string, ComparedAttempt>();
   const revisionOf = ({ state }: FoundEnding): typeof last | null => {
     const revision = revisions[(state?.round ?? 0) - 1];
@@ -239,10 +250,7 @@ export const readVerdicts = async (
     const { item, token, result } = found.ending;
     const revision = revisionOf(found);
     await now.onAttempt?.(found, recorded);
-    if (revision === null) {
-      rule.noteWrites(recorded, null);
-      return others.note(found, recorded);
-    }
+    if (revision === null) return others.note(found, recorded);
     const declared = exemptIn(found, recorded, declaredBy, now);
     compared.paths.noteUndeclared(noLongerDeclared(result, declared, now));
     const paths = withDeclared(recorded, declared, now.absolute);
@@ -266,11 +274,7 @@ export const readVerdicts = async (
     if (differing.length + same.length + missing.length > 0)
       open.set(item, { token, edited, differing, same, missing, revision: number, ...state });
   };
-  const batch: Promise<void>[] = [];
-  await visitEndings(ports, states, until, async (...given) => {
-    if (batch.push(compare(...given)) === BATCH) await Promise.all(batch.splice(0));
-  });
-  await Promise.all(batch);
+  await visitConcurrently(ports, states, until, compare);
   if (open.size > 0 && rule.needsReads)
     await visitEndings(ports, states, until, (found, paths) => {
       if (revisionOf(found) !== null)
@@ -280,6 +284,6 @@ export const readVerdicts = async (
     const verdict = compared.paths.verdictOn(attempt);
     if (listsAnyPath(verdict)) verdicts.set(item, verdict);
   }
-  for (const verdict of others.verdicts(rule)) verdicts.set(...verdict);
+  for (const verdict of others.verdicts()) verdicts.set(...verdict);
   return compared;
 };

@@ -8,7 +8,7 @@
  * `knownPositions` covers every transaction that this master wrote, read or saw reported. Reports
  * may be stale, except when no master writes any more (coordinator/lifecycle/quiescence.ts).
  */
-import { countInScope, type ItemScope } from './rules/scope.ts';
+import { hasPendingInScope, type ItemScope } from './rules/scope.ts';
 import {
   combineReports,
   ownShardsReport,
@@ -47,7 +47,7 @@ export class ShardOwners {
    */
   listing: ListingReport | undefined;
   private readonly scope: ItemScope | undefined;
-  /** For each shard, the number of pending items in the scope, as of the transaction `number`. */
+  /** For each shard, 1 if an item in the scope is pending, as of the transaction `number`. */
   private readonly inScope = new Map<number, { readonly number: number; readonly size: number }>();
   private readonly logs: readonly ShardLog[];
   /**
@@ -201,7 +201,7 @@ export class ShardOwners {
     if (this.scope === undefined) return pending;
     const known = this.inScope.get(shard);
     if (known?.number === number) return known;
-    const counted = { number, size: countInScope(this.scope, [state], 'pending') };
+    const counted = { number, size: Number(hasPendingInScope(this.scope, state)) };
     this.inScope.set(shard, counted);
     return counted;
   }

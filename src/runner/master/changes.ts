@@ -171,7 +171,8 @@ export class Changes {
     if (shared !== null) ports.log.warn(DESPITE_QUIET, shared);
     if (options.rerun === 'changed') await this.reportNeighbours(ledger);
     this.isWatching = listed.isWatching;
-    if (options.rerun === undefined) await this.judge(ledger, listed);
+    const keepsOthers = options.rerun === 'all' && options.scope !== undefined;
+    if (options.rerun === undefined || keepsOthers) await this.judge(ledger, listed);
     await this.reportPlan(ledger, this.earlier, await this.editedRows(ledger, listed));
     await this.reportUndeclared(ledger);
     await this.reportLeftBehind(ledger);
@@ -298,7 +299,9 @@ export class Changes {
     { first, hasNothingToDo }: Listed,
   ): Promise<PlanFacts['predecessors']> {
     const { ports, options } = this.firstMembership;
-    const hasColumns = first.some(({ parameters }) => valuesOf(parameters).length > 0);
+    const hasColumns = first.some(
+      ({ parameters, from }) => from === undefined && valuesOf(parameters).length > 0,
+    );
     const isRequested = options.rerun === 'all' || options.scope !== undefined;
     if (this.isNewJob || hasNothingToDo || !hasColumns || isRequested) return new Map();
     await ledger.catchUp();
@@ -311,7 +314,7 @@ export class Changes {
     predecessors: PlanFacts['predecessors'] = new Map(),
   ): Promise<void> {
     const { ports, options, control } = this.firstMembership;
-    if (found === null || options.scope !== undefined) return;
+    if (found === null) return;
     const facts = { ...this.revision(), ...found, predecessors, states: ledger.states() };
     if (!mayHaveChanges(facts)) return;
     await ledger.catchUp();
@@ -327,6 +330,7 @@ export class Changes {
     const line = {
       isSubmitted: options.submission !== undefined,
       hasRerun: options.rerun !== undefined,
+      hasOnly: options.scope !== undefined,
       isRunning: true,
     };
     for (const text of warningsOfRun(

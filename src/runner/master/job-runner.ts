@@ -176,7 +176,7 @@ export class JobRunner implements MemberWork {
     const { control, options } = this.membership;
     if (kind === 'quiescent' && options.scope !== undefined) {
       const failures = countInScope(options.scope, this.job.parts.ledger.states(), 'failed');
-      return { exitCode: failures > 0 ? 1 : 0, error: null };
+      return { exitCode: failures > 0 || options.scope.hasRefused ? 1 : 0, error: null };
     }
     const { items, done, failed, statistics } = this.summary();
     const hasRefused = kind === 'quiescent' && statistics.some((each) => each.refusedInputs > 0);

@@ -14,6 +14,7 @@ export interface TypedLine {
   readonly isSubmitted: boolean;
   /** `--touch` cannot be combined with `--rerun`. */
   readonly hasRerun: boolean;
+  readonly hasOnly?: boolean;
 }
 
 /** Ends with the options, so that they are easy to copy. */
@@ -23,6 +24,7 @@ export const repeatText = ({ purpose, options }: Advice, line: TypedLine): strin
   const omitted = [
     ...(isOtherCommand ? ['the batch options'] : []),
     ...(line.hasRerun ? ['--rerun'] : []),
+    ...(line.hasOnly === true ? ['its --only'] : []),
   ];
   return (
     `repeat the command${isOtherCommand ? ' as `flockstep run`' : ''} ` +
@@ -37,7 +39,11 @@ export const warningsOfRun = (
   line: TypedLine & { readonly isRunning: boolean },
 ): string[] =>
   notices.flatMap(({ state, count, reasons, text, advice }) => {
-    const stop = state === 'waiting' && line.isRunning ? 'stop the job and ' : '';
+    // `--touch --only` would adopt what a failed command has left.
+    const stop =
+      state === 'waiting' && line.isRunning
+        ? 'stop the job, delete the output of any that have failed, and '
+        : '';
     const remedies = advice
       .filter(({ purpose }) => state !== 'waiting' || purpose === 'keep')
       .map((each) => `${purposeText(each, count)}, ${stop}${repeatText(each, line)}`);

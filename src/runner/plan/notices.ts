@@ -44,6 +44,8 @@ export interface Notice {
 export interface NoticeOptions {
   /** False for a job that takes neither `--only` nor `--touch`, such as one with `--watch`. */
   readonly mayName: boolean;
+  /** A reader sees no new files, and may have skipped large ones. `--touch` would affect those too. */
+  readonly unseen?: 'new-inputs' | 'changed-inputs';
   /** The number of inputs that the next run is known to add. */
   readonly unlisted?: number;
   /** Reports the items with a predecessor as they were before this run started any of them. */
@@ -65,9 +67,9 @@ const NAMES_CHARACTERS_MAX = 1800;
 
 const needsNotice = ({ state, reasons, remedies }: ItemPlan): boolean => {
   if (remedies.length === 0) return false;
-  if (state === 'waiting') return hasReason(reasons, 'columns', 'renamed', 'input');
+  if (state === 'waiting') return hasReason(reasons, 'columns', 'renamed', 'input', 'shared');
   if (state !== 'failed') return true;
-  return hasReason(reasons, 'command', 'files', 'limit', 'input', 'columns', 'renamed');
+  return hasReason(reasons, 'command', 'files', 'limit', 'input', 'shared', 'columns', 'renamed');
 };
 
 /** An item with one more change than the others gets its own notice, so that it is not accepted along with them. */
@@ -136,7 +138,7 @@ const naming = (group: Group, purpose: Advice['purpose'], options: readonly stri
 const adviceFor = (
   group: Group,
   totals: ReadonlyMap<Remedy, number>,
-  mayName: boolean,
+  { mayName, unseen }: NoticeOptions,
 ): Advice[] => {
   const { reasons, remedies } = group[0].plan;
   if (hasReason(reasons, 'earlier-step')) return [];
@@ -151,13 +153,16 @@ const adviceFor = (
     return naming(group, 'rerun', ['--rerun', 'changed']);
   };
   const keep = (): Advice => {
-    if (group.length > NAMES_SHOWN) {
+    const byName = naming(group, 'keep', ['--touch']);
+    const seesAll = unseen === undefined || hasReason(reasons, 'columns');
+    const isTooLong = seesAll ? group.length > NAMES_SHOWN : byName.first !== undefined;
+    if (isTooLong && unseen !== 'changed-inputs') {
       if (remedies.includes('touch') && !affectsOthers('touch', 'adopt'))
         return { purpose: 'keep', options: ['--touch'] };
       if (!affectsOthers('touch', 'touch-only', 'adopt', 'adopt-only'))
         return { purpose: 'keep', options: ['--touch', '--only', '*'] };
     }
-    return naming(group, 'keep', ['--touch']);
+    return byName;
   };
   const mayKeep = mayName && (remedies.includes('touch') || remedies.includes('touch-only'));
   return mayKeep ? [rerun(), keep()] : [rerun()];
@@ -199,7 +204,7 @@ export const noticesOfPlan = async (
     count: group.length,
     reasons: group[0].plan.reasons,
     text: textOf(group),
-    advice: adviceFor(group, totals, options.mayName).filter(
+    advice: adviceFor(group, totals, options).filter(
       ({ purpose }) => purpose === 'rerun' || !needsSetup,
     ),
   }));

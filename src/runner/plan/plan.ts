@@ -91,10 +91,10 @@ const reasonsOfAttempt = (item: string, state: ItemState, facts: PlanFacts): Rea
 const withDeclaredPaths = (reasons: readonly Reason[], { revisions }: PlanFacts): Reason[] => {
   // `{}` stands for all cells of a row, unless the item has a file or an earlier result.
   const isOnlyRow = !hasReason(reasons, 'input');
-  const words = reasons.flatMap(({ kind, names = [] }) => {
-    if (kind === 'columns') return ['id', ...names, ...(isOnlyRow ? [''] : [])];
-    return kind === 'input' ? ['id'] : [];
-  });
+  const words = reasons.flatMap(({ kind, names = [], changesId }) => [
+    ...(changesId === true ? ['id'] : []),
+    ...(kind === 'columns' ? [...names, ...(isOnlyRow ? [''] : [])] : []),
+  ]);
   const usesWord = (template: string): boolean =>
     [...template.matchAll(/\{([^{}]*?)[/.]*\}/g)].some(([, word = '']) => words.includes(word));
   const template = words.length > 0 && revisions.at(-1)?.declared?.makes.find(usesWord);
@@ -124,20 +124,30 @@ const planOfResult = (reasons: readonly Reason[], run: Remedy): ItemPlan => {
   return { state, reasons, remedies: state === 'freed' ? [] : [run, ...acceptanceOf(reasons)] };
 };
 
+export const hasBuiltInId = ({ parameters = [] }: InputFacts): boolean =>
+  !parameters.some(({ name }) => name === 'id');
+
 /** Empty if the two versions of an input have the same name and values. */
 export const changesOfRow = (before: InputFacts, now: InputFacts): Reason[] => {
   const columns = differingColumns(before.parameters ?? [], now.parameters ?? []);
   const kind = inputIdentity(before) === inputIdentity(now) ? 'columns' : 'renamed';
-  if (columns.length > 0) return [changedColumns(kind, columns)];
+  if (columns.length > 0)
+    return [{ ...changedColumns(kind, columns), changesId: hasBuiltInId(now) }];
   return kind === 'renamed' ? [{ kind, text: 'its name has changed' }] : [];
 };
 
-const changeSince = ({ result, successor }: Predecessor, { shared = [] }: PlanFacts): Reason[] => {
+const changeSince = (
+  { item, result, successor }: Predecessor,
+  { shared = [] }: PlanFacts,
+): Reason[] => {
   const reasons = changesOfRow(result, successor);
-  if (shared.length > 0) reasons.push(changedFiles('input', shared));
-  if (successor.from !== undefined && shared.length === 0)
-    reasons.push({ kind: 'input', text: 'its input from the earlier step has changed' });
-  return reasons.length > 0 ? reasons : [{ kind: 'input', text: 'its input has changed' }];
+  const isOnlyRow = reasons.length > 0 && successor.from === undefined;
+  if (!isOnlyRow && successor.content !== (result.content ?? item)) {
+    const text = `its input${successor.from === undefined ? '' : ' from the earlier step'} has changed`;
+    reasons.push({ kind: 'input', text, changesId: hasBuiltInId(successor) });
+  }
+  if (shared.length > 0) reasons.push(changedFiles('shared', shared));
+  return reasons.length > 0 ? reasons : [{ kind: 'shared', text: 'a --with path has changed' }];
 };
 
 /** Whether the command of an open item may have started. */
@@ -209,7 +219,7 @@ const planOfListed = (item: string, state: ItemState, facts: PlanFacts): ItemPla
     return { ...plan, reasons: [...ofInput, ...plan.reasons], remedies: ['run'] };
   }
   const reasons = [...withDeclaredPaths(ofInput, facts), ...reasonsOfAttempt(item, state, facts)];
-  const run = hasReason(ofInput, 'input', 'columns', 'renamed') ? 'run' : 'rerun-changed';
+  const run = hasReason(ofInput, 'input', 'shared', 'columns', 'renamed') ? 'run' : 'rerun-changed';
   return hasResult(state) ? planOfResult(reasons, run) : planOfFailure(state, reasons, run, facts);
 };
 

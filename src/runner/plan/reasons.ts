@@ -9,8 +9,10 @@ export const ACCEPTED_BY = {
   files: 'touch',
   /** Declared output that no command has written. */
   edited: 'touch',
-  /** The input file, a `--with` path or the output of an earlier step. */
+  /** The input file, or the output of an earlier step. */
   input: 'touch-only',
+  /** A `--with` path. */
+  shared: 'touch-only',
   /** The cells of a row that has kept its name. */
   columns: 'touch-only',
   /** The declared output is the result of another version of the same input. */
@@ -36,6 +38,8 @@ export interface Reason {
   readonly text: string;
   /** The files or columns that have changed. */
   readonly names?: readonly string[];
+  /** `{id}` has another value. That need not be so if a column has this name. */
+  readonly changesId?: boolean;
   /** The command with which the item ran. */
   readonly before?: string;
 }

@@ -59,7 +59,8 @@ export const findPredecessors = async (
       },
       () => ({ until: since?.[shard.shard] ?? shard.number }),
     );
-  const link = (item: string, successor: Predecessor['successor']): void => {
+  const link = (item: string, input: Predecessor['successor']): void => {
+    const successor = { ...input, content: input.content ?? item };
     const version = hasFinished.has(item) ? undefined : latest.get(inputIdentity(successor));
     if (version?.state.phase === 'done') predecessors.set(item, { ...version, successor });
   };

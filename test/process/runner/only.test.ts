@@ -143,3 +143,29 @@ test('a changed command does not hide replaced data from the preview of --touch'
   );
   assert.match(stderr, /the command has changed; ann.dat has changed; mid\/ann has changed/);
 });
+
+test('a changed --with path does not hide a replaced input, nor --only an outdated result', async (context) => {
+  const shell = new Shell(context);
+  const line = 'run --input in --with ref';
+  for (const name of ['in/a', 'in/b', 'ref']) shell.write(name, name);
+  await shell.expect(0, line, 'cat {}');
+  const restricted = await shell.expect(0, `${line} --rerun all --only a`, 'cat {} #');
+  assert.match(restricted.stderr, /1 result is outdated: b /);
+  for (const name of ['in/b', 'ref']) shell.write(name, 'new');
+  const { stderr } = await shell.expect(0, `${line} --touch --only * --dry-run`, 'cat {} #');
+  assert.match(stderr, /accept: a: a --with path has changed\n.*accept: b: its input has changed/);
+});
+
+test('a column may be called id, and a result that a failure has overwritten is not listed', async (context) => {
+  const shell = new Shell(context);
+  const line = 'run --table sheet.csv --name {id} --makes mid/{id} --max-attempts 1';
+  for (const [status, options, sheet] of [
+    [0, '', 'id,n\na,1\nb,1\n'],
+    [1, '', 'id,n\na,1\nb,2\n'],
+    [0, ' --touch --only a', 'id,n,note\na,1,x\nb,2,x\n'],
+  ] as const) {
+    shell.write('sheet.csv', sheet);
+    await shell.expect(status, line + options, 'echo {n} >mid/{id}; [ {n} = 1 ]');
+  }
+  assert.equal((await shell.expect(0, 'results --columns input,state')).stdout, 'a\tup-to-date\n');
+});

@@ -34,11 +34,12 @@ export const itemsMatching = <T extends Searchable & InputFacts>(
   if (identities.length > 1) refuseAmbiguous(`--only ${shellLine([query])}`, identities);
   const glob = exact.length === 0 && /[*?[]/.test(query) ? globExpression(query) : null;
   if (glob === null) return exact;
-  return items
-    .map(([, each]) => each)
-    .filter(
-      ({ name }) => typeof name === 'string' && (glob.test(name) || glob.test(baseName(name))),
-    );
+  const matching = (partOf: (name: string) => string): T[] =>
+    items
+      .map(([, each]) => each)
+      .filter(({ name }) => typeof name === 'string' && glob.test(partOf(name)));
+  const whole = matching((name) => name);
+  return whole.length > 0 ? whole : matching((name) => baseName(name.replace(/\/+$/, '')));
 };
 
 export const refuseUnmatched = (items: Candidates<Searchable>, query: string): never => {

@@ -117,7 +117,10 @@ export class EditedInputs {
       // One version of a file has several results if `:::` multiplies it.
       const returnsTo = hasValues || !isNamed ? undefined : reusable.get(version);
       if (missing.has(version))
-        changes.set(item, { reasons: [changedFiles('input', [name])], returnsTo });
+        changes.set(item, {
+          reasons: [{ ...changedFiles('input', [name]), changesId: true }],
+          returnsTo,
+        });
     }
     return changes;
   }

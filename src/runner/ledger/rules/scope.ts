@@ -8,6 +8,8 @@ export interface ItemScope {
   readonly identities: ReadonlySet<string>;
   /** A digest of the names as they were typed. */
   readonly digest: string;
+  /** Some of the named inputs were refused, which counts as a failure. */
+  readonly hasRefused: boolean;
   /** Some of the named items still wait for a result of an earlier step. */
   readonly awaitsEarlierStep: boolean;
 }
@@ -19,6 +21,11 @@ export const isInScope = (
   if (scope === undefined) return true;
   const identity = input === undefined ? null : identityOf(input);
   return identity !== null && scope.identities.has(identity);
+};
+
+export const hasPendingInScope = (scope: ItemScope, { pending, items }: ShardState): boolean => {
+  for (const item of pending) if (isInScope(scope, items.get(item))) return true;
+  return false;
 };
 
 /** The number of pending or failed items in the scope. */
