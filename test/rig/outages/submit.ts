@@ -25,6 +25,7 @@ const submitAndPause = async (
     `cd shared; ${CREATE_INPUTS}
      WITNESS='${witness.directory}' flockstep submit --json --batch-system slurm --nodes ${NODES} \
        --time 1h --workers ${WORKERS} --input inputs --output out -- '${WORK}' {}`,
+    LIMIT_MS,
   );
   assert.equal(submission.status, 0, submission.stderr);
   const { submitted } = JSON.parse(submission.stdout) as { submitted: string[] };
