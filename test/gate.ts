@@ -20,6 +20,7 @@ const MANUAL: readonly Entry[] = [
   ['process/docs/tutorial'],
   ['process/docs/manual'],
   ['process/docs/how-to'],
+  ['process/docs/locks'],
   ['process/docs/coming-from'],
   ['process/docs/launch-scripts'],
   ['process/docs/api-reference'],
@@ -63,6 +64,8 @@ const MECHANISMS: Readonly<Record<string, Entry>> = {
   // Programs
   'a receive with a count': ['process/library/agent', /with a count/],
   'members in TypeScript': ['process/library/join', /two members share inputs/],
+  'preloads, fake timers and an extra member': ['process/library/program-surroundings'],
+  'a Python member that closes during a call': ['process/python/python-leave'],
   'members in Python': [
     'process/python/python-group',
     /a death between two collectives/,
@@ -100,6 +103,8 @@ const MECHANISMS: Readonly<Record<string, Entry>> = {
   'memory limits and retries': ['process/runner/retries', /items that need 50 MB/],
   'declared paths': ['process/runner/declared-paths', /a mirror tree stays right/],
   '--touch': ['process/runner/touch', /corrected output/, /accepted script/, /is adopted/],
+  '--only': ['process/runner/only'],
+  'suggested commands': ['process/runner/remedies'],
   'paths that are not compared': ['process/runner/path-class-property'],
   'edited inputs and functions': ['process/jobs/edited-inputs'],
   'watched inputs': ['process/runner/watch', /new files become items/],

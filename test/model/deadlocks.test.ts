@@ -1,5 +1,6 @@
 /** Operations that can never complete fail a simulated test, and slow ones do not. */
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { test } from 'node:test';
 import { setTimeout } from 'node:timers/promises';
 import { startCluster, type TestCluster, type TestMember } from '../../src/testing/index.ts';
@@ -42,6 +43,20 @@ test('a recovery that one member never begins is a deadlock', async () => {
   await assert.rejects(cluster.close(), expected);
 });
 
+test('a deadlock names the locks that members hold and await', async () => {
+  const cluster = await startCluster({ masters: 2, options });
+  const expected = /member 0 holds lock "0" and waits in lock "1"; member 1 holds lock "1" and/;
+  const programs = cluster.members.map(async (member, rank) => {
+    await member.withLock('released', () => {});
+    await member.withLock(`${rank}`, async () => {
+      await member.barrier();
+      await member.withLock(`${1 - rank}`, () => {});
+    });
+  });
+  await Promise.all(programs.map((program) => assert.rejects(program, expected)));
+  await assert.rejects(cluster.close(), expected);
+});
+
 type Delay = (cluster: TestCluster, other: TestMember) => Promise<unknown>;
 
 /** Far more virtual time than a machine simulates within the watch's real time. */
@@ -56,7 +71,6 @@ const DELAYS: Readonly<Record<string, Delay>> = {
   'a deadline': (_, other) => atMost(other.communicator().receive({}, { deadlineMs: LONG_MS })),
   'a signal': (_, other) =>
     assert.rejects(other.communicator().receive({}, { signal: AbortSignal.timeout(REAL_MS) })),
-  'a real timer': () => setTimeout(REAL_MS),
 };
 
 for (const [name, delay] of Object.entries(DELAYS))
@@ -67,6 +81,19 @@ for (const [name, delay] of Object.entries(DELAYS))
     await Promise.all([first.barrier(), delay(cluster, second).then(() => second.barrier())]);
     await cluster.close();
   });
+
+test('while a real timer is pending, a warning shows the waits and the members can continue', async (context) => {
+  const timer = setInterval(() => {}, LONG_MS);
+  context.after(() => clearInterval(timer));
+  const cluster = await startCluster({ masters: 2, options });
+  const [first, second] = cluster.members;
+  assert.ok(first && second);
+  const barrier = first.barrier();
+  const [warning] = await once(process, 'warning');
+  assert.match(String(warning), /^DeadlockWarning: .*member 0 waits in barrier.*Timeout/);
+  await Promise.all([barrier, second.barrier()]);
+  await cluster.close();
+});
 
 test('the procedures of memberOf give calls their types', async () => {
   const square = { effect: 'none', run: ({ x }: { x: number }) => x * x } as const;

@@ -8,6 +8,7 @@
  */
 import { constants } from 'node:os';
 import { boundedText } from '../strings/error-text.ts';
+import { isError } from './is-error.ts';
 
 export { boundedText };
 
@@ -219,7 +220,8 @@ export const ERRORS = {
   E_EXCHANGE: {
     exitCode: 75,
     cause:
-      'A collective or message failed because the membership changed, the members disagree, or a deadline expired.',
+      'A collective, message or lock request failed because the membership changed, ' +
+      'the members disagree, or a deadline expired.',
     remedy: 'After a collective, call `recover` on all members and retry.',
   },
   E_SHUTDOWN: {
@@ -395,9 +397,7 @@ const ENGINE_LIMITS = /^(?:Array buffer allocation failed|Invalid string length)
 export const isProgrammingError = (error: unknown): boolean => {
   const code = errnoOf(error);
   if (code !== undefined) return code === 'E_INVARIANT' || code === 'ERR_INVALID_ARG_TYPE';
-  return (
-    error instanceof Error && ENGINE_ERRORS.has(error.name) && !ENGINE_LIMITS.test(error.message)
-  );
+  return isError(error) && ENGINE_ERRORS.has(error.name) && !ENGINE_LIMITS.test(error.message);
 };
 
 /** The errno with which `storeError` made this error, or ''. */
@@ -406,7 +406,7 @@ export const storeErrnoOf = (error: unknown): string =>
 
 /** A bounded one-line message for any thrown value. */
 export const messageOf = (error: unknown): string =>
-  boundedText(error instanceof Error ? error.message : String(error));
+  boundedText(isError(error) ? error.message : String(error));
 
 /**
  * The errnos of a full disk or quota. They stop the job resumably instead of as a control failure.

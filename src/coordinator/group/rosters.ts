@@ -83,6 +83,11 @@ export class Rosters {
     return this.current.ids.includes(id);
   }
 
+  /** Whether the member was in any view that this agent has entered. */
+  hasSeen(id: string): boolean {
+    return this.history.some(({ ids }) => ids.includes(id));
+  }
+
   at(view: number): Roster {
     return this.history.findLast((roster) => roster.view <= view) ?? this.first;
   }
@@ -155,7 +160,11 @@ export class Rosters {
 
   /** The members that have gone, and of whose loss the program has been notified. */
   get knownLosses(): string[] {
-    const known = this.at(this.notifiedView);
+    return this.lossesUpTo(this.notifiedView);
+  }
+
+  lossesUpTo(lastView: number): string[] {
+    const known = this.at(lastView);
     const before = this.history.filter(({ view }) => view < known.view).flatMap(({ ids }) => ids);
     return [...new Set(before)].filter((id) => !known.ids.includes(id));
   }

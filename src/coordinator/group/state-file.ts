@@ -3,10 +3,11 @@
  * and writes only after a change, so a quick operation costs no file call.
  *
  * Each state is a new file, because not every file system shows another host a rewritten one in time. The
- * last file stays unless the program has ended in good order, or another one has learnt of its loss and
- * has then ended in good order. So the files that a run leaves say that its group was interrupted.
+ * last file stays unless the program has ended in good order, or another one has learnt of its loss, or
+ * joined after it, and has then ended in good order. So the files that a run leaves say that its group was
+ * interrupted.
  */
-import { ignoreFailure } from '../../base/errors/expected-failures.ts';
+import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
 import type { MemberState } from '../../base/records/generated/member-state.ts';
 import { layout } from '../../base/records/layout.ts';
 import { isRound, stateFileOf } from '../../base/records/member-state.ts';
@@ -15,18 +16,25 @@ import type { Iterations } from './iterate/iterations.ts';
 import { LASTING_MS, type GroupOperation, type Lasting } from './activity.ts';
 import type { GroupContext } from './context.ts';
 import type { Inbox } from './inbox.ts';
+import type { NamedLocks } from './locks/named-locks.ts';
 import type { Rosters } from './rosters.ts';
 
 const SAMPLE_MS = 1_000;
+/** A state lists this many held locks, and as many awaited ones. */
+const LOCKS_LISTED_MAX = 32;
 
 /** It has `sinceMs` in place of `waitedMs`, so it stays equal while a wait goes on. */
 type OpenWait = Omit<MemberState['waits'][number], 'waitedMs'> & { readonly sinceMs: number };
-type State = Omit<MemberState, 'schema' | 'at' | 'waits'> & { readonly waits: readonly OpenWait[] };
+type State = Omit<MemberState, 'schema' | 'at' | 'waits' | 'locks'> & {
+  readonly waits: readonly OpenWait[];
+  readonly locks: NamedLocks['held'];
+};
 
 /** The id of the member that an operation names. */
 const partnerOf = (rosters: Rosters, request: GroupOperation): string | undefined => {
   if (request.type === 'exchange' || request.type === 'recover' || request.type === 'iterate')
     return undefined;
+  if (request.type === 'lock') return undefined;
   if (request.type === 'call') return rosters.idOf(request.peer, rosters.known(request.toldView));
   const peer = request.member ?? (request.type === 'send' ? request.to : request.from);
   return peer === undefined ? undefined : rosters.idOf(peer, rosters.meant(request.view));
@@ -39,6 +47,7 @@ const waitOf = (rosters: Rosters, { request, sinceMs }: Lasting): OpenWait => {
     ...(request.type === 'iterate' && { name: request.type }),
     ...(request.type === 'exchange' && { name: request.kind }),
     ...(request.type === 'call' && { name: request.procedure }),
+    ...(request.type === 'lock' && { lock: request.name }),
     members: partner === undefined ? [] : [partner],
     ...('tag' in request && request.tag !== undefined && { tag: request.tag }),
     count: 1,
@@ -62,21 +71,25 @@ const summaryOf = (waits: readonly OpenWait[]): OpenWait[] => {
   const alike = new Map<string, { first: OpenWait; others: OpenWait[] }>();
   for (const wait of waits.toSorted((a, b) => a.sinceMs - b.sinceMs)) {
     // Rounds run one at a time, so only the first one waits for other members.
-    const key = isRound(wait) ? 'round' : `${wait.type} ${wait.members.length}`;
+    const key = isRound(wait) ? 'round' : `${wait.type} ${wait.lock ?? wait.members.length}`;
     const known = alike.get(key);
     if (known === undefined) alike.set(key, { first: wait, others: [] });
     else if (!isRound(wait)) known.others.push(wait);
   }
-  return Array.from(alike.values(), ({ first, others }) => merged(first, others));
+  const summary = Array.from(alike.values(), ({ first, others }) => merged(first, others));
+  const unlisted = new Set(summary.filter(({ type }) => type === 'lock').slice(LOCKS_LISTED_MAX));
+  return summary.filter((wait) => !unlisted.has(wait));
 };
 
-type Context = GroupContext & { inbox: Inbox; iterations: Iterations };
+type Context = GroupContext & { inbox: Inbox; iterations: Iterations; locks: NamedLocks };
 
 export class StateFile {
   private readonly context: Context;
   private readonly own: Pick<MemberState, 'host' | 'pid'>;
   private readonly closed = new AbortController();
   private readonly running: Promise<void>;
+  /** The members that had a state file when this one joined. */
+  private earlierMembers: readonly string[] = [];
   private number = 0;
   private written: { readonly path: string; readonly content: string } | null = null;
 
@@ -97,28 +110,32 @@ export class StateFile {
     await this.running;
     if (isInterrupted) return;
     if (this.written !== null) await this.remove(this.written.path);
-    const lost = this.context.rosters.knownLosses;
+    const { rosters } = this.context;
+    const predecessors = this.earlierMembers.filter((id) => !rosters.hasSeen(id));
+    // A program that acquires a lock takes over from the members that were lost until then.
+    const replaced = rosters.lossesUpTo(this.context.locks.lastGrantView);
+    const lost = [...predecessors, ...replaced, ...rosters.knownLosses];
     if (lost.length > 0) await this.removeStatesOf((id) => lost.includes(id));
   }
 
   private async removeStatesOf(isOver: (id: string) => boolean): Promise<void> {
+    const { epoch } = this.context.link;
+    for (const { id, number } of this.listStates())
+      if (isOver(id)) await this.remove(layout.memberState(epoch, id, number));
+  }
+
+  private listStates(): { readonly id: string; readonly number: number }[] {
     const { directory, epoch } = this.context.link;
-    try {
-      for (const name of directory.listFresh(layout.memberStates(epoch)) ?? []) {
-        const file = stateFileOf(name);
-        if (file !== null && isOver(file.id))
-          await this.remove(layout.memberState(epoch, file.id, file.number));
-      }
-    } catch (error) {
-      ignoreFailure(error);
-    }
+    const names = unlessFailing(() => directory.listFresh(layout.memberStates(epoch))) ?? [];
+    return names.flatMap((name) => stateFileOf(name) ?? []);
   }
 
   private async run(): Promise<void> {
     const { rosters, clock } = this.context;
     await this.update();
-    if (rosters.isFounder && rosters.rank === 0)
-      await this.removeStatesOf((id) => !rosters.has(id));
+    // A listing at exit could also show members that joined after this one's last view.
+    if (!rosters.isFounder) this.earlierMembers = this.listStates().map(({ id }) => id);
+    else if (rosters.rank === 0) await this.removeStatesOf((id) => !rosters.has(id));
     for (;;) {
       await clock.sleep(SAMPLE_MS, this.closed.signal);
       if (this.closed.signal.aborted) return;
@@ -134,8 +151,8 @@ export class StateFile {
 
   private async publish(): Promise<void> {
     const { link, clock } = this.context;
-    const state = this.state();
-    const content = JSON.stringify(state);
+    const { locks, ...state } = this.state();
+    const content = JSON.stringify([state, locks]);
     if (content === this.written?.content) return;
     const record: MemberState = {
       schema: 'flockstep-member-state-v1',
@@ -145,6 +162,13 @@ export class StateFile {
         ...wait,
         waitedMs: Math.round(clock.now() - sinceMs),
       })),
+      ...(locks.length > 0 && {
+        locks: locks.map(({ name, token, sinceMs }) => ({
+          name,
+          token,
+          heldMs: Math.round(clock.now() - sinceMs),
+        })),
+      }),
     };
     if (this.written === null) await link.directory.makeDirectory(layout.memberStates(link.epoch));
     this.number += 1;
@@ -166,7 +190,7 @@ export class StateFile {
   }
 
   private state(): State {
-    const { rosters, activity, inbox, iterations } = this.context;
+    const { rosters, activity, inbox, iterations, locks } = this.context;
     const { lasting, claimSinceMs, idleMs, isStopped } = activity;
     const waits = lasting.map((each) => waitOf(rosters, each));
     if (claimSinceMs !== null)
@@ -183,6 +207,7 @@ export class StateFile {
       rank: roster.ids.indexOf(rosters.ownId),
       program: isStopped ? 'stopped' : isWaiting ? 'waits' : 'computes',
       waits: summaryOf(waits),
+      locks: locks.held.slice(0, LOCKS_LISTED_MAX),
       unreceived: isWaiting ? inbox.unreceived : [],
       ...(iteration && { iteration }),
       ...(waits.length > 0 && { ranks: [...roster.ids] }),

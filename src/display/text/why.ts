@@ -1,5 +1,5 @@
 /** Puts each cause of jobs/reader/rules/why.ts into words: what was observed, and what to do. */
-import { AFTER_TOUCH } from '../../base/records/items/item.ts';
+import { restrictionIn } from '../../base/records/items/item.ts';
 import {
   isFatal,
   type AbsentHost,
@@ -33,7 +33,7 @@ const nameOf = ({ rank, host, pid }: MasterFacts): string =>
 const whenReassigned = (backMs: number | null): string => {
   if (backMs === null) return 'when it counts as lost (--member-ttl)';
   return backMs === 0
-    ? 'now: it counts as lost'
+    ? 'now, or within 2 minutes if they have just recovered from an outage'
     : `in about ${seconds(backMs)}, when it counts as lost (--member-ttl)`;
 };
 
@@ -165,6 +165,15 @@ const slowClientText = ({ clients, masters, areAll, deadlineMs }: Of<'slow-clien
   };
 };
 
+const deadlockRemedy = ({ group: { members, deadlock = [] } }: Of<'deadlock'>): string => {
+  const waits = members.flatMap((member) => (deadlock.includes(member.rank) ? member.waits : []));
+  return waits.some(({ type }) => type === 'lock')
+    ? 'Stop the program and fix it: all members must take nested locks in the same order, ' +
+        'and a holder must not wait for a member that needs its lock.'
+    : 'Stop the program and fix it: all members must call the collectives in the same order, ' +
+        'and each receive needs a send that can come before it.';
+};
+
 const heldUpRemedy = ({ group }: Of<'held-up-group'>): string => {
   const stopped = group.members.find(({ state }) => state === 'stopped');
   if (stopped !== undefined)
@@ -173,16 +182,17 @@ const heldUpRemedy = ({ group }: Of<'held-up-group'>): string => {
       `it is the parent of process ${stopped.pid} on ${stopped.host}.`
     );
   const hosts = group.members.filter(({ state }) => state === 'silent').map(({ host }) => host);
-  return (
-    `Look at ${someOf([...new Set(hosts)])}. Once a silent member counts as lost (--member-ttl), ` +
-    'the operations that wait for it fail, and the others can recover.'
-  );
+  const waits = group.members.flatMap((member) => member.waits);
+  const effect = waits.every(({ type }) => type === 'lock')
+    ? 'its locks are released, and the others continue'
+    : 'the operations that wait for it fail, and the others can recover';
+  return `Look at ${someOf([...new Set(hosts)])}. Once a silent member counts as lost (--member-ttl), ${effect}.`;
 };
 
 const workingRemedy = ({ group: { members } }: Of<'working-group'>): string => {
   const awaited = new Set(members.flatMap(({ waits }) => waits.flatMap(({ ranks }) => ranks)));
   const member = members.find(({ state, rank }) => state === 'computes' && awaited.has(rank));
-  if (members.every(({ waits }) => waits.length === 0))
+  if (members.every(({ waits, locks }) => waits.length === 0 && locks === undefined))
     return 'If the programs should have exited: a TypeScript program keeps running until it calls leave().';
   return member === undefined
     ? ''
@@ -193,12 +203,7 @@ const workingRemedy = ({ group: { members } }: Of<'working-group'>): string => {
 type Describe<K extends Cause['kind']> = (cause: Of<K>, place: JobArguments) => CauseText;
 
 const SENTENCES: { readonly [K in Cause['kind']]: Describe<K> } = {
-  deadlock: ({ group }) => ({
-    text: groupText(group),
-    remedy:
-      'Stop the program and fix it: all members must call the collectives in the same order, ' +
-      'and each receive needs a send that can come before it.',
-  }),
+  deadlock: (cause) => ({ text: groupText(cause.group), remedy: deadlockRemedy(cause) }),
   'held-up-group': (cause) => ({ text: groupText(cause.group), remedy: heldUpRemedy(cause) }),
   'working-group': (cause) => ({ text: groupText(cause.group), remedy: workingRemedy(cause) }),
   'interrupted-group': ({ group, gone }) => ({
@@ -229,9 +234,11 @@ const SENTENCES: { readonly [K in Cause['kind']]: Describe<K> } = {
       };
     const { left, code, said, gone, isCutShort, storedRound, hasNoItems = false } = cause;
     const failure = failureOf(cause, place);
-    const resume = said.includes(AFTER_TOUCH)
-      ? 'Run the same command without --touch.'
-      : `Run the same command again${hasNoItems ? '' : ': it resumes where it stopped'}.`;
+    const restriction = restrictionIn(said);
+    const resume =
+      restriction !== null
+        ? `Run the same command without ${restriction === '--only' ? '--only and --rerun' : restriction}.`
+        : `Run the same command again${hasNoItems ? '' : ': it resumes where it stopped'}.`;
     const isSaidMoot = (said === '' && gone.length > 0) || (said === NOTHING_LEFT && left > 0);
     return {
       text: compact([

@@ -95,7 +95,7 @@ export class JobWork {
   };
   /** Resolves once the workers can run commands, or at once if they start on demand. */
   private poolReady: Promise<unknown> = Promise.resolve();
-  /** Resolves when the job is open. */
+  /** Resolves with `isReady`: a shard cannot be written while its log is still being read. */
   private readonly bring = deferred<Bring>();
   private readonly mapsOpen = deferred<MapCalls>();
   /** True once the ledger has been read and `poolReady` has resolved. */
@@ -238,6 +238,7 @@ export class JobWork {
         outdated,
         ...this.changes?.rerunRule(run),
         selection,
+        scope: options.scope,
         retriesFailed: options.retryFailed === true,
         ...(options.feedback ? { filesOf: (...result) => corpus.resultFiles(...result) } : {}),
         ...this.heldCancels(corpus),
@@ -278,7 +279,6 @@ export class JobWork {
     });
     const mapCalls = this.mapCallsOf(work, ledger, corpus);
     this.opened = { ledger, work, corpus, run, mapCalls, workload, explorer, hybrid };
-    this.bring.resolve(inputBringer(work, { corpus, ledger, clock, directory, epoch: view.epoch }));
     for (const worker of this.readyEarly.splice(0)) work.workerReady(worker);
   }
 
@@ -317,13 +317,18 @@ export class JobWork {
   /** Reads the ledger, once per process, and waits for `poolReady`. */
   ready(): Promise<void> {
     this.load ??= (async () => {
-      const { ledger, work } = this.parts;
+      const { ledger, work, corpus } = this.parts;
+      const { ports, view } = this.firstMembership;
+      const { clock, directory } = ports;
       await this.recover(ledger);
       if (this.firstMembership.ports.versions !== undefined) await this.changes?.load(ledger);
       this.notices.load(ledger, this.parts.run);
       work.imports.enterJob();
       await this.poolReady;
       this.isReady = true;
+      this.bring.resolve(
+        inputBringer(work, { corpus, ledger, clock, directory, epoch: view.epoch }),
+      );
       if (this.lifecycle.state.mayStart) work.setHold('view', false);
       this.firstMembership.ports.wakeup.nudge();
     })();
@@ -469,6 +474,7 @@ export class JobWork {
     const { pending, leased } = ledger.counts();
     await this.changes?.report(ledger, {
       first: work.imports.firstValues(),
+      isWatching: work.imports.hasWatched,
       hasNothingToDo: pending + leased === 0 && work.counters.attempts === 0,
     });
     if (this.namesInputs) await this.notices.reportAbandonedRerun(ledger, run);

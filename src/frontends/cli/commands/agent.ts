@@ -43,6 +43,7 @@ import { workingDirectory } from '../../../host/process/raw-bytes.ts';
 import { version } from '../version.ts';
 import { writeWithParents } from '../../../host/fs/user-files.ts';
 import { failureLog } from '../../run/agent-failures.ts';
+import { extraMemberNotice } from '../../../library/agent/extra-member.ts';
 import { outages } from '../../../host/fs/hangs/outages.ts';
 import { reconnectMsOf, ridesOutOutages } from '../../../coordinator/members/outage-policy.ts';
 
@@ -235,6 +236,11 @@ export const agent = async (parsed: Parsed): Promise<number> => {
     workers: settings.master.workers,
     send: (message) => {
       output.send(message);
+      const extraMember = extraMemberNotice(message, settings.master);
+      if (extraMember !== null) {
+        output.send(extraMember);
+        if (!settings.quiet) printWarning(extraMember.text);
+      }
       // The program may compute on without another operation, and would then end without a word.
       if (message.type === 'notice' && message.kind === FAIL_FAST.lost) printWarning(message.text);
       if (message.type !== 'ended' || message.error === null || settings.quiet) return;

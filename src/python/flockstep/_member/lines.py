@@ -13,6 +13,7 @@ import threading
 from typing import Any, Callable, Iterator, Sequence
 
 from .._flockstep_error import FlockstepError
+from .._preloads import environment_without_preloads
 from .pack import Json
 from .task_limits import require_room_for_agent, with_task_limit
 
@@ -20,6 +21,8 @@ from .task_limits import require_room_for_agent, with_task_limit
 _LINES_REMEMBERED = 1024
 # An agent closes its output only as it exits, or as it kills itself.
 _EXIT_SECONDS = 2
+# A leaving agent waits this long for running calls.
+_DRAIN_SECONDS = 5
 
 
 class Lines:
@@ -31,6 +34,7 @@ class Lines:
         self.pid = os.getpid()
         # The error of every request once the agent has ended.
         self.gone: FlockstepError | None = None
+        self.on_gone: Callable[[FlockstepError], None] = lambda error: None
         self.items: queue.SimpleQueue[Any] = queue.SimpleQueue()
         self.opened: queue.SimpleQueue[Any] = queue.SimpleQueue()
         # The exit status that the agent has announced. Only a killed one announces none.
@@ -46,7 +50,7 @@ class Lines:
         try:
             self.agent = subprocess.Popen(
                 words, bufsize=0, stdin=subprocess.PIPE, stdout=subprocess.PIPE,
-                start_new_session=True,
+                start_new_session=True, env=environment_without_preloads(),
             )
         except BlockingIOError as error:
             raise FlockstepError("E_LIMIT", with_task_limit("the agent cannot start")) from error
@@ -61,6 +65,10 @@ class Lines:
             self.agent.kill()
             self.agent.communicate()
             raise FlockstepError("E_LIMIT", with_task_limit(str(error))) from error
+
+    def drain(self, timeout: float | None) -> None:
+        """Waits briefly for a leaving agent to exit, while procedures can still respond."""
+        self._reader.join(_DRAIN_SECONDS if timeout is None else min(timeout, _DRAIN_SECONDS))
 
     def close(self, timeout: float | None) -> int:
         with self._writing:
@@ -81,6 +89,9 @@ class Lines:
     def check_process(self) -> None:
         if os.getpid() != self.pid:
             raise FlockstepError("E_USAGE", "a forked child cannot use the Master of its parent")
+
+    def next_id(self) -> int:
+        return next(self._ids)
 
     def ask(self, deadline: float | None = None, **request: Any) -> Json:
         """An interrupt cancels the request, which would otherwise take a message or a round."""
@@ -136,10 +147,16 @@ class Lines:
     def _read(self) -> None:
         rest, cause, has_started = b"", None, False
         end = {"code": "E_CONTROL", "message": "the agent exited"}
-        while chunk := self._output.read(64 * 1024):
+        is_valid = True
+        while is_valid and (chunk := self._output.read(64 * 1024)):
             has_started = True
             *lines, rest = (rest + chunk).split(b"\n")
-            for message in map(json.loads, lines):
+            for line in lines:
+                message = _message_in(line)
+                if message is None:
+                    is_valid = False
+                    cause = f"invalid message from the agent: {line.decode(errors='replace'):.200}"
+                    break
                 if message["type"] == "notice" and message["kind"].startswith("fail-fast-"):
                     cause = message["text"]
                 if message["type"] == "ended":
@@ -154,6 +171,7 @@ class Lines:
             cause = with_task_limit(end["message"])
         with self._lock:
             self.gone = FlockstepError(end["code"], cause or end["message"])
+            self.on_gone(self.gone)
             for answer in {*self._waiting.values(), self.items}:
                 answer.put(self.gone)
 
@@ -174,6 +192,15 @@ class Lines:
 
 def in_background(function: Callable[..., object], *arguments: object) -> None:
     threading.Thread(target=function, args=arguments, daemon=True).start()
+
+
+def _message_in(line: bytes) -> Json | None:
+    """Returns None for stray output, such as that of a wrapper script."""
+    try:
+        message = json.loads(line)
+    except ValueError:
+        return None
+    return message if isinstance(message, dict) and "type" in message else None
 
 
 def _checked(answer: Json | FlockstepError) -> Json:
