@@ -100,6 +100,8 @@ export interface MasterEnd {
 export interface FaultRecord {
   readonly name: string;
   readonly what: string;
+  /** Set when the record is saved. Records of 0.4.0 and earlier releases have no date. */
+  readonly date?: string;
   /** From its begin; null when it was not taken back. */
   readonly healedAfterSeconds: number | null;
   /** First sign that anybody noticed: a new view, or a master that ended other than with 0. */

@@ -81,8 +81,9 @@ export const saveRecord = (directory: string, name: string, found: Found): void 
   if (evidence !== undefined) writeFileSync(join(directory, `${name}.json`), evidence);
   const path = join(directory, `${name}.run.json`);
   const before = (readJson(path) ?? {}) as Partial<RunRecord>;
+  const dated = (record.faults ?? []).map((fault) => ({ ...fault, date: record.date }));
   // Of a fault that was looked at again the newer record counts.
-  const faults = [...(before.faults ?? []), ...(record.faults ?? [])].filter(
+  const faults = [...(before.faults ?? []), ...dated].filter(
     ({ name }, index, all) => all.findLastIndex((other) => other.name === name) === index,
   );
   // Circumstances are those of the proof; a run that looked at faults alone adds its own date and load.

@@ -15,6 +15,7 @@ import base64
 import builtins
 import collections
 import contextlib
+import contextvars
 import copy
 import copyreg
 import decimal
@@ -3046,11 +3047,13 @@ def _fields_of(error: Exception) -> Json:
     return {key: without_middle(text, REASON_CHARACTERS_MAX) for key, text in texts.items()}
 
 
-# --- Named locks. The agent holds them, and this side tracks which thread is in which block.
+# --- Named locks. The agent holds them, and this side tracks which task is in which block.
 
 # The limits of `lock` in schemas/agent-request.json.
 _LOCK_NAME_CHARACTERS_MAX = 1024
 _LOCK_DEADLINE_MS_MAX = 2**31 - 1
+# As long as the agent waits (coordinator/group/locks/named-locks.ts).
+_LOCK_LEAVE_GRACE_SECONDS = 5
 
 
 class HeldLock:
@@ -3067,6 +3070,7 @@ class HeldLock:
         self.token: int = token
         self._thread = threading.current_thread()
         self._lost = threading.Event()
+        self._released = threading.Event()
 
     def __repr__(self) -> str:
         return f"HeldLock(name={self.name!r}, token={self.token}, lost={self.lost})"
@@ -3079,85 +3083,141 @@ class HeldLock:
     def wait_lost(self, timeout: float | None = None) -> bool:
         """Sleeps until the lock is lost or the timeout expires, and returns `lost`.
 
+        A normal release is not a loss, so stop your helper threads before the block ends.
+
         Args:
             timeout: The maximum time to sleep, in seconds, or None for no limit.
         """
         return self._lost.wait(timeout)
 
 
+# The locks that the current thread or task has entered. Some may have been released since.
+_enclosing_locks: contextvars.ContextVar[tuple[HeldLock, ...]] = contextvars.ContextVar(
+    "flockstep_locks", default=()
+)
+
+
 class Locks:
+    """The locks of one member."""
+
     def __init__(self, lines: Lines) -> None:
         self._lines = lines
-        # By the id of the request that acquired the lock.
-        self._held: dict[int, HeldLock] = {}
+        # Each with the id of the request that acquired it.
+        self._held: dict[HeldLock, int] = {}
         self._loss: FlockstepError | None = None
 
     def lose_all(self, cause: FlockstepError) -> None:
         self._loss = self._loss or cause
-        for held in self._held.copy().values():
+        for held in self._held.copy():
             held._lost.set()
 
-    @contextlib.contextmanager
-    def hold(self, name: str, deadline_ms: int | None) -> Iterator[HeldLock]:
-        # `unlock` ends a request in any state, so an interrupt at any point leaves no lock behind.
+    def await_other_threads(self) -> None:
+        """Gives the blocks of other threads time to end before the member leaves."""
+        end = time.monotonic() + _LOCK_LEAVE_GRACE_SECONDS
+        for held in self._held.copy():
+            if held._thread is not threading.current_thread():
+                held._released.wait(end - time.monotonic())
+
+    def acquire(self, name: str, deadline_ms: int | None) -> HeldLock:
+        self._lines.check_process()
+        if self._loss is not None:
+            raise FlockstepError(self._loss.code, f"lock {name!r}: {self._loss.text}")
+        enclosing = [held for held in _enclosing_locks.get() if not held._released.is_set()]
+        inside = [request for held, request in self._held.copy().items() if held in enclosing]
+        if deadline_ms != 0 and self._would_block_holder(name, enclosing):
+            text = (
+                f"lock {name!r} is held by another task of this event loop, which waiting would "
+                "block; run the whole `with` block in asyncio.to_thread"
+            )
+            raise FlockstepError("E_USAGE", text)
         request = self._lines.next_id()
+        held = HeldLock(name, 0)
         try:
-            held = self._acquire(request, name, deadline_ms)
-            try:
-                self._raise_if_lost(held, self._loss)
-                yield held
-            except Exception:
-                self._release(request, held)
-                raise
-            self._release(request, held)
+            answer = self._lines.wait(
+                ("id", request), type="lock", id=request, name=name, deadlineMs=deadline_ms,
+                inside=inside,
+            )
+            held.token = answer["token"]
+            self._held[held] = request
+            _raise_if_lost(held, self._loss)
+            _enclosing_locks.set((*enclosing, held))
+            return held
         except BaseException:
-            self._held.pop(request, None)
-            if not self._is_forked_child():
-                self._lines.say(None, type="unlock", id=self._lines.next_id(), lock=request)
+            # `unlock` ends a request in any state, so an interrupt leaves no lock behind.
+            self._unlock(held, request)
             raise
 
-    def _acquire(self, request: int, name: str, deadline_ms: int | None) -> HeldLock:
-        thread = threading.current_thread()
-        inside = [outer for outer, held in self._held.copy().items() if held._thread is thread]
-        answer = self._lines.wait(
-            ("id", request), type="lock", id=request, name=name, deadlineMs=deadline_ms,
-            inside=inside,
-        )
-        held = self._held[request] = HeldLock(name, answer["token"])
-        return held
-
-    def _release(self, request: int, held: HeldLock) -> None:
-        if self._is_forked_child():
+    def release(self, held: HeldLock, error: BaseException | None) -> None:
+        """Raises if the lock was lost, unless `error` is an interrupt, which must not wait."""
+        if os.getpid() != self._lines.pid:
             return
-        del self._held[request]
         loss = self._loss
-        try:
-            self._lines.ask(type="unlock", lock=request)
-        except FlockstepError as error:
-            loss = loss or error
-        self._raise_if_lost(held, loss)
+        answers = self._unlock(held, self._held[held])
+        if error is None or isinstance(error, (Exception, SystemExit)):
+            outcome = loss or answers.get()
+            _raise_if_lost(held, outcome if isinstance(outcome, FlockstepError) else None)
 
-    def _raise_if_lost(self, held: HeldLock, cause: FlockstepError | None) -> None:
-        if cause is not None:
-            held._lost.set()
-            raise FlockstepError(cause.code, f"lock {held.name!r} was lost: {cause.text}")
+    def _unlock(self, held: HeldLock, request: int) -> queue.SimpleQueue[object]:
+        number = self._lines.next_id()
+        answers = self._lines.say(("id", number), type="unlock", id=number, lock=request)
+        self._held.pop(held, None)
+        held._released.set()
+        return answers
 
-    def _is_forked_child(self) -> bool:
-        return os.getpid() != self._lines.pid
+    def _would_block_holder(self, name: str, enclosing: list[HeldLock]) -> bool:
+        thread = threading.current_thread()
+        others = [held for held in self._held.copy() if held not in enclosing]
+        shares_thread = any(held.name == name and held._thread is thread for held in others)
+        return shares_thread and _is_in_event_loop()
 
 
-def check_lock_name(name: object) -> None:
+class NamedLock:
+    """A context manager that threads may share, because only one of them is inside at a time."""
+
+    _held: HeldLock
+
+    def __init__(self, locks: Locks, name: str, deadline: float | None) -> None:
+        _check_lock_name(name)
+        self._locks = locks
+        self._name = name
+        self._deadline_ms = _lock_deadline_ms(deadline)
+
+    def __enter__(self) -> HeldLock:
+        self._held = self._locks.acquire(self._name, self._deadline_ms)
+        return self._held
+
+    def __exit__(self, _type: object, error: BaseException | None, _traceback: object) -> None:
+        self._locks.release(self._held, error)
+
+
+def _raise_if_lost(held: HeldLock, cause: FlockstepError | None) -> None:
+    if cause is not None:
+        held._lost.set()
+        raise FlockstepError(cause.code, f"lock {held.name!r} was lost: {cause.text}")
+
+
+def _is_in_event_loop() -> bool:
+    try:
+        sys.modules["asyncio"].get_running_loop()
+    except (KeyError, RuntimeError):
+        return False
+    return True
+
+
+def _check_lock_name(name: object) -> None:
     if not isinstance(name, str) or not 0 < len(name) <= _LOCK_NAME_CHARACTERS_MAX:
         text = f"lock: the name must be a str of 1 to {_LOCK_NAME_CHARACTERS_MAX} characters"
         raise FlockstepError("E_USAGE", text)
+    if any(0xD800 <= ord(character) <= 0xDFFF for character in name):
+        raise FlockstepError("E_USAGE", f"lock: the name {name!r} is not valid Unicode")
 
 
-def lock_deadline_ms(deadline: object) -> int | None:
+def _lock_deadline_ms(deadline: object) -> int | None:
     if deadline is None or deadline == math.inf:
         return None
     seconds_max = _LOCK_DEADLINE_MS_MAX // 1000
     if not isinstance(deadline, numbers.Real) or not 0 <= float(deadline) <= seconds_max:
-        text = f"lock: the deadline must be 0 to {seconds_max} seconds, or None for no limit"
+        text = f"lock: the deadline must be None or a number of seconds from 0 to {seconds_max}"
         raise FlockstepError("E_USAGE", text)
     return math.ceil(float(deadline) * 1000)
 
@@ -3837,7 +3897,7 @@ class Master(Messages):
     def lock(
         self, name: str, deadline: float | None = None
     ) -> contextlib.AbstractContextManager[HeldLock]:
-        """Returns a context manager that holds a named lock for one `with` block.
+        """Returns a reusable context manager that holds a named lock during a `with` block.
 
         Members and their threads get the lock in the order of their requests. A holder that is
         paused or cut off can lose the lock before `lost` shows it, so have the resource check
@@ -3858,8 +3918,7 @@ class Master(Messages):
                 the lock was lost, the end of the block raises `E_EVICTED`, `E_CONTROL` or
                 `E_INTERRUPTED`.
         """
-        check_lock_name(name)
-        return self._locks.hold(name, lock_deadline_ms(deadline))
+        return NamedLock(self._locks, name, deadline)
 
     def _read_members(self) -> Membership:
         place = self._membership
@@ -3889,6 +3948,7 @@ class Master(Messages):
         # A process that C code has forked may keep the pipe open, so closing it is not enough.
         self._lines.say(None, type="leave", finished=is_finished or None)
         self._abandon(list(self._held.values()), error)
+        self._locks.await_other_threads()
         try:
             if is_finished and self._serve:
                 self._lines.drain(timeout)

@@ -38,7 +38,8 @@ const faultTable = (records: readonly RunRecord[]): string =>
       title,
       ...records.map(({ faults }) => {
         const fault = faults?.findLast(({ name }) => pattern.test(name));
-        return fault === undefined ? ABSENT : outcomeOf(fault);
+        if (fault === undefined) return ABSENT;
+        return fault.date === undefined ? `${outcomeOf(fault)}†` : outcomeOf(fault);
       }),
     ]),
   );
