@@ -66,14 +66,10 @@ export const listingWithPlan = (listing: Listing, plan: JobPlan): Listing => {
     leaving.add(item).add(facts.predecessors.get(item)?.item ?? item);
     returning.add(returnsTo);
   }
-  // An old result stands in for a waiting item, unless a version in between has invalidated it.
+  // An old result stands in for a waiting item, unless a version in between has overwritten its output.
   const predecessors = new Set(Array.from(facts.predecessors.values(), ({ item }) => item));
   for (const [item, state] of listing.parts.retained ?? [])
-    if (
-      state === AWAITS_NEW_CONTENT &&
-      !predecessors.has(item) &&
-      planIn(plan, item)?.state !== 'up-to-date'
-    )
+    if (state === AWAITS_NEW_CONTENT && !predecessors.has(item) && facts.losses.has(item))
       leaving.add(item);
   const revise = (stored: ItemResult): ItemResult => {
     const { item, parameters } = stored;
