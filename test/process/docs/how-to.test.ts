@@ -23,6 +23,8 @@ interface Example {
 const REPETITIONS = amount('FLOCKSTEP_TEST_EXAMPLES', 1, 20);
 /** These examples would submit to this machine's cluster. job-interface.test.ts runs them on an imitated one. */
 const SUBMITTING = /await (submit|openJob)\(/;
+/** A leader runs until it is killed. locks.test.ts runs this example. */
+const LEADING = /withLock\('scheduler'/;
 const BLOCK = /^```(ts|typescript|m?js|javascript)\n([\s\S]*?)^```/gm;
 
 const examplesOf = (page: string): Example[] => {
@@ -74,7 +76,7 @@ test('every example of the manual compiles and ends by itself', async (context) 
       mkdirSync(join(path, 'corpus'));
       writeFileSync(join(path, 'corpus/one'), 'one\n');
       for (const { title, file, text } of examples) {
-        if (SUBMITTING.test(text)) continue;
+        if (SUBMITTING.test(text) || LEADING.test(text)) continue;
         const skip = text.includes('buildLyingFileSystem') && lyingFileSystemMissing();
         await context.test(`${title}, run ${round}`, { skip }, async (each) => {
           await startProgram(each, [join(scratch, file.replace(/\.ts$/, '.js'))], path).ended;
