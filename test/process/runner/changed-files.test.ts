@@ -70,7 +70,7 @@ test('a file that a column names counts as it was when its command ended', async
   fs.chmodSync(join(cwd, 'b.dat'), 0o600);
   fs.rmSync(join(cwd, 'c.dat'));
   write('d.dat', 'corrected');
-  const notice = /a\.dat \(a\.dat has changed\).*d\.dat \(d\.dat has changed\)/s;
+  const notice = /a\.out \(a\.dat has changed\).*d\.out \(d\.dat has changed\)/s;
   assert.match((await call(...words('--dry-run'))).stderr, notice);
   assert.match((await call('why')).stdout.replaceAll('\n', ' '), notice);
   assert.equal((await call(...words('--rerun', 'changed'))).ran, 'a.dat d.dat');
