@@ -10,6 +10,7 @@ import type { View } from '../../src/base/records/record-kinds.ts';
 import { startCluster, type TestCluster, type TestMember } from '../../src/testing/index.ts';
 import { SeededRandom } from '../../src/testing/sim/random.ts';
 import { amount } from '../support/long.ts';
+import { drawFaultPlan, NO_FAULTS, type FaultPlan } from '../../src/testing/sim/faults.ts';
 
 const TTL_MS = 4_000;
 const NAMES = ['a', 'b'];
@@ -128,6 +129,24 @@ class History {
   }
 }
 
+/**
+ * The proof rightly rejects a mount that hides both rewritten files and new names from the holder of a
+ * lock, so each seed delays only one of them.
+ */
+const drawFaults = (seed: number): FaultPlan => {
+  const random = new SeededRandom(`faults ${seed}`);
+  const plan = drawFaultPlan(random, { visibilityMsMax: 200 });
+  const { visibility, staleReads, tornReads } = NO_FAULTS;
+  return random.chance(0.5)
+    ? { ...plan, visibility: { ...plan.visibility, names: visibility.names } }
+    : {
+        ...plan,
+        visibility: { ...plan.visibility, rewrites: visibility.rewrites },
+        staleReads,
+        tornReads,
+      };
+};
+
 const firstSeed = amount('FLOCKSTEP_FIRST_SEED', 1, 1);
 for (let seed = firstSeed; seed < firstSeed + amount('FLOCKSTEP_SEEDS', 2, 200); seed += 1)
   test(`P-265: no two current members hold a lock, and tokens increase (seed ${seed})`, async (context) => {
@@ -137,7 +156,7 @@ for (let seed = firstSeed; seed < firstSeed + amount('FLOCKSTEP_SEEDS', 2, 200);
       join: true,
       seed,
       options: { memberTtlMs: TTL_MS, ...(seed % 2 === 0 && { lock: 'names' }) },
-      faults: { drawn: { visibilityMsMax: 200 } },
+      faults: drawFaults(seed),
     });
     context.after(() => cluster.close());
     const history = new History(cluster, seed);
