@@ -72,6 +72,10 @@ const hostList = (hosts: readonly AbsentHost[]): string =>
 /** The last note of a run that has finished. Items may have been added since. */
 export const NOTHING_LEFT = 'nothing is left';
 
+/** How to run the items that a run with this option left unfinished. */
+export const resumeText = (restriction: '--touch' | '--only'): string =>
+  `Run the same command without ${restriction === '--only' ? '--only and --rerun' : restriction}.`;
+
 const lastMessage = (said: string, code: string): string =>
   said === ''
     ? 'No master recorded a reason.'
@@ -237,7 +241,7 @@ const SENTENCES: { readonly [K in Cause['kind']]: Describe<K> } = {
     const restriction = restrictionIn(said);
     const resume =
       restriction !== null
-        ? `Run the same command without ${restriction === '--only' ? '--only and --rerun' : restriction}.`
+        ? resumeText(restriction)
         : `Run the same command again${hasNoItems ? '' : ': it resumes where it stopped'}.`;
     const isSaidMoot = (said === '' && gone.length > 0) || (said === NOTHING_LEFT && left > 0);
     return {

@@ -45,11 +45,14 @@ const findCandidates = async (copy: ListedCopy): Promise<[string, Candidate][]> 
   return [...candidates];
 };
 
-/** The items whose input is the file at this path. */
-const itemsOfFile = ({ inputs, corpus, selector }: ListedCopy, path: string): Candidate[] =>
-  inputs
-    .filter((input) => resolve(corpus.valuesOf(input).path) === resolve(path))
-    .map((input) => selector.itemOf(newItemOf(input)));
+/** Returns a function that finds the items whose input is the file at a path. */
+const fileLookup = ({ inputs, corpus, selector }: ListedCopy): ((path: string) => Candidate[]) => {
+  let byPath: ReadonlyMap<string, ListedCopy['inputs']> | undefined;
+  return (path) => {
+    byPath ??= groupBy(inputs, (input) => resolve(corpus.valuesOf(input).path));
+    return (byPath.get(resolve(path)) ?? []).map((input) => selector.itemOf(newItemOf(input)));
+  };
+};
 
 /** Adds the scope of `--only` to the settings, whose lists must not be pipes. Throws E_USAGE. */
 export const withScope = async (settings: Settings): Promise<Settings> => {
@@ -60,9 +63,10 @@ export const withScope = async (settings: Settings): Promise<Settings> => {
   });
   const candidates = await findCandidates(copy);
   const exact = groupBy(candidates, ([, { name }]) => name);
+  const itemsOfFile = fileLookup(copy);
   const named = only.flatMap((query) => {
     const byName = itemsMatching(exact.get(query) ?? candidates, query);
-    const found = byName.length > 0 ? byName : itemsOfFile(copy, query);
+    const found = byName.length > 0 ? byName : itemsOfFile(query);
     return found.length > 0 ? found : refuseUnmatched(candidates, query);
   });
   const identitiesOf = (items: readonly Candidate[]): Set<string> =>

@@ -137,7 +137,7 @@ export const changesOfRow = (before: InputFacts, now: InputFacts): Reason[] => {
 };
 
 const changeSince = (
-  { item, result, successor }: Predecessor,
+  { item, result, successor, hasOtherWith }: Predecessor,
   { shared = [] }: PlanFacts,
 ): Reason[] => {
   const reasons = changesOfRow(result, successor);
@@ -147,7 +147,9 @@ const changeSince = (
     reasons.push({ kind: 'input', text, changesId: hasBuiltInId(successor) });
   }
   if (shared.length > 0) reasons.push(changedFiles('shared', shared));
-  return reasons.length > 0 ? reasons : [{ kind: 'shared', text: 'a --with path has changed' }];
+  else if (hasOtherWith || reasons.length === 0)
+    reasons.push({ kind: 'shared', text: 'a --with path has changed' });
+  return reasons;
 };
 
 /** Whether the command of an open item may have started. */

@@ -2,12 +2,18 @@
  * An input whose content or values change becomes a new item. This links such an item to its
  * predecessor: the version of the same input that finished last.
  */
-import type { ReadPorts } from '../../base/async/record-reader.ts';
-import type { Parameters, AttemptResult, ItemState } from '../../base/records/items/item.ts';
+import { type ReadPorts, listEvenIfNew } from '../../base/async/record-reader.ts';
+import {
+  type Parameters,
+  type AttemptResult,
+  type ItemState,
+  WITH_TAG_DIGITS,
+} from '../../base/records/items/item.ts';
 import { visitEnded } from '../ledger/ended-items.ts';
 import { countsOf } from '../ledger/rules/counts.ts';
 import type { ShardState } from '../ledger/rules/ledger.ts';
 import { isSelected } from '../ledger/rules/selection.ts';
+import { layout } from '../../base/records/layout.ts';
 
 /** What both the state of an open item and the attempt of a finished one say about the input. */
 export interface InputFacts {
@@ -24,10 +30,27 @@ export interface Predecessor {
   readonly result: AttemptResult;
   /** The input of the new item. */
   readonly successor: InputFacts & Pick<ItemState, 'from'>;
+  /** The two items belong to different versions of the `--with` paths. */
+  readonly hasOtherWith: boolean;
 }
 
 export const inputIdentity = ({ name, origin, byName }: InputFacts): string | null =>
   (byName === true ? name : (origin ?? name)) ?? null;
+
+/** Returns a test of whether the run that created a selection had `--with`. */
+const withOptionTest = (
+  { directory }: ReadPorts,
+  epoch: string,
+): ((selection: number) => boolean) => {
+  const known = new Map<number, boolean>();
+  return (selection) => {
+    const hasWith =
+      known.get(selection) ??
+      listEvenIfNew(directory, layout.sharedVersions(epoch, selection)) !== null;
+    known.set(selection, hasWith);
+    return hasWith;
+  };
+};
 
 /**
  * The predecessors of the open items, by the key of the open item. A predecessor that failed is left out.
@@ -40,8 +63,10 @@ export const findPredecessors = async (
 ): Promise<Map<string, Predecessor>> => {
   const predecessors = new Map<string, Predecessor>();
   const { earlier = 0, pending, leased } = countsOf(states);
-  if (earlier === 0 || (since === undefined && pending + leased === 0)) return predecessors;
-  const latest = new Map<string | null, Omit<Predecessor, 'successor'>>();
+  const [first] = states;
+  if (first === undefined || earlier === 0 || (since === undefined && pending + leased === 0))
+    return predecessors;
+  const latest = new Map<string | null, Pick<Predecessor, 'item' | 'state' | 'result'>>();
   // An item that is being rerun has had an outcome of its own.
   const hasFinished = new Set<string>();
   for (const shard of states)
@@ -59,10 +84,16 @@ export const findPredecessors = async (
       },
       () => ({ until: since?.[shard.shard] ?? shard.number }),
     );
+  const { epoch, selection } = first;
+  const hasWith = withOptionTest(ports, epoch);
   const link = (item: string, input: Predecessor['successor']): void => {
     const successor = { ...input, content: input.content ?? item };
     const version = hasFinished.has(item) ? undefined : latest.get(inputIdentity(successor));
-    if (version?.state.phase === 'done') predecessors.set(item, { ...version, successor });
+    if (version?.state.phase !== 'done') return;
+    const hasOtherWith =
+      !item.endsWith(version.item.slice(-WITH_TAG_DIGITS)) &&
+      [version.state.selection ?? 0, selection].some(hasWith);
+    predecessors.set(item, { ...version, successor, hasOtherWith });
   };
   for (const shard of states)
     for (const item of [...shard.pending, ...shard.leased]) link(item, shard.items.get(item) ?? {});

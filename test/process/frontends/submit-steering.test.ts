@@ -347,3 +347,13 @@ test('a line that has lost its pipe does not replace the items that wait', async
   run('begin 2');
   assert.match((await call('flockstep results')).stdout, /^a\tdone/m);
 });
+
+test('submit --only reruns the named item, and leaves a new one waiting', async (context) => {
+  const { run, call, lines } = setUp(context);
+  await call(lineOf('', 'a b'));
+  run('begin 1; rm ran');
+  await call(lineOf('--rerun all --only b', 'a b c'));
+  run('begin 2');
+  await call('flockstep wait');
+  assert.deepEqual(lines('ran'), ['b']);
+});

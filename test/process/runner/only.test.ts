@@ -76,6 +76,7 @@ test('P-324: other items neither run nor count for the exit status', async (cont
   assert.deepEqual(await run(0, '--retry-failed --only ann'), ['ann']);
   assert.deepEqual(await run(1, '--rerun all --only b* --only #1 --masters 2'), ['ann', 'bob']);
   assert.match((await shell.expect(1, 'why')).stdout, /without\s--only/);
+  assert.match((await shell.expect(75, 'wait')).stderr, /without --only/);
   assert.deepEqual(await run(1, '--quiet'), ['new']);
 });
 
@@ -168,4 +169,20 @@ test('a column may be called id, and a result that a failure has overwritten is 
     await shell.expect(status, line + options, 'echo {n} >mid/{id}; [ {n} = 1 ]');
   }
   assert.equal((await shell.expect(0, 'results --columns input,state')).stdout, 'a\tup-to-date\n');
+});
+
+test('an edited row does not hide a changed --with path', async (context) => {
+  const shell = new Shell(context);
+  const line = `${ONE} --with ref`;
+  const preview = async () =>
+    (await shell.expect(0, `${line} --touch --only ann --dry-run`, FIT)).stderr;
+  shell.write('sheet.csv', SHEET);
+  shell.write('ref', 'old');
+  await shell.expect(0, line, FIT);
+  shell.write('sheet.csv', WIDER_SHEET);
+  assert.match(await preview(), /column batch has changed\n/);
+  shell.write('ref', 'newer');
+  const bothReasons = /column batch has changed; a --with path has changed/;
+  assert.match(await preview(), bothReasons);
+  assert.match((await shell.expect(0, line, FIT)).stderr, bothReasons);
 });

@@ -39,6 +39,9 @@ export const restrictionIn = (message: string): '--touch' | '--only' | null => {
   return message.includes(AFTER_TOUCH) ? '--touch' : null;
 };
 
+/** With `--with`, an item's key ends with this many digits that identify the versions of those paths. */
+export const WITH_TAG_DIGITS = 24;
+
 export type Delay = NonNullable<OperationOf<'fail'>['delay']>;
 
 export type NamedFile = NonNullable<AttemptResult['namedFiles']>[number];

@@ -27,6 +27,7 @@ import { readList, storeList, type StepStorage } from '../lists.ts';
 import { distinct, isUnfinished, problem } from '../problems.ts';
 import { recordOf, type Shared } from '../step.ts';
 import { digestOfShared, readShared, type SharedFile } from './files.ts';
+import { WITH_TAG_DIGITS } from '../../../base/records/items/item.ts';
 
 type Version = NonNullable<SharedLink['version']>;
 
@@ -40,7 +41,6 @@ export interface SharedVersions extends Pick<StepRecord, 'end'> {
  * differ from the present ones.
  */
 const FUTURE: Version = { digest: '0'.repeat(64) };
-const TAG_DIGITS = 24;
 
 /**
  * The tag of these versions, with which the key of each item ends. Null if a `--with` has no version.
@@ -48,7 +48,7 @@ const TAG_DIGITS = 24;
 export const tagOf = ({ with: shared = [] }: SharedVersions): string | null => {
   if (shared.some(({ version }) => version === undefined)) return null;
   const lines = shared.map(({ name, version }) => `${name} ${version?.digest}`).toSorted();
-  return hash('sha256', lines.join()).slice(0, TAG_DIGITS);
+  return hash('sha256', lines.join()).slice(0, WITH_TAG_DIGITS);
 };
 
 /**
@@ -63,7 +63,7 @@ export const withTag = (input: FoundInput, tag: string, job: EnteredJob | null):
     'sha256',
     `flockstep-with-v1\0${JSON.stringify([input.key ?? input.id, identity, tag])}`,
   );
-  return { ...input, origin, key: digest.slice(TAG_DIGITS) + tag };
+  return { ...input, origin, key: digest.slice(WITH_TAG_DIGITS) + tag };
 };
 
 /**

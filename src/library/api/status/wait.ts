@@ -21,6 +21,9 @@ import { readEarlierSteps, problemsOfResults } from '../../../jobs/pipelines/ove
 import { statusWithSteps } from '../../../display/text/steps.ts';
 import { errorOf, refusalIn } from '../../../jobs/pipelines/problems.ts';
 import { goesOn, readActivity } from '../../../jobs/pipelines/activity.ts';
+import { restrictionIn } from '../../../base/records/items/item.ts';
+import { notesOf } from '../../../jobs/reader/why/logs.ts';
+import { resumeText } from '../../../display/text/why.ts';
 
 const POLL_MS = 500;
 /**
@@ -56,6 +59,21 @@ const outcomeOfJob = ({ state, items, abort, epoch, group }: Status): WaitOutcom
   if (group?.interrupted === true)
     return failure('E_INTERRUPTED', 'no member is alive, and their programs had not finished');
   return failure('E_INTERRUPTED', 'work is left, and no master is alive');
+};
+
+/** Repeating a command with `--only` or `--touch` would leave the same items unfinished. */
+const withResumeAdvice = (
+  error: FlockstepError | null,
+  job: JobReader | null,
+): FlockstepError | null => {
+  const root = job?.view.members[0];
+  if (error?.code !== 'E_INTERRUPTED' || job === null || root === undefined) return error;
+  const notes = notesOf({ root: job.directory.root, epoch: job.view.epoch }, root.incarnation);
+  const restriction = restrictionIn(notes.findLast(({ kind }) => kind === 'ended')?.text ?? '');
+  if (restriction === null) return error;
+  return new FlockstepError(error.code, error.message, {
+    details: { remedy: resumeText(restriction) },
+  });
 };
 
 /** Whether work has come after a submission had done all of its own. */
@@ -162,7 +180,7 @@ const judge = async (
     !hasSubmittedEnd && (await arrivedMasters(directory, job?.view ?? null)).length > 0;
   if (hasArrivals) return null;
   const error =
-    outcome.error ??
+    withResumeAdvice(outcome.error, job) ??
     (from && !outcome.isRestricted ? errorOf(await problemsOfResults(directory)) : null);
   const hasRefused =
     job !== null &&
