@@ -90,21 +90,3 @@ export const limitTo = (count: number): Limit => {
     }
   };
 };
-
-/** After a failure no new call starts, and the running calls finish before it is thrown. */
-export const forEachConcurrently = async <T>(
-  values: IterableIterator<T>,
-  concurrency: number,
-  work: (value: T) => Promise<void>,
-): Promise<void> => {
-  const failures: unknown[] = [];
-  const lane = async (): Promise<void> => {
-    try {
-      for (const value of values) if (failures.length === 0) await work(value);
-    } catch (error) {
-      failures.push(error);
-    }
-  };
-  await Promise.all(Array.from({ length: concurrency }, lane));
-  if (failures.length > 0) throw failures[0];
-};

@@ -204,6 +204,7 @@ const DIRECTORY_METHODS: Retryable<SharedDirectory> = {
   readTogether: true,
   decodeLine: true,
   listFresh: true,
+  prefetcher: true,
   existsNow: true,
   createRegister: true,
   createTrail: true,

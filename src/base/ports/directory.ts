@@ -12,6 +12,7 @@
  * Their segments are joined by '/' and are never '.' or '..'.
  */
 import type { Frame } from '../records/record-kinds.ts';
+import type { Concurrency } from './concurrency.ts';
 
 export type SharedPath = string;
 
@@ -61,6 +62,16 @@ export type FileReading =
   /** A symbolic link, directory, FIFO, socket, device or unreadable file. It was not followed. */
   | { readonly kind: 'odd'; readonly reason: string };
 
+/**
+ * Like `readFresh` and `listFresh`, without blocking. Any failure resolves to null: the caller then makes
+ * the blocking call, which reports it.
+ */
+export interface Prefetcher {
+  readonly lanes: Concurrency;
+  readonly read: (path: SharedPath, maxBytes: number) => Promise<Uint8Array | null>;
+  readonly list: (path: SharedPath) => Promise<string[] | null>;
+}
+
 export interface SharedDirectory {
   /**
    * Opens the file by name, reads it and closes it. Returns null if the name is absent (ENOENT) or
@@ -88,6 +99,8 @@ export interface SharedDirectory {
   decodeLine?(line: Uint8Array): LineReading;
   /** Opens a directory anew and returns its sorted names, or null if it is absent. */
   listFresh(path: SharedPath): string[] | null;
+  /** Null on a local disk, where reading ahead would only cost memory. */
+  prefetcher?(): Prefetcher | null;
   /** Looks past a cached absence of the name or of a directory above it. A miss costs several requests. */
   existsNow?(path: SharedPath): boolean;
   /** Creates the register file and keeps it open. Fails if the name exists. */

@@ -11,6 +11,7 @@
  * a file (it is gone, of an odd type, forbidden, or its path is too long), and throw for a failure of
  * the file system, so that the step is retried and the command is not blamed.
  */
+import type { Concurrency } from './concurrency.ts';
 
 /** Bytes if a name in the path is not UTF-8. */
 export type FilePath = string | Buffer;
@@ -66,6 +67,8 @@ export interface AppendOnlyFile {
 }
 
 export interface OutputFiles {
+  /** How many files of an attempt to work on at a time. Default: one. */
+  lanes?(): Concurrency;
   /** For commands and for messages. Never written into a record. */
   hostPath(path: string): string;
   /** Yields to the event loop, so that a long series of synchronous calls delays no heartbeat. */

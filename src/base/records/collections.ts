@@ -21,3 +21,21 @@ export const total = <Key extends string>(
 /** For a list with entries of the form `condition && value`. */
 export const compact = <T>(values: readonly (T | false)[]): T[] =>
   values.filter((value): value is T => value !== false);
+
+/** Splits the values lazily. A batch ends with the value that brings its weight to `weightMax`. */
+export function* batchesOf<T>(
+  values: Iterable<T>,
+  weightMax: number,
+  weightOf: (value: T) => number = () => 1,
+): Generator<T[]> {
+  const batch: T[] = [];
+  let weight = 0;
+  for (const value of values) {
+    batch.push(value);
+    weight += weightOf(value);
+    if (weight < weightMax) continue;
+    yield batch.splice(0);
+    weight = 0;
+  }
+  if (batch.length > 0) yield batch;
+}

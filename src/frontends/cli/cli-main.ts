@@ -1,15 +1,17 @@
 /**
  * The entry point of `flockstep`. It is bundled as CommonJS, so it runs before the thread pool exists,
- * and an agent can size its own pool, whoever has started it.
+ * and an agent or a reader can size its own pool, whoever has started it.
  */
 import './require-node.ts';
 import { join } from 'node:path';
 import { loadBundle } from '../../host/loader/load-bundle.ts';
-import { startPool } from '../../host/process/thread-pool.ts';
+import { startPool, poolVariables } from '../../host/process/thread-pool.ts';
 import { agentPoolVariables } from '../../jobs/site/agent-threads.ts';
 import { restorePreloads } from '../../host/process/preloads.ts';
+import { readsFromServer } from '../../jobs/site/reader-threads.ts';
 
 restorePreloads();
 if (process.argv[2] === 'agent') startPool(agentPoolVariables(process.argv.slice(3)));
+else if (readsFromServer(process.argv.slice(2))) startPool(poolVariables());
 
 loadBundle(join(__dirname, '../commands/start.js'));

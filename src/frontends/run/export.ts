@@ -56,6 +56,7 @@ export const exportResults = async (
       `this replaced ${plural(overwritten, 'result')} that another job had exported to ` +
         `${printable(typed)}; give each job its own directory`,
     );
-  for (const text of [...refused, ...(await run.losses.conclude())]) await printNotice(text);
+  for (const text of [...refused.toSorted(), ...(await run.losses.conclude())])
+    await printNotice(text);
   return omitted === 0 ? 0 : 1;
 };

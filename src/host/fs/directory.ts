@@ -20,6 +20,7 @@ import type {
   SharedDirectory,
   SharedPath,
   TrailWriter,
+  Prefetcher,
 } from '../../base/ports/directory.ts';
 import { layout } from '../../base/records/layout.ts';
 import { appendChunks } from './append.ts';
@@ -43,7 +44,7 @@ import { Medium, type SyncMode } from './mount/medium.ts';
 import { renewNamesNow } from './name-cache.ts';
 import { hostPathOf } from './paths.ts';
 import { createOnceAt, type CreateOnceRequest } from './publish.ts';
-import { examineFile, readFilePart, readRegularFile, listNames } from './read.ts';
+import { examineFile, readFilePart, readRegularFile, listNames, readWholeFile } from './read.ts';
 import { syncFile } from './user-files.ts';
 import { readTogether } from './registers/read-together.ts';
 import { createRegisterFile } from './registers/register.ts';
@@ -51,6 +52,8 @@ import { createFrameFiles } from './registers/frame-files.ts';
 import { Batcher, SerialQueue } from '../../base/async/queues.ts';
 import { BoundedMap } from '../../base/async/bounded-map.ts';
 import { timeBlocking } from './hangs/watched-calls.ts';
+import { fileLanes } from './lanes.ts';
+import { onFailure } from '../../base/errors/expected-failures.ts';
 
 export interface RealDirectoryOptions {
   /**
@@ -157,6 +160,18 @@ export class RealDirectory implements SharedDirectory {
     const hostPath = this.hostPath(path);
     // Open the directory anew: on NFS, a handle that is kept and rewound shows old names for 29 s.
     return timeBlocking('readdir', hostPath, () => listNames(hostPath))?.sort() ?? null;
+  }
+
+  prefetcher(): Prefetcher | null {
+    const calls = callsFor(this.root);
+    if (calls.isQuick) return null;
+    return {
+      lanes: fileLanes,
+      read: (path, maxBytes) =>
+        readWholeFile(this.hostPath(path), maxBytes, calls).catch(onFailure(null)),
+      list: (path) =>
+        calls.readdir(this.hostPath(path)).then((names) => names.sort(), onFailure(null)),
+    };
   }
 
   existsNow(path: SharedPath): boolean {

@@ -11,6 +11,8 @@ import { errnoOf } from '../../base/errors/errors.ts';
 import { retryInputRead } from './content.ts';
 import { callsFor } from './file-calls.ts';
 import { bytesOfText, textOfBytes } from '../../base/strings/bytes.ts';
+import { mapConcurrently } from '../../base/async/concurrency.ts';
+import { fileLanes } from './lanes.ts';
 
 export interface Listed {
   readonly bytes: Buffer;
@@ -83,16 +85,12 @@ export const listEntries = (path: string | Buffer): Promise<Listed[]> =>
 export const listEntryNames = async (path: string): Promise<string[]> =>
   (await listEntries(bytesOfText(path))).map(({ bytes }) => textOfBytes(bytes));
 
-/** Examines `atOnce` entries at a time. The result is in the order of the entries. */
-export const examineEach = async <Entry, Status>(
-  entries: readonly Entry[],
-  atOnce: number,
+/** Examines several entries at a time. The result is in the order of the entries. */
+export const examineEach = <Entry, Status>(
+  entries: Iterable<Entry>,
   examine: (entry: Entry) => Promise<Status>,
-): Promise<[Entry, Status][]> => {
-  const statuses: Status[] = [];
-  for (let start = 0; start < entries.length; start += atOnce) {
+): Promise<[Entry, Status][]> =>
+  mapConcurrently(entries, fileLanes, async (entry): Promise<[Entry, Status]> => {
     await yieldIfDue();
-    statuses.push(...(await Promise.all(entries.slice(start, start + atOnce).map(examine))));
-  }
-  return entries.map((entry, at) => [entry, statuses[at] as Status]);
-};
+    return [entry, await examine(entry)];
+  });

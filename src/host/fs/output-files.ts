@@ -55,6 +55,9 @@ import { byName, childOf, kindOf, type Folder } from './walk.ts';
 import { isOnNfs } from './mount/mount.ts';
 import { ignoreFailure, onFailure } from '../../base/errors/expected-failures.ts';
 import { closeAfter } from './descriptors.ts';
+import { traverse } from './traverse.ts';
+import { lanesFor } from './lanes.ts';
+import type { Concurrency } from '../../base/ports/concurrency.ts';
 
 const linkAsync = promisify(link);
 
@@ -63,9 +66,6 @@ const withDescriptor = limitTo(256);
 
 /** A copy takes a sync slot only for its sync, so that a large one holds up no other result. */
 const withCopySlot = limitTo(16);
-
-/** Each attempt walks its own {out}, and all of them share the thread pool with the ledger. */
-const STATUSES_AT_ONCE = 8;
 
 /** Up to this size, a file is read while it is open for its sync, which holds a slot meanwhile. */
 const READ_AT_SYNC_BYTES_MAX = 64 * 1024;
@@ -183,6 +183,10 @@ export class RealOutputFiles implements OutputFiles {
     return typeof path === 'string' ? this.hostPath(path) : pathBelow(this.#root, path);
   }
 
+  lanes(): Concurrency {
+    return lanesFor(this.#calls);
+  }
+
   turn(): Promise<void> {
     return yieldToEventLoop();
   }
@@ -228,31 +232,36 @@ export class RealOutputFiles implements OutputFiles {
     const placeOf = ({ name, path: exact }: Folder): Pick<TreeEntry, 'name' | 'nameBytes'> =>
       typeof exact === 'string' ? { name } : { name, nameBytes: exact.subarray(start) };
     const entries: TreeEntry[] = [];
-    const folders: (Folder & { readonly status?: BigIntStats })[] = [{ name: '', path: root }];
+    const top: Folder & { readonly status?: BigIntStats } = { name: '', path: root };
     let visited = 0;
-    for (let folder = folders.pop(); folder !== undefined; folder = folders.pop()) {
-      const names = await namesIn(folder.path);
-      if ('errno' in names) {
-        entries.push({ ...placeOf(folder), kind: 'closed', errno: names.errno });
-        continue;
-      }
-      visited += names.size;
-      if (visited > entriesMax) return null;
-      if (folder.status !== undefined) onDirectory?.(placeOf(folder), attributesOf(folder.status));
-      // A directory may have a million files, so their statuses are not kept.
-      const examined = await examineEach([...names], STATUSES_AT_ONCE, async (name) => {
-        const child = childOf(folder, Buffer.from(name, 'latin1'));
-        const status = await statusOf(child.path);
-        if (status?.isDirectory() === true) return { ...child, status };
-        // A name that cannot be examined counts as a file, because opening it reports the cause.
-        return { ...placeOf(child), kind: status === null ? 'file' : kindOf(status) };
-      });
-      for (const [, found] of examined) {
-        if ('kind' in found) entries.push(found);
-        else folders.push(found);
-      }
-    }
-    return entries.sort(byName);
+    const isWhole = await traverse(top, {
+      read: (folder) => namesIn(folder.path),
+      visit: async (folder, names) => {
+        if ('errno' in names) {
+          entries.push({ ...placeOf(folder), kind: 'closed', errno: names.errno });
+          return [];
+        }
+        visited += names.size;
+        if (visited > entriesMax) return null;
+        if (folder.status !== undefined)
+          onDirectory?.(placeOf(folder), attributesOf(folder.status));
+        // A directory may have a million files, so their statuses are not kept.
+        const examined = await examineEach(names, async (name) => {
+          const child = childOf(folder, Buffer.from(name, 'latin1'));
+          const status = await statusOf(child.path);
+          if (status?.isDirectory() === true) return { ...child, status };
+          // A name that cannot be examined counts as a file, because opening it reports the cause.
+          return { ...placeOf(child), kind: status === null ? 'file' : kindOf(status) };
+        });
+        const folders: (typeof top)[] = [];
+        for (const [, found] of examined) {
+          if ('kind' in found) entries.push(found);
+          else folders.push(found);
+        }
+        return folders;
+      },
+    });
+    return isWhole ? entries.sort(byName) : null;
   }
 
   read(path: string, maxBytes: number): Promise<Uint8Array | null> {

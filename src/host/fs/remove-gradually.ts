@@ -14,6 +14,8 @@ import { pathBelow } from './file-names.ts';
 import { yieldIfDue } from './listing.ts';
 import { withSyncSlot } from './sync-slots.ts';
 import { ignoreFailure, onFailure } from '../../base/errors/expected-failures.ts';
+import { forEachConcurrently } from '../../base/async/concurrency.ts';
+import { lanesFor } from './lanes.ts';
 
 /** Removing the last name of a file frees its blocks, which takes seconds for gigabytes. */
 export const QUICK_REMOVAL_BYTES_MAX = 1024 * 1024;
@@ -52,15 +54,16 @@ export class TreeRemoval {
   /** Directories that were moved to the top, and are still to be removed. */
   readonly #moved: FilePath[] = [];
   /** The paths that each directory probably holds. */
-  readonly #expected = new Map<FilePath, string[]>();
+  readonly #expected = new Map<FilePath, Set<string>>();
   #failures = 0;
 
   constructor(root: FilePath, observer: RemovalObserver, expected: readonly string[] = []) {
-    for (const path of expected) {
-      const siblings = this.#expected.get(dirname(path)) ?? [];
-      siblings.push(path);
-      this.#expected.set(dirname(path), siblings);
-    }
+    for (const leaf of expected)
+      for (let path = leaf; path.length > root.length; path = dirname(path)) {
+        const siblings = this.#expected.get(dirname(path)) ?? new Set();
+        if (siblings.has(path)) break;
+        this.#expected.set(dirname(path), siblings.add(path));
+      }
     this.#root = root;
     this.#calls = callsFor(root);
     this.#observer = observer;
@@ -95,14 +98,18 @@ export class TreeRemoval {
    */
   async #removeUnlisted(path: FilePath): Promise<boolean> {
     if (this.#expected.size === 0) return false;
+    const directories: string[] = [];
     for (const entry of this.#expected.get(path) ?? [])
-      if (!(await this.#unlinkUnexamined(entry))) await this.#remove(entry);
+      if (this.#expected.has(entry)) directories.push(entry);
+      else if (!(await this.#unlinkUnexamined(entry))) await this.#remove(entry);
+    // The kernel makes one change at a time in a directory, so only subdirectories can overlap.
+    await forEachConcurrently(directories, lanesFor(this.#calls), (entry) => this.#remove(entry));
     return this.#calls.rmdir(path).then(() => true, onFailure(false));
   }
 
   /** An examination costs a request to a server, and a call in the thread pool does not need the size. */
   #unlinkUnexamined(path: string): Promise<boolean> | false {
-    if (this.#calls.isQuick || this.#expected.has(path)) return false;
+    if (this.#calls.isQuick) return false;
     return withSyncSlot(() => this.#calls.unlink(path)).then(() => true, onFailure(false));
   }
 

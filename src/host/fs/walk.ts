@@ -10,6 +10,7 @@ import { listEntries, type Listed } from './listing.ts';
 import { isAbsent } from './read.ts';
 import type { TreeEntry } from '../../base/ports/output-files.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
+import { traverse } from './traverse.ts';
 
 export interface WalkEntry extends TreeEntry {
   /** The real path, if the name was escaped. */
@@ -54,16 +55,16 @@ export const walkTree = async (
   options: WalkOptions = {},
 ): Promise<WalkEntry[] | null> => {
   const entries: WalkEntry[] = [];
-  const folders: Folder[] = [{ name: '', path: root }];
   const { entriesMax = Infinity } = options;
   let visited = 0;
-  for (let folder = folders.pop(); folder !== undefined; folder = folders.pop()) {
-    const listed = await listFolder(folder);
+  const visit = (folder: Folder, listed: Listed[] | WalkEntry): Folder[] | null => {
     if (!Array.isArray(listed)) {
       entries.push(listed);
-      continue;
+      return [];
     }
-    if (folder.name !== '' && options.enter?.(folder.path, listed, folder.name) === false) continue;
+    if (folder.name !== '' && options.enter?.(folder.path, listed, folder.name) === false)
+      return [];
+    const folders: Folder[] = [];
     for (const { bytes, entry } of listed) {
       const { name, leaf, path } = childOf(folder, bytes);
       const isDirectory = entry.isDirectory();
@@ -72,8 +73,10 @@ export const walkTree = async (
       if (isDirectory) folders.push({ name, path });
       else entries.push(walkEntry({ name, path }, kindOf(entry)));
     }
-  }
-  return entries.sort(byName);
+    return folders;
+  };
+  const isWhole = await traverse({ name: '', path: root }, { read: listFolder, visit });
+  return isWhole ? entries.sort(byName) : null;
 };
 
 const listFolder = async ({ name, path }: Folder): Promise<Listed[] | WalkEntry> => {

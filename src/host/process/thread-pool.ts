@@ -4,7 +4,7 @@
  * libuv reads UV_THREADPOOL_SIZE once, at the first use of the pool, and Node may use it to load the
  * entry point. So whoever starts a master sets the variable, and the master removes it for its
  * commands. A user's own setting counts and stays. A program that uses the library keeps its own pool.
- * An agent sets the variable itself (jobs/site/agent-threads.ts).
+ * Agents and readers set the variable themselves (frontends/cli/cli-main.ts).
  */
 import { access, readdirSync } from 'node:fs';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';

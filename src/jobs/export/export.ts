@@ -18,7 +18,7 @@ import {
   readManifest,
   type ManifestEntry,
 } from './manifest.ts';
-import { ExportTree, WRITES_AT_ONCE, fitsBelow } from './tree.ts';
+import { ExportTree, fitsBelow } from './tree.ts';
 import { COPIED_BYTES_MAX } from '../store/file-digests.ts';
 import { itemLayout, type ItemLayout, withResultPickle } from './item-layout.ts';
 import { callOf } from '../../base/records/items/python-call.ts';
@@ -33,11 +33,11 @@ import type { LeftoverKind } from './leftovers.ts';
 import { ExportLosses } from './losses.ts';
 import { hasViewsOf } from '../reader/records.ts';
 import { faultOfFile } from '../store/damage.ts';
-import { forEachConcurrently } from '../../base/async/queues.ts';
 import { writeErrorsFromLogs } from './logged-errors.ts';
 import { rivalsOf } from './rivals.ts';
 import { groupBy } from '../../base/records/collections.ts';
 import type { ResultsDirs } from '../reader/locate.ts';
+import { forEachConcurrently } from '../../base/async/concurrency.ts';
 
 const HAS_FAILED =
   'it failed, so the files of its earlier success stay; move them away to export the failure';
@@ -119,7 +119,7 @@ export class Export {
     // Write the manifest first, or a second run after a failure would refuse the directory.
     if (this.written.size === 0) await this.tree.put(MANIFEST, { bytes: Buffer.alloc(0) });
     await this.makeWay();
-    await forEachConcurrently(withProgress('exporting', chosen), WRITES_AT_ONCE, (result) =>
+    await forEachConcurrently(withProgress('exporting', chosen), this.tree.lanes, (result) =>
       this.put(result),
     );
     await this.finish();
@@ -226,6 +226,7 @@ export class Export {
     counts.chosen += 1;
     if (!result.current) this.chosenEarlier.add(item);
     const before = this.written.get(item);
+    if (before !== undefined) await tree.prefetch(before.paths);
     const folder = names.folderOf(item);
     const of = attemptOf(result);
     const occupants = this.occupants.get(`${folder}/stdout`) ?? [];
@@ -270,8 +271,9 @@ export class Export {
       if (this.isForeign(old, job)) this.overwritten.add(old);
     if (!isRepair) await this.begin(entry);
     this.removeReplacedDirectories(earlier, layout);
-    for (const [path, content] of layout.files)
+    await forEachConcurrently(layout.files, tree.lanes, async ([path, content]) => {
       if (due.has(path)) await guard.put(path, content, isRepair);
+    });
     const isEdited = due.size > 0 && [...due].every((path) => guard.kept.has(path));
     if (isEdited && directories.every((path) => tree.isDirectory(path)))
       this.written.set(item, entry);
@@ -395,7 +397,9 @@ export class Export {
       for (const path of tree.temporariesIn(folder)) if (!kept.has(path)) tree.remove(path);
     for (const path of gone.flatMap(everyPathOf)) if (!kept.has(path)) guard.remove(path);
     this.noteLeftFiles(kept);
-    for (const directories of fresh.values()) guard.putDirectories(directories);
+    await forEachConcurrently(fresh.values(), tree.lanes, (directories) =>
+      guard.putDirectories(directories),
+    );
     const entries = Array.from(written.values(), (entry) => this.withCheckTime(entry));
     await tree.put(MANIFEST, { bytes: manifestBytes(entries) });
   }

@@ -34,7 +34,7 @@ export class ExportGuard {
   readonly moved: string[] = [];
   /** The number of files that had been cut short. */
   mended = 0;
-  private readonly tree: ExportTree;
+  readonly tree: ExportTree;
   private readonly digests = new Map<string, string[]>();
 
   constructor(tree: ExportTree, entries: Iterable<ManifestEntry>) {
@@ -80,7 +80,8 @@ export class ExportGuard {
 
   /** `isRepair`: an earlier export has written this same content, so an edit stays in place. */
   async put(path: string, content: Content, isRepair: boolean): Promise<void> {
-    this.makeDirectory(dirname(checked(path)));
+    await this.tree.prepare(dirname(checked(path)));
+    this.makeDirectory(dirname(path));
     if (isRepair) this.tree.refresh(path);
     if (isRepair && this.tree.has(path)) {
       if (!this.isPrefix(path, content)) return void this.kept.add(path);
@@ -97,9 +98,12 @@ export class ExportGuard {
         this.kept.add(path);
   }
 
-  putDirectories(directories: ReadonlyMap<string, Attributes>): void {
-    for (const path of directories.keys()) this.makeDirectory(checked(path));
-    this.tree.putDirectories(directories);
+  async putDirectories(directories: ReadonlyMap<string, Attributes>): Promise<void> {
+    for (const path of directories.keys()) {
+      await this.tree.prepare(checked(path));
+      this.makeDirectory(path);
+    }
+    await this.tree.putDirectories(directories);
   }
 
   /** Moves a file or link that an export has written, with any edits of the user. */

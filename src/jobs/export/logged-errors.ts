@@ -2,8 +2,7 @@
 import { digestOf, type ExportGuard } from './guard.ts';
 import { findJob, type JobReader } from '../reader/open.ts';
 import { extractLog } from '../reader/logs/log-reader.ts';
-import { forEachConcurrently } from '../../base/async/queues.ts';
-import { WRITES_AT_ONCE } from './tree.ts';
+import { forEachConcurrently } from '../../base/async/concurrency.ts';
 
 /** Standard error of the last execution of each item. */
 function* lastErrors(
@@ -46,8 +45,8 @@ export const writeErrorsFromLogs = async (
     if (place !== undefined) await guard.put(place.path, { bytes }, place.isRepair);
   };
   const job = dir === null ? null : await findJob(dir);
-  await forEachConcurrently(lastErrors(job, places), WRITES_AT_ONCE, write);
-  await forEachConcurrently(places.keys(), WRITES_AT_ONCE, async (item) => {
+  await forEachConcurrently(lastErrors(job, places), guard.tree.lanes, write);
+  await forEachConcurrently(places.keys(), guard.tree.lanes, async (item) => {
     if (!written.has(item)) await write([item, Buffer.alloc(0)]);
   });
   return written;

@@ -3,12 +3,12 @@
  * and names those results.
  */
 import { join } from 'node:path';
-import { freshStatus } from '../../host/fs/file-stamp.ts';
+import { freshStatusAsync } from '../../host/fs/file-stamp.ts';
 import { findJob, type JobReader } from '../reader/open.ts';
 import type { ExportTree } from './tree.ts';
 import type { ItemResult } from '../reader/results/item-result.ts';
 import { ContentIndex } from '../store/content-index.ts';
-import { contentsOf } from '../store/contents.ts';
+import { contentsOf, type StoredContent } from '../store/contents.ts';
 import { faultOfFile, hasStamp } from '../store/damage.ts';
 import { Losses, LOST_RECORD } from '../store/lost-results.ts';
 import { remakeAdvice } from '../reader/states/remake-line.ts';
@@ -19,6 +19,10 @@ import { plural, printable } from '../../base/strings/words.ts';
 import { ResultRecords } from '../store/records.ts';
 import { shardOf } from '../../runner/ledger/rules/ledger.ts';
 import type { ResultsDirs } from '../reader/locate.ts';
+import { mapConcurrently } from '../../base/async/concurrency.ts';
+import { lanesFor } from '../../host/fs/lanes.ts';
+import { callsFor } from '../../host/fs/file-calls.ts';
+import { COPIED_BYTES_MAX } from '../store/file-digests.ts';
 
 const NAMES_SHOWN = 10;
 
@@ -56,7 +60,7 @@ export class ExportLosses {
 
   /** Notes a record that is lost. One that is 'unread' may be there on the next try. */
   async recordOf(result: ItemResult, records: ResultRecords): Promise<Result | 'lost' | 'unread'> {
-    const found = records.of(result);
+    const found = await records.read(result);
     const isOther =
       found?.epoch === this.source.epoch &&
       (result.startedAt ?? found.startedAt) !== found.startedAt;
@@ -102,16 +106,30 @@ export class ExportLosses {
 
   /** Reads each file, unless it will be linked and has the stamp of its record. */
   async check(record: Result): Promise<Loss | null> {
-    let reason: string | undefined;
-    for (const content of contentsOf(record, this.source.output)) {
-      const path = join(this.source.output, content.path);
-      const status = freshStatus(path);
-      if (status !== null && hasStamp(status, content) && this.tree?.links(path, status, content))
-        continue;
-      const fault = await faultOfFile(path);
-      if (fault !== null) reason ??= `${content.label} ${fault}`;
-    }
+    const { output } = this.source;
+    const reasons = await mapConcurrently(
+      contentsOf(record, output),
+      lanesFor(callsFor(output)),
+      async (content) => {
+        const fault = await this.faultOf(content);
+        return fault === null ? null : `${content.label} ${fault}`;
+      },
+    );
+    const reason = reasons.find((each) => each !== null);
     return reason === undefined ? null : this.losses.explain(record, reason);
+  }
+
+  private async faultOf(content: StoredContent): Promise<string | null> {
+    const path = join(this.source.output, content.path);
+    // A small file is never linked, so its status is needed only to get past a cached absence.
+    const isSmall = (content.bytes ?? Infinity) <= COPIED_BYTES_MAX;
+    if (isSmall && (await faultOfFile(path)) === null) return null;
+    const status = await freshStatusAsync(path);
+    const isLinked =
+      status !== null &&
+      hasStamp(status, content) &&
+      this.tree?.links(path, status, content) === true;
+    return isLinked ? null : faultOfFile(path);
   }
 
   /** The lines for the user. Also sees to it that the advised run finds a damaged record. */

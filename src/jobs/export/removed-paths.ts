@@ -3,9 +3,10 @@
  * in its cache. A listing and an open both reach the server. The listing comes first, because one
  * serves all files of a directory.
  */
+import { readdir } from 'node:fs/promises';
 import { constants, readdirSync, readlinkSync, type Stats } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
+import { ignoreFailure, unlessFailing, onFailure } from '../../base/errors/expected-failures.ts';
 import { closeQuietly, isGone, openFresh } from '../../host/fs/read.ts';
 import { BoundedMap } from '../../base/async/bounded-map.ts';
 
@@ -40,6 +41,13 @@ export class RemovedPaths {
     return (
       !this.listingOf(dirname(path)).has(path) && isGoneFromServer(this.hostPath(path), status)
     );
+  }
+
+  /** Lists a directory for `has`, without blocking. */
+  async prefetch(folder: string): Promise<void> {
+    if (this.listings.has(folder)) return;
+    const names = await readdir(this.hostPath(folder)).catch(onFailure([]));
+    this.listings.set(folder, new Set(names.map((name) => join(folder, name))));
   }
 
   private listingOf(folder: string): ReadonlySet<string> {

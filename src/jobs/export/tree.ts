@@ -9,7 +9,6 @@
  */
 import { isUtf8 } from 'node:buffer';
 import {
-  chmodSync,
   constants,
   createReadStream,
   createWriteStream,
@@ -21,7 +20,6 @@ import {
   renameSync,
   rmdirSync,
   unlinkSync,
-  utimesSync,
   statSync,
   type BigIntStats,
   type Stats,
@@ -30,7 +28,7 @@ import { copyFile, link, symlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { FlockstepError, errnoOf, storeError, withStoreError } from '../../base/errors/errors.ts';
-import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
+import { ignoreFailure, unlessFailing, onFailure } from '../../base/errors/expected-failures.ts';
 import { HOST_NAME_BYTES_MAX, HOST_PATH_BYTES_MAX } from '../../base/records/limits.ts';
 import type { Attributes } from '../../base/ports/output-files.ts';
 import { bytesOfText } from '../../base/strings/bytes.ts';
@@ -38,7 +36,6 @@ import {
   isTemporaryName,
   replaceBy,
   replaceFile,
-  secondsOf,
   syncFile,
   temporaryName,
   TEMPORARY_NAME_BYTES,
@@ -46,14 +43,24 @@ import {
 import { freshStatus, modifiedUsOf } from '../../host/fs/file-stamp.ts';
 import { yoursName } from '../../base/strings/yours.ts';
 import { RemovedPaths } from './removed-paths.ts';
-import { renewName } from '../../host/fs/name-cache.ts';
+import { renewName, renewDirectoryAsync } from '../../host/fs/name-cache.ts';
 import { COPIED_BYTES_MAX } from '../store/file-digests.ts';
+import { forEachConcurrently } from '../../base/async/concurrency.ts';
+import { blockingCalls, pooledCalls, type FileCalls } from '../../host/fs/file-calls.ts';
+import { keepsOwnTime } from '../../host/fs/mount/mount.ts';
+import { SerialQueue } from '../../base/async/queues.ts';
+import type { SharedLanes } from '../../base/ports/concurrency.ts';
+import { setAttributes, setDirectoryAttributes } from './attributes.ts';
 
 export type Content =
   | { readonly bytes: Uint8Array }
   | { readonly path: string; readonly attributes?: Attributes }
   /** A symbolic link. */
   | { readonly target: string };
+
+/** Each file is synced, and a file system batches concurrent syncs. */
+const LOCAL_WRITES_MAX = 16;
+const REMOTE_WRITES_MAX = 32;
 
 const SURROGATE_BASE = 0xdc00;
 
@@ -103,8 +110,14 @@ type FaultOf = (path: string) => Promise<string | null>;
 
 export class ExportTree {
   readonly root: string;
+  /** An export may use the whole thread pool, because no master is running in its process. */
+  readonly lanes: SharedLanes;
+  private readonly calls: FileCalls;
   /** Known to be real directories. A rename cannot replace a directory by a link. */
   private readonly made = new Set<string>();
+  /** The directories that `prepare` has created, of which this client can have no stale names. */
+  private readonly created = new Set<string>();
+  private readonly preparing = new SerialQueue();
   private readonly removed = new RemovedPaths((path) => this.hostPath(path));
   /** The group that a setgid root gives to new files. */
   private readonly group: bigint | null;
@@ -116,6 +129,8 @@ export class ExportTree {
     this.root = root;
     this.faultOf = faultOf;
     makeRoot(root);
+    this.calls = keepsOwnTime(root) ? blockingCalls : pooledCalls;
+    this.lanes = { spare: (this.calls.isQuick ? LOCAL_WRITES_MAX : REMOTE_WRITES_MAX) - 1 };
     const { mode, gid } = statSync(root, { bigint: true });
     this.group = (mode & 0o2000n) === 0n ? null : gid;
   }
@@ -160,8 +175,33 @@ export class ExportTree {
 
   /** Makes `statusOf` show what another client has done to the path. */
   refresh(path: string): void {
-    renewName(this.hostPath(path));
+    if (!this.created.has(dirname(path))) renewName(this.hostPath(path));
     if (this.statusOf(path)?.isFile() === true) freshStatus(this.hostPath(path));
+  }
+
+  /** Fetches from a server what `statusOf` would block for. */
+  async prefetch(paths: readonly string[]): Promise<void> {
+    if (this.calls.isQuick) return;
+    await forEachConcurrently(new Set(paths.map(dirname)), this.lanes, (folder) =>
+      this.removed.prefetch(folder),
+    );
+  }
+
+  /**
+   * On a server, creates a directory or renews its names without blocking. Anything in the way, and any
+   * error, is left to `makeDirectory`.
+   */
+  async prepare(path: string): Promise<void> {
+    if (this.calls.isQuick || path === '.' || this.made.has(path)) return;
+    await this.prepare(dirname(path));
+    await this.preparing.run(async () => {
+      if (this.made.has(path) || !this.isDirectory(dirname(path))) return;
+      const target = this.hostPath(path);
+      if (await this.calls.mkdir(target).then(() => true, onFailure(false))) {
+        this.made.add(path);
+        this.created.add(path);
+      } else if (this.isDirectory(path)) await renewDirectoryAsync(target);
+    }, path);
   }
 
   hostPath(path: string): Buffer {
@@ -203,18 +243,15 @@ export class ExportTree {
       );
     else await copyFile(source, target, constants.COPYFILE_FICLONE);
     await syncFile(target);
-    if (attributes !== undefined) setAttributes(target, attributes);
+    if (attributes !== undefined) await setAttributes(this.calls, target, attributes);
   }
 
-  /** Call this when their files are in place. The owner keeps all rights, for later exports. */
-  putDirectories(directories: ReadonlyMap<string, Attributes>): void {
+  /** Call this when their files are in place. */
+  async putDirectories(directories: ReadonlyMap<string, Attributes>): Promise<void> {
     for (const path of directories.keys()) this.makeDirectory(checked(path));
-    for (const [path, { mode, modifiedUs }] of directories)
-      withStoreError('write', String(this.hostPath(path)), () => {
-        // The bit comes from the parent, and gives later files the group and quota of a project.
-        const setgid = lstatSync(this.hostPath(path)).mode & 0o2000;
-        setAttributes(this.hostPath(path), { mode: mode | 0o700 | setgid, modifiedUs });
-      });
+    await forEachConcurrently(directories, this.lanes, ([path, attributes]) =>
+      setDirectoryAttributes(this.calls, this.hostPath(path), attributes),
+    );
   }
 
   /** Removes a file, link or empty directory, and its parents below `kept` that become empty. */
@@ -267,31 +304,20 @@ export class ExportTree {
       withStoreError('make', String(target), () => {
         // An earlier export may have left a file or link where the directory belongs.
         if (found !== undefined) unlinkSync(target);
-        mkdirSync(target);
+        makeUnlessPresent(target);
       });
     }
     this.made.add(path);
   }
 }
 
-/** A file system may have no modes, or give all files to one user, who alone may change them. */
-const REFUSALS: ReadonlySet<string> = new Set(['EPERM', 'EACCES', 'ENOTSUP', 'ENOSYS']);
-
-export const ignoreRefusal = (error: unknown): void => {
-  if (!REFUSALS.has(errnoOf(error) ?? '')) throw error;
-};
-
-const unlessRefused = (change: () => void): void => {
+/** `prepare` may be creating the same directory for another item. */
+const makeUnlessPresent = (path: Buffer): void => {
   try {
-    change();
+    mkdirSync(path);
   } catch (error) {
-    ignoreRefusal(error);
+    if (errnoOf(error) !== 'EEXIST' || !lstatSync(path).isDirectory()) throw error;
   }
-};
-
-export const setAttributes = (path: string | Buffer, { mode, modifiedUs }: Attributes): void => {
-  unlessRefused(() => utimesSync(path, new Date(), secondsOf(modifiedUs)));
-  unlessRefused(() => chmodSync(path, mode));
 };
 
 /** Equal contents are stored once, with the attributes of the first, which all links would share. */
@@ -300,6 +326,3 @@ const isLinkable = (status: BigIntStats, attributes?: Partial<Attributes>): bool
   (attributes === undefined ||
     (attributes.mode === (Number(status.mode) & 0o7777) &&
       attributes.modifiedUs === modifiedUsOf(status)));
-
-/** Each file is synced, and a file system batches concurrent syncs. */
-export const WRITES_AT_ONCE = 16;

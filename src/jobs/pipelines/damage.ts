@@ -12,6 +12,8 @@ import { changeBetween, freshStatusAsync } from '../../host/fs/file-stamp.ts';
 import { faultOfFile, hasStamp, IS_DAMAGED, IS_MISSING } from '../store/damage.ts';
 import type { Attributes } from '../../base/ports/output-files.ts';
 import { BoundedMap } from '../../base/async/bounded-map.ts';
+import { mapConcurrently } from '../../base/async/concurrency.ts';
+import { fileLanes } from '../../host/fs/lanes.ts';
 
 interface StoredFile {
   readonly path: string;
@@ -110,13 +112,13 @@ export class DamageCheck {
 
   /** Resolves to the cause of a failure, or to null. */
   async afterCommand(): Promise<string | null> {
-    let first: string | null = null;
-    for (const [path, linked] of this.linked) {
+    const causes = await mapConcurrently(this.linked, fileLanes, async ([path, linked]) => {
       const fault = await faultSince(path, linked);
       if (fault === IS_DAMAGED)
-        first ??= `${linked.label} was changed while the command ran (--rerun changed in that step recreates it)`;
-      else if (fault !== null && fault !== IS_MISSING) first ??= `${path} ${fault}`;
-    }
-    return first;
+        return `${linked.label} was changed while the command ran (--rerun changed in that step recreates it)`;
+      return fault === null || fault === IS_MISSING ? null : `${path} ${fault}`;
+    });
+    // The files were linked in no fixed order.
+    return causes.filter((cause) => cause !== null).toSorted()[0] ?? null;
   }
 }

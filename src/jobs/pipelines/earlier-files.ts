@@ -22,6 +22,8 @@ import { stagedOf, type Result } from '../../base/records/result.ts';
 import type { LinkTargets } from './output.ts';
 import type { EarlierJob } from './step.ts';
 import { onFailure } from '../../base/errors/expected-failures.ts';
+import { mapConcurrently } from '../../base/async/concurrency.ts';
+import { fileLanes } from '../../host/fs/lanes.ts';
 
 /** A file of a result that ended so long ago is visible on every host, unless it is gone. */
 const SETTLED_MS = 600_000;
@@ -79,14 +81,14 @@ export const readLinkTargets = async (
   output: string,
 ): Promise<LinkTargets | null> => {
   const targets = new Map<string, Buffer>();
-  for (const { path, link } of contentsOf(record, output)) {
-    if (link !== true) continue;
+  const links = contentsOf(record, output).filter(({ link }) => link === true);
+  const areIntact = await mapConcurrently(links, fileLanes, async ({ path }) => {
     const stored = join(output, path);
     const target = await readStored(stored, HOST_PATH_BYTES_MAX);
     if (target !== null) targets.set(stored, target);
-    else if ((await faultOfFile(stored)) !== null) return null;
-  }
-  return targets;
+    return target !== null || (await faultOfFile(stored)) === null;
+  });
+  return areIntact.includes(false) ? null : targets;
 };
 
 /**
@@ -98,8 +100,11 @@ export const hasItsFiles = async (
   record: Result,
   output: string,
 ): Promise<boolean> => {
-  for (const { sha256 } of stagedOf(record))
-    if ((await cachedStatusAsync(join(output, outputLayout.file(sha256)))) === null)
-      return records.isPublished(record);
-  return true;
+  const areVisible = await mapConcurrently(
+    stagedOf(record),
+    fileLanes,
+    async ({ sha256 }) =>
+      (await cachedStatusAsync(join(output, outputLayout.file(sha256)))) !== null,
+  );
+  return !areVisible.includes(false) || records.isPublished(record);
 };

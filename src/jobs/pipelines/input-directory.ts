@@ -2,29 +2,23 @@
  * Makes the directory `{}` of one attempt. It lies in the attempt's stage, so it is private and goes
  * with the stage. Nothing is synced, because each attempt makes its own.
  */
-import { stat } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { copyInput } from '../../host/fs/input-calls.ts';
-import { yieldIfDue } from '../../host/fs/listing.ts';
 import { removeGradually } from '../../host/fs/remove-gradually.ts';
 import { isCoordination } from '../reader/locate.ts';
 import { findJob } from '../reader/open.ts';
-import { checked, fitsBelow, type Content } from '../export/tree.ts';
-import { COPIED_BYTES_MAX } from '../store/file-digests.ts';
+import { fitsBelow } from '../export/tree.ts';
 import { ResultRecords } from '../store/records.ts';
 import type { LaidOut } from '../../base/ports/inputs.ts';
-import { storeError } from '../../base/errors/errors.ts';
 import { VISIBILITY_TIMEOUT_MS } from '../../base/records/limits.ts';
-import { isCut, type Result } from '../../base/records/result.ts';
-import { bytesOfText, escapeRawBytes } from '../../base/strings/bytes.ts';
+import type { Result } from '../../base/records/result.ts';
+import { escapeRawBytes } from '../../base/strings/bytes.ts';
 import { printable } from '../../base/strings/words.ts';
-import { CutStreams, isPlaceholder } from './cut-streams.ts';
+import { CutStreams } from './cut-streams.ts';
 import { DamageCheck, FileHistories } from './damage.ts';
 import { declaredOutputsOpener } from './declared-outputs.ts';
 import { InputTree } from './input-tree.ts';
 import { labelsOf, type Member, type References } from './items.ts';
-import { clone, linkReadOnly } from './large-files.ts';
 import { readList, type StepStorage } from './lists.ts';
 import { layoutOf, type LinkTargets } from './output.ts';
 import { goneError, type EarlierJob, type Step } from './step.ts';
@@ -35,14 +29,20 @@ import {
   hasItsFiles,
   lossOf,
   readLinkTargets,
-  readStored,
   withRemakeAdvice,
 } from './earlier-files.ts';
+import { mapConcurrently } from '../../base/async/concurrency.ts';
+import { batchesOf } from '../../base/records/collections.ts';
+import { SerialQueue } from '../../base/async/queues.ts';
+import {
+  putParts,
+  Refusal,
+  type Destination,
+  type Part,
+  type ResolvedPart,
+} from './input-files.ts';
 
 const LOOK_AGAIN_MS = 200;
-
-/** The item cannot run, and the others can. */
-export class Refusal extends Error {}
 
 /** An item needs a result whose files are gone. */
 class LostInput extends Refusal {
@@ -61,16 +61,6 @@ type Made =
   | (Exclude<LaidOut, { refusal: string }> & { readonly findCutRead: () => string | null })
   | { readonly refusal: string };
 
-type SizedContent = Content & { readonly size: number };
-
-interface Destination {
-  readonly tree: InputTree;
-  readonly damage: DamageCheck;
-  readonly cut: CutStreams;
-  readonly files: string[];
-  readonly edited: string[];
-}
-
 /** Another host has seen the file, so this one will soon, unless it was removed. */
 export const awaitVisible = async <T>(
   what: string,
@@ -82,49 +72,6 @@ export const awaitVisible = async <T>(
     await sleep(LOOK_AGAIN_MS);
   }
   throw new Refusal(`${what} is missing or damaged`);
-};
-
-/** A stored file of the earlier job is missing or damaged. */
-class BadFile extends Error {}
-
-/** `label` names the file for the user. */
-const putFile = async (
-  target: Buffer,
-  file: SizedContent,
-  label: string,
-  { tree, damage }: Destination,
-): Promise<void> => {
-  if ('bytes' in file) return tree.write(target, file.bytes);
-  if ('target' in file) return tree.calls.symlink(bytesOfText(file.target), target);
-  const { path, attributes } = file;
-  const refuseIf = (fault: string | null): void => {
-    if (fault !== null) throw new BadFile(`${label} ${fault}`);
-  };
-  if (file.size <= COPIED_BYTES_MAX) {
-    const bytes = await readStored(path, file.size);
-    if (bytes === null) {
-      refuseIf(await damage.beforeCopy(path));
-      await copyInput(path, target);
-    } else await tree.write(target, bytes);
-  } else {
-    refuseIf(await damage.beforeLink(file));
-    if (!(await clone(path, target))) {
-      const { mode } = await stat(path);
-      // Equal contents are stored once, with the mode of the first.
-      const lacksMode = ((attributes?.mode ?? 0) & ~mode & 0o100) !== 0;
-      if (!lacksMode && (await linkReadOnly(path, target, mode)))
-        return damage.afterLink(path, label);
-      refuseIf(await damage.beforeLargeCopy(path));
-      await copyInput(path, target);
-    }
-  }
-  if (attributes !== undefined) await tree.setAttributes(target, attributes);
-};
-
-const linkToPlaceholder = (label: string, { cut }: Destination): SizedContent => {
-  const target = cut.add(label);
-  if (target === null) throw new Refusal(cut.cause);
-  return { target, size: 0 };
 };
 
 /**
@@ -143,6 +90,8 @@ const findRecord = async (
 };
 
 const WATCHED_ITEMS = 10;
+/** On a server, the records of this many results are read, and then their files are written. */
+const PARTS_PER_BATCH = 128;
 
 export class InputDirectories {
   private readonly step: Pick<Step, 'from'>;
@@ -170,24 +119,27 @@ export class InputDirectories {
       tree: new InputTree(dirname(path)),
       damage: new DamageCheck(this.histories),
       cut: new CutStreams(),
+      largeCopies: new SerialQueue(),
       files: [],
       edited: [],
     };
     await target.tree.makeDirectory(basename(path));
     const watches: (() => Promise<void>)[] = [];
     try {
-      for (const member of await this.membersOf(from))
-        for (const [at, reference] of member.from.entries()) {
-          if (isOver()) return { refusal: 'the command was not started' };
-          const folder = [basename(path), member.folder, this.labels[at]].filter(Boolean).join('/');
-          const job = this.step.from[at];
-          if (job === undefined)
-            throw new Refusal(
-              'this master has fewer --from options than the one that added the item',
-            );
-          await this.put(target, folder, job, reference);
+      const { tree } = target;
+      const all = this.partsOf(await this.membersOf(from), basename(path));
+      for (const batch of batchesOf(all, tree.calls.isQuick ? 1 : PARTS_PER_BATCH)) {
+        if (isOver()) break;
+        const parts = await mapConcurrently(batch, tree.lanes, (part) =>
+          this.resolve(part, tree.root),
+        );
+        await putParts(parts, target, isOver);
+        for (const { job, reference, edited } of parts) {
+          target.edited.push(...edited);
           if (this.watchesLeft > 0) watches.push(await this.watchDeclared(job, reference.item));
         }
+      }
+      if (isOver()) return { refusal: 'the command was not started' };
     } catch (error) {
       target.cut.end();
       if (error instanceof Refusal) return { refusal: NOT_RUN + (await this.explain(error, from)) };
@@ -286,32 +238,29 @@ export class InputDirectories {
     };
   }
 
-  private async put(
-    target: Destination,
-    folder: string,
-    job: EarlierJob,
-    reference: References[number],
-  ): Promise<void> {
-    const { tree } = target;
+  private *partsOf(members: Iterable<Member>, top: string): Generator<Part> {
+    for (const member of members)
+      for (const [at, reference] of member.from.entries()) {
+        const job = this.step.from[at];
+        if (job === undefined)
+          throw new Refusal(
+            'this master has fewer --from options than the one that added the item',
+          );
+        yield {
+          job,
+          reference,
+          folder: [top, member.folder, this.labels[at]].filter(Boolean).join('/'),
+        };
+      }
+  }
+
+  private async resolve(part: Part, root: string): Promise<ResolvedPart> {
+    const { folder, job, reference } = part;
     const { record = null, targets } = (await this.recordOf(job, reference)) ?? {};
-    target.edited.push(...(await this.checkDeclared(job, reference)));
+    const edited = await this.checkDeclared(job, reference);
     const { files, directories } = layoutOf(record, job.output, folder, targets);
-    if (![...files.keys(), ...directories.keys()].every((path) => fitsBelow(tree.root, path)))
+    if (![...files.keys(), ...directories.keys()].every((path) => fitsBelow(root, path)))
       throw new Refusal(`a path in its result of ${job.name} is too long`);
-    const cutPath = record !== null && isCut(record.stdout) ? `${folder}/stdout` : null;
-    for (const [path, stored] of files) {
-      await yieldIfDue();
-      await tree.makeDirectory(dirname(checked(path)));
-      target.files.push(path);
-      const label = `the file ${path.slice(folder.length + 1)} of ${record?.name ?? 'an item'} in ${job.name}`;
-      const isWithheld = path === cutPath || ('target' in stored && isPlaceholder(stored.target));
-      const file = isWithheld ? linkToPlaceholder(label, target) : stored;
-      await putFile(tree.hostPath(path), file, label, target).catch(async (error: unknown) => {
-        if (error instanceof BadFile)
-          throw new Refusal(await withRemakeAdvice(error.message, job, 'lost'));
-        throw storeError('write', `${tree.root}/${path}`, error);
-      });
-    }
-    await tree.putDirectories(directories);
+    return { ...part, record, edited, files, directories };
   }
 }

@@ -4,24 +4,30 @@ import { dirname, join } from 'node:path';
 import { writeAllWith } from '../../host/fs/durable.ts';
 import { callsFor, type FileCalls } from '../../host/fs/file-calls.ts';
 import { openWith } from '../../host/fs/read.ts';
-import { secondsOf } from '../../host/fs/user-files.ts';
-import { checked, ignoreRefusal } from '../export/tree.ts';
+import { checked } from '../export/tree.ts';
 import type { Attributes } from '../../base/ports/output-files.ts';
 import { errnoOf, storeError } from '../../base/errors/errors.ts';
 import { onFailure } from '../../base/errors/expected-failures.ts';
 import { bytesOfText } from '../../base/strings/bytes.ts';
 import { closeAfter } from '../../host/fs/descriptors.ts';
+import { setDirectoryAttributes } from '../export/attributes.ts';
+import { forEachConcurrently } from '../../base/async/concurrency.ts';
+import { lanesFor } from '../../host/fs/lanes.ts';
+import type { Concurrency } from '../../base/ports/concurrency.ts';
 
 const CREATE_FLAGS = constants.O_WRONLY | constants.O_CREAT | constants.O_EXCL;
 
 export class InputTree {
   readonly root: string;
   readonly calls: FileCalls;
+  readonly lanes: Concurrency;
   private readonly made = new Set<string>();
+  private readonly making = new Map<string, Promise<void>>();
 
   constructor(root: string) {
     this.root = root;
     this.calls = callsFor(root);
+    this.lanes = lanesFor(this.calls);
   }
 
   hostPath(path: string): Buffer {
@@ -30,9 +36,13 @@ export class InputTree {
 
   async makeDirectory(path: string): Promise<void> {
     if (path === '.' || this.made.has(path)) return;
-    await this.makeDirectory(dirname(checked(path)));
-    await this.make(join(this.root, path));
+    const making =
+      this.making.get(path) ??
+      this.makeDirectory(dirname(checked(path))).then(() => this.make(join(this.root, path)));
+    this.making.set(path, making);
+    await making;
     this.made.add(path);
+    this.making.delete(path);
   }
 
   private async make(path: string, mayLackParent = true): Promise<void> {
@@ -54,25 +64,12 @@ export class InputTree {
     await closeAfter(descriptor, () => writeAllWith(calls, descriptor, bytes), calls.close);
   }
 
-  async setAttributes(target: Buffer, { mode, modifiedUs }: Attributes): Promise<void> {
-    await this.calls.utimes(target, new Date(), secondsOf(modifiedUs)).catch(ignoreRefusal);
-    // The reply to that change has put the attributes into the client's cache.
-    const status = await this.calls.lstat(target);
-    if (status !== null && (Number(status.mode) & 0o7777) === mode) return;
-    await this.calls.chmod(target, mode).catch(ignoreRefusal);
-  }
-
   /** As in an export. Call this when their files are in place. */
   async putDirectories(directories: ReadonlyMap<string, Attributes>): Promise<void> {
-    for (const path of directories.keys()) await this.makeDirectory(path);
-    for (const [path, { mode, modifiedUs }] of directories) {
-      const target = this.hostPath(path);
-      try {
-        const setgid = Number((await this.calls.lstat(target))?.mode ?? 0) & 0o2000;
-        await this.setAttributes(target, { mode: mode | 0o700 | setgid, modifiedUs });
-      } catch (error) {
-        throw storeError('write', String(target), error);
-      }
-    }
+    if (directories.size === 0) return;
+    await forEachConcurrently(directories.keys(), this.lanes, (path) => this.makeDirectory(path));
+    await forEachConcurrently(directories, this.lanes, ([path, attributes]) =>
+      setDirectoryAttributes(this.calls, this.hostPath(path), attributes),
+    );
   }
 }

@@ -31,7 +31,10 @@ import { contentsOf } from './contents.ts';
 import { CUT, cutLimitOf } from './cut-output.ts';
 import { FREED, LOST_RECORD, Losses, NEEDED, REPLACED, storedNames } from './lost-results.ts';
 import { attemptKey, ShortKeys, type Attempt } from './short-keys.ts';
-import { listStore, REQUESTS_AT_ONCE } from './store-names.ts';
+import { listStore } from './store-names.ts';
+import { mapConcurrently } from '../../base/async/concurrency.ts';
+import { lanesFor } from '../../host/fs/lanes.ts';
+import { callsFor } from '../../host/fs/file-calls.ts';
 
 type Found = NonNullable<ReturnType<LostAttempts['get']>>;
 
@@ -105,10 +108,11 @@ class Search {
 
   async addLosses(items: FinishedItems, losses: Map<string, Found>): Promise<void> {
     await this.#records.indexTables();
+    const lanes = lanesFor(callsFor(this.#output.root));
     const doubtful: Attempt[] = [];
     const judgeDoubtful = async (): Promise<void> => {
       const attempts = doubtful.splice(0);
-      const all = await Promise.all(attempts.map((attempt) => this.#judge(attempt)));
+      const all = await mapConcurrently(attempts, lanes, (attempt) => this.#judge(attempt));
       for (const [at, found] of all.entries())
         if (found !== null) losses.set((attempts[at] as Attempt).item, found);
       await yieldIfDue();
@@ -118,7 +122,7 @@ class Search {
       if (++count % ITEMS_PER_PAUSE === 0) await yieldIfDue();
       const attempt = { epoch: this.#job.epoch, item, token: grants };
       if (record === '' || this.#isPlainlyWhole(attempt)) continue;
-      if (doubtful.push(attempt) === REQUESTS_AT_ONCE) await judgeDoubtful();
+      if (doubtful.push(attempt) === ITEMS_PER_PAUSE) await judgeDoubtful();
     }
     await judgeDoubtful();
   }

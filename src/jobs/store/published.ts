@@ -35,8 +35,10 @@ export const resultIn = (bytes: Uint8Array | null): Result | null => {
 };
 
 /** Null if the file is absent, or is not a whole record. */
-export const readResultFile = (output: TableFiles, path: string): Result | null =>
-  resultIn(output.readFresh(path, RESULT_BYTES_MAX));
+export const readResultFile = (
+  output: Pick<TableFiles, 'readFresh'>,
+  path: string,
+): Result | null => resultIn(output.readFresh(path, RESULT_BYTES_MAX));
 
 const RECORD_NAME = /^[0-9a-f]{64}\.json$/;
 

@@ -15,12 +15,15 @@ import {
 } from '../../base/records/result.ts';
 import { TableIndex, type TableFiles, type TableLine } from './table-index.ts';
 import { TableReader } from './table-reader.ts';
-import { renewName } from '../../host/fs/name-cache.ts';
+import { renewName, renewDirectoryAsync } from '../../host/fs/name-cache.ts';
 import { latestOf, readResultFile, resultIn } from './published.ts';
+import { ReadAhead } from './read-ahead.ts';
+import { callsFor } from '../../host/fs/file-calls.ts';
 
-type Output = TableFiles & Pick<SharedDirectory, 'examine' | 'hostPath'>;
+type Output = TableFiles & Pick<SharedDirectory, 'examine' | 'hostPath' | 'prefetcher'>;
 type Status = EndedItem['status'];
 type Attempt = Pick<EndedItem, 'epoch' | 'item' | 'token'>;
+type Row = { readonly path: string | null; readonly item: string };
 
 const fileOf = ({ item }: Attempt, status: Status): string =>
   status === 'done' ? outputLayout.result(item) : outputLayout.failure(item);
@@ -32,10 +35,12 @@ export class ResultRecords {
   readonly #output: Output;
   readonly #tables: Readonly<Record<Status, TableIndex>>;
   readonly #reader: TableReader;
+  private readonly ahead: ReadAhead;
 
   constructor(output: string | Output) {
     this.#output = typeof output === 'string' ? openForReading(output) : output;
     this.#reader = new TableReader(this.#output);
+    this.ahead = new ReadAhead(this.#output);
     this.#tables = {
       done: new TableIndex(this.#output, outputLayout.results),
       failed: new TableIndex(this.#output, outputLayout.failures),
@@ -43,7 +48,7 @@ export class ResultRecords {
   }
 
   /** Null if the item has left nothing, or while its record is being replaced. */
-  of({ path, item }: { readonly path: string | null; readonly item: string }): Result | null {
+  of({ path, item }: Row): Result | null {
     if (path === null) return null;
     if (!path.endsWith('.jsonl')) {
       renewName(this.#output.hostPath(path));
@@ -55,6 +60,24 @@ export class ResultRecords {
       return result === null ? [] : [{ result }];
     });
     return latestOf(found, ({ result }) => result).get(item) ?? null;
+  }
+
+  /** Like `of`, but does not block while a server sends the record's file. */
+  async read(row: Row): Promise<Result | null> {
+    if (row.path === null || row.path.endsWith('.jsonl')) return this.of(row);
+    const path = this.#output.hostPath(row.path);
+    if (callsFor(path).isQuick) return this.of(row);
+    await renewDirectoryAsync(dirname(path));
+    return resultIn(await readWholeFile(path, RESULT_BYTES_MAX));
+  }
+
+  /** Fetches the files that `ofEnded` is about to read for the items that need their record. */
+  prefetch(items: readonly EndedItem[], needsRecord: (ended: EndedItem) => boolean): Promise<void> {
+    return this.ahead.load(items, (ended) => {
+      const { status, state } = ended;
+      const isInFile = state.phase !== 'committing' && this.linesOf(ended, status).length === 0;
+      return isInFile && needsRecord(ended) ? fileOf(ended, status) : null;
+    });
   }
 
   /**
@@ -185,7 +208,7 @@ export class ResultRecords {
   }
 
   #inFile(attempt: Attempt, path: string): Result | null {
-    const record = readResultFile(this.#output, path);
+    const record = readResultFile(this.ahead, path);
     return isOf(attempt, record) ? record : null;
   }
 

@@ -7,9 +7,8 @@ import { FOLLOWING_FLAGS, isAbsent, withOpened } from '../../host/fs/read.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { PYTHON_FOLDER } from '../../base/records/items/python-call.ts';
 import { isTableName, outputLayout } from '../../base/records/output-layout.ts';
-import { forEachConcurrently } from '../../base/async/queues.ts';
-
-export const REQUESTS_AT_ONCE = 32;
+import { forEachConcurrently } from '../../base/async/concurrency.ts';
+import { lanesFor } from '../../host/fs/lanes.ts';
 
 const FOLDER_NAME = /^[0-9a-f]{2}$/;
 
@@ -59,8 +58,7 @@ export const listStore = async (
   const found = await Promise.all(tops.map((folder) => below(folder).catch(noteFailure)));
   const paths = [PYTHON_FOLDER, ...found.flat()];
   const digests: unknown[] = [];
-  const concurrency = calls.isQuick ? 1 : REQUESTS_AT_ONCE;
-  await forEachConcurrently(paths.entries(), concurrency, async ([at, path]) => {
+  await forEachConcurrently(paths, lanesFor(calls), async (path, at) => {
     digests[at] = await digestAt(path).catch(noteFailure);
     await yieldIfDue();
   });

@@ -11,6 +11,7 @@ import {
   TABLE_BYTES_MAX,
   type Result,
 } from '../../base/records/result.ts';
+import { forEachConcurrently } from '../../base/async/concurrency.ts';
 
 export type TableFiles = Pick<
   SharedDirectory,
@@ -150,10 +151,9 @@ export class TableIndex {
   async updateWith(reader: PartReader): Promise<void> {
     if (!this.#isExpired) return;
     this.#list();
-    for (let at = 0; at < this.#tables.length; at += SCANS_AT_ONCE) {
-      const tables = this.#tables.slice(at, at + SCANS_AT_ONCE);
-      await Promise.all(tables.map((table) => this.#scanWith(reader, table)));
-    }
+    await forEachConcurrently(this.#tables, SCANS_AT_ONCE, (table) =>
+      this.#scanWith(reader, table),
+    );
     this.#isExpired = false;
   }
 

@@ -20,6 +20,7 @@ import { visitEndings } from './verdicts.ts';
 import type { FaultOfMade } from '../../base/ports/inputs.ts';
 import type { Loss, LostAttempts } from '../../base/ports/store.ts';
 import { escapeRawBytes } from '../../base/strings/bytes.ts';
+import { forEachConcurrently } from '../../base/async/concurrency.ts';
 
 /** The results whose paths are compared at the same time. */
 const BATCH = 32;
@@ -182,8 +183,8 @@ export const withDeclaredLosses = async (
   await visit(async (found) => {
     const { ending, state } = found;
     if (state?.phase !== 'done' || stored.get(ending.item)?.loss.state === 'lost') return;
-    if (batch.push(found) === BATCH) await Promise.all(batch.splice(0).map(check));
+    if (batch.push(found) === BATCH) await forEachConcurrently(batch.splice(0), BATCH, check);
   });
-  await Promise.all(batch.map(check));
+  await forEachConcurrently(batch, BATCH, check);
   return losses;
 };

@@ -67,7 +67,7 @@ import {
 } from '../../base/records/result.ts';
 import { isFaultInjected } from '../../base/errors/fault-points.ts';
 import { changedOutput, isChangedOutput, lostOutputErrno, lostSpool } from './stage-errors.ts';
-import { forEachConcurrently } from '../../base/async/queues.ts';
+import { forEachConcurrently } from '../../base/async/concurrency.ts';
 
 /** A larger record is kept in the stage, because it would make the ledger long for every reader. */
 const INLINE_BYTES_MAX = 16 * 1024;

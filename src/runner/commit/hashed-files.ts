@@ -17,7 +17,7 @@ import type {
 } from '../../base/ports/output-files.ts';
 import { isFlockstepError, type FlockstepError } from '../../base/errors/errors.ts';
 import { isFaultInjected } from '../../base/errors/fault-points.ts';
-import { forEachConcurrently } from '../../base/async/queues.ts';
+import { forEachConcurrently } from '../../base/async/concurrency.ts';
 
 const ANY_SIZE = Number.MAX_SAFE_INTEGER;
 /** Syncs are served in order, so the results of other workers wait for at most this many. */
@@ -49,7 +49,7 @@ export class HashedFiles {
   async sync(paths: readonly FilePath[]): Promise<unknown[]> {
     if (isFaultInjected('no-stage-sync')) return [];
     const errors: unknown[] = [];
-    await forEachConcurrently(paths.values(), Math.min(paths.length, SYNCS_AT_ONCE), (path) =>
+    await forEachConcurrently(paths, SYNCS_AT_ONCE, (path) =>
       this.syncOne(path).catch((error: unknown) => void errors.push(error)),
     );
     return errors;

@@ -15,6 +15,7 @@ import { Directories } from './directories.ts';
 import type { HashedFiles } from './hashed-files.ts';
 import { shortened } from './stage-errors.ts';
 import { parentOf } from '../../base/strings/paths.ts';
+import { mapConcurrently } from '../../base/async/concurrency.ts';
 
 export interface OutputBudgets {
   readonly outputFilesMax: number;
@@ -148,13 +149,14 @@ export const takeInventory = async (
   // the hash. Errors of the sync are reported later, when the stage is sealed.
   const regular = entries.filter(({ kind }) => kind === 'file');
   await attempt.hashed.sync(regular.map((entry) => pathOfFile(out, nameOf(entry))));
-  const kept: OutputFile[] = [];
-  let refused: string | null = null;
-  for (const entry of entries) {
+  const found = await mapConcurrently(entries, files.lanes?.() ?? 1, async (entry) => {
     const content = await contentOf(files, entry, attempt);
-    if (typeof content === 'string') refused ??= about(entry.name, content);
-    else kept.push({ ...nameOf(entry), ...content });
-  }
+    return typeof content === 'string'
+      ? about(entry.name, content)
+      : { ...nameOf(entry), ...content };
+  });
+  const kept = found.filter((each) => typeof each !== 'string');
+  const refused = found.find((each) => typeof each === 'string') ?? null;
   const limit = exceededLimit(kept, budgets);
   const folders = directories.length === 0 ? {} : { directories };
   if (limit !== null) return { refused: limit, kept, ...folders, isOverLimit: true };

@@ -29,6 +29,8 @@ import {
 } from './stage-errors.ts';
 import { baseName, parentOf } from '../../base/strings/paths.ts';
 import { Batcher, limitTo } from '../../base/async/queues.ts';
+import { forEachConcurrently } from '../../base/async/concurrency.ts';
+import { groupBy } from '../../base/records/collections.ts';
 
 /** How often a stage is made while someone removes it or the directories above it. */
 const CREATIONS_MAX = 5;
@@ -206,7 +208,7 @@ export class Stage {
     store: (file: StagedFile, known: ContentFacts) => Promise<void>,
   ): Promise<void> {
     const known = this.#knownOf(result.item, result.token);
-    for (const file of stagedOf(result))
+    const sealFile = async (file: StagedFile): Promise<void> => {
       try {
         // A file whose fsync fails is not saved by copying it: the kernel may have dropped the pages
         // that it could not write, even before the file was first hashed.
@@ -223,6 +225,12 @@ export class Stage {
           });
         throw error;
       }
+    };
+    // Equal contents have one name in the store, which gets the attributes of the first.
+    const contents = groupBy(stagedOf(result), ({ sha256 }) => sha256);
+    await forEachConcurrently(contents.values(), this.#files.lanes?.() ?? 1, async (files) => {
+      for (const file of files) await sealFile(file);
+    });
     known.isSealed = true;
   }
 

@@ -9,6 +9,7 @@ import type { ShardState } from './rules/ledger.ts';
 import { pacer } from '../../base/async/pacer.ts';
 import type { ReadPorts } from '../../base/async/record-reader.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
+import { prefetchTransactions, trimCache } from './shard/prefetch.ts';
 
 /** By default, the search covers all transactions that the shard's state has. */
 interface EndedQuery extends Partial<EndingsQuery> {
@@ -53,11 +54,13 @@ export const visitEnded = async (
   const pace = pacer(clock);
   for (const shard of states) {
     const query = { onDamage: (): void => undefined, ...queryOf?.(shard) };
+    await prefetchTransactions(directory, shard, query);
     await withRetry(directory, async () => {
       for (const found of searchEnded(directory, shard, query)) {
         await visit(found);
         await pace();
       }
     });
+    trimCache(shard);
   }
 };

@@ -30,6 +30,8 @@ import { withRemedy } from '../../base/async/record-reader.ts';
 import { isFaultInjected } from '../../base/errors/fault-points.ts';
 import { baseName } from '../../base/strings/paths.ts';
 import { partsOfEndings } from './endings-file.ts';
+import { cachedTransactions, isRangeCached } from './shard/prefetch.ts';
+import type { ShardState } from './rules/ledger.ts';
 
 export type Ending = Endings['endings'][number];
 type Readable = Pick<SharedDirectory, 'readFresh' | 'listFresh' | 'hostPath'>;
@@ -37,6 +39,13 @@ type Readable = Pick<SharedDirectory, 'readFresh' | 'listFresh' | 'hostPath'>;
 interface Shard {
   readonly epoch: string;
   readonly shard: number;
+}
+
+interface Segment {
+  readonly path: string;
+  readonly start: number;
+  /** The last wanted transaction, if it is known to be there. */
+  readonly last?: number;
 }
 
 /** The endings in one file of the ledger, or why that file cannot be used. */
@@ -149,12 +158,12 @@ function* readEndingsFile(
  */
 function* readSegment(
   directory: Readable,
-  { path: folder, start }: { readonly path: string; readonly start: number },
+  { path: folder, start, last }: Segment,
   query: EndingsQuery,
 ): Generator<Reading> {
   const first = Math.max(start, query.after + 1);
   if (first > query.until) return;
-  const listed = highestNumber(directory.listFresh(folder) ?? [], TRANSACTION_NAME);
+  const listed = last ?? highestNumber(directory.listFresh(folder) ?? [], TRANSACTION_NAME);
   // A writer that lost the race to open a segment leaves an empty directory.
   if (listed === 0) return;
   for (let number = Math.min(first, listed); number <= query.until; number++) {
@@ -205,6 +214,23 @@ function* readShard(directory: Readable, shard: Shard, query: EndingsQuery): Gen
   }
 }
 
+/** Like `readShard`, with the transactions that were prefetched for this state. */
+const readPrefetched = (
+  directory: Readable,
+  state: ShardState,
+  query: EndingsQuery,
+): Iterable<Reading> => {
+  const files = cachedTransactions(state);
+  const cached: Readable = {
+    readFresh: (path, bytesMax) => files.get(path) ?? directory.readFresh(path, bytesMax),
+    listFresh: (path) => directory.listFresh(path),
+    hostPath: (path) => directory.hostPath(path),
+  };
+  if (!isRangeCached(state, query)) return readShard(cached, state, query);
+  const path = layout.segment(state.epoch, state.shard, state.segment);
+  return readSegment(cached, { path, start: state.rolled + 1, last: query.until }, query);
+};
+
 const everythingUntil = (until: number): EndingsQuery => ({
   after: 0,
   until,
@@ -233,12 +259,16 @@ const damageError = (directory: Readable, { path, text }: Finding): FlockstepErr
  */
 export function* endingsBetween(
   directory: Readable,
-  shard: Shard,
+  shard: Shard | ShardState,
   query: EndingsQuery,
 ): Generator<Ending> {
   const { after, until, mentioning } = query;
   const isWanted = mentioning && mentionsAny(mentioning);
-  for (const reading of readShard(directory, shard, query)) {
+  const readings =
+    'segment' in shard
+      ? readPrefetched(directory, shard, query)
+      : readShard(directory, shard, query);
+  for (const reading of readings) {
     if ('damage' in reading) {
       const error = damageError(directory, reading.damage);
       if (query.onDamage === undefined) throw error;

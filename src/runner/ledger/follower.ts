@@ -22,6 +22,7 @@ import { lastSelection } from './selection/selections.ts';
 import { ShardFollower, START, type ItemChange, type ShardPosition } from './shard/follower.ts';
 import type { LedgerPorts } from './types.ts';
 import { lacksLedger } from './deferred.ts';
+import { fetchShortLogs } from './shard/prefetch.ts';
 
 /** Plain JSON, which another process can continue from. */
 export interface FollowPosition {
@@ -45,7 +46,6 @@ interface FollowOptions {
 /** A stale handle reads as an absent file, so a job must be absent several times to be removed. */
 const LOOKS_BEFORE_REMOVED = 3;
 const LOOK_PAUSE_MS = 100;
-const CHANGES_PER_PAUSE = 32;
 
 const findJobRecord = async (ports: LedgerPorts): Promise<Job | null> => {
   const view = await latestView(ports);
@@ -100,25 +100,47 @@ export class LedgerFollower {
    * with `details.job` 'removed' or 'replaced', once the job that it has followed is gone.
    */
   changes(): AsyncGenerator<ItemChange> {
-    return this.#poll((shard) => void (this.#unreported = shard.changes()));
-  }
-
-  /** Like `changes`, without the cost of a promise for each change. */
-  async visitChanges(visit: (change: ItemChange, shard: ShardState) => void): Promise<void> {
-    const pace = pacer(this.#ports.clock);
-    const visitShard = async (shard: ShardFollower): Promise<void> => {
-      let count = 0;
-      for (const change of shard.changes()) {
-        visit(change, shard.state);
-        if (++count % CHANGES_PER_PAUSE === 0) await pace();
-      }
-    };
-    for await (const _ of this.#poll(visitShard));
+    return this.#poll(async (shard) => {
+      await shard.prefetch();
+      this.#unreported = shard.changes();
+    });
   }
 
   /** A poll for a caller that needs only `states`. */
   async advance(): Promise<void> {
     for await (const _ of this.#poll((shard) => shard.skip()));
+  }
+
+  /**
+   * Instead of polling, reads the job once. No shard is retained after its visit, so that a large job
+   * need not fit into memory.
+   */
+  async visitShards(
+    visit: (shard: ShardState, changes: Iterable<ItemChange>) => Promise<void>,
+  ): Promise<void> {
+    const { directory } = this.#ports;
+    const job = await this.#identify();
+    if (job === null || !(await withRetry(directory, () => hasShards(this.#ports, job.epoch))))
+      return;
+    const shards = this.#open(job);
+    try {
+      const isAbsent = await lacksLedger(directory, job);
+      const logs = isAbsent
+        ? []
+        : await fetchShortLogs(
+            directory,
+            shards.map(({ state }) => state),
+            job.incarnation,
+          );
+      for (let shard = shards.shift(); shard !== undefined; shard = shards.shift()) {
+        if (!isAbsent) await shard.read(job.incarnation, logs.shift());
+        await shard.prefetch();
+        await visit(shard.state, shard.changes());
+      }
+    } finally {
+      // The shards of a job that was removed meanwhile seem to be damaged, or to lack endings.
+      await this.#identify();
+    }
   }
 
   async *#poll(onRead: (shard: ShardFollower) => Promise<void> | void): AsyncGenerator<ItemChange> {
@@ -127,15 +149,17 @@ export class LedgerFollower {
     if (this.#job === null) {
       const ports = this.#ports;
       if (!(await withRetry(ports.directory, () => hasShards(ports, job.epoch)))) return;
-      this.#open(job);
+      this.#shards = this.#open(job);
     }
     try {
       yield* this.#report();
       const { selection, isIncomplete } = await lastSelection(this.#ports.directory, job.epoch);
       const hasRead = this.#shards.some(({ position }) => position.number > 0);
       const isAbsent = !hasRead && (await lacksLedger(this.#ports.directory, job));
+      const unread = hasRead || isAbsent ? [] : this.states();
+      const logs = await fetchShortLogs(this.#ports.directory, unread, job.incarnation);
       for (const shard of isAbsent ? [] : this.#shards) {
-        await shard.read(job.incarnation);
+        await shard.read(job.incarnation, logs.shift());
         this.#isListing ||= isIncomplete || shard.state.selection > selection;
         await onRead(shard);
         yield* this.#report();
@@ -148,7 +172,7 @@ export class LedgerFollower {
     }
   }
 
-  #open(job: Job): void {
+  #open(job: Job): ShardFollower[] {
     const { from, mentioning, applied, only, replays = false } = this.#options;
     const deltasUntil = replays ? 0 : Infinity;
     const context = readerContext(
@@ -159,7 +183,7 @@ export class LedgerFollower {
     const chosen = only
       ? [only(job.shards)]
       : Array.from({ length: job.shards }, (_, shard) => shard);
-    this.#shards = chosen.map(
+    return chosen.map(
       (shard) => new ShardFollower(context, shard, { position: from?.shards[shard], mentioning }),
     );
   }

@@ -54,6 +54,7 @@ import { hasRetained } from './rules/retained.ts';
 import type { Job } from '../../base/records/record-kinds.ts';
 import { isLedgerDeferred, lacksLedger } from './deferred.ts';
 import { isError } from '../../base/errors/is-error.ts';
+import { recoverEach } from './reader.ts';
 
 export type { AttemptResult, Lease, Moved };
 
@@ -163,8 +164,12 @@ export class Ledger {
       const isEmpty = this.#unopened !== null;
       const isNew = isEmpty || (this.#members.has(origin) && this.isFounder);
       const isDeferred = isNew || isFollower(this.owners.rank);
-      for (const log of this.#logs)
-        await log.recover(origin, isEmpty || (isDeferred && !this.owners.isOwn(log.state.shard)));
+      await recoverEach(
+        this.#ports,
+        this.#logs,
+        origin,
+        ({ shard }) => isEmpty || (isDeferred && !this.owners.isOwn(shard)),
+      );
       for (const { state } of this.#logs) this.claims.waits.noteSnapshot(state);
       if (isNew || !isDeferred)
         this.addedInputs.begin(this.#members.has(origin) ? 0 : this.selector.count);

@@ -15,6 +15,8 @@ import { readJob } from './selection/job-record.ts';
 import { ShardReader } from './shard/reader.ts';
 import { freshCounters, type LedgerPorts, type ReaderContext } from './types.ts';
 import { lacksLedger } from './deferred.ts';
+import { fetchShortLogs } from './shard/prefetch.ts';
+import { pacer } from '../../base/async/pacer.ts';
 
 export interface LedgerReaderOptions {
   readonly epoch: string;
@@ -46,16 +48,35 @@ export const hasShards = ({ directory }: LedgerPorts, epoch: string): boolean =>
   return names.includes('job.json') && (names.includes('selections') || names.includes('logs'));
 };
 
+type Recoverable = Pick<ShardReader, 'recover' | 'state'>;
+
+/** Recovers the shards in order, after fetching their short logs together. */
+export const recoverEach = async (
+  { directory, clock }: LedgerPorts,
+  shards: readonly Recoverable[],
+  origin: string,
+  isDeferred: (state: ShardState) => boolean,
+): Promise<void> => {
+  const wanted = shards.map(({ state }) => state).filter((state) => !isDeferred(state));
+  const logs = await fetchShortLogs(directory, wanted, origin);
+  const pace = pacer(clock);
+  for (const shard of shards) {
+    const log = logs[wanted.indexOf(shard.state)] ?? null;
+    await shard.recover(origin, isDeferred(shard.state), log);
+    if (log !== null) await pace();
+  }
+};
+
 /** Reads each shard as far as fresh listings show it. */
 export const recoverShards = async (
-  shards: readonly Pick<ShardReader, 'recover'>[],
+  shards: readonly Recoverable[],
   { epoch, origin }: LedgerReaderOptions,
   ports: LedgerPorts,
 ): Promise<void> => {
   if (!hasShards(ports, epoch)) return;
   const job = origin === undefined ? await readJob(ports, epoch) : null;
   const isAbsent = job !== null && (await lacksLedger(ports.directory, job));
-  for (const shard of shards) await shard.recover(origin ?? job?.incarnation ?? '', isAbsent);
+  await recoverEach(ports, shards, origin ?? job?.incarnation ?? '', () => isAbsent);
 };
 
 export const readItem = async (

@@ -11,7 +11,8 @@ import { openJob } from '../../../src/jobs/reader/open.ts';
 import { listingOfJob } from '../../../src/jobs/reader/results/job-listing.ts';
 import { ContentIndex } from '../../../src/jobs/store/content-index.ts';
 import { readPlannedListing } from '../../../src/library/api/planned-listing.ts';
-import { listStore, REQUESTS_AT_ONCE } from '../../../src/jobs/store/store-names.ts';
+import { fileLanes } from '../../../src/host/fs/lanes.ts';
+import { listStore } from '../../../src/jobs/store/store-names.ts';
 import { realStore } from '../../../src/jobs/store/store-port.ts';
 import { finishedItems } from '../../../src/runner/changes/lost-items.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
@@ -118,7 +119,7 @@ test('a job without an index lists a folder of records only if a record is not f
 
 test('the folders of a store that may be on a file server are listed several at a time', async (t) => {
   const output = temporaryDirectory(t);
-  for (let folder = 16; folder < 16 + 2 * REQUESTS_AT_ONCE; folder++)
+  for (let folder = 16; folder < 80; folder++)
     fs.mkdirSync(join(output, 'files', folder.toString(16)), { recursive: true });
   const { readdir } = pooledCalls;
   let [waiting, most] = [0, 0];
@@ -127,5 +128,5 @@ test('the folders of a store that may be on a file server are listed several at 
     return readdir(path).finally(() => waiting--);
   });
   assert.notEqual(await listStore(output), null);
-  assert.equal(most, REQUESTS_AT_ONCE);
+  assert.equal(most, 1 + fileLanes.spare);
 });

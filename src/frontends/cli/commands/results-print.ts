@@ -20,6 +20,10 @@ import type { Parsed } from '../../../library/options/parse.ts';
 import { lastSelection } from '../../../runner/ledger/selection/selections.ts';
 import { printStream, type ItemOutput } from '../../terminal/item-output.ts';
 import { DATA, printNotice, printWarning } from '../../terminal/output.ts';
+import { batchesOf } from '../../../base/records/collections.ts';
+import { mapConcurrently } from '../../../base/async/concurrency.ts';
+import { lanesFor } from '../../../host/fs/lanes.ts';
+import { callsFor } from '../../../host/fs/file-calls.ts';
 
 const OTHER_FORMS = [
   'csv',
@@ -35,6 +39,8 @@ const OTHER_FORMS = [
 /** The logs are searched once for each batch of rows, which takes about this much memory. */
 const BATCH_BYTES = 64 * 1024 * 1024;
 const ROW_BYTES = 1024;
+const ROWS_AHEAD = 256;
+const LONG_OUTPUT_BYTES = 64 * 1024;
 
 /** FLOCKSTEP_PRINT is meant for runs, and must not replace the list that a script reads. Throws E_USAGE. */
 export const wantsPrint = ({ values, typed }: Parsed): boolean => {
@@ -50,19 +56,16 @@ export const wantsPrint = ({ values, typed }: Parsed): boolean => {
 const hasLoggedErrors = ({ path, stderrBytes }: ItemResult): boolean =>
   path === null && (stderrBytes ?? 0) > 0;
 
-function* batchesOf(rows: Iterable<ItemResult>): Generator<ItemResult[]> {
-  const batch: ItemResult[] = [];
-  let bytes = 0;
-  for (const row of rows) {
-    if (row.stdoutBytes === 0 && row.stderrBytes === 0) continue;
-    batch.push(row);
-    bytes += ROW_BYTES + (hasLoggedErrors(row) ? (row.stderrBytes ?? 0) : 0);
-    if (bytes < BATCH_BYTES) continue;
-    yield batch.splice(0);
-    bytes = 0;
-  }
-  yield batch;
+function* withOutput(rows: Iterable<ItemResult>): Generator<ItemResult> {
+  for (const row of rows) if (row.stdoutBytes !== 0 || row.stderrBytes !== 0) yield row;
 }
+
+const loggedBytesOf = (row: ItemResult): number =>
+  ROW_BYTES + (hasLoggedErrors(row) ? (row.stderrBytes ?? 0) : 0);
+
+/** A row with long output counts as several, because all of it is checked before any is printed. */
+const weightOf = ({ stdoutBytes, stderrBytes }: ItemResult): number =>
+  1 + ((stdoutBytes ?? 0) + (stderrBytes ?? 0)) / LONG_OUTPUT_BYTES;
 
 const inMemory = (kept: Buffer, bytes = kept.length): ItemOutput['stdout'] => ({
   bytes,
@@ -95,13 +98,15 @@ class StoredOutputs {
 
   /** Skips an item whose stored output is missing or damaged. */
   async *of(rows: Iterable<ItemResult>): AsyncIterable<ItemOutput> {
-    for (const batch of batchesOf(rows)) {
+    const calls = callsFor(this.source.output);
+    for (const batch of batchesOf(withOutput(rows), BATCH_BYTES, loggedBytesOf)) {
       const items = new Set(batch.filter(hasLoggedErrors).map(({ item }) => item));
       const logged = readLoggedErrors(this.source.job, items);
-      for (const row of batch) {
-        const output =
-          row.path === null ? this.fromLog(row, logged.get(row.item)) : await this.fromRecord(row);
-        if (output !== null) yield output;
+      for (const ahead of batchesOf(batch, calls.isQuick ? 1 : ROWS_AHEAD, weightOf)) {
+        const outputs = await mapConcurrently(ahead, lanesFor(calls), (row) =>
+          row.path === null ? this.fromLog(row, logged.get(row.item)) : this.fromRecord(row),
+        );
+        for (const output of outputs) if (output !== null) yield output;
       }
     }
   }

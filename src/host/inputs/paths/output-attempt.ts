@@ -8,7 +8,6 @@
  *   after                    listed            dropped if the content exists twice, or else kept
  */
 import { dirname } from 'node:path';
-import { forEachConcurrently } from '../../../base/async/queues.ts';
 import type { AttemptControl } from '../../../base/ports/inputs.ts';
 import { bytesOfText } from '../../../base/strings/bytes.ts';
 import { fewNames } from '../../../base/strings/words.ts';
@@ -25,6 +24,7 @@ import {
 } from './ownership.ts';
 import { copyAside, moveAside, openSavedTree, savedTreesOf, settleSaved } from './saved-files.ts';
 import { beside, cachedLstat, freshLstat, pathIn, readTree, realOf } from './trees.ts';
+import { forEachConcurrently } from '../../../base/async/concurrency.ts';
 
 interface Clearing extends AttemptControl {
   readonly records: OutputRecords;

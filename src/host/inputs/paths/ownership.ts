@@ -6,7 +6,6 @@
  * can keep a file off the list, but never puts one on it that an attempt has not changed.
  */
 import type { BigIntStats } from 'node:fs';
-import { forEachConcurrently } from '../../../base/async/queues.ts';
 import type {
   DeclaredOutput,
   ListedFile,
@@ -14,6 +13,7 @@ import type {
 import { changeBetween, keyAcrossRenames, keyAcrossMounts, timesOf } from '../../fs/file-stamp.ts';
 import { fileDiffers, fitsDigests } from './path-states.ts';
 import { contentOf, pathIn, type Tree } from './trees.ts';
+import { forEachConcurrently } from '../../../base/async/concurrency.ts';
 
 /** The job's files at one path, by their names in its tree. */
 export type FileList = ReadonlyMap<string, ListedFile>;

@@ -16,7 +16,7 @@ import {
   stampOf,
 } from '../../fs/file-stamp.ts';
 import { callsForInput } from '../../fs/input-calls.ts';
-import { examineEach, listEntryNames, yieldIfDue } from '../../fs/listing.ts';
+import { examineEach, listEntryNames } from '../../fs/listing.ts';
 import { FOLLOWING_FLAGS, withOpened } from '../../fs/read.ts';
 import { matcherOf, type OutputPattern } from '../../../base/template/output-patterns.ts';
 import type { PathsNow } from '../../../base/ports/inputs.ts';
@@ -29,6 +29,7 @@ import { isAtOrBelow } from '../../../base/strings/paths.ts';
 import { isYours } from '../../../base/strings/yours.ts';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
 import { BoundedMap } from '../../../base/async/bounded-map.ts';
+import { traverse } from '../../fs/traverse.ts';
 
 const HEAD_BYTES = 64 * 1024;
 /** Bounds the caches of paths. It is small, because each entry may hold the listing of a directory. */
@@ -84,9 +85,6 @@ export const scopeOf = (
   path: Pick<Scope, 'except'> & { readonly outputs: readonly string[] },
 ): Scope => ({ enters: (below) => !path.outputs.includes(below), except: path.except });
 
-/** The names whose statuses are asked for at the same time. */
-export const STATUSES_AT_ONCE = 1000;
-
 const listBelow = async (
   root: string,
   statusOf: StatusOf,
@@ -96,21 +94,22 @@ const listBelow = async (
   const entered = new Set<string>();
   const isExcepted = matcherOf(except);
   const excepted: string[] = [];
-  const folders = [''];
-  for (const folder of folders) {
-    await yieldIfDue();
-    // A folder that cannot be listed counts as empty, because the user's commands cannot list it either.
-    const all = await listEntryNames(`${root}/${folder}`).catch(onFailure([]));
+  let isOfJob = false;
+  // A folder that cannot be listed counts as empty, because the user's commands cannot list it either.
+  const read = (folder: string): Promise<string[]> =>
+    listEntryNames(`${root}/${folder}`).catch(onFailure([]));
+  const visit = async (folder: string, all: readonly string[]): Promise<string[] | null> => {
     if (all.some(marksJob)) {
-      if (folder === '') return { listing, isOfJob: true };
-      continue;
+      isOfJob = folder === '';
+      return [];
     }
+    const folders: string[] = [];
     const paths: string[] = [];
     for (const name of all.filter((each) => !IGNORED.test(each) && !each.startsWith('.flockstep')))
       (isExcepted(folder + name) ? excepted : paths).push(folder + name);
-    if (!isWhole && listing.size + paths.length > DIRECTORY_NAMES_MAX) return { listing: null };
+    if (!isWhole && listing.size + paths.length > DIRECTORY_NAMES_MAX) return null;
     const statusBelow = (below: string) => statusOf(bytesOfText(`${root}/${below}`));
-    for (const [below, status] of await examineEach(paths, STATUSES_AT_ONCE, statusBelow)) {
+    for (const [below, status] of await examineEach(paths, statusBelow)) {
       if (status?.isFile() === true || status?.isDirectory() === true) listing.set(below, status);
       if (status?.isDirectory() !== true || !enters(below)) continue;
       // Only the limit ends a circle of links, so a listing that is past it enters each directory once.
@@ -118,7 +117,10 @@ const listBelow = async (
         folders.push(`${below}/`);
       entered.add(identityKey(status));
     }
-  }
+    return folders;
+  };
+  if (!(await traverse('', { read, visit }))) return { listing: null };
+  if (isOfJob) return { listing, isOfJob };
   return { listing, ...(except && { except, excepted }) };
 };
 

@@ -16,7 +16,8 @@ import { freshStatusAsync } from '../../fs/file-stamp.ts';
 import { lstatAsync, pooledInputCalls } from '../../fs/input-calls.ts';
 import { examineEach, listEntryNames } from '../../fs/listing.ts';
 import { isAbsent } from '../../fs/read.ts';
-import { readHead, STATUSES_AT_ONCE } from './path-states.ts';
+import { readHead } from './path-states.ts';
+import { traverse } from '../../fs/traverse.ts';
 
 /** Statuses by their path below the root, which is named `.`. */
 type Statuses = ReadonlyMap<string, BigIntStats>;
@@ -75,22 +76,30 @@ const entriesOf = async (
   lstat: Lstat,
 ): Promise<[string, BigIntStats | null][]> => {
   const names = (await listEntryNames(directory)).filter((name) => !SIDE_EFFECT.test(name));
-  return examineEach(names, STATUSES_AT_ONCE, (name) => lstat(`${directory}/${name}`));
+  return examineEach(names, (name) => lstat(`${directory}/${name}`));
 };
 
 /** The tree is empty if the root is absent. */
 export const readTree = async (root: string, lstat = freshLstat): Promise<Tree> => {
   const [files, directories] = [new Map<string, BigIntStats>(), new Map<string, BigIntStats>()];
   const top = await lstat(root);
-  const found = new Map(top === null ? [] : [['.', top]]);
-  for (const [name, status] of found) {
-    const entries = status.isDirectory()
-      ? await entriesOf(pathIn(root, name), lstat).catch(onFailure(null))
-      : null;
-    (entries === null ? files : directories).set(name, status);
-    for (const [below, each] of entries ?? [])
-      if (each !== null) found.set(name === '.' ? below : `${name}/${below}`, each);
-  }
+  if (top?.isDirectory() !== true)
+    return { root, files: top === null ? files : files.set('.', top), directories };
+  await traverse(
+    { name: '.', status: top },
+    {
+      read: ({ name }) => entriesOf(pathIn(root, name), lstat).catch(onFailure(null)),
+      visit: (directory, entries) => {
+        (entries === null ? files : directories).set(directory.name, directory.status);
+        return (entries ?? []).flatMap(([leaf, status]) => {
+          const name = directory.name === '.' ? leaf : `${directory.name}/${leaf}`;
+          if (status?.isDirectory() === true) return [{ name, status }];
+          if (status !== null) files.set(name, status);
+          return [];
+        });
+      },
+    },
+  );
   return { root, files, directories };
 };
 

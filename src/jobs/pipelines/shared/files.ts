@@ -19,6 +19,7 @@ import { matchesStamp, type Stamp } from '../../../base/records/items/stamp.ts';
 import { HASHED_BYTES_MAX } from '../../../base/records/limits.ts';
 import { bytesOfText } from '../../../base/strings/bytes.ts';
 import { nullUnlessOutage } from '../../../host/fs/read.ts';
+import { traverse } from '../../../host/fs/traverse.ts';
 
 export interface SharedFile {
   /** Below the shared path, which is "." itself. */
@@ -57,19 +58,31 @@ const digestAt = async (
  */
 export const listFiles = async (root: string): Promise<SharedFile[]> => {
   const files: SharedFile[] = [];
-  const visit = async (name: string, above: readonly string[]): Promise<void> => {
-    await yieldIfDue();
-    const path = join(root, name);
-    const status = await statusAt(path, renewedStatAsync);
-    if (status?.isFile() === true) files.push({ name, stamp: stampOf(status) });
-    if (status?.isDirectory() !== true || above.includes(identityKey(status))) return;
-    const entries = await listEntryNames(path).catch(nullUnlessOutage('read', path));
-    for (const entry of (entries ?? []).toSorted())
-      if (!IGNORED.test(entry) && !isCheckpoint(entry))
-        await visit(join(name, entry), [...above, identityKey(status)]);
-  };
-  await visit('.', []);
-  return files;
+  await traverse(
+    { name: '.', above: [] as string[] },
+    {
+      read: async ({ name, above }) => {
+        const path = join(root, name);
+        const status = await statusAt(path, renewedStatAsync);
+        const enters = status?.isDirectory() === true && !above.includes(identityKey(status));
+        const entries = enters
+          ? await listEntryNames(path).catch(nullUnlessOutage('read', path))
+          : null;
+        return { status, entries };
+      },
+      visit: ({ name, above }, { status, entries }) => {
+        if (status?.isFile() === true) files.push({ name, stamp: stampOf(status) });
+        if (status === null || entries === null) return [];
+        const ancestors = [...above, identityKey(status)];
+        return entries
+          .filter((entry) => !IGNORED.test(entry) && !isCheckpoint(entry))
+          .map((entry) => ({ name: join(name, entry), above: ancestors }));
+      },
+    },
+  );
+  // Stored digests depend on this order, which compares paths component by component.
+  const keyOf = ({ name }: SharedFile): string => name.replaceAll('/', '\0');
+  return files.sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1));
 };
 
 /**

@@ -14,13 +14,14 @@ import { removeGradually } from '../../../host/fs/remove-gradually.ts';
 import { realRandom } from '../../../host/process/random.ts';
 import { StageLayout } from '../../../base/records/output-layout.ts';
 import { escapeRawBytes } from '../../../base/strings/bytes.ts';
-import { awaitVisible, InputDirectories, Refusal } from '../input-directory.ts';
+import { awaitVisible, InputDirectories } from '../input-directory.ts';
 import { readList, type StepStorage } from '../lists.ts';
 import type { EarlierJob, Shared } from '../step.ts';
 import { firstAdded, firstChanged, listFiles, type SharedFile } from './files.ts';
 import { storedVersions, tagOf } from './versions.ts';
 import { NOT_RUN } from '../../../base/ports/store.ts';
 import { handledElsewhere, ignoreFailure } from '../../../base/errors/expected-failures.ts';
+import { Refusal } from '../input-files.ts';
 
 const LOOK_MS = 100;
 const PAUSE_PER_LOOK = 9;

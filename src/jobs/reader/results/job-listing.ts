@@ -1,6 +1,6 @@
 /** Makes the listing of a job from its ledger, or takes the one that an earlier reader has stored. */
 import { basename } from 'node:path';
-import { LedgerFollower, type FollowPosition } from '../../../runner/ledger/follower.ts';
+import { LedgerFollower } from '../../../runner/ledger/follower.ts';
 import { replayLedger } from '../../../runner/ledger/reader.ts';
 import { maybeMentioning, maybeWithLastPart } from '../../../runner/ledger/rules/item-search.ts';
 import type { ItemTable } from '../../../runner/ledger/rules/item-table.ts';
@@ -13,7 +13,11 @@ import {
 import { readJob } from '../../../runner/ledger/selection/job-record.ts';
 import { readRepublished } from '../../../runner/ledger/selection/published-names.ts';
 import { readSources } from '../../../runner/ledger/selection/source-catalog.ts';
-import { hasEnded, type EndedItem } from '../../../runner/ledger/shard/follower.ts';
+import {
+  hasEnded,
+  type EndedItem,
+  type ItemChange,
+} from '../../../runner/ledger/shard/follower.ts';
 import { noteItem } from '../../../base/async/reading-progress.ts';
 import type { StoredListing } from '../../../base/records/generated/stored-listing.ts';
 import type { ItemState } from '../../../base/records/items/item.ts';
@@ -30,6 +34,9 @@ import { MENTIONS_MAX } from '../../../runner/ledger/ended-items.ts';
 import { hasRetained } from '../../../runner/ledger/rules/retained.ts';
 import { AWAITS_RERUN, RERUN_FAILED, retainedEndings, type RetainedState } from './retained.ts';
 import { ignoreFailure, onFailure } from '../../../base/errors/expected-failures.ts';
+import { batchesOf } from '../../../base/records/collections.ts';
+import { pacer } from '../../../base/async/pacer.ts';
+import { prefetchTransactions, trimCache } from '../../../runner/ledger/shard/prefetch.ts';
 
 type Choice = (items: ItemTable) => Iterable<readonly [string, ItemState]>;
 
@@ -67,6 +74,8 @@ export const listsRetained = ({ retained, unfinished, failedOnly }: ListOptions)
 
 /** The ledger of a smaller job is read in a second or two. */
 export const STORED_ROWS_MIN = 20_000;
+
+const ROWS_PER_BATCH = 64;
 
 /** The hosts of the live masters, by incarnation. */
 const liveHosts = async (job: JobReader): Promise<ReadonlyMap<string, string>> => {
@@ -117,32 +126,39 @@ class Reading {
     this.rows = new ResultRows(options);
   }
 
-  /** Each shard has a follower of its own, so that its state can be freed. */
   async addEnded(mentioning: readonly string[] | undefined): Promise<this> {
     const { onTransaction: applied } = this.#options;
     const options = { mentioning, applied, replays: applied !== undefined };
     const read: ShardState[] = [];
     const keepsLedger = this.#options.keepsLedger === true && !this.#job.hasReadLedger;
-    let from: FollowPosition | undefined;
-    for (let index = 0; index < (from?.shards.length ?? 1); index++) {
-      const follower = new LedgerFollower(this.#job.ports, { ...options, from, only: () => index });
-      this.rows.records.expireTables();
-      await follower.visitChanges((change, shard) => {
-        if (change.kind === 'ended' && !this.#isListedAsRetained(change.item, change.state))
-          this.#addEnding(shard, change, mentioning === undefined);
-      });
-      const [shard] = follower.states();
-      if (shard === undefined) break;
-      this.#addRetained(shard);
+    await new LedgerFollower(this.#job.ports, options).visitShards(async (shard, changes) => {
+      await this.addChanges(shard, changes, mentioning === undefined);
+      await this.#addRetained(shard);
       this.ends.push({ segment: shard.segment, number: shard.number, last: shard.last });
       if (mentioning === undefined) this.digests.push(shardDigests(shard));
       this.isCommitting ||= shard.committing.size > 0;
       if (mayHaveOpen(shard)) this.states.push(shard);
       if (keepsLedger) read.push(shard);
-      from = follower.position;
-    }
-    if (read.length === from?.shards.length) this.#job.adoptLedger(read);
+    });
+    if (read.length > 0) this.#job.adoptLedger(read);
     return this;
+  }
+
+  private async addChanges(
+    shard: ShardState,
+    changes: Iterable<ItemChange>,
+    areAll: boolean,
+  ): Promise<void> {
+    const pace = pacer(this.#job.ports.clock);
+    this.rows.records.expireTables();
+    for (const batch of batchesOf(changes, ROWS_PER_BATCH)) {
+      const ended = batch
+        .filter((change) => change.kind === 'ended')
+        .filter(({ item, state }) => !this.#isListedAsRetained(item, state));
+      if (this.#options.mentioning === undefined) await this.rows.prefetch(ended);
+      for (const each of ended) this.#addEnding(shard, each, areAll);
+      await pace();
+    }
   }
 
   #listsRetained(item: string): boolean {
@@ -153,17 +169,23 @@ class Reading {
     return retains === true && phase !== 'leased' && this.#listsRetained(item);
   }
 
-  #addRetained(shard: ShardState): void {
-    this.hasRetained ||= hasRetained(shard);
+  async #addRetained(shard: ShardState): Promise<void> {
+    if (!hasRetained(shard)) return;
+    this.hasRetained = true;
     if (!listsRetained(this.#options) && this.#options.alsoRetained === undefined) return;
-    for (const ended of retainedEndings(this.#job.directory, shard))
-      if (this.#listsRetained(ended.item))
+    await prefetchTransactions(this.#job.directory, shard);
+    for (const batch of batchesOf(retainedEndings(this.#job.directory, shard), ROWS_PER_BATCH)) {
+      const listed = batch.filter(({ item }) => this.#listsRetained(item));
+      if (this.#options.mentioning === undefined) await this.rows.prefetch(listed);
+      for (const ended of listed)
         this.#addEnding(
           shard,
           ended,
           false,
           shard.failed.has(ended.item) ? RERUN_FAILED : AWAITS_RERUN,
         );
+    }
+    trimCache(shard);
   }
 
   #addEnding(

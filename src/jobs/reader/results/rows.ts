@@ -95,6 +95,20 @@ const isEmpty = (record: Result | null): boolean =>
   record.stdout.bytes + record.files.length === 0 &&
   (record.finding ?? record.directories) === undefined;
 
+const lacksLastLine = ({ status, ending }: EndedItem): boolean => {
+  if (ending === undefined) return false;
+  const { stdout, stderr } = ending.result;
+  return status === 'done'
+    ? stdout.bytes > 0 && ending.last === undefined
+    : stdout.bytes + stderr.bytes > 0;
+};
+
+/** The ledger's line is cut, but its beginning often shows that the record need not be read. */
+const mayHaveFields = ({ status, ending }: EndedItem): boolean => {
+  const isText = status === 'done' && /^\s*[^\s{]/.test(ending?.last ?? '');
+  return !isText && ending?.result.stdout.bytes !== 0;
+};
+
 /** Where an attempt's record is. `read` reads it at most once. */
 interface Source {
   readonly table: string | undefined;
@@ -123,6 +137,15 @@ export class ResultRows {
   /** For an item that had ended before the last `records.expireTables()`. */
   ofIndexed(ended: EndedItem): ItemResult {
     return this.#rowOf(ended, ended.state.phase === 'committing');
+  }
+
+  /** Fetches the records that `ofIndexed` is about to read. */
+  prefetch(items: readonly EndedItem[]): Promise<void> {
+    const { lastLines = true, fields = false } = this.#options;
+    return this.records.prefetch(
+      items,
+      (ended) => (lastLines && lacksLastLine(ended)) || (fields && mayHaveFields(ended)),
+    );
   }
 
   #rowOf(ended: EndedItem, isThorough: boolean): ItemResult {
@@ -166,11 +189,9 @@ export class ResultRows {
    * Prefers the record's line for a failure. The ledger has the program's message, which may stand
    * before a backtrace, and formats 1 and 2 took it from the beginning of a truncated output.
    */
-  #lastLineOf({ status, ending }: EndedItem, { table, read }: Source): string {
-    if (ending === undefined) return '';
-    const { last: noted, result } = ending;
-    const isSilent = result.stdout.bytes === 0 && (status === 'done' || result.stderr.bytes === 0);
-    const isKnown = isSilent || (noted !== undefined && status === 'done');
+  #lastLineOf(ended: EndedItem, { table, read }: Source): string {
+    const noted = ended.ending?.last;
+    const isKnown = !lacksLastLine(ended);
     if (!isKnown && this.#options.lastLines === false) this.omitted.add('lastLines');
     const mayRead = this.#options.lastLines !== false || table !== undefined;
     const record = !isKnown && mayRead ? read() : null;
@@ -179,10 +200,8 @@ export class ResultRows {
     return this.#lastLines.of(record) || (isTruncated ? '' : (noted ?? ''));
   }
 
-  /** The ledger's line is cut, but its beginning often shows that the record need not be read. */
-  #fieldsOf({ status, ending }: EndedItem, { read }: Source): readonly ResultField[] {
-    const isText = status === 'done' && /^\s*[^\s{]/.test(ending?.last ?? '');
-    if (isText || ending?.result.stdout.bytes === 0) return [];
+  #fieldsOf(ended: EndedItem, { read }: Source): readonly ResultField[] {
+    if (!mayHaveFields(ended)) return [];
     if (this.#options.fields !== true) this.omitted.add('fields');
     const record = this.#options.fields === true ? read() : null;
     return record === null ? [] : this.#lastLines.fieldsOf(record);

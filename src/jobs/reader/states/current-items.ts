@@ -8,6 +8,8 @@ import { isSelected } from '../../../runner/ledger/rules/selection.ts';
 import type { InputFacts } from '../../../runner/plan/versions.ts';
 import { JobReader } from '../open.ts';
 import { readStep } from '../step-record.ts';
+import { forEachConcurrently } from '../../../base/async/concurrency.ts';
+import { fileLanes } from '../../../host/fs/lanes.ts';
 
 export interface StoredItem {
   readonly item: string;
@@ -17,7 +19,7 @@ export interface StoredItem {
 }
 
 /** The visits that overlap, because each may wait for a file server. */
-const BATCH = 32;
+const BATCH = 128;
 
 /**
  * Visits the finished items of the selection, and the open ones that `includesOpen` accepts. `visit` may
@@ -31,8 +33,7 @@ export const visitCurrent = async (
   const { states } = await job.ledger();
   const until = states.map(({ number }) => number);
   const batch: StoredItem[] = [];
-  const flush = (): Promise<unknown> =>
-    Promise.all(batch.splice(0).map(async (current) => visit(current)));
+  const flush = (): Promise<unknown> => forEachConcurrently(batch.splice(0), fileLanes, visit);
   for (const shard of states) {
     await visitEndings(job.ports, [shard], until, async ({ ending: { item, result }, state }) => {
       if (state === null || !isSelected(state, shard.selection)) return;

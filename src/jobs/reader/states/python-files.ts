@@ -40,8 +40,8 @@ import { itemStateIn } from '../../../runner/plan/plan.ts';
 import { shortDigest } from '../../store/file-digests.ts';
 import { outcomeFieldsOf } from '../../store/pickles.ts';
 import { ResultRecords } from '../../store/records.ts';
-import { forEachConcurrently } from '../../../base/async/queues.ts';
 import { BoundedMap } from '../../../base/async/bounded-map.ts';
+import { forEachConcurrently } from '../../../base/async/concurrency.ts';
 
 const COMPARISONS_REMEMBERED = 4096;
 /** Small files are written within one tick of the clock, so two of them can have one stamp. */

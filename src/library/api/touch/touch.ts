@@ -2,7 +2,6 @@
  * `run --touch`: a master without workers lists the inputs as any run does, and then gives each accepted or
  * adopted item a new attempt that is done from the start.
  */
-import { forEachConcurrently } from '../../../base/async/queues.ts';
 import type { FoundInput, InputPort } from '../../../base/ports/inputs.ts';
 import type { MasterPorts } from '../../../base/ports/master.ts';
 import type { WorkerPool } from '../../../base/ports/workers.ts';
@@ -18,6 +17,7 @@ import { listInCopy } from '../listed-copy.ts';
 import { judgeJob, planFactsOf, type JudgedJob } from '../preview.ts';
 import { TouchDecisions } from './decisions.ts';
 import { storeIn, type Store } from './store.ts';
+import { forEachConcurrently } from '../../../base/async/concurrency.ts';
 
 /** Items that are stored together share transactions. */
 const ITEMS_AT_ONCE = 256;

@@ -23,6 +23,7 @@ import { emptyShard, type ShardState } from '../rules/ledger.ts';
 import { hasResult, isSelected } from '../rules/selection.ts';
 import type { ReaderContext } from '../types.ts';
 import { ShardReader } from './reader.ts';
+import { prefetchTransactions, trimCache, type TransactionFiles } from './prefetch.ts';
 
 export interface EndedItem {
   readonly kind: 'ended';
@@ -163,8 +164,10 @@ export class ShardFollower {
    * Reads the log as far as fresh listings show it. `origin` is the creator of the job. Throws E_RECORD
    * if the log no longer has the position, for longer than a listing can be stale.
    */
-  async read(origin: string): Promise<void> {
-    await (this.#isRecovered ? this.#reader.readListed() : this.#reader.recover(origin));
+  async read(origin: string, shortLog: TransactionFiles | null = null): Promise<void> {
+    await (this.#isRecovered
+      ? this.#reader.readListed()
+      : this.#reader.recover(origin, false, shortLog));
     this.#isRecovered = true;
     const { ports, visibilityTimeoutMs } = this.#context;
     const deadline = ports.clock.now() + visibilityTimeoutMs;
@@ -174,6 +177,13 @@ export class ShardFollower {
       await this.#reader.readListed();
     }
     this.#checkPosition(this.state.number, this.state.last);
+  }
+
+  /** Fetches the transactions that `changes` will search, because `read` has skipped them. */
+  async prefetch(): Promise<void> {
+    const after = this.#position.number;
+    if (this.state.number - after > this.#applied.size)
+      await prefetchTransactions(this.#context.ports.directory, this.state, { after });
   }
 
   #checkPosition(number: number, digest: string): void {
@@ -247,6 +257,7 @@ export class ShardFollower {
       isAllCurrent: earlier + setAside.size === 0,
       ...(items.hasReopened && { hasReopened: true }),
     };
+    trimCache(this.state);
     this.#priors.clear();
     this.#endings.clear();
     this.#applied.clear();

@@ -23,6 +23,7 @@ import { applyDelta, listDeltas } from './deltas.ts';
 import { highestNumber, TRANSACTION_NAME } from '../../../base/records/segment.ts';
 import { doublingPauses } from '../../../base/async/waiting.ts';
 import { listNames, PURGE_REMEDY, withRemedy } from '../../../base/async/record-reader.ts';
+import { cacheTransactions, type TransactionFiles } from './prefetch.ts';
 
 const MISSING_TRANSACTION = 'it is missing, although a later transaction or a peer refers to it';
 /** A transaction has no second copy, so the message tells the user how to recover. */
@@ -72,14 +73,18 @@ export class ShardReader {
 
   /**
    * Reads the whole log as fresh listings show it. With `isDeferred` it only prepares the empty
-   * state, and the log is read when it is first needed.
+   * state, and the log is read when it is first needed. `shortLog` is from `fetchShortLogs`.
    */
-  async recover(origin: string, isDeferred = false): Promise<void> {
+  async recover(
+    origin: string,
+    isDeferred = false,
+    shortLog: TransactionFiles | null = null,
+  ): Promise<void> {
     const { ports, epoch, visibilityTimeoutMs, shards } = this.#context;
     const path = layout.shard(epoch, this.state.shard);
     const deadline = ports.clock.now() + visibilityTimeoutMs;
     if (this.#state.number === 0) this.#state = emptyShard(epoch, this.state.shard, shards, origin);
-    if (isDeferred) return;
+    if (isDeferred || (shortLog !== null && this.replay(shortLog))) return;
     if (this.#state.number === 0 && ports.knownStates) this.#skipTo(await this.#copyKnown());
     if (this.#state.number === 0 && this.#context.deltasUntil !== undefined)
       this.#skipTo(await loadImage(this.#context, this.state.shard, this.snapshots));
@@ -94,6 +99,20 @@ export class ShardReader {
     }
     await this.#readDeltas();
     await this.readListed();
+  }
+
+  /** Returns false if the log goes on, in another segment or with an invalid transaction. */
+  private replay(files: TransactionFiles): boolean {
+    for (const [path, bytes] of files) {
+      const opened = openRecord(bytes, TRANSACTION);
+      if (!opened.ok) return false;
+      this.#context.counters.transactionsRead++;
+      this.apply(opened.value, { path, bytes: bytes.length });
+      if (this.state.rolled > 0) return false;
+    }
+    this.listedUntil = files.size;
+    cacheTransactions(this.state, files);
+    return true;
   }
 
   /** Replays only the transactions between the deltas. */

@@ -33,6 +33,7 @@ import { DeltaWriter } from './deltas.ts';
 import { createTransaction } from './transaction-file.ts';
 import { FlockstepError } from '../../../base/errors/errors.ts';
 import { EVICTED_TEXT } from '../../../coordinator/members/rules/view-change.ts';
+import type { TransactionFiles } from './prefetch.ts';
 
 /** Writers take the lock for this long after they have seen another writer's transaction. */
 const CONTENDED_MS = 2_000;
@@ -413,9 +414,13 @@ export class ShardLog {
     this.#deltas.after(transaction, state, bytes, isOwn || this.#isMending);
   }
 
-  async recover(origin: string, isDeferred = false): Promise<void> {
+  async recover(
+    origin: string,
+    isDeferred = false,
+    shortLog: TransactionFiles | null = null,
+  ): Promise<void> {
     this.#isMending = this.#context.isFollowed?.(this.state.shard) !== false;
-    await this.#reader.recover(origin, isDeferred);
+    await this.#reader.recover(origin, isDeferred, shortLog);
     this.#isMending = false;
     this.#compaction.begin(this.state);
     if (this.#writer.outside === true) await this.#deltas.settled();

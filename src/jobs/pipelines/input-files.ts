@@ -1,0 +1,140 @@
+/** Copies or links the files of earlier results into the directory `{}` of an attempt. */
+import { stat } from 'node:fs/promises';
+import { dirname } from 'node:path';
+import { copyInput } from '../../host/fs/input-calls.ts';
+import { yieldIfDue } from '../../host/fs/listing.ts';
+import { checked, type Content } from '../export/tree.ts';
+import { COPIED_BYTES_MAX } from '../store/file-digests.ts';
+import { storeError } from '../../base/errors/errors.ts';
+import { isCut, type Result } from '../../base/records/result.ts';
+import { bytesOfText } from '../../base/strings/bytes.ts';
+import { type CutStreams, isPlaceholder } from './cut-streams.ts';
+import type { DamageCheck } from './damage.ts';
+import type { InputTree } from './input-tree.ts';
+import type { References } from './items.ts';
+import { clone, linkReadOnly } from './large-files.ts';
+import type { EarlierJob } from './step.ts';
+import { readStored, withRemakeAdvice } from './earlier-files.ts';
+import { forEachConcurrently } from '../../base/async/concurrency.ts';
+import { groupBy } from '../../base/records/collections.ts';
+import { setAttributes } from '../export/attributes.ts';
+import type { SerialQueue } from '../../base/async/queues.ts';
+import type { ItemLayout } from '../export/item-layout.ts';
+
+/** The item cannot run, and the others can. */
+export class Refusal extends Error {}
+
+type SizedContent = Content & { readonly size: number };
+
+export interface Destination {
+  readonly tree: InputTree;
+  readonly damage: DamageCheck;
+  readonly cut: CutStreams;
+  /** A large copy occupies a thread for long, and is limited by bandwidth. */
+  readonly largeCopies: SerialQueue;
+  readonly files: string[];
+  readonly edited: string[];
+}
+
+/** One earlier result, and its directory in `{}`. */
+export interface Part {
+  readonly folder: string;
+  readonly job: EarlierJob;
+  readonly reference: References[number];
+}
+
+export interface ResolvedPart extends Part, ItemLayout {
+  readonly record: Result | null;
+  readonly edited: readonly string[];
+}
+
+interface PlannedFile {
+  readonly path: string;
+  readonly file: SizedContent;
+  readonly label: string;
+  readonly job: EarlierJob;
+}
+
+/** A stored file of the earlier job is missing or damaged. */
+class BadFile extends Error {}
+
+/** `label` names the file for the user. */
+const putFile = async (
+  target: Buffer,
+  file: SizedContent,
+  label: string,
+  { tree, damage, largeCopies }: Destination,
+): Promise<void> => {
+  if ('bytes' in file) return tree.write(target, file.bytes);
+  if ('target' in file) return tree.calls.symlink(bytesOfText(file.target), target);
+  const { path, attributes } = file;
+  const refuseIf = (fault: string | null): void => {
+    if (fault !== null) throw new BadFile(`${label} ${fault}`);
+  };
+  if (file.size <= COPIED_BYTES_MAX) {
+    const bytes = await readStored(path, file.size);
+    if (bytes === null) {
+      refuseIf(await damage.beforeCopy(path));
+      await copyInput(path, target);
+    } else await tree.write(target, bytes);
+  } else {
+    refuseIf(await damage.beforeLink(file));
+    if (!(await clone(path, target))) {
+      const { mode } = await stat(path);
+      // Equal contents are stored once, with the mode of the first.
+      const lacksMode = ((attributes?.mode ?? 0) & ~mode & 0o100) !== 0;
+      if (!lacksMode && (await linkReadOnly(path, target, mode)))
+        return damage.afterLink(path, label);
+      await largeCopies.run(async () => {
+        refuseIf(await damage.beforeLargeCopy(path));
+        await copyInput(path, target);
+      });
+    }
+  }
+  if (attributes !== undefined) await setAttributes(tree.calls, target, attributes);
+};
+
+const linkToPlaceholder = (label: string, { cut }: Destination): SizedContent => {
+  const target = cut.add(label);
+  if (target === null) throw new Refusal(cut.cause);
+  return { target, size: 0 };
+};
+
+const planFiles = (
+  { folder, job, record, files }: ResolvedPart,
+  target: Destination,
+): PlannedFile[] => {
+  const cutPath = record !== null && isCut(record.stdout) ? `${folder}/stdout` : null;
+  return Array.from(files, ([path, stored]) => {
+    target.files.push(checked(path));
+    const label = `the file ${path.slice(folder.length + 1)} of ${record?.name ?? 'an item'} in ${job.name}`;
+    const isWithheld = path === cutPath || ('target' in stored && isPlaceholder(stored.target));
+    return { path, label, job, file: isWithheld ? linkToPlaceholder(label, target) : stored };
+  });
+};
+
+export const putParts = async (
+  parts: readonly ResolvedPart[],
+  target: Destination,
+  isOver: () => boolean,
+): Promise<void> => {
+  const { tree } = target;
+  // Each link changes the status that `DamageCheck` records, so equal large files take turns.
+  const turns = groupBy(
+    parts.flatMap((part) => planFiles(part, target)),
+    ({ path, file }) => ('path' in file && file.size > COPIED_BYTES_MAX ? file.path : path),
+  );
+  await forEachConcurrently(turns.values(), tree.lanes, async (files) => {
+    for (const { path, file, label, job } of files) {
+      await yieldIfDue();
+      if (isOver()) return;
+      await tree.makeDirectory(dirname(path));
+      await putFile(tree.hostPath(path), file, label, target).catch(async (error: unknown) => {
+        if (error instanceof BadFile)
+          throw new Refusal(await withRemakeAdvice(error.message, job, 'lost'));
+        throw storeError('write', `${tree.root}/${path}`, error);
+      });
+    }
+  });
+  await tree.putDirectories(new Map(parts.flatMap(({ directories }) => [...directories])));
+};
