@@ -34,6 +34,7 @@ import {
   operationsText,
   pipelineText,
   pythonText,
+  readersText,
   renewalText,
   serverText,
   unchangedText,
@@ -47,11 +48,13 @@ import { benchResume } from './resume.ts';
 import { benchServer } from './server.ts';
 import { benchSpace } from './space.ts';
 import { benchUnchanged } from './unchanged.ts';
+import { benchReaders } from './readers.ts';
 
 const NAMES = [
   'items',
   'files',
   'server',
+  'readers',
   'space',
   'idle',
   'busy',
@@ -169,6 +172,13 @@ if (isWanted('server')) {
   await tell({ schema: SCHEMA, server }, serverText(server));
   await tellOfOther(async (build) =>
     serverText({ ...where, ...(await benchServer(options, build)) }),
+  );
+}
+if (isWanted('readers')) {
+  const readers = { ...where, ...(await benchReaders(options)) };
+  await tell({ schema: SCHEMA, readers }, readersText(readers));
+  await tellOfOther(async (build) =>
+    readersText({ ...where, ...(await benchReaders(options, build)) }),
   );
 }
 if (isWanted('space')) {

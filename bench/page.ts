@@ -12,6 +12,7 @@ import type { PythonPart } from './python.ts';
 import type { RenewalPart } from './renewal.ts';
 import type { ServerCost, ServerPart } from './server.ts';
 import type { UnchangedPart } from './unchanged.ts';
+import type { ReadersPart } from './readers.ts';
 
 interface Where {
   readonly measuredOn: string;
@@ -27,6 +28,7 @@ export interface BenchRecord {
   readonly items?: ItemsPart & Where;
   readonly files?: IdlePart & Where;
   readonly server?: ServerPart & Where;
+  readonly readers?: ReadersPart & Where;
   readonly unchanged?: UnchangedPart & Where;
   readonly space?: IdlePart & Where;
   readonly idle?: IdlePart & Where;
@@ -115,6 +117,21 @@ export const serverText = (part: ServerPart & Where): string => {
   return [
     `${whereText(part)} Each row is one run of ${part.items} items (${serverSetting(part)}).`,
     ...(rows.length === 0 ? [] : [table(headings, rows)]),
+    ...skippedText(part),
+  ].join('\n\n');
+};
+
+export const readersText = (part: ReadersPart & Where): string => {
+  const secondsOf = new Map(part.rows.map(({ command, seconds }) => [command, seconds]));
+  const rows = part.rows.map(({ command, peer, seconds, waits }) => [
+    `\`${command}\``,
+    figure(seconds),
+    command === peer ? '' : `${(seconds / (secondsOf.get(peer) ?? NaN)).toFixed(2)} × \`${peer}\``,
+    (waits / part.items).toFixed(1),
+  ]);
+  return [
+    `${whereText(part)} Each row is one run on ${part.items} items (${part.delayMs} ms latency).`,
+    ...(rows.length === 0 ? [] : [table(['command', 'time: s', 'relative time', 'waits'], rows)]),
     ...skippedText(part),
   ].join('\n\n');
 };
@@ -340,6 +357,7 @@ export const performanceBlocks = ({
   items,
   files,
   server,
+  readers,
   unchanged,
   space,
   idle,
@@ -358,6 +376,7 @@ export const performanceBlocks = ({
   items: items === undefined ? 'Not measured.' : itemsText(items),
   files: files === undefined ? 'Not measured.' : idleText(files),
   server: server === undefined ? 'Not measured.' : serverText(server),
+  readers: readers === undefined ? 'Not measured.' : readersText(readers),
   unchanged: unchanged === undefined ? 'Not measured.' : unchangedText(unchanged),
   space: space === undefined ? 'Not measured.' : idleText(space),
   idle: idle === undefined ? 'Not measured.' : idleText(idle),

@@ -103,7 +103,7 @@ const costOf = async (
 };
 
 /** A text says why there is none. */
-const openServer = async (scratch: string, delayMs: number): Promise<Mount | string> => {
+export const openServer = async (scratch: string, delayMs: number): Promise<Mount | string> => {
   const [program, back, point] = ['server', 'back', 'mount'].map((name) => join(scratch, name)) as [
     string,
     string,

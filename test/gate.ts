@@ -139,6 +139,7 @@ const REGRESSIONS: readonly Entry[] = [
   ['process/frontends/submit-steering', /added work is left/],
   ['process/frontends/unwritable-output', /job log that is cut/],
   ['process/frontends/wait-stalled'],
+  ['process/jobs/serial-waits'],
   [
     'process/host/blocking-calls',
     /local type/,

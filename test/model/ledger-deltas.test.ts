@@ -76,7 +76,10 @@ const assertStates = ({ replays }: History, states: readonly ShardState[]): void
   assert.equal(firstOpenIn(states), Math.min(...places));
 };
 
-const assertFailures = ({ world, replays, failedAt }: History, states: readonly ShardState[]) => {
+const assertFailures = async (
+  { world, replays, failedAt }: History,
+  states: readonly ShardState[],
+) => {
   const failed = replays.flatMap((replay) =>
     replay.keysIn('failed').flatMap((item) => {
       const at = failedAt.get(`${item}-${replay.items.get(item)?.grants}`);
@@ -85,7 +88,7 @@ const assertFailures = ({ world, replays, failedAt }: History, states: readonly 
   );
   const latest = failed.toSorted((a, b) => a.at - b.at).slice(-10);
   assert.deepEqual(
-    latestFailures(world.ports(), states).map(({ item }) => item.slice(0, 12)),
+    (await latestFailures(world.ports(), states)).map(({ item }) => item.slice(0, 12)),
     latest.map(({ item }) => item.slice(0, 12)),
   );
 };
@@ -154,7 +157,7 @@ test('every fast answer equals a full replay, after crashes and with deltas remo
         await cancelFromOutside(history);
         const { states } = await read(world);
         assertStates(history, states);
-        assertFailures(history, states);
+        await assertFailures(history, states);
         for (let search = 0; search < 6; search++) await assertSearches(history, states);
       }
       totals.retired += world.retired;

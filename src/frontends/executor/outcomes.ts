@@ -188,6 +188,7 @@ export class Outcomes {
       const differences = fields
         ? await this.files.differences(fields, isStored && status === 'done')
         : NO_DIFFERENCES;
+      if (isFinished && record !== 'unseen') await this.losses.prefetch(record, fields);
       readings.set(item, { token, record, lines, fields, differences });
     };
     await Promise.all(items.map(read));

@@ -17,7 +17,7 @@ import type { FlagName } from '../../library/options/flags.ts';
 import type { Parsed } from '../../library/options/parse.ts';
 import type { Settings } from '../../library/options/settings.ts';
 import { isExploring } from '../../library/options/unused.ts';
-import { searchEnded } from '../../runner/ledger/ended-items.ts';
+import { fetchEnded } from '../../runner/ledger/ended-items.ts';
 import { isFromSetup } from '../../runner/ledger/rules/programs.ts';
 import { printJson, printNotice } from '../terminal/output.ts';
 import type { MasterHooks } from './hooks.ts';
@@ -62,7 +62,7 @@ const programFromSetup = async (
   );
   if (absent !== undefined || job?.hasLedger() !== true) return absent?.name ?? null;
   for (const shard of (await job.ledger()).states)
-    for (const { ending, state } of searchEnded(job.directory, shard, {
+    for await (const { ending, state } of fetchEnded(job.directory, shard, {
       mentioning: [FROM_SETUP],
     })) {
       const program = state && ending.result.programs?.find(isFromSetup);

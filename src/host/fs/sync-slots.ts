@@ -16,8 +16,8 @@ export const syncSlotsFor = (threads: number): number =>
 
 export const withSyncSlot = limitTo(syncSlotsFor(poolThreads));
 
-/** For reading the records and outputs of many items together. */
-export const withResultSlot = limitTo(READS_MAX);
+/** For reading the records and outputs of many items together, in at most half of the pool. */
+export const withResultSlot = limitTo(Math.min(READS_MAX, Math.ceil(poolThreads / 2)));
 
 /** The same for a user's files. They have slots of their own, because one may take minutes to open. */
 export const withInputSlot = limitTo(READS_MAX);

@@ -72,7 +72,7 @@ export const collectGarbage = async (
       path: printable(path),
       text: printable(text),
     })),
-    ...options.store?.figures(),
+    ...(await options.store?.figures()),
   };
   assertValid(record, COLLECTION);
   return record;

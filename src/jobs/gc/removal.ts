@@ -214,7 +214,7 @@ export class Removal {
     for (const folder of this.folders) {
       if (!folder.includes('/') || output.listFresh(folder)?.length !== 0 || !this.budget.take())
         continue;
-      const usage = usageOfTree(output.hostPath(folder));
+      const usage = await usageOfTree(output.hostPath(folder));
       if (!(await this.move(folder, binned))) continue;
       if (!(await output.removeDirectory(binned))) return output.move(binned, folder);
       this.budget.removed += 1;

@@ -198,16 +198,18 @@ export class StoreCollection {
   }
 
   /** What the job takes now, if it was measured, and what was freed. */
-  figures(): Pick<Collection, 'space' | 'freed'> {
+  async figures(): Promise<Pick<Collection, 'space' | 'freed'>> {
     const { store, ports } = this;
     if (store === undefined) return {};
     const { directory, output } = ports;
     const [logs, current] = [noUsage(), { ...store.kept }];
     for (const epoch of directory.listFresh(layout.epochs) ?? [])
-      addUsage(logs, usageOfTree(directory.hostPath(layout.logs(epoch))));
-    const bookkeeping = usageOfTree(directory.root, (path) => /^\/epochs\/[^/]+\/logs$/.test(path));
+      addUsage(logs, await usageOfTree(directory.hostPath(layout.logs(epoch))));
+    const bookkeeping = await usageOfTree(directory.root, (path) =>
+      /^\/epochs\/[^/]+\/logs$/.test(path),
+    );
     addUsage(current, store.files.usage);
-    const attempts = usageOfTree(output.hostPath(STAGE_DIRECTORY));
+    const attempts = await usageOfTree(output.hostPath(STAGE_DIRECTORY));
     const space = {
       current,
       files: store.files.usage,

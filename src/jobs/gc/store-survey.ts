@@ -27,6 +27,7 @@ import {
 import { replacedItems, shardWith, stateIn } from './replaced.ts';
 import { addUsage, noUsage, usageOf, usageOfTree, type Usage } from './usage.ts';
 import { LastLines } from '../reader/logs/last-lines.ts';
+import { ReadAhead } from '../store/read-ahead.ts';
 
 export type RemovableFile = Usage & { readonly path: string };
 
@@ -61,6 +62,7 @@ export class StoreSurvey {
   /** The current results whose record cannot be read, so that their files are unknown. */
   unreadable = 0;
   private readonly output: RealDirectory;
+  private readonly ahead: ReadAhead;
   private readonly epoch: string | undefined;
   private readonly states: readonly ShardState[];
   private readonly replacedItems: ReadonlySet<string>;
@@ -82,6 +84,7 @@ export class StoreSurvey {
     replaced: ReadonlySet<string>,
   ) {
     this.output = output;
+    this.ahead = new ReadAhead(output);
     this.epoch = states[0]?.epoch;
     this.states = states;
     this.replacedItems = replaced;
@@ -98,35 +101,45 @@ export class StoreSurvey {
     const survey = new StoreSurvey(output, (await job?.ledger())?.states ?? [], replaced);
     if (freesFiles) survey.lastLines = new LastLines(output.root);
     for (const folder of [outputLayout.results, outputLayout.failures, outputLayout.history])
-      for (const [path, status] of survey.entriesOf(folder)) survey.sortRecords(path, status);
+      for await (const [path, status] of survey.entriesOf(folder))
+        if (status.isDirectory()) await survey.sortDirectory(path);
+        else survey.sortRecords(path, status);
     survey.noteLedger();
     for (const folder of [outputLayout.files, PYTHON_FOLDER])
-      for (const [path, status] of survey.entriesOf(folder)) survey.sortContent(path, status);
+      for await (const [path, status] of survey.entriesOf(folder))
+        await survey.sortContent(path, status);
     return survey;
   }
 
   /** The entries of a folder of the store and of its two-digit folders. */
-  private *entriesOf(path: string, depth = 0): Generator<[string, Stats]> {
-    const status = lstatSync(this.output.hostPath(path), { throwIfNoEntry: false });
-    if (status === undefined) return;
-    noteItem('measuring the results', ++this.names);
-    const isFolder = depth === 0 || (depth === 1 && /\/[0-9a-f]{2}$/.test(path));
-    // Records behind a link are not read, and the check of `unreadable` then protects their files.
-    if (!isFolder || !status.isDirectory()) return yield [path, status];
-    addUsage(this.kept, usageOf(status));
-    for (const name of this.output.listFresh(path) ?? [])
-      yield* this.entriesOf(`${path}/${name}`, depth + 1);
+  private async *entriesOf(top: string): AsyncGenerator<[string, Stats]> {
+    const isRecord = (path: string): boolean => RECORD_NAME.test(basename(path));
+    const folders: string[] = [];
+    for (const depth of [0, 1, 2])
+      for await (const paths of depth === 0
+        ? [[top]]
+        : this.ahead.pathsIn(folders.splice(0), isRecord))
+        for (const path of paths) {
+          const status = lstatSync(this.output.hostPath(path), { throwIfNoEntry: false });
+          if (status === undefined) continue;
+          noteItem('measuring the results', ++this.names);
+          const isFolder = depth === 0 || (depth === 1 && /\/[0-9a-f]{2}$/.test(path));
+          // Records behind a link are not read, and the check of `unreadable` then protects their files.
+          if (isFolder && status.isDirectory()) {
+            addUsage(this.kept, usageOf(status));
+            folders.push(path);
+          } else yield [path, status];
+        }
   }
 
   private *recordsIn(path: string): Generator<Result | null> {
-    if (!isTableName(basename(path))) return yield readResultFile(this.output, path);
+    if (!isTableName(basename(path))) return yield readResultFile(this.ahead, path);
     const table = this.output.readFresh(path, TABLE_BYTES_MAX) ?? Buffer.alloc(0);
     for (const line of linesOfTable(table)) yield resultIn(line);
   }
 
   private sortRecords(path: string, status: Stats): void {
     const name = basename(path);
-    if (status.isDirectory()) return this.sortDirectory(path);
     const isInHistory = path.startsWith(outputLayout.history);
     const holdsRecords = status.isFile() && (RECORD_NAME.test(name) || isTableName(name));
     let isKept = !holdsRecords;
@@ -154,8 +167,8 @@ export class StoreSurvey {
   }
 
   /** A failed attempt with too many files keeps its whole {out}. */
-  private sortDirectory(path: string): void {
-    const usage = usageOfTree(this.output.hostPath(path));
+  private async sortDirectory(path: string): Promise<void> {
+    const usage = await usageOfTree(this.output.hostPath(path));
     const { epoch } = this;
     const [, item, token] = UNLISTED_NAME.exec(basename(path)) ?? [];
     if (item === undefined || epoch === undefined) return addUsage(this.kept, usage);
@@ -235,11 +248,11 @@ export class StoreSurvey {
     return name.length === 64 && shardWith(this.states, name)?.items.mayBeAdopted(name) === true;
   }
 
-  private sortContent(path: string, status: Stats): void {
+  private async sortContent(path: string, status: Stats): Promise<void> {
     const name = basename(path);
     const isLinked = status.nlink > 1;
     if (!status.isFile() || !CONTENT_NAME.test(name))
-      addUsage(this.kept, usageOfTree(this.output.hostPath(path)));
+      addUsage(this.kept, await usageOfTree(this.output.hostPath(path)));
     else if (name.endsWith(DAMAGED_ENDING)) this.replaced.add(path, usageOf(status), isLinked);
     else if (this.named.kept.has(name) || this.mayBeInput(name))
       addUsage(this.kept, usageOf(status));

@@ -1,7 +1,10 @@
 /** Measures what files take of a quota. */
-import { lstatSync, readdirSync, type Stats } from 'node:fs';
+import { readdir } from 'node:fs/promises';
+import type { Stats, BigIntStats } from 'node:fs';
 import { isGone } from '../../host/fs/read.ts';
 import { errnoOf, storeError } from '../../base/errors/errors.ts';
+import { traverse } from '../../host/fs/traverse.ts';
+import { callsFor } from '../../host/fs/file-calls.ts';
 
 export interface Usage {
   bytes: number;
@@ -17,22 +20,33 @@ export const addUsage = (sum: Usage, { bytes, inodes }: Usage, factor = 1): void
   sum.inodes += factor * inodes;
 };
 
-export const usageOf = ({ blocks }: Stats): Usage => ({ bytes: blocks * BLOCK_BYTES, inodes: 1 });
+export const usageOf = ({ blocks }: Stats | BigIntStats): Usage => ({
+  bytes: Number(blocks) * BLOCK_BYTES,
+  inodes: 1,
+});
 
 /** Follows no link. Omits what a command has made unreadable, or nested beyond the longest path. */
-export const usageOfTree = (root: string, isOmitted?: (belowRoot: string) => boolean): Usage => {
+export const usageOfTree = async (
+  root: string,
+  isOmitted?: (belowRoot: string) => boolean,
+): Promise<Usage> => {
   const sum = noUsage();
-  const waiting = [Buffer.from(root)];
-  for (let path = waiting.pop(); path !== undefined; path = waiting.pop())
+  const calls = callsFor(root);
+  const measure = async (path: Buffer): Promise<Buffer[]> => {
     try {
-      if (isOmitted?.(path.toString().slice(root.length)) === true) continue;
-      const status = lstatSync(path);
-      addUsage(sum, usageOf(status));
-      for (const name of status.isDirectory() ? readdirSync(path, 'buffer') : [])
-        waiting.push(Buffer.concat([path, Buffer.from('/'), name]));
+      const status =
+        isOmitted?.(path.toString().slice(root.length)) === true ? null : await calls.lstat(path);
+      if (status !== null) addUsage(sum, usageOf(status));
+      return status?.isDirectory() === true ? await readdir(path, 'buffer') : [];
     } catch (error) {
       const isClosed = ['EACCES', 'ENAMETOOLONG', 'ENOTDIR'].includes(errnoOf(error) ?? '');
       if (!isGone(error) && !isClosed) throw storeError('measure', path.toString(), error);
+      return [];
     }
+  };
+  await traverse<Buffer, Buffer[]>(Buffer.from(root), {
+    read: measure,
+    visit: (path, names) => names.map((name) => Buffer.concat([path, Buffer.from('/'), name])),
+  });
   return sum;
 };

@@ -17,7 +17,12 @@ import { contentDigest } from '../../base/records/content.ts';
 import type { ItemState } from '../../base/records/items/item.ts';
 import { layout } from '../../base/records/layout.ts';
 import { shardOf, type ShardState, emptyShard } from '../../runner/ledger/rules/ledger.ts';
-import { highestNumber, segmentStart, snapshotNumber } from '../../base/records/segment.ts';
+import {
+  highestNumber,
+  segmentStart,
+  snapshotNumber,
+  TRANSACTION_NAME,
+} from '../../base/records/segment.ts';
 import {
   REQUEST_RECORD_BYTES_MAX,
   SNAPSHOT_BYTES_MAX,
@@ -47,9 +52,10 @@ import { attemptKey, type Attempt } from '../store/short-keys.ts';
 import { isSelected } from '../../runner/ledger/rules/selection.ts';
 import { openAt } from '../../base/async/record-reader.ts';
 import { parentOf } from '../../base/strings/paths.ts';
-import { total } from '../../base/records/collections.ts';
+import { total, batchesOf } from '../../base/records/collections.ts';
+import { FILES_PER_BATCH, FOLDERS_PER_BATCH, ReadAhead } from '../store/read-ahead.ts';
 
-export type Readable = Pick<SharedDirectory, 'readFresh' | 'listFresh' | 'hostPath'>;
+export type Readable = Pick<SharedDirectory, 'readFresh' | 'listFresh' | 'hostPath' | 'prefetcher'>;
 
 interface Output extends Readable {
   /** Without it, sizes are not checked. */
@@ -96,8 +102,25 @@ export interface Audit {
 
 const isOwnName = (name: string): boolean => !name.startsWith('.');
 
+/** The audit reads synchronously. Before each batch of files, it yields a function that prefetches them. */
+type Steps<T> = Generator<() => Promise<void>, T>;
+
 /** Throws E_DIRECTORY if there is nothing to audit. Errors of the file system pass through. */
-export const auditDirectory = ({ directory, output }: AuditSources): Audit => {
+export const auditDirectory = (sources: AuditSources): Audit => {
+  const steps = auditSteps(sources);
+  for (let step = steps.next(); ; step = steps.next()) if (step.done === true) return step.value;
+};
+
+/** Like `auditDirectory`, with overlapping requests to a file server. */
+export const auditWithPrefetch = async (sources: AuditSources): Promise<Audit> => {
+  const steps = auditSteps(sources);
+  for (let step = steps.next(); ; step = steps.next()) {
+    if (step.done === true) return step.value;
+    await step.value();
+  }
+};
+
+function* auditSteps({ directory, output }: AuditSources): Steps<Audit> {
   const latest = latestViewNumber(directory.listFresh(layout.views) ?? []);
   if (latest === 0)
     throw new FlockstepError(
@@ -125,7 +148,7 @@ export const auditDirectory = ({ directory, output }: AuditSources): Audit => {
     );
   const evidence = evidenceOf(directory, epoch);
   findings.push(...evidence.findings, ...evidenceMemberFindings(evidence.records, chain.views));
-  const ledger = ledgerOf(directory, epoch, chain.views);
+  const ledger = yield* ledgerOf(directory, epoch, chain.views);
   findings.push(...ledger.findings, ...requestFindings(directory));
   const coverage = auditCoverage(directory, epoch, (path) =>
     openAt(directory, path, COVERAGE, COVERAGE_BYTES_MAX),
@@ -133,7 +156,7 @@ export const auditDirectory = ({ directory, output }: AuditSources): Audit => {
   findings.push(...(coverage?.findings ?? []));
   const kept = coverage?.contents.keys() ?? [];
   const results =
-    output && resultsOf(output, { epoch, retired: chain.retired }, ledger.states, kept);
+    output && (yield* resultsOf(output, { epoch, retired: chain.retired }, ledger.states, kept));
   return {
     epoch,
     views: chain.views.size,
@@ -150,7 +173,7 @@ export const auditDirectory = ({ directory, output }: AuditSources): Audit => {
       ...(results?.findings ?? []).map((finding) => ({ root: 'output' as const, ...finding })),
     ],
   };
-};
+}
 
 /** The log of requests has no gap, and each entry is whole and in its place. */
 const requestFindings = (directory: Readable): Finding[] => {
@@ -221,11 +244,11 @@ const isSelectedIn = (states: Shards, item: string): boolean => {
   return isSelected(shard?.items.get(item) ?? {}, shard?.selection ?? 0);
 };
 
-const ledgerOf = (
+function* ledgerOf(
   directory: SharedDirectory,
   epoch: string,
   views: ReadonlyMap<number, View>,
-): { readonly states: Shards; readonly findings: readonly Finding[] } => {
+): Steps<{ readonly states: Shards; readonly findings: readonly Finding[] }> {
   const findings: Finding[] = [];
   const states: ShardState[] = [];
   const path = layout.job(epoch);
@@ -243,28 +266,36 @@ const ledgerOf = (
       findings.push({ path: `${layout.ledger(epoch)}/${name}`, text: 'is not a shard of the job' });
   for (let shard = 0; shard < job.shards; shard++) {
     const empty = emptyShard(epoch, shard, job.shards, job.incarnation);
-    const found = auditedShard(directory, empty, views);
+    const found = yield* auditedShard(directory, empty, views);
     findings.push(...found.findings);
     states.push(found.state);
   }
   return { states, findings };
-};
+}
 
-const auditedShard = (
+function* auditedShard(
   directory: SharedDirectory,
   empty: ShardState,
   views: ReadonlyMap<number, View>,
-): Pick<ShardAudit, 'state' | 'findings'> => {
+): Steps<Pick<ShardAudit, 'state' | 'findings'>> {
   const { epoch, shard } = empty;
   const folder = layout.shard(epoch, shard);
   const foreign: Finding[] = [];
   const snapshots: number[] = [];
-  for (const name of (directory.listFresh(folder) ?? []).filter(isOwnName)) {
+  const names = (directory.listFresh(folder) ?? []).filter(isOwnName);
+  for (const name of names) {
     const number = snapshotNumber(name);
     if (number > 0) snapshots.push(number);
     else if (segmentStart(name.replace(/^retired-/, '')) === 0 && !isEndingsName(name))
       foreign.push({ path: `${folder}/${name}`, text: 'is neither a segment nor a snapshot' });
   }
+  const ahead = new ReadAhead(directory);
+  function* transactions(): Generator<string> {
+    for (const segment of names.filter((name) => segmentStart(name) > 0))
+      for (const name of directory.listFresh(`${folder}/${segment}`) ?? [])
+        if (TRANSACTION_NAME.test(name)) yield `${folder}/${segment}/${name}`;
+  }
+  const prefetch = (): Promise<void> => ahead.load(transactions(), (path) => path);
   const highest = new Map<string, number>();
   const highestIn = (segment: string): number => {
     let known = 0;
@@ -279,15 +310,24 @@ const auditedShard = (
     snapshots: snapshots.toSorted((a, b) => a - b),
     restore: (number) => restoredAt(directory, empty, number),
     highest: (segment) => highest.get(segment) ?? highestIn(segment),
-    read: (path) => openAt(directory, path, TRANSACTION, TRANSACTION_BYTES_MAX),
+    read: (path) => openAt(ahead, path, TRANSACTION, TRANSACTION_BYTES_MAX),
   };
   const audited = new ShardAudit(empty, files, views);
+  yield prefetch;
   audited.walk();
+  const findings = [...foreign, ...audited.findings];
+  if (snapshots.length === 0) return { state: audited.state, findings };
+  yield prefetch;
+  const prefetched: Readable = {
+    readFresh: (path, maxBytes) => ahead.readFresh(path, maxBytes),
+    listFresh: (path) => directory.listFresh(path),
+    hostPath: (path) => directory.hostPath(path),
+  };
   const named = new Set(audited.findings.map(({ path }) => path));
   // The audit of the log begins at a snapshot, but `results` also reads what lies before it.
-  const older = damagedEndings(directory, { epoch, shard }).filter(({ path }) => !named.has(path));
-  return { state: audited.state, findings: [...foreign, ...audited.findings, ...older] };
-};
+  const older = damagedEndings(prefetched, { epoch, shard }).filter(({ path }) => !named.has(path));
+  return { state: audited.state, findings: [...findings, ...older] };
+}
 
 const restoredAt = (
   directory: SharedDirectory,
@@ -309,7 +349,7 @@ const restoredAt = (
 };
 
 /** Returns a test of whether a content is stored, which lists each folder once. */
-const existenceIn = (output: Output): Expected['exists'] => {
+const existenceIn = (output: Pick<Output, 'listFresh'>): Expected['exists'] => {
   const contents = new Map<string, ReadonlySet<string>>();
   return (sha256: string): boolean => {
     const path = outputLayout.file(sha256);
@@ -321,19 +361,52 @@ const existenceIn = (output: Output): Expected['exists'] => {
   };
 };
 
+/** Null unless the path is that of a result. */
+const itemOfRecord = (path: string): string | null => {
+  const item = /\/([0-9a-f]{64})\.json$/.exec(path)?.[1];
+  return item !== undefined && path === outputLayout.result(item) ? item : null;
+};
+
+/** Visits the paths in each folder, or the folder's own path if it is no directory. */
+function* visitFolders(
+  ahead: ReadAhead,
+  folders: readonly string[],
+  visit: (path: string) => void,
+): Steps<void> {
+  const pathsIn = (folder: string): string[] =>
+    ahead
+      .listFresh(folder)
+      ?.filter(isOwnName)
+      .map((name) => `${folder}/${name}`) ?? [folder];
+  for (const listed of batchesOf(folders, FOLDERS_PER_BATCH)) {
+    yield () => ahead.loadListings(listed);
+    for (const paths of batchesOf(listed.flatMap(pathsIn), FILES_PER_BATCH)) {
+      yield () => ahead.load(paths, (path) => (itemOfRecord(path) === null ? null : path));
+      for (const path of paths) visit(path);
+    }
+  }
+}
+
 /**
  * Checks each published result against the ledger, and that each done item's result is published.
  * `kept` are the contents that the coverage log names.
  */
-const resultsOf = (
+function* resultsOf(
   output: Output,
   { epoch, retired }: Pick<Expected, 'epoch' | 'retired'>,
   states: Shards,
   kept: Iterable<string>,
-): { readonly count: number; readonly findings: readonly ResultFinding[] } => {
+): Steps<{ readonly count: number; readonly findings: readonly ResultFinding[] }> {
   const findings: ResultFinding[] = [];
   const visible = new Set<string>();
-  const exists = existenceIn(output);
+  const ahead = new ReadAhead(output);
+  const foldersIn = (top: string): string[] =>
+    (output.listFresh(top) ?? [])
+      .filter((name) => isOwnName(name) && !isTableName(name))
+      .map((name) => `${top}/${name}`);
+  yield () =>
+    ahead.loadListings(foldersIn(outputLayout.files).filter((path) => /\/[0-9a-f]{2}$/.test(path)));
+  const exists = existenceIn(ahead);
   const pickles = new PickleAudit(dirname(output.hostPath(outputLayout.results)));
   const freed = readFreed(output);
   const isReplaced = (attempt: Attempt): boolean =>
@@ -348,21 +421,13 @@ const resultsOf = (
     for (const text of faultsOf(result, bytes, { ...known, item }))
       findings.push({ path, text, items: [item] });
   }
-  const folders = (output.listFresh(outputLayout.results) ?? []).filter(isOwnName);
-  for (const folder of folders.filter((name) => !isTableName(name)))
-    for (const name of (output.listFresh(`${outputLayout.results}/${folder}`) ?? ['']).filter(
-      isOwnName,
-    )) {
-      const path = `${outputLayout.results}/${folder}/${name}`.replace(/\/$/, '');
-      const item = name.replace(/\.json$/, '');
-      if (!/^[0-9a-f]{64}\.json$/.test(name) || path !== outputLayout.result(item)) {
-        findings.push({ path, text: 'is not a result' });
-        continue;
-      }
-      const found = resultFindings(path, { ...known, item });
-      if (found !== null) visible.add(item);
-      for (const finding of found ?? []) findings.push({ ...finding, items: [item] });
-    }
+  yield* visitFolders(ahead, foldersIn(outputLayout.results), (path) => {
+    const item = itemOfRecord(path);
+    if (item === null) return void findings.push({ path, text: 'is not a result' });
+    const found = resultFindings(path, ahead, { ...known, item });
+    if (found !== null) visible.add(item);
+    for (const finding of found ?? []) findings.push({ ...finding, items: [item] });
+  });
   // The ledger alone holds the result of a command that has left nothing to publish.
   let inLedger = 0;
   for (const { items } of states)
@@ -381,7 +446,7 @@ const resultsOf = (
         text: 'is missing, the coverage log has it',
       });
   return { count: visible.size + inLedger, findings: [...findings, ...pickles.findings()] };
-};
+}
 
 interface Expected {
   readonly item: string;
@@ -396,9 +461,16 @@ interface Expected {
 }
 
 /** Null for the result of a retired job, which stays beside those of the next one. */
-const resultFindings = (path: string, known: Expected): ResultFinding[] | null => {
-  const { output, retired, states, item } = known;
-  const result = openAt(output, path, RESULT, RESULT_BYTES_MAX);
+const resultFindings = (
+  path: string,
+  ahead: ReadAhead,
+  known: Expected,
+): ResultFinding[] | null => {
+  const { retired, states, item } = known;
+  let bytes: Uint8Array | null = null;
+  const readFresh: Readable['readFresh'] = (_, maxBytes) =>
+    (bytes = ahead.readFresh(path, maxBytes));
+  const result = openAt({ readFresh }, path, RESULT, RESULT_BYTES_MAX);
   if (result === null) return [];
   if (typeof result === 'string') {
     if (stateFor(states, item)?.phase !== 'committing') return [{ path, text: result }];
@@ -409,7 +481,6 @@ const resultFindings = (path: string, known: Expected): ResultFinding[] | null =
     return retired.has(result.epoch)
       ? null
       : [{ path, text: `is a result of epoch ${result.epoch}` }];
-  const bytes = output.readFresh(path, RESULT_BYTES_MAX);
   return faultsOf(result, bytes, known).map((text) => ({ path, text }));
 };
 

@@ -1,5 +1,5 @@
 /** The latest failures of a job without a live root, from the end of its ledger backwards. */
-import { searchEnded, type FoundEnding } from '../../runner/ledger/ended-items.ts';
+import { type FoundEnding, fetchEnded } from '../../runner/ledger/ended-items.ts';
 import type { Ending } from '../../runner/ledger/endings.ts';
 import type { ShardState } from '../../runner/ledger/rules/ledger.ts';
 import { FLAG } from '../../runner/ledger/rules/pack.ts';
@@ -37,14 +37,23 @@ const failureOf = ({ ending, state }: FoundEnding, nowMs: number): Failure | nul
   return { ...shown, host: displayHost(host), agoMs: Math.max(0, nowMs - startedAt - durationMs) };
 };
 
-const failuresIn = ({ directory }: ReadPorts, shard: ShardState, nowMs: number): Failure[] => {
+const failuresIn = async (
+  { directory }: ReadPorts,
+  shard: ShardState,
+  nowMs: number,
+): Promise<Failure[]> => {
   const expected = countExpected(shard);
   const found = new Map<string, Failure>();
   const isWanted = ({ item }: Ending): boolean => shard.failed.has(item);
   let until = shard.number;
   for (let count = FIRST_TRANSACTIONS; until > 0 && found.size < expected; count *= GROWTH) {
     const after = Math.max(0, until - count);
-    for (const ended of searchEnded(directory, shard, { after, until, mentioning: [], isWanted })) {
+    for await (const ended of fetchEnded(directory, shard, {
+      after,
+      until,
+      mentioning: [],
+      isWanted,
+    })) {
       const failure = failureOf(ended, nowMs);
       if (failure !== null) found.set(ended.ending.item, failure);
     }
@@ -57,10 +66,15 @@ const failuresIn = ({ directory }: ReadPorts, shard: ShardState, nowMs: number):
  * Newest last. Omits items that failed because their masters died, since no command of theirs has
  * ended.
  */
-export const latestFailures = (ports: ReadPorts, states: readonly ShardState[]): Failure[] => {
+export const latestFailures = async (
+  ports: ReadPorts,
+  states: readonly ShardState[],
+): Promise<Failure[]> => {
   const nowMs = ports.clock.wall();
-  return states
-    .flatMap((shard) => failuresIn(ports, shard, nowMs))
+  const failures: Failure[][] = [];
+  for (const shard of states) failures.push(await failuresIn(ports, shard, nowMs));
+  return failures
+    .flat()
     .toSorted((a, b) => b.agoMs - a.agoMs)
     .slice(-FAILURES_MAX);
 };

@@ -1,6 +1,6 @@
 /** Reads the rows among which `findResults` chooses for some queries, and decodes few other items. */
 import { basename } from 'node:path';
-import { searchEnded } from '../../runner/ledger/ended-items.ts';
+import { fetchEnded } from '../../runner/ledger/ended-items.ts';
 import type { Ending } from '../../runner/ledger/endings.ts';
 import {
   maybeMentioning,
@@ -43,7 +43,7 @@ class Search {
    * Returns the queries that are the name of an item which is not done, and adds all items with those
    * names. `hasFiles` says that some inputs of the job have an origin as their identity.
    */
-  addNamed(queries: readonly string[], hasFiles: boolean): ReadonlySet<string> {
+  async addNamed(queries: readonly string[], hasFiles: boolean): Promise<ReadonlySet<string>> {
     const wanted = new Set<unknown>(queries);
     const test: Test = (_, { name }) => wanted.has(name);
     for (const shard of this.#states) this.#addAll(shard, maybeNamed(shard.items, queries), test);
@@ -52,17 +52,17 @@ class Search {
     const areIdentities = !hasFiles && !rows.some(mayShareName);
     for (const shard of names.size === 0 ? [] : this.#states)
       if (!areIdentities || shard.items.mayHaveDone(Array.from(names, nameDigest)))
-        this.#addDone(shard, [...names], test);
+        await this.#addDone(shard, [...names], test);
     return names;
   }
 
-  addFitting(queries: readonly string[]): void {
+  async addFitting(queries: readonly string[]): Promise<void> {
     const test: Test = (item, known) => queries.some((query) => fitsQuery(query, item, known));
     const texts = queries.map(mentionOf);
     for (const shard of this.#states) {
       const { items } = shard;
       this.#addAll(shard, maybeMentioning(items, texts), test);
-      this.#addDone(shard, texts, test);
+      await this.#addDone(shard, texts, test);
       // Format 1 kept no endings, so that only the key of a done item may be known.
       for (const prefix of queries.filter(isIdPrefix)) {
         const start = Number.parseInt(prefix.slice(0, 4), 16);
@@ -73,14 +73,14 @@ class Search {
   }
 
   /** Other contents of the same files decide which rows are current. */
-  addDuplicateNames(): void {
+  async addDuplicateNames(): Promise<void> {
     const partsOf = ({ name, origin }: Searchable): string[] =>
       [name, origin].flatMap((path) => (typeof path === 'string' ? [basename(path)] : []));
     const parts = new Set([...this.rows.values()].filter(mayShareName).flatMap(partsOf));
     const test: Test = (_, known) => partsOf(known).some((part) => parts.has(part));
     for (const shard of parts.size === 0 ? [] : this.#states) {
       this.#addAll(shard, maybeWithLastPart(shard.items, parts), test);
-      this.#addDone(shard, [...parts], test);
+      await this.#addDone(shard, [...parts], test);
     }
   }
 
@@ -90,10 +90,10 @@ class Search {
   }
 
   /** Only its ending has the name of a done item. */
-  #addDone(shard: ShardState, texts: readonly string[], test: Test): void {
+  async #addDone(shard: ShardState, texts: readonly string[], test: Test): Promise<void> {
     if (shard.items.done.count === 0) return;
     const query = { mentioning: texts, isWanted: ({ item, result }: Ending) => test(item, result) };
-    for (const { ending, state } of searchEnded(this.#ports.directory, shard, query))
+    for await (const { ending, state } of fetchEnded(this.#ports.directory, shard, query))
       if (state?.phase === 'done') this.#add(shard, ending.item, state, ending);
   }
 
@@ -117,11 +117,11 @@ export const rowsForQueries = async (
   const { roots } = await readSources(ports, epoch);
   const search = new Search(ports, states);
   // A name has precedence over everything else that a query can mean.
-  const names = search.addNamed(queries, roots.length > 0);
+  const names = await search.addNamed(queries, roots.length > 0);
   const others = queries.filter((query) => !names.has(query));
-  if (others.length > 0) search.addFitting(others);
+  if (others.length > 0) await search.addFitting(others);
   const rows = [...search.rows];
-  if (queries.some((query) => findAmong(rows, query).length > 1)) search.addDuplicateNames();
+  if (queries.some((query) => findAmong(rows, query).length > 1)) await search.addDuplicateNames();
   const republished = await readRepublished(ports.directory, epoch);
   return [...search.builder.finish(false, roots, republished).rows()];
 };

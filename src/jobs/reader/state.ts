@@ -220,7 +220,7 @@ const readProgress = async (job: JobReader, isDiagnosis: boolean): Promise<JobSt
     isIncomplete,
     isPaused: paused,
     leftMs: null,
-    failures: ledger === null || isDiagnosis ? [] : latestFailures(job.ports, ledger.states),
+    failures: ledger === null || isDiagnosis ? [] : await latestFailures(job.ports, ledger.states),
     proof,
     abort,
     ageMs: 0,

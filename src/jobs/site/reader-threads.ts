@@ -2,16 +2,13 @@
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
 import { staysOnLocalMounts } from '../../host/fs/mount/mount.ts';
 
-const READERS = /^(?:status|results|why|wait|report|logs|verify|gc|submit|add|cancel|leases)$/;
+const READERS = /^(?:status|results|why|wait|report|logs|verify|gc|cancel|leases)$/;
 
 /** The pool is sized before the options are parsed, so any argument may be the job's path. */
 export const readsFromServer = ([command = '', ...words]: readonly string[]): boolean => {
   if (!READERS.test(command)) return false;
   const { FLOCKSTEP_DIR: dir = '.', FLOCKSTEP_OUTPUT: output = '.' } = process.env;
-  const end = words.findIndex((word) => word.startsWith(':::'));
-  const paths = (end < 0 ? words : words.slice(0, end)).map(
-    (word) => word.replace(/^--[a-z-]+=?/, '') || '.',
-  );
+  const paths = words.map((word) => word.replace(/^--[a-z-]+=?/, '') || '.');
   return [...new Set(['.', dir, output, ...paths])].some(
     (path) => unlessFailing(() => staysOnLocalMounts(path)) === false,
   );

@@ -12,6 +12,8 @@ import type { Result } from '../../base/records/result.ts';
 import { contentsOf } from './contents.ts';
 import { attemptKey, ShortKeys, type Attempt } from './short-keys.ts';
 import { readFreed, type Freed } from './freed.ts';
+import { SerialQueue } from '../../base/async/queues.ts';
+import { withResultSlot } from '../../host/fs/sync-slots.ts';
 
 export const LOST_RECORD: Loss = { state: 'lost', reason: 'its record is missing or damaged' };
 /** Readers show this as freed while the item is not current, and as lost once a run names it again. */
@@ -27,6 +29,7 @@ export const storedNames = (names: readonly string[]): ShortKeys =>
 export class Losses {
   private readonly output: RealDirectory;
   private readonly listings: Map<string, ShortKeys>;
+  private readonly listing = new SerialQueue();
   private freedList: Freed | undefined;
 
   /** The output directory itself may be gone. `listed` has the folders that the caller has listed. */
@@ -45,6 +48,20 @@ export class Losses {
     if (missing === undefined) return null;
     const fault = this.exists(missing.path + DAMAGED_ENDING) ? 'damaged' : 'missing';
     return this.explain(record, `${missing.label} is ${fault}`);
+  }
+
+  /** Fetches from a server the listings that `ofRecord` would block for. */
+  async prefetch(record: Result | null, fields?: OutcomeFields | null): Promise<void> {
+    const prefetcher = this.output.prefetcher();
+    if (record === null || prefetcher === null) return;
+    const folders = contentsOf(record, this.output.root, fields).map(({ path }) => dirname(path));
+    for (const folder of new Set(folders))
+      await this.listing.run(async () => {
+        const names = this.listings.has(folder)
+          ? null
+          : await withResultSlot(() => prefetcher.list(folder));
+        if (names !== null) this.listings.set(folder, storedNames(names));
+      }, folder);
   }
 
   /** The loss of an attempt that lacks a file. `reason` counts unless `gc` has removed the file. */

@@ -2,6 +2,8 @@
 import { outputLayout } from '../../base/records/output-layout.ts';
 import { openResult, RESULT_BYTES_MAX, type Result } from '../../base/records/result.ts';
 import { readTables, type TabledResult, type TableFiles } from './table-index.ts';
+import { ReadAhead } from './read-ahead.ts';
+import type { SharedDirectory } from '../../base/ports/directory.ts';
 
 type Attempt = Pick<Result, 'epoch' | 'token' | 'startedAt'>;
 
@@ -12,7 +14,7 @@ export const isLaterAttempt = (attempt: Attempt, than: Attempt): boolean =>
     : (attempt.startedAt ?? 0) > (than.startedAt ?? 0);
 
 /** What `keep` takes from the latest attempt of each item. */
-export const latestOf = <Found extends Pick<TabledResult, 'result'>, Kept>(
+export const latestOf = <Found extends { readonly result: Attempt & Pick<Result, 'item'> }, Kept>(
   all: Iterable<Found>,
   keep: (found: Found) => Kept,
 ): Map<string, Kept> => {
@@ -40,20 +42,23 @@ export const readResultFile = (
   path: string,
 ): Result | null => resultIn(output.readFresh(path, RESULT_BYTES_MAX));
 
-const RECORD_NAME = /^[0-9a-f]{64}\.json$/;
+const isRecordPath = (path: string): boolean => /\/[0-9a-f]{64}\.json$/.test(path);
 
 /** Yields every result and failure in the output directory, of any job. */
-export function* readAllResults(output: TableFiles): Generator<Omit<TabledResult, 'bytes'>> {
-  for (const folder of ['results', 'failures'] as const) {
-    yield* readTables(output, null, folder);
-    for (const shard of output.listFresh(outputLayout[folder]) ?? []) {
-      if (!/^[0-9a-f]{2}$/.test(shard)) continue;
-      for (const name of output.listFresh(`${outputLayout[folder]}/${shard}`) ?? []) {
-        const path = `${outputLayout[folder]}/${shard}/${name}`;
-        const result = RECORD_NAME.test(name) ? readResultFile(output, path) : null;
+export async function* readAllResults(
+  output: TableFiles & Pick<SharedDirectory, 'prefetcher'>,
+): AsyncGenerator<Omit<TabledResult, 'bytes'>> {
+  const ahead = new ReadAhead(output);
+  for (const top of ['results', 'failures'] as const) {
+    yield* readTables(output, null, top);
+    const folders = (output.listFresh(outputLayout[top]) ?? [])
+      .filter((name) => /^[0-9a-f]{2}$/.test(name))
+      .map((name) => `${outputLayout[top]}/${name}`);
+    for await (const paths of ahead.pathsIn(folders, isRecordPath))
+      for (const path of paths.filter(isRecordPath)) {
+        const result = readResultFile(ahead, path);
         if (result !== null) yield { result, path };
       }
-    }
   }
 }
 

@@ -1,15 +1,20 @@
 /** Lets code that reads one record after another wait for a file server only once for each batch. */
 import { forEachConcurrently } from '../../base/async/concurrency.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
+import { batchesOf } from '../../base/records/collections.ts';
 
-type Directory = Pick<SharedDirectory, 'readFresh' | 'prefetcher'>;
+type Directory = Pick<SharedDirectory, 'readFresh' | 'listFresh' | 'prefetcher'>;
 
-/** Bounds the memory of a batch. A larger file is read when it is needed. */
+export const FOLDERS_PER_BATCH = 64;
+export const FILES_PER_BATCH = 256;
+/** A file beyond these limits is read when it is needed. */
+const BATCH_BYTES_MAX = 32 * 1024 * 1024;
 const FILE_BYTES_MAX = 256 * 1024;
 
 export class ReadAhead {
   private readonly directory: Directory;
   private readonly files = new Map<string, Uint8Array>();
+  private readonly listings = new Map<string, string[]>();
 
   constructor(directory: Directory) {
     this.directory = directory;
@@ -20,12 +25,49 @@ export class ReadAhead {
     const prefetcher = this.directory.prefetcher?.() ?? null;
     if (prefetcher === null) return;
     this.files.clear();
+    let totalBytes = 0;
     await forEachConcurrently(values, prefetcher.lanes, async (value) => {
       const path = pathOf(value);
-      if (path === null) return;
+      if (path === null || totalBytes >= BATCH_BYTES_MAX) return;
       const bytes = await prefetcher.read(path, FILE_BYTES_MAX);
+      totalBytes += bytes?.length ?? 0;
       if (bytes !== null) this.files.set(path, bytes);
     });
+  }
+
+  async loadListings(folders: readonly string[]): Promise<void> {
+    const prefetcher = this.directory.prefetcher?.() ?? null;
+    if (prefetcher === null) return;
+    await forEachConcurrently(folders, prefetcher.lanes, async (folder) => {
+      const names = await prefetcher.list(folder);
+      if (names !== null) this.listings.set(folder, names);
+    });
+  }
+
+  /** The paths in these folders, in order and in batches. The wanted files of each batch are loaded. */
+  async *pathsIn(
+    folders: readonly string[],
+    isWanted: (path: string) => boolean,
+  ): AsyncGenerator<string[]> {
+    for (const listed of batchesOf(folders, FOLDERS_PER_BATCH)) {
+      await this.loadListings(listed);
+      for (const paths of batchesOf(this.listEach(listed), FILES_PER_BATCH)) {
+        await this.load(paths, (path) => (isWanted(path) ? path : null));
+        yield paths;
+      }
+    }
+  }
+
+  private *listEach(folders: readonly string[]): Generator<string> {
+    for (const folder of folders)
+      for (const name of this.listFresh(folder) ?? []) yield `${folder}/${name}`;
+  }
+
+  /** Like a file, a loaded listing is returned only once. */
+  listFresh(folder: string): string[] | null {
+    const names = this.listings.get(folder);
+    this.listings.delete(folder);
+    return names ?? this.directory.listFresh(folder);
   }
 
   /** A loaded file is returned only once, so a caller that tries again reaches the server. */

@@ -29,6 +29,7 @@ import { isSelected } from '../ledger/rules/selection.ts';
 import type { LedgerPorts } from '../ledger/types.ts';
 import { listNames } from '../../base/async/record-reader.ts';
 import { declaredByAttempts } from '../../base/template/declared-paths.ts';
+import { forEachConcurrently } from '../../base/async/concurrency.ts';
 
 type Ports = Pick<LedgerPorts, 'directory' | 'clock' | 'log'>;
 
@@ -212,11 +213,13 @@ const covers = (recorded: readonly Program[], present: readonly Program[]): bool
   present.every(({ name }) => recorded.some((each) => each.name === name));
 
 const visitConcurrently: typeof visitEndings = async (ports, states, until, visit) => {
-  const batch: Promise<void>[] = [];
+  const batch: Parameters<typeof visit>[] = [];
+  const flush = (): Promise<void> =>
+    forEachConcurrently(batch.splice(0), BATCH, (given) => visit(...given));
   await visitEndings(ports, states, until, async (...given) => {
-    if (batch.push(Promise.resolve(visit(...given))) === BATCH) await Promise.all(batch.splice(0));
+    if (batch.push(given) === BATCH) await flush();
   });
-  await Promise.all(batch);
+  await flush();
 };
 
 export const readVerdicts = async (

@@ -41,6 +41,20 @@ export function* searchEnded(
   }
 }
 
+/** Like `searchEnded`, with overlapping requests to a file server. */
+export async function* fetchEnded(
+  directory: SharedDirectory,
+  shard: ShardState,
+  query: EndedQuery,
+): AsyncGenerator<FoundEnding> {
+  await prefetchTransactions(directory, shard, query);
+  try {
+    yield* searchEnded(directory, shard, query);
+  } finally {
+    trimCache(shard);
+  }
+}
+
 /**
  * Searches several shards, with retries and without delaying the heartbeat. `visit` may get an ending
  * twice. Damaged files are skipped.

@@ -5,7 +5,7 @@
  */
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
-import { searchEnded } from '../../../runner/ledger/ended-items.ts';
+import { fetchEnded } from '../../../runner/ledger/ended-items.ts';
 import { FlockstepError, refuseUsage } from '../../../base/errors/errors.ts';
 import {
   isExpectedFailure,
@@ -214,13 +214,16 @@ const printAsJson = async (epoch: string, entries: AsyncIterable<Entry>): Promis
 };
 
 /** Undefined if the item has none, or if it cannot be read. */
-const lastEndingOf = ({ directory, states }: Job, item: string): Ending | undefined => {
+const lastEndingOf = async (
+  { directory, states }: Job,
+  item: string,
+): Promise<Ending | undefined> => {
   if (states === null) return undefined;
   const shard = states[shardOf(item, states.length)] as ShardState;
   const query = { mentioning: [item], isWanted: (each: Ending) => each.item === item };
   let last: Ending | undefined;
   try {
-    for (const found of searchEnded(openCoordinationForReading(directory), shard, query)) {
+    for await (const found of fetchEnded(openCoordinationForReading(directory), shard, query)) {
       if (found.state !== null) return found.ending;
       if (found.ending.token >= (last?.token ?? 0)) last = found.ending;
     }
@@ -234,12 +237,12 @@ const lastEndingOf = ({ directory, states }: Job, item: string): Ending | undefi
  * The log notes neither killed leftovers nor a cause. The ledger has both for an item's last attempt,
  * and the log's index has the leftovers.
  */
-function* withLeftovers(entries: Iterable<LogEntry>, job: Job): Iterable<Entry> {
+async function* withLeftovers(entries: Iterable<LogEntry>, job: Job): AsyncIterable<Entry> {
   const endings = new Map<string, Ending | undefined>();
   let known: Pick<End, 'leftoversKilled' | 'cause'> = {};
   for (const entry of entries) {
     if (entry.kind === 'execution') {
-      if (!endings.has(entry.item)) endings.set(entry.item, lastEndingOf(job, entry.item));
+      if (!endings.has(entry.item)) endings.set(entry.item, await lastEndingOf(job, entry.item));
       const latest = endings.get(entry.item);
       const result = latest?.token === entry.token ? latest.result : undefined;
       const isKilled = job.logs.hadLeftovers(entry) || result?.leftoversKilled === true;

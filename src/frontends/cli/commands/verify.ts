@@ -4,7 +4,7 @@ import { openCoordinationForReading, openForReading } from '../../../host/fs/ope
 import { plural, printable, shellWords } from '../../../base/strings/words.ts';
 import { assertValid } from '../../../base/records/envelope.ts';
 import { VERIFICATION, type Verification } from '../../../base/records/generated/verification.ts';
-import { auditDirectory, type Audit, RECORD_IS_MISSING } from '../../../jobs/reader/audit.ts';
+import { auditWithPrefetch, type Audit, RECORD_IS_MISSING } from '../../../jobs/reader/audit.ts';
 import {
   auditKeptFiles,
   auditRetiredCopies,
@@ -154,6 +154,7 @@ export const verify = async (parsed: Parsed): Promise<number> => {
   const measured = output && {
     readFresh: output.readFresh.bind(output),
     listFresh: output.listFresh.bind(output),
+    prefetcher: output.prefetcher.bind(output),
     hostPath: output.hostPath.bind(output),
     sizeOf: (path: string) => statSync(output.hostPath(path), { throwIfNoEntry: false })?.size,
   };
@@ -162,7 +163,7 @@ export const verify = async (parsed: Parsed): Promise<number> => {
     refuseUsage('--contents checks results: specify the output directory of the job');
   const isRead = contents && output !== null;
   const retired = isRead && job === null ? await auditRetired(output) : null;
-  const audit = retired ?? auditDirectory({ directory, output: measured });
+  const audit = retired ?? (await auditWithPrefetch({ directory, output: measured }));
   const checked: CountedAudit = isRead ? await withContents(audit, directory, output) : audit;
   const ofKept = isRead
     ? await (retired ? auditRetiredCopies(output) : auditKeptFiles(output, audit.kept ?? new Map()))

@@ -63,6 +63,7 @@ export type LogEntry =
 /** A log record is below 0.2 MiB, or below 0.4 MiB if every character of its text is escaped. */
 const LINE_BYTES_MAX = 1024 * 1024;
 const READ_BYTES = 256 * 1024;
+const OPEN_LOGS_MAX = 64;
 
 interface Line {
   readonly number: number;
@@ -103,7 +104,18 @@ function* extractFrom(
         found.push({ file, offset, start: record, ranges });
     }
   }
-  for (const execution of arrange(found)) yield* readExecution(logs, execution);
+  // Opening a log for each execution would cost a request to a file server.
+  const descriptors = new Map<string, number>();
+  try {
+    for (const execution of arrange(found)) {
+      const { file } = execution;
+      if (!descriptors.has(file) && descriptors.size < OPEN_LOGS_MAX)
+        descriptors.set(file, openLog(`${logs}/${file}`));
+      yield* readExecution(logs, execution, descriptors.get(file));
+    }
+  } finally {
+    for (const descriptor of descriptors.values()) closeSync(descriptor);
+  }
 }
 
 /**
@@ -278,10 +290,11 @@ export const rangesFrom = (ranges: readonly ByteRange[], offset: number): ByteRa
 function* readExecution(
   logs: string,
   { file, offset, start, ranges }: Execution,
+  descriptor: number | undefined,
 ): Iterable<LogEntry> {
   const { item, token } = start;
   yield headOf(file, start);
-  for (const { text } of readLines(`${logs}/${file}`, rangesFrom(ranges, offset))) {
+  for (const { text } of readLines(`${logs}/${file}`, rangesFrom(ranges, offset), descriptor)) {
     // Most lines belong to other items, and searching is cheaper than parsing.
     if (text === null || !text.includes(item)) continue;
     const record = parseRecord(text);
@@ -303,15 +316,20 @@ export const parseRecord = (text: string | null): LogRecord | string => {
 export const listLogs = (path: string): string[] =>
   sortedNames(path).filter((name) => name.endsWith('.ndjson'));
 
-/** Yields the lines of each range, without the text after its last newline. */
-export function* readLines(path: string, ranges: readonly ByteRange[]): Iterable<Line> {
-  const descriptor = withStoreError('open', path, () =>
-    openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW),
-  );
+const openLog = (path: string): number =>
+  withStoreError('open', path, () => openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW));
+
+/** Yields the lines of each range, without the text after its last newline. `opened` stays open. */
+export function* readLines(
+  path: string,
+  ranges: readonly ByteRange[],
+  opened?: number,
+): Iterable<Line> {
+  const descriptor = opened ?? openLog(path);
   try {
     for (const range of ranges) yield* splitLines(descriptor, path, range);
   } finally {
-    closeSync(descriptor);
+    if (opened === undefined) closeSync(descriptor);
   }
 }
 

@@ -17,21 +17,26 @@ import { findJob, requireJob, type JobReader } from '../open.ts';
 import { listingOfJob, type ListOptions } from './job-listing.ts';
 import { Listing, ListingBuilder } from './listing.ts';
 import { resultOf } from './rows.ts';
-import { Losses } from '../../store/lost-results.ts';
+import { Losses, storedNames } from '../../store/lost-results.ts';
 import { readRetired } from '../states/retired.ts';
 import { findPurge, purgeSeenIn } from '../../store/purge.ts';
 import type { Loss } from '../../../base/ports/store.ts';
 import { plural } from '../../../base/strings/words.ts';
+import { listStore } from '../../store/store-names.ts';
+import type { ShortKeys } from '../../store/short-keys.ts';
 
 /** The latest attempt of each item, from `results/` and `failures/` and the note of a retirement. */
-const readOutput = (options: ListOptions): Listing => {
+const readOutput = async (options: ListOptions): Promise<Listing> => {
   const output = openForReading(options.output);
   const lastLines = new LastLines(options.output, options.lastLines, options.fields);
-  const losses = new Losses(options.output);
+  const listed = new Map<string, ShortKeys>();
+  await listStore(output.root, (folder, names) => listed.set(folder, storedNames(names)), false);
+  const losses = new Losses(options.output, listed);
   const retired = readRetired(output);
   const [superseded, earlier] = [new Set(retired?.superseded), new Set(retired?.earlier)];
-  const latest = latestOf(readAllResults(output), ({ result, path }) => {
-    const { item, reason, epoch } = result;
+  const attempts = [];
+  for await (const { result, path } of readAllResults(output)) {
+    const { item, reason, epoch, token, startedAt = 0 } = result;
     const about = { ...(reason === undefined ? {} : { reason }), last: lastLines.of(result) };
     const status = reason === undefined ? 'done' : 'failed';
     const ending = { result: attemptIn(result), ...about };
@@ -42,8 +47,10 @@ const readOutput = (options: ListOptions): Listing => {
       current: isOfLastJob && !superseded.has(item) && !earlier.has(item),
       superseded: superseded.has(item),
     };
-    return { row, epoch, loss: status === 'done' ? losses.ofRecord(result) : null };
-  });
+    const loss = status === 'done' ? losses.ofRecord(result) : null;
+    attempts.push({ row, epoch, loss, result: { item, epoch, token, startedAt } });
+  }
+  const latest = latestOf(attempts, (attempt) => attempt);
   const builder = new ListingBuilder();
   const lost = new Map<string, Loss>();
   let missing = retired?.current ?? 0;

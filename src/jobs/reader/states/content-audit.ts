@@ -1,4 +1,5 @@
 /** `verify --contents`: reads every stored file that a result or failure names, once. */
+import { dirname } from 'node:path';
 import type { RealDirectory } from '../../../host/fs/directory.ts';
 import type { Finding } from '../../../base/records/inspection.ts';
 import { readingProgress } from '../../../base/async/reading-progress.ts';
@@ -11,6 +12,10 @@ import type { Audit, ResultFinding } from '../audit.ts';
 import { readRetired } from './retired.ts';
 import { readListing } from '../results/results.ts';
 import { outputLayout } from '../../../base/records/output-layout.ts';
+import { forEachConcurrently } from '../../../base/async/concurrency.ts';
+import { lanesFor } from '../../../host/fs/lanes.ts';
+import { callsFor } from '../../../host/fs/file-calls.ts';
+import { renewDirectoryAsync } from '../../../host/fs/name-cache.ts';
 
 const PROGRESS_MS = 250;
 
@@ -25,14 +30,14 @@ export const auditContents = async (
   output: RealDirectory,
 ): Promise<{ readonly files: number; readonly findings: ResultFinding[] }> => {
   const contents = new Map<string, Content>();
-  for (const { result } of readAllResults(output))
+  for await (const { result } of readAllResults(output))
     for (const { path, bytes = 0, label } of contentsOf(result, output.root)) {
       const items = contents.get(path)?.items ?? [];
       items.push(result.item);
       contents.set(path, { bytes, owner: `${result.name ?? result.item}: ${label}`, items });
     }
   const totalBytes = [...contents.values()].reduce((sum, { bytes }) => sum + bytes, 0);
-  const findings: ResultFinding[] = [];
+  const findings = new Map<string, ResultFinding>();
   let [files, checkedBytes] = [0, 0];
   const show = (): void =>
     readingProgress.listener?.onPass?.(
@@ -40,20 +45,25 @@ export const auditContents = async (
     );
   const timer = setInterval(show, PROGRESS_MS);
   try {
-    for (const [path, { bytes, owner, items }] of contents) {
-      const fault = existsNow(output.hostPath(path))
-        ? await faultOfFile(output.hostPath(path))
-        : IS_MISSING;
-      checkedBytes += bytes;
-      show();
-      if (fault === IS_MISSING) continue;
-      files += 1;
-      if (fault !== null) findings.push({ path, text: `${owner} ${fault}`, items });
-    }
+    await forEachConcurrently(
+      contents,
+      lanesFor(callsFor(output.root)),
+      async ([path, { bytes, owner, items }]) => {
+        await renewDirectoryAsync(dirname(output.hostPath(path)));
+        const fault = existsNow(output.hostPath(path))
+          ? await faultOfFile(output.hostPath(path))
+          : IS_MISSING;
+        checkedBytes += bytes;
+        show();
+        if (fault === IS_MISSING) return;
+        files += 1;
+        if (fault !== null) findings.set(path, { path, text: `${owner} ${fault}`, items });
+      },
+    );
   } finally {
     clearInterval(timer);
   }
-  return { files, findings };
+  return { files, findings: [...contents.keys()].flatMap((path) => findings.get(path) ?? []) };
 };
 
 /** The audit of a retired job, of which only the results are left. */

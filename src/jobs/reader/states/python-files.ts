@@ -383,9 +383,9 @@ export const readCallVerdicts = async (
   const batch: DoneCall[] = [];
   for (const call of files.endedCalls())
     if (batch.push(call) === CALLS_AT_ONCE) {
-      await Promise.all(batch.splice(0).map(judge));
+      await forEachConcurrently(batch.splice(0), CALLS_AT_ONCE, judge);
       await yieldIfDue();
     }
-  await Promise.all(batch.map(judge));
+  await forEachConcurrently(batch, CALLS_AT_ONCE, judge);
   return verdicts;
 };

@@ -13,7 +13,7 @@ import { ADOPTED } from '../../../base/records/items/item.ts';
 import { compareNames } from '../../../base/strings/name-order.ts';
 import { fewNames, plural, printable } from '../../../base/strings/words.ts';
 import { readStoredLine } from '../../../jobs/reader/stored-line.ts';
-import { searchEnded } from '../../../runner/ledger/ended-items.ts';
+import { fetchEnded } from '../../../runner/ledger/ended-items.ts';
 import { hasResult, isSelected } from '../../../runner/ledger/rules/selection.ts';
 import { jobCause } from '../../../display/text/allocations.ts';
 import { readsPipe } from './command-line.ts';
@@ -30,7 +30,7 @@ const readAdopted = async (job: JobReader): Promise<Why['causes']> => {
   const names = new Map<string, string>();
   const query = { mentioning: [ADOPTED], onDamage: (): void => undefined };
   for (const shard of (await job.ledger()).states)
-    for (const { ending, state } of searchEnded(job.directory, shard, query))
+    for await (const { ending, state } of fetchEnded(job.directory, shard, query))
       if (
         ending.result.cause === ADOPTED &&
         state &&

@@ -12,6 +12,7 @@ import { layout } from '../../../base/records/layout.ts';
 import { searchEnded } from '../ended-items.ts';
 import type { ShardState } from '../rules/ledger.ts';
 import { listNames } from '../../../base/async/record-reader.ts';
+import { prefetchTransactions, trimCache } from '../shard/prefetch.ts';
 
 interface Publication {
   /** '' if the name has several contents whose order is unknown. */
@@ -72,10 +73,12 @@ export class PublishedNames {
         if (state.phase === 'done') done.add(item);
         else add(item, state);
       if (done.size === 0) continue;
+      await prefetchTransactions(directory, shard);
       await withRetry(directory, () => {
         const found = searchEnded(directory, shard, { isWanted: ({ item }) => done.has(item) });
         for (const { ending } of found) add(ending.item, ending.result);
       });
+      trimCache(shard);
     }
     for (const { atNs } of this.#latest.values()) if (atNs > this.#lastNs) this.#lastNs = atNs;
   }

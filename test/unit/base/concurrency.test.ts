@@ -1,0 +1,40 @@
+/** Concurrent loops behave like plain ones, within a limit that nested loops share. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { setImmediate as turn } from 'node:timers/promises';
+import { forEachConcurrently, mapConcurrently } from '../../../src/base/async/concurrency.ts';
+
+const afterTurns = async (count: number): Promise<number> => {
+  for (let done = 0; done < count; done++) await turn();
+  return count;
+};
+
+test('results are in the order of the values', async () => {
+  assert.deepEqual(await mapConcurrently([5, 1, 3, 0], 3, afterTurns), [5, 1, 3, 0]);
+});
+
+test('the earliest error is thrown once the running calls have finished, and no other call starts', async () => {
+  const lanes = { spare: 2 };
+  const finished: number[] = [];
+  const loop = forEachConcurrently([3, 1, 6, 0], lanes, async (turns, index) => {
+    finished.push(await afterTurns(turns));
+    if (index < 2) throw new Error(`value ${index}`);
+  });
+  await assert.rejects(loop, /value 0/);
+  assert.deepEqual([finished, lanes.spare], [[1, 3, 6], 2]);
+});
+
+test('nested loops use all shared lanes, and no more', async () => {
+  for (const length of [1, 2, 9]) {
+    const lanes = { spare: 3 };
+    let [running, most] = [0, 0];
+    await forEachConcurrently(Array.from({ length }), lanes, () =>
+      forEachConcurrently([1, 2, 3, 1, 2, 3], lanes, async (turns) => {
+        most = Math.max(most, ++running);
+        await afterTurns(turns);
+        running -= 1;
+      }),
+    );
+    assert.deepEqual([most, lanes.spare], [4, 3]);
+  }
+});
