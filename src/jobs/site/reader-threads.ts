@@ -7,7 +7,9 @@ const READERS = /^(?:status|results|why|wait|report|logs|verify|gc|cancel|leases
 /** The pool is sized before the options are parsed, so any argument may be the job's path. */
 export const readsFromServer = ([command = '', ...words]: readonly string[]): boolean => {
   if (!READERS.test(command)) return false;
-  const { FLOCKSTEP_DIR: dir = '.', FLOCKSTEP_OUTPUT: output = '.' } = process.env;
+  const [dir = '.', output = '.'] = ['DIR', 'OUTPUT'].map(
+    (name) => process.env[`FLOCKSTEP_${name}`],
+  );
   const paths = words.map((word) => word.replace(/^--[a-z-]+=?/, '') || '.');
   return [...new Set(['.', dir, output, ...paths])].some(
     (path) => unlessFailing(() => staysOnLocalMounts(path)) === false,
