@@ -151,9 +151,11 @@ export class TableIndex {
   async updateWith(reader: PartReader): Promise<void> {
     if (!this.#isExpired) return;
     this.#list();
-    await forEachConcurrently(this.#tables, SCANS_AT_ONCE, (table) =>
-      this.#scanWith(reader, table),
-    );
+    // Without a table the update ends at once, so that concurrent callers do not each list again.
+    if (!this.isEmpty)
+      await forEachConcurrently(this.#tables, SCANS_AT_ONCE, (table) =>
+        this.#scanWith(reader, table),
+      );
     this.#isExpired = false;
   }
 

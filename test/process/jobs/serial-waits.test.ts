@@ -40,17 +40,14 @@ test('no command waits once for each item or file, or needs more than 256 descri
     'verify job --contents',
   ])
     assert.equal(await expectOverlap(ITEMS, line), (await shell.expect(0, line)).stdout);
-  for (const line of [
-    'status job',
-    'gc job',
-    'results job --export copy',
-    'results job --export copy',
-  ])
+  // A first export makes over ten requests for each item.
+  await expectOverlap(2 * ITEMS, 'results job --export copy');
+  for (const line of ['status job', 'gc job', 'results job --export copy'])
     await expectOverlap(ITEMS, line);
   assert.deepEqual(shell.lines(`copy/${ITEMS}/f`), [`{"n":${ITEMS}}`]);
 
-  // Starting and ending a run takes some hundred rounds, whatever its size.
-  const stepRoundsMax = 9 * ITEMS;
+  // So does a step, and starting and ending a run takes several hundred rounds.
+  const stepRoundsMax = 4 * ITEMS;
   await expectOverlap(
     stepRoundsMax,
     'run --shards 1 --from job --gather --output gathered',
