@@ -9,6 +9,7 @@ import type { ShardState } from './rules/ledger.ts';
 import { pacer } from '../../base/async/pacer.ts';
 import type { ReadPorts } from '../../base/async/record-reader.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
+import { prefetchTransactions, trimCache } from './shard/prefetch.ts';
 
 /** By default, the search covers all transactions that the shard's state has. */
 interface EndedQuery extends Partial<EndingsQuery> {
@@ -40,6 +41,20 @@ export function* searchEnded(
   }
 }
 
+/** Like `searchEnded`, with overlapping requests to a file server. */
+export async function* fetchEnded(
+  directory: SharedDirectory,
+  shard: ShardState,
+  query: EndedQuery,
+): AsyncGenerator<FoundEnding> {
+  await prefetchTransactions(directory, shard, query);
+  try {
+    yield* searchEnded(directory, shard, query);
+  } finally {
+    trimCache(shard);
+  }
+}
+
 /**
  * Searches several shards, with retries and without delaying the heartbeat. `visit` may get an ending
  * twice. Damaged files are skipped.
@@ -53,11 +68,13 @@ export const visitEnded = async (
   const pace = pacer(clock);
   for (const shard of states) {
     const query = { onDamage: (): void => undefined, ...queryOf?.(shard) };
+    await prefetchTransactions(directory, shard, query);
     await withRetry(directory, async () => {
       for (const found of searchEnded(directory, shard, query)) {
         await visit(found);
         await pace();
       }
     });
+    trimCache(shard);
   }
 };

@@ -40,8 +40,8 @@ import { itemStateIn } from '../../../runner/plan/plan.ts';
 import { shortDigest } from '../../store/file-digests.ts';
 import { outcomeFieldsOf } from '../../store/pickles.ts';
 import { ResultRecords } from '../../store/records.ts';
-import { forEachConcurrently } from '../../../base/async/queues.ts';
 import { BoundedMap } from '../../../base/async/bounded-map.ts';
+import { forEachConcurrently } from '../../../base/async/concurrency.ts';
 
 const COMPARISONS_REMEMBERED = 4096;
 /** Small files are written within one tick of the clock, so two of them can have one stamp. */
@@ -383,9 +383,9 @@ export const readCallVerdicts = async (
   const batch: DoneCall[] = [];
   for (const call of files.endedCalls())
     if (batch.push(call) === CALLS_AT_ONCE) {
-      await Promise.all(batch.splice(0).map(judge));
+      await forEachConcurrently(batch.splice(0), CALLS_AT_ONCE, judge);
       await yieldIfDue();
     }
-  await Promise.all(batch.map(judge));
+  await forEachConcurrently(batch, CALLS_AT_ONCE, judge);
   return verdicts;
 };

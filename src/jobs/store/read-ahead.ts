@@ -1,0 +1,81 @@
+/** Lets code that reads one record after another wait for a file server only once for each batch. */
+import { forEachConcurrently } from '../../base/async/concurrency.ts';
+import type { SharedDirectory } from '../../base/ports/directory.ts';
+import { batchesOf } from '../../base/records/collections.ts';
+
+type Directory = Pick<SharedDirectory, 'readFresh' | 'listFresh' | 'prefetcher'>;
+
+export const FOLDERS_PER_BATCH = 64;
+export const FILES_PER_BATCH = 256;
+/** A file beyond these limits is read when it is needed. */
+const BATCH_BYTES_MAX = 32 * 1024 * 1024;
+const FILE_BYTES_MAX = 256 * 1024;
+
+export class ReadAhead {
+  private readonly directory: Directory;
+  private readonly files = new Map<string, Uint8Array>();
+  private readonly listings = new Map<string, string[]>();
+
+  constructor(directory: Directory) {
+    this.directory = directory;
+  }
+
+  /** Replaces the previous batch. `pathOf` returns null for a value that needs no file. */
+  async load<T>(values: Iterable<T>, pathOf: (value: T) => string | null): Promise<void> {
+    const prefetcher = this.directory.prefetcher?.() ?? null;
+    if (prefetcher === null) return;
+    this.files.clear();
+    let totalBytes = 0;
+    await forEachConcurrently(values, prefetcher.lanes, async (value) => {
+      const path = pathOf(value);
+      if (path === null || totalBytes >= BATCH_BYTES_MAX) return;
+      const bytes = await prefetcher.read(path, FILE_BYTES_MAX);
+      totalBytes += bytes?.length ?? 0;
+      if (bytes !== null) this.files.set(path, bytes);
+    });
+  }
+
+  async loadListings(folders: readonly string[]): Promise<void> {
+    const prefetcher = this.directory.prefetcher?.() ?? null;
+    if (prefetcher === null) return;
+    await forEachConcurrently(folders, prefetcher.lanes, async (folder) => {
+      const names = await prefetcher.list(folder);
+      if (names !== null) this.listings.set(folder, names);
+    });
+  }
+
+  /** The paths in these folders, in order and in batches. The wanted files of each batch are loaded. */
+  async *pathsIn(
+    folders: readonly string[],
+    isWanted: (path: string) => boolean,
+  ): AsyncGenerator<string[]> {
+    for (const listed of batchesOf(folders, FOLDERS_PER_BATCH)) {
+      await this.loadListings(listed);
+      for (const paths of batchesOf(this.listEach(listed), FILES_PER_BATCH)) {
+        await this.load(paths, (path) => (isWanted(path) ? path : null));
+        yield paths;
+      }
+    }
+  }
+
+  private *listEach(folders: readonly string[]): Generator<string> {
+    for (const folder of folders)
+      for (const name of this.listFresh(folder) ?? []) yield `${folder}/${name}`;
+  }
+
+  /** Like a file, a loaded listing is returned only once. */
+  listFresh(folder: string): string[] | null {
+    const names = this.listings.get(folder);
+    this.listings.delete(folder);
+    return names ?? this.directory.listFresh(folder);
+  }
+
+  /** A loaded file is returned only once, so a caller that tries again reaches the server. */
+  readFresh(path: string, maxBytes: number): Uint8Array | null {
+    const bytes = this.files.get(path);
+    this.files.delete(path);
+    return bytes !== undefined && bytes.length <= maxBytes
+      ? bytes
+      : this.directory.readFresh(path, maxBytes);
+  }
+}
