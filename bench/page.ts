@@ -304,9 +304,10 @@ export const operationsText = (part: OperationsPart & Where): string => {
     const counts = part.members.map((member) => member[phase]);
     const totals = counts.map(({ requests }) => Object.values(requests).reduce((a, b) => a + b, 0));
     const ms = counts.at(-1)?.ms ?? null;
-    return [name, ...totals.map(figure), ms === null ? '' : figure(ms)];
+    const kilobytes = counts.reduce((sum, { bytes }) => sum + bytes, 0) / 1000;
+    return [name, ...totals.map(figure), figure(kilobytes), ms === null ? '' : figure(ms)];
   });
-  const headings = ['requests for', 'rank 0', 'rank 1', 'ms'];
+  const headings = ['requests for', 'rank 0', 'rank 1', 'kB, both ranks', 'ms'];
   const tables = part.members.length === 0 ? [] : [table(headings, rows)];
   return [whereText(part), ...tables, ...skippedText(part)].join('\n\n');
 };

@@ -141,6 +141,22 @@ export const MUTANTS: readonly Mutant[] = [
     pattern: /synced behind/,
   },
   {
+    name: 'burst-write-keeps-the-length',
+    file: 'host/fs/registers/register.ts',
+    text: ' || this.#length <= syncedLength',
+    replacement: '',
+    tests: ['unit/host/fs-register'],
+    pattern: /changes the length/,
+  },
+  {
+    name: 'silent-register-is-never-read-by-name',
+    file: 'coordinator/members/burst-reader.ts',
+    text: '>= BURST_GAP_MS',
+    replacement: '>= Infinity',
+    tests: ['unit/coordinator/bursts'],
+    pattern: /a silent register/,
+  },
+  {
     name: 'dropped-member-opens-the-ledger',
     file: 'runner/steering/ledger-opener.ts',
     text: ' || state.view > view',

@@ -2,7 +2,7 @@
  * One rig from its start to its end; the first process of the rig's namespaces. When it ends, for
  * whatever reason, the kernel ends what it has started, and its mounts and networks are gone.
  *
- *   node dist/test/rig/inside.js NAME DIRECTORY RECORD [short|full|latency|calls|locks|commands|replaced|operations|mpi|patterns|faults|shell] [FAULT…]
+ *   node dist/test/rig/inside.js NAME DIRECTORY RECORD [short|full|latency|calls|locks|commands|replaced|operations|busy-group|mpi|patterns|faults|shell] [FAULT…]
  *   node dist/test/rig/inside.js NAME DIRECTORY RECORD named-locks counter|comparison
  *   node dist/test/rig/inside.js NAME DIRECTORY RECORD kmeans PROJECT
  *   node dist/test/rig/inside.js NAME DIRECTORY RECORD large-group MEMBERS
@@ -18,6 +18,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { spawnSync } from 'node:child_process';
 import { arch, availableParallelism, loadavg, release } from 'node:os';
 import { join } from 'node:path';
+import { runBusyGroup } from './busy-group.ts';
 import { notRun, plansOf, runFault, type FaultRecord } from './faults.ts';
 import { bagJob, demoJob, lastEvidence, slowCalls, treeJob } from './jobs.ts';
 import { runMpi } from './mpi.ts';
@@ -175,6 +176,7 @@ const examine = async (
   }
   if (options.depth === 'commands')
     return { ...facts, commands: await step('second client', () => useFromSecondClient(rig)) };
+  if (options.depth === 'busy-group') return runBusyGroup(rig).then(() => facts);
   if (options.depth === 'replaced') return runAfterReplacement(rig).then(() => facts);
   if (options.depth === 'operations') return { ...facts, operations: await countOperations(rig) };
   if (options.depth === 'calls')

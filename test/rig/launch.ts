@@ -20,6 +20,7 @@ export type Depth =
   | 'operations'
   | 'kmeans'
   | 'large-group'
+  | 'busy-group'
   | 'mpi'
   | 'patterns'
   | 'faults'

@@ -19,6 +19,8 @@ const QUIET_MS = 15_000;
 export interface PhaseCount {
   /** The number of requests of each kind (OPEN, READ …), for each operation or each second. */
   readonly requests: Readonly<Record<string, number>>;
+  /** The bytes of those requests and their replies. */
+  readonly bytes: number;
   /** The mean time of an operation; null in a quiet phase. */
   readonly ms: number | null;
 }
@@ -30,18 +32,27 @@ const requestsSoFar = (): Map<string, number> => {
   return new Map([...lines].map(([, kind = '', count]) => [kind, Number(count)]));
 };
 
-const requestsIn = async (
+/** A row has the requests, transmissions, timeouts, bytes sent and bytes received of one kind. */
+const bytesSoFar = (): number => {
+  const text = readFileSync('/proc/self/mountstats', 'utf8');
+  const rows = [...text.matchAll(/^\s+[A-Z_]+: \d+ \d+ \d+ (\d+) (\d+) /gm)];
+  return rows.reduce((sum, [, sent, received]) => sum + Number(sent) + Number(received), 0);
+};
+
+const trafficIn = async (
   units: number,
   phase: () => Promise<void>,
-): Promise<PhaseCount['requests']> => {
+): Promise<Omit<PhaseCount, 'ms'>> => {
   const before = requestsSoFar();
   assert.ok(before.size > 0, 'this kernel has no NFS mount');
+  const bytesBefore = bytesSoFar();
   await phase();
-  return Object.fromEntries(
+  const requests = Object.fromEntries(
     [...requestsSoFar()]
       .map(([kind, count]) => [kind, (count - (before.get(kind) ?? 0)) / units] as const)
       .filter(([, count]) => count > 0),
   );
+  return { requests, bytes: (bytesSoFar() - bytesBefore) / units };
 };
 
 const [, , rankText, directory = '', library = ''] = process.argv;
@@ -51,15 +62,15 @@ const group = await joinGroup({ directory, rank, size: 2 }, library);
 const countRounds = async (operation: (round: number) => Promise<void>): Promise<PhaseCount> => {
   for (let round = 0; round < WARM_UP_ROUNDS; round += 1) await operation(round);
   const startMs = performance.now();
-  const requests = await requestsIn(ROUNDS, async () => {
+  const traffic = await trafficIn(ROUNDS, async () => {
     for (let round = 0; round < ROUNDS; round += 1) await operation(WARM_UP_ROUNDS + round);
   });
-  return { requests, ms: (performance.now() - startMs) / ROUNDS };
+  return { ...traffic, ms: (performance.now() - startMs) / ROUNDS };
 };
 
 const countQuiet = async (): Promise<PhaseCount> => {
   await sleep(SETTLE_MS);
-  return { requests: await requestsIn(QUIET_MS / 1000, () => sleep(QUIET_MS)), ms: null };
+  return { ...(await trafficIn(QUIET_MS / 1000, () => sleep(QUIET_MS))), ms: null };
 };
 
 const allreduce = await countRounds(async (round) =>

@@ -205,6 +205,7 @@ const DIRECTORY_METHODS: Retryable<SharedDirectory> = {
   decodeLine: true,
   listFresh: true,
   existsNow: true,
+  directOpener: false,
   createRegister: true,
   createTrail: true,
   createOnce: true,

@@ -25,10 +25,23 @@ export interface RegisterWriter {
    * another client may read the file, also sets its length to `2 * capacity + sequence % 32`, so
    * that the length changes with every write. Synchronous, and synced if the mount needs it. Throws
    * a store error.
+   *
+   * With `inBurst`, it may send more bytes to save a request. The file's content is the same.
    */
-  write(line: Uint8Array, sequence: number): void;
+  write(line: Uint8Array, sequence: number, inBurst?: boolean): void;
   close(): void;
 }
+
+/** A file that is read from its server, past the client's cache. It stays open from its first read. */
+export interface DirectFile {
+  /** Exactly `length` bytes, or null after any failure; `readFresh` then gives the reason. */
+  read(offset: number, length: number): Uint8Array | null;
+  /** Like `read`, without blocking. Only one read may be in progress. */
+  readInPool(offset: number, length: number): Promise<Uint8Array | null>;
+  close(): void;
+}
+
+export type OpenDirect = (path: SharedPath) => DirectFile;
 
 /** Writes each frame of a register to a new file, named by the frame's sequence number. */
 export interface TrailWriter {
@@ -90,6 +103,8 @@ export interface SharedDirectory {
   listFresh(path: SharedPath): string[] | null;
   /** Looks past a cached absence of the name or of a directory above it. A miss costs several requests. */
   existsNow?(path: SharedPath): boolean;
+  /** Null unless direct reads of other clients' registers are currently safe and worthwhile [P-340]. */
+  directOpener?(): OpenDirect | null;
   /** Creates the register file and keeps it open. Fails if the name exists. */
   createRegister(path: SharedPath, capacity: number): RegisterWriter;
   /** Creates the directory for a register's frame files. Its parent must exist. */

@@ -212,7 +212,7 @@ export class PeerRegister {
   }
 
   /** Returns false if the frame belongs to another master. */
-  private accept(way: CarrierWay, frame: Frame): boolean {
+  accept(way: CarrierWay, frame: Frame): boolean {
     if (frame.incarnation !== this.incarnation) return false;
     if (frame.sequence > (this.newestByCarrier[way]?.sequence ?? 0))
       this.newestByCarrier[way] = frame;

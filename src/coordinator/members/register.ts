@@ -95,6 +95,7 @@ export class OwnRegister {
   private state: FrameState;
   private sequence = 0;
   private flushScheduled = false;
+  private isNextInBurst = false;
   private closed = false;
   /** The key is the endpoint whose mail the announcer lists. */
   private readonly announcers = new Map<string, CallAnnouncer>();
@@ -170,6 +171,11 @@ export class OwnRegister {
    */
   note(patch: Partial<FrameState>): void {
     this.state = { ...this.state, ...patch };
+  }
+
+  /** Marks the next frame as part of a burst, which peers on other clients read directly [P-341]. */
+  markBurst(): void {
+    this.isNextInBurst = true;
   }
 
   /** Changes the state and writes it now. */
@@ -261,6 +267,8 @@ export class OwnRegister {
       this.send(line, sequence, goesInPlace);
     } catch (error) {
       return this.onWriteError(error);
+    } finally {
+      this.isNextInBurst = false;
     }
     this.onWritten(beganAtMs);
   }
@@ -316,7 +324,7 @@ export class OwnRegister {
 
   private writeInPlace(line: Uint8Array, sequence: number): void {
     const atMs = this.options.clock.now();
-    this.options.writer.write(line, sequence);
+    this.options.writer.write(line, sequence, this.isNextInBurst);
     this.inPlace = { sequence, atMs, lifecycle: this.state.lifecycle };
   }
 

@@ -12,6 +12,7 @@ import { SerialQueue } from '../../base/async/queues.ts';
 import type { Wakeup } from '../../base/ports/wakeup.ts';
 import { HEARTBEAT_MS, MASTERS_INLINE_MAX, RANKS_NAMED_MAX } from '../../base/records/limits.ts';
 import type { Frame } from '../../base/records/record-kinds.ts';
+import { Bursts } from '../members/bursts.ts';
 import { prefetchRegisters } from '../members/parallel-reads.ts';
 import type { PeerRegister, Peers } from '../members/peers.ts';
 import type { OwnRegister } from '../members/register.ts';
@@ -56,18 +57,22 @@ export class Partners {
   private named: { frame: Frame | null; ranks: readonly number[] } = { frame: null, ranks: [] };
   /** The main loop and the mail take turns, so that neither repeats the reads of the other. */
   private readonly reads = new SerialQueue();
+  private readonly bursts: Bursts;
+  private isClosed = false;
   private scannedAtMs = Number.NEGATIVE_INFINITY;
   private ownWrite = { sequence: 0, atMs: 0 };
 
   constructor(context: PartnersContext, peers: Peers) {
     this.context = context;
     this.peers = peers;
+    this.bursts = new Bursts(context.clock);
     this.enter(peers);
   }
 
   /** Call this before writing a frame of the next view, in which the listed ranks would refer to other members. */
   endView(): void {
     this.callers?.close();
+    this.bursts.clear();
   }
 
   enter(peers: Peers): void {
@@ -81,6 +86,8 @@ export class Partners {
 
   /** Lets every write wake this process again, which may go on to join as another master. */
   close(): void {
+    this.isClosed = true;
+    this.bursts.clear();
     this.context.wakeup.follow?.([], { othersToo: true });
   }
 
@@ -89,6 +96,11 @@ export class Partners {
     const register = this.peers.get(rank);
     this.partners.set(register, this.context.clock.now() + PARTNER_MS);
     if (!this.followed.has(register)) this.follow(this.wanted);
+  }
+
+  /** Whether a followed member on another client is sending mail in quick succession [P-340]. */
+  get isInBurst(): boolean {
+    return this.bursts.isActive;
   }
 
   /** Root only: the callers whose registers all members must read. */
@@ -118,7 +130,9 @@ export class Partners {
    */
   readDue(sinceMs: number, poll: (register: PeerRegister) => unknown): Promise<void> {
     return this.reads.run(async () => {
-      const registers = [...this.due(sinceMs), ...this.scan()];
+      const due = [...this.due(sinceMs), ...this.scan()];
+      this.followBursts();
+      const registers = this.isInBurst ? await this.bursts.poll(due) : due;
       // A notification that arrives during a prefetch must not count as read.
       await prefetchRegisters(this.context, this.withoutNotified(registers));
       this.read(registers, poll);
@@ -153,6 +167,14 @@ export class Partners {
     const added = wanted.filter((register) => !this.followed.has(register));
     if (added.length > 0 || wanted.length < this.followed.size) this.follow(wanted);
     added.forEach(readOne);
+  }
+
+  /** A large view reads by name, which bounds the open files of root and of the server. */
+  private followBursts(): void {
+    const open = this.context.directory.directOpener?.() ?? null;
+    if (open === null || this.isClosed || this.peers.isLargeView) return this.bursts.clear();
+    const onOtherClients = this.all.filter((register) => this.notifications(register) === 0);
+    this.bursts.follow(onOtherClients, open);
   }
 
   private due(sinceMs: number): PeerRegister[] {

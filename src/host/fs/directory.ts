@@ -5,6 +5,7 @@
  * directories.
  */
 import { randomBytes } from 'node:crypto';
+import { release } from 'node:os';
 import { dirname, isAbsolute } from 'node:path';
 import { invariant } from '../../base/errors/assert.ts';
 import {
@@ -16,6 +17,7 @@ import {
 import type {
   CreateOnceOutcome,
   FileReading,
+  OpenDirect,
   RegisterWriter,
   SharedDirectory,
   SharedPath,
@@ -40,6 +42,7 @@ import { existsNow } from './file-stamp.ts';
 import { HeldFolder } from './registers/held-folder.ts';
 import { isOnNfs, keepsOwnTime, mountOf } from './mount/mount.ts';
 import { Medium, type SyncMode } from './mount/medium.ts';
+import { supportsDirectReads, writeRequestBytesOf } from './mount/nfs.ts';
 import { renewNamesNow } from './name-cache.ts';
 import { hostPathOf } from './paths.ts';
 import { createOnceAt, type CreateOnceRequest } from './publish.ts';
@@ -47,6 +50,7 @@ import { examineFile, readFilePart, readRegularFile, listNames } from './read.ts
 import { syncFile } from './user-files.ts';
 import { readTogether } from './registers/read-together.ts';
 import { createRegisterFile } from './registers/register.ts';
+import { RealDirectFile } from './registers/direct-file.ts';
 import { createFrameFiles } from './registers/frame-files.ts';
 import { Batcher, SerialQueue } from '../../base/async/queues.ts';
 import { BoundedMap } from '../../base/async/bounded-map.ts';
@@ -86,6 +90,8 @@ export class RealDirectory implements SharedDirectory {
    * Held only while this process has a register, so that an observer does not keep the mount busy.
    */
   readonly #registers = new HeldFolder();
+  /** Known once this process has a register. */
+  private hasDirectReads = false;
   /** The creations and removals that are under way. */
   #changes = 0;
   #ownTime: boolean | null = null;
@@ -163,10 +169,20 @@ export class RealDirectory implements SharedDirectory {
     return existsNow(this.hostPath(path));
   }
 
+  directOpener(): OpenDirect | null {
+    if (!this.hasDirectReads || !this.medium.favorsDirectReads) return null;
+    return (path) => new RealDirectFile(this.hostPath(path));
+  }
+
   createRegister(path: SharedPath, capacity: number): RegisterWriter {
     const hostPath = this.hostPath(path);
-    const file = createRegisterFile(hostPath, { capacity, syncMode: this.#syncMode });
-    if (!path.startsWith(REGISTERS) || !mountOf(this.root).type.startsWith('fuse')) return file;
+    const options = { capacity, syncMode: this.#syncMode };
+    if (!path.startsWith(REGISTERS)) return createRegisterFile(hostPath, options);
+    const mount = mountOf(this.root);
+    this.hasDirectReads = supportsDirectReads(mount, release());
+    const writeRequestBytes = writeRequestBytesOf(mount);
+    const file = createRegisterFile(hostPath, { ...options, writeRequestBytes });
+    if (!mount.type.startsWith('fuse')) return file;
     this.#registers.hold(this.hostPath(layout.registers));
     return {
       write: (line, sequence) => file.write(line, sequence),

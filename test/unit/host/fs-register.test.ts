@@ -1,8 +1,11 @@
 /** The file of a register holds each line whole, although a short frame is written as one page. */
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import fs, { readFileSync } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
-import { test } from 'node:test';
+import { test, type TestContext } from 'node:test';
+import { UNKNOWN_MOUNT } from '../../../src/host/fs/mount/mount.ts';
+import { supportsDirectReads, writeRequestBytesOf } from '../../../src/host/fs/mount/nfs.ts';
 import { createRegisterFile } from '../../../src/host/fs/registers/register.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 
@@ -21,4 +24,68 @@ test('short frames leave nothing of a long one before them', (context) => {
       `frame ${sequence}`,
     );
   }
+});
+
+const CAPACITY = 2 * 4096;
+
+/** Writes 64 frames as a burst and checks the whole file after each. Returns the number of calls. */
+const writeBurst = (context: TestContext, writeRequestBytes: number, failingSync?: number) => {
+  const path = join(temporaryDirectory(context), 'register');
+  const register = createRegisterFile(path, {
+    capacity: CAPACITY,
+    syncMode: () => 'before',
+    writeRequestBytes,
+  });
+  const writes = context.mock.method(fs, 'writeSync').mock;
+  const truncations = context.mock.method(fs, 'ftruncateSync').mock;
+  const syncs = context.mock.method(fs, 'fsyncSync', () => undefined).mock;
+  if (failingSync !== undefined)
+    syncs.mockImplementationOnce(() => {
+      throw Object.assign(new Error('no space'), { code: 'ENOSPC', errno: -28, syscall: 'fsync' });
+    }, failingSync);
+  syncBuiltinESMExports();
+  try {
+    const lineOf = (text: string): string => `${text.padEnd(CAPACITY - 1)}\n`;
+    const lines = [lineOf(''), lineOf('')];
+    for (let sequence = 0; sequence < 64; sequence += 1) {
+      const line = lineOf(`${sequence}`.repeat(sequence === 32 ? 3000 : 1));
+      lines[sequence % 2] = line;
+      register.write(Buffer.from(line), sequence, true);
+      const expected = lines.join('') + '\0'.repeat(sequence % 32);
+      assert.ok(readFileSync(path, 'utf8') === expected, `frame ${sequence}`);
+    }
+    return {
+      writes: writes.callCount(),
+      truncations: truncations.callCount(),
+      syncs: syncs.callCount(),
+    };
+  } finally {
+    context.mock.restoreAll();
+    syncBuiltinESMExports();
+    register.close();
+  }
+};
+
+test('in a burst, one write stores a frame and changes the length', (context) => {
+  assert.deepEqual(writeBurst(context, 65_536), { writes: 64, truncations: 2, syncs: 64 });
+});
+
+test('a register that exceeds one request is truncated after every frame', (context) => {
+  assert.deepEqual(writeBurst(context, 2 * CAPACITY), { writes: 64, truncations: 64, syncs: 64 });
+});
+
+test('a burst continues with truncations if the tail does not fit on the disk', (context) => {
+  assert.deepEqual(writeBurst(context, 65_536, 1), { writes: 65, truncations: 64, syncs: 65 });
+});
+
+test('only NFS has single-request reads and writes, and NFSv4 needs Linux 5', () => {
+  const mounts = ['nfs', 'nfs4', 'cifs'].map((type) => ({
+    ...UNKNOWN_MOUNT,
+    type,
+    options: 'rw,rsize=8192,wsize=65536',
+  }));
+  const supportOn = (kernel: string) => mounts.map((mount) => supportsDirectReads(mount, kernel));
+  assert.deepEqual(mounts.map(writeRequestBytesOf), [65_536, 65_536, 0]);
+  assert.deepEqual(supportOn('6.1.0'), [true, true, false]);
+  assert.deepEqual(supportOn('4.15.0'), [true, false, false]);
 });

@@ -37,6 +37,11 @@ const QUICK_MS = 0.05;
 const SAMPLES = 16;
 const POLL_TO_READ_RATIO = 0.5;
 const POLL_MIN_MS_MAX = 5;
+/**
+ * The members on one client share its cache, but each makes its own direct reads. With more of them,
+ * those would transfer more than one read of the whole register.
+ */
+const DIRECT_READERS_MAX = 4;
 
 export class Medium {
   readonly #samples: number[] = [];
@@ -76,6 +81,11 @@ export class Medium {
     if (rereadMs !== null && rereadMs < QUICK_MS) return true;
     // A local file system has no delegation to lose, so its reads become slow only on a busy processor.
     return this.#wasQuick && this.#isLocal();
+  }
+
+  get favorsDirectReads(): boolean {
+    const reach = this.#reach;
+    return reach !== null && reach.elsewhere > 0 && reach.here <= DIRECT_READERS_MAX;
   }
 
   get syncMode(): SyncMode {

@@ -7,6 +7,9 @@
  * both timestamp and length. Both lines are allocated at creation, so a full file system cannot
  * silence a live master.
  *
+ * Truncating costs a request of its own. During a burst on NFS, a write instead runs to the new end of
+ * the file, repeating the bytes in between, so that one request stores the frame and the length [P-341].
+ *
  * A reader may see half a line, and verifies the digest. A register need not survive a crash of the
  * host, because it ends with its process.
  *
@@ -15,6 +18,7 @@
 import { closeSync, constants, fsync, fsyncSync, ftruncate, ftruncateSync } from 'node:fs';
 import { invariant } from '../../../base/errors/assert.ts';
 import { storeError, withStoreError } from '../../../base/errors/errors.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import type { RegisterWriter } from '../../../base/ports/directory.ts';
 import { REGISTER_PAGE_BYTES, REGISTER_TAIL_MODULUS } from '../../../base/records/limits.ts';
 import type { SyncMode } from '../mount/medium.ts';
@@ -25,6 +29,20 @@ import { timeBlocking } from '../hangs/watched-calls.ts';
 const NEWLINE = 0x0a;
 const SPACE = 0x20;
 const REGISTER_FLAGS = constants.O_RDWR | constants.O_NOFOLLOW;
+
+interface RegisterFileOptions {
+  readonly capacity: number;
+  readonly syncMode: () => SyncMode;
+  /** The most bytes that reach the server in one request, if known. */
+  readonly writeRequestBytes?: number;
+}
+
+const blankLines = (capacity: number): Buffer => {
+  const blank = Buffer.alloc(2 * capacity, SPACE);
+  blank[capacity - 1] = NEWLINE;
+  blank[2 * capacity - 1] = NEWLINE;
+  return blank;
+};
 
 class RegisterFile implements RegisterWriter {
   readonly #path: string;
@@ -41,8 +59,16 @@ class RegisterFile implements RegisterWriter {
   /** For each line, whether the file holds only padding after the line's first page. */
   readonly #isShort = [false, false];
   readonly #padding: Buffer;
+  /** Both lines and the longest tail. Null if writes must not extend the file. */
+  private image: Buffer | null = null;
+  /** The file's length on the server, or null if that is uncertain. */
+  private syncedLength: number | null = null;
 
-  constructor(path: string, capacity: number, syncMode: () => SyncMode, descriptor: number) {
+  constructor(path: string, options: RegisterFileOptions, descriptor: number) {
+    const { capacity, syncMode, writeRequestBytes = 0 } = options;
+    // Of several requests, the one that changes the length could overtake the frame.
+    if (2 * capacity + REGISTER_TAIL_MODULUS <= writeRequestBytes)
+      this.image = Buffer.concat([blankLines(capacity), Buffer.alloc(REGISTER_TAIL_MODULUS)]);
     this.#path = path;
     this.#capacity = capacity;
     this.#padding = Buffer.alloc(capacity, SPACE).subarray(REGISTER_PAGE_BYTES, -1);
@@ -50,11 +76,11 @@ class RegisterFile implements RegisterWriter {
     this.#descriptor = descriptor;
   }
 
-  write(line: Uint8Array, sequence: number): void {
-    timeBlocking('write', this.#path, () => this.writeLine(line, sequence));
+  write(line: Uint8Array, sequence: number, inBurst = false): void {
+    timeBlocking('write', this.#path, () => this.writeLine(line, sequence, inBurst));
   }
 
-  private writeLine(line: Uint8Array, sequence: number): void {
+  private writeLine(line: Uint8Array, sequence: number, inBurst: boolean): void {
     const capacity = this.#capacity;
     invariant(this.#descriptor !== null, 'a register is written only before it is closed');
     invariant(Number.isSafeInteger(sequence) && sequence >= 0, 'register sequence is a count');
@@ -62,11 +88,14 @@ class RegisterFile implements RegisterWriter {
       line.length === capacity && line[capacity - 1] === NEWLINE,
       'a register line fills its slot and ends with a newline',
     );
+    this.image?.set(line, (sequence % 2) * capacity);
+    this.#length = 2 * capacity + (sequence % REGISTER_TAIL_MODULUS);
+    if (inBurst && this.writeToEnd(this.#descriptor, line, sequence % 2)) return;
+    this.syncedLength = null;
     try {
       const descriptor = this.#reopenAfterFailure(this.#descriptor);
       writeAllAt(descriptor, this.#partToWrite(line, sequence % 2), (sequence % 2) * capacity);
       const mode = this.#syncMode();
-      this.#length = 2 * capacity + (sequence % REGISTER_TAIL_MODULUS);
       if (mode === 'before') ftruncateSync(descriptor, this.#length);
       const syncError = this.#syncError;
       this.#syncError = null;
@@ -74,11 +103,38 @@ class RegisterFile implements RegisterWriter {
       if (mode === 'before') fsyncSync(descriptor);
       else if (mode === 'behind') this.#syncInBackground(descriptor);
       this.#hasFailed = false;
+      if (mode === 'before' && this.#syncing === 'no') this.syncedLength = this.#length;
     } catch (error) {
       this.#hasFailed = true;
       this.#isShort.fill(false);
       throw storeError('write register', this.#path, error);
     }
+  }
+
+  /** Stores a short line and a greater length in one write. Returns false if it has not done so. */
+  private writeToEnd(descriptor: number, line: Uint8Array, slot: number): boolean {
+    const { image, syncedLength } = this;
+    if (image === null || syncedLength === null || this.#length <= syncedLength) return false;
+    if (!this.fitsFirstPage(line)) return false;
+    const offset = slot * this.#capacity;
+    try {
+      writeAllAt(descriptor, image.subarray(offset, this.#length), offset);
+      fsyncSync(descriptor);
+    } catch (error) {
+      // A written tail needs a new block, so a full file system may still accept an ordinary write.
+      ignoreFailure(error);
+      this.image = null;
+      this.#hasFailed = true;
+      this.#isShort.fill(false);
+      return false;
+    }
+    this.#isShort[slot] = true;
+    this.syncedLength = this.#length;
+    return true;
+  }
+
+  private fitsFirstPage(line: Uint8Array): boolean {
+    return this.#padding.equals(line.subarray(REGISTER_PAGE_BYTES, -1));
   }
 
   /**
@@ -87,7 +143,7 @@ class RegisterFile implements RegisterWriter {
    */
   #partToWrite(line: Uint8Array, slot: number): Uint8Array {
     const wasShort = this.#isShort[slot] === true;
-    const isShort = this.#padding.equals(line.subarray(REGISTER_PAGE_BYTES, -1));
+    const isShort = this.fitsFirstPage(line);
     this.#isShort[slot] = isShort;
     return wasShort && isShort ? line.subarray(0, REGISTER_PAGE_BYTES) : line;
   }
@@ -131,20 +187,14 @@ class RegisterFile implements RegisterWriter {
 /** Registers whose creation has failed. During an outage their removal fails too. */
 const halfMade = new Set<string>();
 
-export const createRegisterFile = (
-  path: string,
-  options: { readonly capacity: number; readonly syncMode: () => SyncMode },
-): RegisterWriter => {
+export const createRegisterFile = (path: string, options: RegisterFileOptions): RegisterWriter => {
   const { capacity, syncMode } = options;
   invariant(Number.isSafeInteger(capacity) && capacity > 0, 'register capacity is positive');
   if (halfMade.has(path)) unlinkQuietlySync(path);
   const descriptor = createOwnFile(path, REGISTER_FLAGS);
   halfMade.delete(path);
   try {
-    const blank = Buffer.alloc(2 * capacity, SPACE);
-    blank[capacity - 1] = NEWLINE;
-    blank[2 * capacity - 1] = NEWLINE;
-    writeAllAt(descriptor, blank, 0);
+    writeAllAt(descriptor, blankLines(capacity), 0);
     if (syncMode() === 'before') fsyncSync(descriptor);
   } catch (error) {
     closeQuietly(descriptor);
@@ -153,5 +203,5 @@ export const createRegisterFile = (
     halfMade.add(path);
     throw storeError('create register', path, error);
   }
-  return new RegisterFile(path, capacity, syncMode, descriptor);
+  return new RegisterFile(path, options, descriptor);
 };
