@@ -15,6 +15,11 @@ import { capacityOf, decodeLine } from './rules/register.ts';
 
 /** A single call changes the announcements twice: when it is made, and when it is withdrawn. */
 const BURST_FRAMES_MIN = 3;
+/**
+ * After a burst, the client's cache must read the whole register once more. Writes spend extra bytes
+ * only after direct reads have saved that much.
+ */
+const LONG_BURST_FRAMES_MIN = BURST_FRAMES_MIN + 2;
 /** A pause of this length ends a burst. It is a quarter of the shortest TTL. */
 const BURST_GAP_MS = 2 * HEARTBEAT_MS;
 /** The file is reopened this often, so that a removed or replaced name is noticed. */
@@ -55,6 +60,10 @@ export class BurstReader {
 
   get isInBurst(): boolean {
     return (this.burst?.frames ?? 0) >= BURST_FRAMES_MIN;
+  }
+
+  get isInLongBurst(): boolean {
+    return (this.burst?.frames ?? 0) >= LONG_BURST_FRAMES_MIN;
   }
 
   /** Begins, continues or ends the burst according to the newest frame, whoever has read it. */

@@ -13,11 +13,11 @@ export class Bursts {
     this.clock = clock;
   }
 
-  /** Whether any followed register is in a burst. */
-  get isActive(): boolean {
+  /** Whether any followed register is in a long burst. */
+  hasLongBurst(): boolean {
     for (const reader of this.readers.values()) {
       reader.observe();
-      if (reader.isInBurst) return true;
+      if (reader.isInLongBurst) return true;
     }
     return false;
   }

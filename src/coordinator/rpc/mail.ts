@@ -368,7 +368,7 @@ export class RegisterMail implements ReplierMail {
   /** The register is written once at the end of this turn, for all mail posted in it. */
   announce(): void {
     const beganMs = this.context.clock.now();
-    if (this.context.partners?.isInBurst === true) this.context.own.markBurst();
+    if (this.context.partners?.hasLongBurst() === true) this.context.own.markBurst();
     this.context.own.update({});
     queueMicrotask(() => this.waiting.wrote(beganMs));
   }

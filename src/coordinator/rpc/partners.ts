@@ -98,9 +98,9 @@ export class Partners {
     if (!this.followed.has(register)) this.follow(this.wanted);
   }
 
-  /** Whether a followed member on another client is sending mail in quick succession [P-340]. */
-  get isInBurst(): boolean {
-    return this.bursts.isActive;
+  /** Whether a followed member on another client keeps sending mail in quick succession [P-341]. */
+  hasLongBurst(): boolean {
+    return this.bursts.hasLongBurst();
   }
 
   /** Root only: the callers whose registers all members must read. */
@@ -131,8 +131,7 @@ export class Partners {
   readDue(sinceMs: number, poll: (register: PeerRegister) => unknown): Promise<void> {
     return this.reads.run(async () => {
       const due = [...this.due(sinceMs), ...this.scan()];
-      this.followBursts();
-      const registers = this.isInBurst ? await this.bursts.poll(due) : due;
+      const registers = this.followBursts() ? await this.bursts.poll(due) : due;
       // A notification that arrives during a prefetch must not count as read.
       await prefetchRegisters(this.context, this.withoutNotified(registers));
       this.read(registers, poll);
@@ -169,12 +168,19 @@ export class Partners {
     added.forEach(readOne);
   }
 
-  /** A large view reads by name, which bounds the open files of root and of the server. */
-  private followBursts(): void {
+  /**
+   * Returns false if all registers are read by name. In a large view, that bounds the open files of root
+   * and of the server.
+   */
+  private followBursts(): boolean {
     const open = this.context.directory.directOpener?.() ?? null;
-    if (open === null || this.isClosed || this.peers.isLargeView) return this.bursts.clear();
+    if (open === null || this.isClosed || this.peers.isLargeView) {
+      this.bursts.clear();
+      return false;
+    }
     const onOtherClients = this.all.filter((register) => this.notifications(register) === 0);
     this.bursts.follow(onOtherClients, open);
+    return true;
   }
 
   private due(sinceMs: number): PeerRegister[] {

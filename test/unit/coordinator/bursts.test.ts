@@ -64,7 +64,7 @@ const countingMount = (context: TestContext, readMs: number) => {
   return { state, directory };
 };
 
-/** Root, after each other member has sent it five frames with mail. */
+/** Root, after each other member has sent it six frames with mail. */
 const busyRoot = async (
   context: TestContext,
   { size = 2, readMs = 0, isNotified = false } = {},
@@ -104,7 +104,7 @@ const busyRoot = async (
     await partners.readDue(state.nowMs, (register) => register.poll());
     return writers.every(({ written }, index) => peers.frame(index + 1)?.sequence === written);
   };
-  for (let frame = 0; frame < 5; frame += 1) {
+  for (let frame = 0; frame < 6; frame += 1) {
     send();
     await poll();
   }
@@ -152,7 +152,7 @@ test('a silent register is closed and read by name, and its silence counts in fu
   await poll(250);
   assert.deepEqual([state.direct, state.byName, state.openFiles], [1, 1, 0]);
   assert.equal(peers.get(1).silentForMs(state.nowMs), 500);
-  assert.equal(partners.isInBurst, false);
+  assert.equal(partners.hasLongBurst(), false);
 });
 
 test('after a failed direct read or a long frame, the same poll reads by name', async (context) => {
@@ -190,6 +190,6 @@ test('slow direct reads overlap, and leaving closes every file', async (context)
 test('a large view and a writer on this client are read by name', async (context) => {
   for (const options of [{ size: 17 }, { isNotified: true }]) {
     const { state, partners } = await busyRoot(context, options);
-    assert.deepEqual([state.openFiles, partners.isInBurst], [0, false]);
+    assert.deepEqual([state.openFiles, partners.hasLongBurst()], [0, false]);
   }
 });

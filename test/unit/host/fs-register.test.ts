@@ -48,7 +48,7 @@ const writeBurst = (context: TestContext, writeRequestBytes: number, failingSync
     const lineOf = (text: string): string => `${text.padEnd(CAPACITY - 1)}\n`;
     const lines = [lineOf(''), lineOf('')];
     for (let sequence = 0; sequence < 64; sequence += 1) {
-      const line = lineOf(`${sequence}`.repeat(sequence === 32 ? 3000 : 1));
+      const line = lineOf(`${sequence}`.repeat(sequence === 10 ? 3000 : 1));
       lines[sequence % 2] = line;
       register.write(Buffer.from(line), sequence, true);
       const expected = lines.join('') + '\0'.repeat(sequence % 32);
@@ -67,7 +67,7 @@ const writeBurst = (context: TestContext, writeRequestBytes: number, failingSync
 };
 
 test('in a burst, one write stores a frame and changes the length', (context) => {
-  assert.deepEqual(writeBurst(context, 65_536), { writes: 64, truncations: 2, syncs: 64 });
+  assert.deepEqual(writeBurst(context, 65_536), { writes: 64, truncations: 3, syncs: 64 });
 });
 
 test('a register that exceeds one request is truncated after every frame', (context) => {
