@@ -206,6 +206,7 @@ const DIRECTORY_METHODS: Retryable<SharedDirectory> = {
   listFresh: true,
   prefetcher: true,
   existsNow: true,
+  directOpener: false,
   createRegister: true,
   createTrail: true,
   createOnce: true,
