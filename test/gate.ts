@@ -86,7 +86,11 @@ const MECHANISMS: Readonly<Record<string, Entry>> = {
   'ranks beside those of Open MPI': ['process/python/mpi-mpiexec'],
   'mpiexec under Slurm': ['process/host/mpi-commands', /mpiexec of --env/],
   "an executor's own workers": ['process/python/mpi-executor', /starts its own/],
-  'the checks of flockstep.mpi': ['process/python/mpi-check', /accepts|_ring|both sides|--env/],
+  'the checks of flockstep.mpi': [
+    'process/python/mpi-check',
+    /accepts|_ring|both sides|--env|warns once/,
+  ],
+  'tensors and error handlers': ['process/python/mpi-tensors-handlers', /in place|at_wait/],
   'grids and datatypes': ['process/python/mpi-interface'],
   'windows and files': ['process/python/mpi-windows-files'],
   'a kill while files are saved': ['process/runner/declared-paths', /a killed master had saved/],

@@ -21,6 +21,14 @@ const REPORTS = new Map([
   ['aliased', /the send buffer and the receive buffer of a call overlap/],
   ['unlike', /ranks disagree on a collective or its root\n.* with root \d/],
   ['counts', /ranks disagree on the amount of data in a collective/],
+  ['dtype', /a datatype differs from the dtype of its array/],
+  ['pickle', /a pickled object is received as an array of numbers/],
+  ['dropped', /a send request is dropped, and its buffer is freed/],
+  ['epoch', /an access epoch of a window is never closed/],
+  ['unattached', /a buffered send does not fit the attached buffer/],
+  ['derived', /a predefined operation reduces a derived datatype/],
+  ['operations', /ranks disagree on the operation of a reduction/],
+  ['pkl5', /irecv is called on a communicator of mpi4py.util.pkl5/],
 ]);
 
 /** The numbers of the marked lines of each function that has any. */
@@ -49,7 +57,7 @@ describe('flockstep.mpi --check', { skip: missingNumpy(), concurrency: 2 }, () =
       assert.deepEqual({ statuses, stderr }, { statuses: Array(masters).fill(0), stderr: '' });
     });
 
-  for (const name of ['search_between_polls', 'poll_until_deadline'])
+  for (const name of ['search_between_polls', 'poll_until_deadline', 'poll_beside_child'])
     test(`lets ${name} finish`, async (context) => {
       const { statuses, stderr } = await check(context, 1, PROGRAMS, name);
       assert.deepEqual({ statuses, stderr }, { statuses: [0], stderr: '' });
@@ -71,11 +79,30 @@ describe('flockstep.mpi --check', { skip: missingNumpy(), concurrency: 2 }, () =
     assert.match(stderr, /rank 0: Bcast at \S+ sends MPI.DOUBLE\n {2}rank 2: .* expects MPI.FLOAT/);
   });
 
+  test('reports a dropped send with three masters', async (context) => {
+    const { statuses, stderr } = await check(context, 3, PROGRAMS, 'dropped_pickle');
+    assert.deepEqual(statuses, [1, 1, 1]);
+    assert.match(stderr, /a send request is dropped/);
+  });
+
+  test('warns once per source line across ranks and masters', async (context) => {
+    const { statuses, stderr } = await check(context, 2, PROGRAMS, 'unportable');
+    assert.deepEqual(statuses, [0, 0], stderr);
+    const expected = readFileSync(PROGRAMS, 'utf8')
+      .split('\n')
+      .flatMap((line, index) => {
+        const text = line.split('  # warns: ')[1];
+        return text === undefined ? [] : [`checked.py:${index + 1} ${text}`];
+      });
+    for (const text of expected) assert.ok(stderr.includes(text), `${text} in ${stderr}`);
+    assert.equal(stderr.trimEnd().split('\n').length, expected.length, stderr);
+  });
+
   test('only warns of incomplete requests that a real MPI tolerates', async (context) => {
     const { statuses, stderr } = await check(context, 1, PROGRAMS, 'tolerated_requests');
     assert.deepEqual(statuses, [0], stderr);
-    assert.match(stderr, /warning: rank 0: isend at checked\.py:\d+ is never completed/);
-    assert.equal(stderr.match(/warning: rank 0: Irecv/g)?.length, 2);
+    assert.match(stderr, /warning: rank \d: isend at checked\.py:\d+ is never completed/);
+    assert.equal(stderr.match(/warning: rank \d: Irecv/g)?.length, 2);
   });
 
   test('names the communicator and an unmatched tag in a deadlock', async (context) => {

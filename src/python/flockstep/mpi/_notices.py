@@ -12,7 +12,7 @@ from typing import Any, NamedTuple, Union, get_args
 from ._frames import NOTICE, head_of
 
 # It changes with the frames and the notices, so that different releases refuse each other.
-PROTOCOL = 4
+PROTOCOL = 5
 
 # How long a rank may wait in vain after another has exited with a status other than 0.
 IN_VAIN_SECONDS = 10
@@ -76,6 +76,7 @@ class Waiting(NamedTuple):
     bytes_read: int
     # None unless `--check` blocks one of its calls. Lists the receivers of the blocked sends.
     held_for: Sequence[int] | None = None
+    is_polling: bool = False
     # A rank that polls may begin to compute unnoticed, so it must renew its notice in this time.
     valid_seconds: float | None = None
 
@@ -87,6 +88,13 @@ class Running(NamedTuple):
 class TestFailed(NamedTuple):
     """The rank waits, and its test runner has not printed this failure yet."""
 
+    text: str
+
+
+class CheckWarning(NamedTuple):
+    """A warning of `--check`. It is forwarded to master 0, which prints the first for each key."""
+
+    key: str
     text: str
 
 
@@ -189,9 +197,10 @@ class RoundWanted(NamedTuple):
 
 ToRank = Union[Start, Proceed, PeerExited]
 FromRank = Union[
-    Attached, Fetch, Waiting, Running, TestFailed, GivesUp, Finalizes, Fails, Exits, Collectives
+    Attached, Fetch, Waiting, Running, TestFailed, GivesUp, Finalizes, Fails, Exits, Collectives,
+    CheckWarning,
 ]
-Report = Union[Failure, Exited, Signalled, GivesUp, Stuck, Running, Reached]
+Report = Union[Failure, Exited, Signalled, GivesUp, Stuck, Running, Reached, CheckWarning]
 Decision = Union[Failure, PeerExited, Signalled, AllReached]
 Notice = Union[ToRank, FromRank, Report, Decision, RoundWanted]
 

@@ -1,8 +1,10 @@
 """The programs of mpi-check.test.ts, for three ranks. The first argument names one.
 
 The report of a mistake must name each line of its function that is marked `# here`.
+A line marked `# warns:` must get one warning, which starts with the text after the mark.
 """
 import pickle
+import subprocess
 import sys
 import time
 
@@ -23,6 +25,29 @@ def column(width=3):
 
 def record(*types):
     return MPI.Datatype.Create_struct([1, 1], [0, 8], types).Commit()
+
+
+def open_window(memory):
+    window = MPI.Win.Create(memory, memory.itemsize, comm=comm)
+    window.Fence()
+    return window
+
+
+def installed(function):
+    """Makes the function look like part of an installed package."""
+    function.__code__ = function.__code__.replace(co_filename="/lib/site-packages/checked.py")
+    return function
+
+
+@installed
+def buffering_in_package():
+    comm.Send(bytes(257), right)  # here
+
+
+def buffering_in_full_attached_buffer():
+    MPI.Attach_buffer(bytearray(15_000))
+    comm.Bsend(bytes(10_000), right)
+    comm.Bsend(bytes(10_000), right)  # here
 
 
 def buffering_ring():
@@ -127,7 +152,7 @@ def changed_after_arrival():
     request = comm.Irecv(data, left)  # here
     comm.Send(np.ones(6), right)
     comm.Barrier()
-    data[0] = 0
+    data[0] = 2
     request.Wait()  # here
 
 
@@ -216,6 +241,7 @@ def large_object():
 
 
 def large_for_given_buffer():
+    MPI.Attach_buffer(bytearray(1000))
     request = comm.irecv(bytearray(50))  # here
     comm.bsend(bytes(50), right)  # here
     request.wait()
@@ -261,6 +287,174 @@ def types_in_window():
     window = MPI.Win.Allocate(48, comm=comm)
     window.Fence()
     window.Put(data, right, [0, 6, MPI.LONG])  # here
+
+
+def dtype_in_reduction():
+    comm.Allreduce_init(MPI.IN_PLACE, [np.ones(4, "f4"), MPI.DOUBLE]).Start()  # here
+
+
+def dtype_of_negative_integers():
+    comm.Allreduce(MPI.IN_PLACE, [np.full(2, -1, "i8"), MPI.INT])  # here
+
+
+def dtype_in_complex_product():
+    comm.Scan(MPI.IN_PLACE, [np.ones(2, complex), MPI.DOUBLE], MPI.PROD)  # here
+
+
+def dtype_with_counts():
+    comm.Allgatherv(np.ones(2, "f4"), [data, [2] * size, MPI.FLOAT])  # here
+
+
+def dtype_of_sender():
+    comm.Sendrecv([np.arange(6), MPI.DOUBLE], right, recvbuf=data)  # here
+
+
+def dtype_of_window():
+    open_window(data).Put(np.ones(6, "f4"), right)  # here
+
+
+def dtype_in_file():
+    file = MPI.File.Open(comm, "file", MPI.MODE_CREATE | MPI.MODE_WRONLY)
+    file.Write_all([data, 6, MPI.FLOAT])  # here
+
+
+def pickle_into_array():
+    request = comm.Irecv(data, left)  # here
+    comm.send(1, right)  # here
+    request.Wait()
+
+
+def dropped_pickle():
+    comm.isend(bytes(5000), right)  # here
+    comm.recv(source=left)
+
+
+def dropped_before_its_array():
+    values = np.ones(2000)
+    comm.Send_init(values[1000:], right).Start()  # here
+    comm.Barrier()
+    del values
+    comm.Barrier()
+
+
+def epoch_without_fence():
+    window = open_window(np.zeros(6))
+    window.Accumulate(data, right)  # here
+    window.Free()  # here
+
+
+def epoch_without_unlock():
+    window = MPI.Win.Allocate(48, comm=comm)
+    window.Lock_all()  # here
+    window.Free()  # here
+
+
+def epoch_at_exit():
+    open_window(np.ones(6)).Get(data, right)  # here
+
+
+def unattached_after_detach():
+    MPI.Attach_buffer(bytearray(1000))
+    MPI.Detach_buffer()
+    comm.ibsend(1, right)  # here
+
+
+def derived_sum():
+    comm.Iallreduce(MPI.IN_PLACE, [data, MPI.DOUBLE.Dup()])  # here
+
+
+def operations_on_objects():
+    comm.allreduce(rank, op=MPI.SUM if rank else MPI.MAX)  # here
+
+
+def pkl5_irecv():
+    pkl5.Intracomm(comm).irecv()  # here
+
+
+def unportable():
+    for _ in range(2):
+        comm.sendrecv(1, right, 32768)  # warns: uses a tag above 32767
+        comm.Bcast(np.zeros((2, 3), order="C" if rank else "F"))  # warns: mixes Fortran order
+        comm.Allreduce(MPI.IN_PLACE, [np.ones(2, "i8"), MPI.INT])  # warns: uses an integer datatype
+        comm.Bcast([np.ones(1, "i8"), 1, MPI.INT])  # warns: uses an integer datatype
+    values = np.ones(2000)
+    comm.Isend(values[1000:], right)  # warns: is never completed
+    request = comm.isend(values, right)  # warns: is never completed
+    comm.Recv(np.empty(1000), left)
+    comm.recv(source=left)
+    comm.Barrier()
+    del request, values
+    comm.Barrier()
+    if rank > 0:
+        return
+    MPI.COMM_SELF.Bcast(np.zeros(2**31, "u1"))  # warns: has a count
+    for _ in range(2001):
+        MPI.COMM_SELF.Idup()[0].free()
+        MPI.COMM_SELF.Idup()  # warns: creates communicators
+        MPI.INT.Dup().Free()
+        MPI.INT.Dup()  # warns: creates datatypes
+    # A replacement for pickle.dumps gives a huge pickle that takes no memory.
+    MPI.pickle.__init__(lambda _: bytes(2**31))
+    comm.send(None, MPI.PROC_NULL)  # warns: transfers 2 GB
+
+
+@installed
+def small_sends_in_package():
+    token = bytearray(256)
+    comm.Send(token, right)
+    comm.Isend(token, right)
+    token[0] = 1
+    for _ in range(2):
+        comm.Recv(token, left)
+        assert not any(token)
+
+
+def assert_deferred(complete):
+    comm.Barrier()
+    assert not data.any()
+    complete()
+    assert data[0] == 1
+    data[:] = 0
+
+
+def data_arrive_at_completion():
+    data[:] = 0
+    ones, persistent = np.ones(6), comm.Recv_init(data, left)
+    for _ in range(2):
+        persistent.Start()
+        comm.Send(ones, right)
+        assert_deferred(persistent.Wait)
+    assert_deferred(comm.Iallreduce(ones, data, MPI.MAX).Wait)
+    window = open_window(ones.copy())
+    window.Get(data, left)
+    assert_deferred(window.Fence)
+    window.Lock(left)
+    window.Fetch_and_op(ones[:1], data[:1], left)
+    assert_deferred(lambda: window.Unlock(left))
+    window.Free()
+    file = MPI.File.Open(comm, "file", MPI.MODE_CREATE | MPI.MODE_RDWR)
+    file.Write_at_all(48 * rank, ones)
+    file.Read_at_all_begin(48 * rank, data)
+    assert_deferred(lambda: file.Read_at_all_end(data))
+    file.Close()
+    comm.Irecv(data, left).Free()
+    comm.Ssend(ones, right)
+    comm.Barrier()
+    assert data.all()
+
+
+def harmless_reinterpretations():
+    comm.Bcast([np.ones(4, "i8"), MPI.INT])
+    comm.Allgather([np.ones(2, "f4"), MPI.DOUBLE], [np.ones(6, "f4"), MPI.DOUBLE])
+    comm.Allreduce(MPI.IN_PLACE, [np.ones(3, complex), 4, MPI.DOUBLE])
+    comm.Allreduce(MPI.IN_PLACE, [np.ones(3, "u8"), MPI.LONG])
+    comm.Allreduce(MPI.IN_PLACE, [data, MPI.BYTE], MPI.BOR)
+    comm.Bcast(np.zeros((3, 2)) if rank else np.zeros((2, 3), order="F"))
+    comm.allreduce(rank, MPI.MAX if rank else max)
+    request = comm.Irecv(raw := np.zeros(100, "u1"), left)
+    comm.send(rank, right, 32767)
+    request.Wait()
+    assert pickle.loads(raw) == left
 
 
 def shared_and_interleaved_buffers():
@@ -395,6 +589,7 @@ def tolerated_requests():
 
 
 def near_misses():
+    MPI.Attach_buffer(bytearray(1000))
     copy = comm.Dup()
     if rank == 0:
         comm.bsend(0, 1, tag=1)
@@ -435,6 +630,16 @@ def poll_until_deadline():
         time.sleep(0.1)
 
 
+def poll_beside_child():
+    if rank == 1:
+        comm.send(1, 0)
+    if rank == 0:
+        child = subprocess.Popen(["sleep", "15"])
+        while child.poll() is None and not comm.Iprobe(tag=1):
+            time.sleep(0.1)
+        comm.recv(source=1)
+
+
 def correct():
     shared_and_interleaved_buffers()
     buffers_after_completion()
@@ -442,6 +647,9 @@ def correct():
     large_objects_with_room()
     equal_signatures()
     collectives()
+    small_sends_in_package()
+    data_arrive_at_completion()
+    harmless_reinterpretations()
 
 
 globals()[sys.argv[1]]()

@@ -3,9 +3,10 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
+from ..._inference.notices import printable
 from .._notices import (
-    CHECK_MARK, ENDED, RUNNING, AllReached, Decision, Exited, Failure, GivesUp, Notice, PeerExited,
-    Reached, Running, Signalled, Stuck,
+    CHECK_MARK, ENDED, RUNNING, AllReached, CheckWarning, Decision, Exited, Failure, GivesUp,
+    Notice, PeerExited, Reached, Running, Signalled, Stuck,
 )
 from .waits import activity_lines, ranks_text
 
@@ -29,6 +30,7 @@ class Decisions:
         # The first TERM or HUP. A run whose ranks have handled it must not look complete.
         self._stop: Failure | None = None
         self._checksums: dict[int, int | None] = {}
+        self._warning_keys: set[str] = set()
 
     def take(self, master: int, report: Notice) -> Decision | None:
         """Returns the notice for all masters that this report leads to, if any."""
@@ -43,6 +45,11 @@ class Decisions:
         if isinstance(report, Signalled):
             self._stop = self._stop or Failure(128 + report.signal, report.summary)
             return report
+        if isinstance(report, CheckWarning):
+            if report.key not in self._warning_keys:
+                self._warning_keys.add(report.key)
+                self._say(printable(report.text))
+            return None
         if isinstance(report, Running):
             self._stuck.pop(master, None)
             return None

@@ -16,9 +16,9 @@ from ..._inference.notices import printable
 from .._blocks import Blocks
 from .._frames import NOTICE, Frame
 from .._notices import (
-    ENDED, RUNNING, AllReached, Attached, Collectives, Exited, Exits, Fails, Failure, Finalizes,
-    GivesUp, Notice, PeerExited, Proceed, Reached, Report, RoundWanted, Running, Signalled, Stuck,
-    TestFailed, notice_in,
+    ENDED, RUNNING, AllReached, Attached, CheckWarning, Collectives, Exited, Exits, Fails, Failure,
+    Finalizes, GivesUp, Notice, PeerExited, Proceed, Reached, Report, RoundWanted, Running,
+    Signalled, Stuck, TestFailed, notice_in,
 )
 from .._rank.variables import RANK_VARIABLE
 from .._store import STORE_FAILED_STATUS, Store
@@ -145,7 +145,7 @@ class Supervisor:
         pollers, held = [], []
         for each in self._endpoints:
             if each.wait is not None and not each.has_ended:
-                if each.wait.valid_seconds is not None:
+                if each.wait.is_polling:
                     pollers.append(each.rank)
                 if each.wait.held_for is not None:
                     held += [each.rank, *each.wait.held_for]
@@ -201,7 +201,7 @@ class Supervisor:
                 self._note_exit(endpoint, failure)
         elif isinstance(notice, TestFailed):
             self._say(f"flockstep: {endpoint.name} is waiting after this failure:\n{notice.text}")
-        elif isinstance(notice, GivesUp):
+        elif isinstance(notice, (CheckWarning, GivesUp)):
             self._report(notice)
         elif isinstance(notice, Collectives):
             endpoint.collectives = notice.checksum

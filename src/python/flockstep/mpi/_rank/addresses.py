@@ -91,7 +91,7 @@ def _allocation_of(exporter: Any) -> memoryview:
     whole = bytes_of(exporter)
     for owner in _owners_of(exporter):
         # A view in between may have gaps, or be no buffer.
-        with contextlib.suppress(TypeError, ValueError):
+        with contextlib.suppress(BufferError, TypeError, ValueError):
             whole = bytes_of(owner)
     return whole
 

@@ -9,7 +9,7 @@ from .._frames import Bytes
 from .constants import ERR_TRUNCATE
 from .datatypes import BY_CODE, BYTE, Datatype, code_of, definition_of
 from .errors import MpiError
-from .exporters import BOTTOM, IN_PLACE, bytes_of, flattened, view_of
+from .exporters import BOTTOM, IN_PLACE, bytes_of, description_of, flattened, view_of
 from .integers import integer_of, integers_of
 from .layouts import Layout, contiguous
 from .packing import located
@@ -83,7 +83,7 @@ class _Form:
             self.counts, self.displacements = [*numbers, None, None][:2]
         view = view_of(self.exporter)
         self.memory = flattened(self.exporter, view, is_written)
-        self.datatype = _inferred(view) if named is None else _datatype_of(named)
+        self.datatype = _inferred(self.exporter, view) if named is None else _datatype_of(named)
         self.extent, self._is_written = self.datatype.extent, is_written
 
     def part(self, displacement: int, count: int) -> Buffer:
@@ -195,7 +195,8 @@ def _is_sequence(value: object) -> bool:
     return hasattr(value, "__len__") and getattr(value, "ndim", 1) > 0
 
 
-def _inferred(view: memoryview) -> Datatype:
+def _inferred(exporter: object, exported: memoryview) -> Datatype:
+    view = description_of(exporter, exported)
     datatype = BY_CODE.get(view.format.lstrip(_NATIVE_ORDER))
     if datatype is None or datatype.extent != view.itemsize:
         raise ValueError(f"message: cannot infer a datatype from the format {view.format!r}")

@@ -17,6 +17,7 @@ from .constants import (
     UNDEFINED,
 )
 from .context import SELF_CONTEXT, TAG_MAX, WORLD_CONTEXT, Context
+from .error_handlers import ErrorHandling
 from .errors import MpiError, Unsupported, expect
 from .groups import Group, group_of, members_of
 from .integers import integer_of, integers_of
@@ -25,14 +26,15 @@ from .messages import Messages
 from .neighbors import NeighborCollectives
 from .object_collectives import ObjectCollectives
 from .persistent import PersistentMessages
-from .refused import ERRORS_RETURN, Errhandler
 from .requests import Request, request_for
 from .rounds import Round, run
 from .variables import APPNUM_VARIABLE
 from .world import world
 
 
-class Comm(Messages, PersistentMessages, ObjectCollectives, BufferCollectives, Attributes):
+class Comm(
+    Messages, PersistentMessages, ObjectCollectives, BufferCollectives, Attributes, ErrorHandling
+):
     def __new__(cls, comm: Comm | None = None, *_: Any, **__: Any) -> Comm:
         """As in mpi4py, a subclass gets its communicator without calling `__init__`."""
         return cls._for(None if comm is None else expect(Comm, comm)._shared)
@@ -110,14 +112,8 @@ class Comm(Messages, PersistentMessages, ObjectCollectives, BufferCollectives, A
             constants.UNIVERSE_SIZE: world.blocks.ranks,
         }
 
-    def Get_errhandler(self) -> Errhandler:
-        self._require()
-        return ERRORS_RETURN
-
-    def Set_errhandler(self, errhandler: Errhandler) -> None:
-        self._require()
-        if errhandler is not ERRORS_RETURN:
-            raise Unsupported("error handlers other than ERRORS_RETURN")
+    def _error_scope(self) -> int:
+        return self._context.number
 
     @staticmethod
     def Get_parent() -> Comm:

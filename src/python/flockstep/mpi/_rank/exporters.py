@@ -1,4 +1,4 @@
-"""The raw bytes of an object that exports the buffer protocol."""
+"""The raw bytes of an object that exports the buffer protocol or DLPack."""
 from __future__ import annotations
 
 import pickle
@@ -50,14 +50,11 @@ def view_of(exporter: Any) -> memoryview:
         return memoryview(bytearray())
     if exporter is IN_PLACE:
         raise MpiError(ERR_BUFFER, "IN_PLACE is not allowed here")
+    view: memoryview | None
     try:
         view = memoryview(exporter)
     except TypeError:
-        if hasattr(exporter, "__cuda_array_interface__") or hasattr(exporter, "__dlpack__"):
-            raise Unsupported("GPU and DLPack buffers", "pass a NumPy array") from None
-        raise TypeError(
-            f"message: expecting buffer or list/tuple, got {type(exporter).__name__}"
-        ) from None
+        view = None
     except ValueError:
         # NumPy has no buffer format for dates and durations, nor for a record with such a field.
         dtype = getattr(exporter, "dtype", None)
@@ -65,6 +62,26 @@ def view_of(exporter: Any) -> memoryview:
             raise
         plain = f"V{dtype.itemsize}" if dtype.kind == "V" else f"{dtype.byteorder}i8"
         view = memoryview(exporter.view(plain))
+    if view is None:
+        return _view_of_foreign(exporter)
     if view.format == "O":
         raise LayoutError("an array of Python objects is not a buffer; use the lowercase methods")
     return view
+
+
+def description_of(exporter: object, view: memoryview) -> Any:
+    """An object with the `format`, `itemsize`, `shape` and `c_contiguous` of the exporter."""
+    if view.obj is exporter or isinstance(exporter, memoryview):
+        return view
+    return getattr(view.obj, "_dlpack_description", view)
+
+
+def _view_of_foreign(exporter: object) -> memoryview:
+    if hasattr(exporter, "__dlpack__") and hasattr(exporter, "__dlpack_device__"):
+        from .dlpack import is_in_main_memory, view_of_tensor
+
+        if is_in_main_memory(exporter):
+            return view_of_tensor(exporter)
+    elif not hasattr(exporter, "__cuda_array_interface__"):
+        raise TypeError(f"message: expecting buffer or list/tuple, got {type(exporter).__name__}")
+    raise Unsupported("GPU buffers", "copy the data to main memory first, as with tensor.cpu()")

@@ -1,6 +1,7 @@
 """Tells a rank that only polls from one that computes between its polls."""
 from __future__ import annotations
 
+import contextlib
 import os
 import time
 
@@ -11,11 +12,29 @@ _INTERVAL_SECONDS = 1
 _INTERVALS_MIN = 3
 # A poll and a sleep take some tens of microseconds of a processor.
 _POLL_SECONDS_MAX = 0.001
+# This child of multiprocessing lives as long as its parent, and does no work for it.
+_RESOURCE_TRACKER = b"resource_tracker import main"
 
 
 def _used_seconds() -> float:
     times = os.times()
     return time.process_time() + times.children_user + times.children_system
+
+
+def has_child_process() -> bool:
+    """Whether a child is alive. Not every kernel has /proc/PID/task/TID/children."""
+    for pid in filter(str.isdecimal, os.listdir("/proc")):
+        with contextlib.suppress(OSError, ValueError):
+            state, parent = _process_file(pid, "stat").rpartition(b")")[2].split()[:2]
+            is_child = int(parent) == os.getpid() and state != b"Z"
+            if is_child and _RESOURCE_TRACKER not in _process_file(pid, "cmdline"):
+                return True
+    return False
+
+
+def _process_file(pid: str, name: str) -> bytes:
+    with open(f"/proc/{pid}/{name}", "rb") as file:
+        return file.read()
 
 
 class Polls:

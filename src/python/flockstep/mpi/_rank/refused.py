@@ -11,17 +11,6 @@ C_INTERFACE = (
 )
 
 
-class Errhandler(Refusing):
-    """Errors are always raised."""
-
-    def Free(self) -> None:
-        pass
-
-
-ERRORS_RETURN = Errhandler()
-ERRORS_ARE_FATAL = Errhandler()
-
-
 class _Null(Refusing):
     """Only the null handle of such a class can be made."""
 

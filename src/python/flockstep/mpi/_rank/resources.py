@@ -3,13 +3,12 @@ from __future__ import annotations
 
 from typing import Any, Generic, TypeVar
 
-from .communicators import COMM_SELF, Comm
+from .communicators import Comm
 from .context import Context
+from .error_handlers import ErrorHandling
 from .errors import MpiError
 from .groups import Group, group_of
-from .handle import Handle
 from .info import Info, hints_of
-from .refused import Errhandler
 from .rounds import Round, run
 
 
@@ -32,7 +31,7 @@ _R = TypeVar("_R", bound=Resource)
 _H = TypeVar("_H", bound="ResourceHandle[Any]")
 
 
-class ResourceHandle(Handle, Generic[_R]):
+class ResourceHandle(ErrorHandling, Generic[_R]):
     _shared: _R | None
 
     def __new__(cls: type[_H], handle: _H | None = None, *_: Any, **__: Any) -> _H:
@@ -59,11 +58,8 @@ class ResourceHandle(Handle, Generic[_R]):
         """Hints are kept, and have no effect."""
         self._require().hints.update(hints_of(info))
 
-    def Get_errhandler(self) -> Errhandler:
-        return COMM_SELF.Get_errhandler()
-
-    def Set_errhandler(self, errhandler: Errhandler) -> None:
-        COMM_SELF.Set_errhandler(errhandler)
+    def _error_scope(self) -> int:
+        return self._require().context.number
 
     group, info = property(Get_group), property(Get_info, Set_info)
 

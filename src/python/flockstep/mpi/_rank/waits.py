@@ -16,7 +16,7 @@ from .._notices import IN_VAIN_SECONDS, GivesUp, Running, TestFailed, Waiting
 from .failed_tests import recent_failures
 from .matching import Operation
 from .pipe import Pipe
-from .polls import Polls
+from .polls import Polls, has_child_process
 from .variables import is_checking
 
 SAMPLE_MS = 1000
@@ -126,6 +126,10 @@ class Waits:
             return
         text, is_certain, held_for = "polling", False, None
         if not self.exited:
+            # The loop may be waiting for the child, and not for the message.
+            if has_child_process():
+                self.end_polls()
+                return
             text += f" {_describe(sys._getframe(), operations)}"
             held_for = _held_for(operations)
             # A loop that works in short steps looks idle too, but its variables change.
@@ -133,8 +137,11 @@ class Waits:
             if before is None or (before != polls.variables and held_for is None):
                 return
             is_certain = before == polls.variables and not others and not _has_timer()
-        valid_seconds = 2 * polls.last_interval_seconds
-        self._pipe.tell(Waiting(text, is_certain, self._pipe.bytes_read, held_for, valid_seconds))
+        notice = Waiting(
+            text, is_certain, self._pipe.bytes_read, held_for, is_polling=True,
+            valid_seconds=2 * polls.last_interval_seconds,
+        )
+        self._pipe.tell(notice)
 
     def end_polls(self) -> None:
         self._polls = None

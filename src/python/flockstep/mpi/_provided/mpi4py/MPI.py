@@ -11,6 +11,7 @@ from flockstep.mpi._rank import communicators as _communicators
 from flockstep.mpi._rank import constants as _constants
 from flockstep.mpi._rank import datatypes as _datatypes
 from flockstep.mpi._rank import environment as _environment
+from flockstep.mpi._rank import error_handlers as _error_handlers
 from flockstep.mpi._rank import errors as _errors
 from flockstep.mpi._rank import exporters as _exporters
 from flockstep.mpi._rank import groups as _groups
@@ -33,6 +34,7 @@ _EXPORTED = {
         "Get_processor_name Get_version Init Init_thread Is_finalized Is_initialized "
         "Is_thread_main Query_thread Wtick Wtime get_vendor"
     ),
+    _error_handlers: "Errhandler",
     _errors: "Get_error_class Get_error_string",
     _exporters: "BOTTOM IN_PLACE",
     _groups: "Group GROUP_EMPTY GROUP_NULL",
@@ -40,7 +42,6 @@ _EXPORTED = {
     _operations: "Op",
     _persistent: "Prequest",
     _pickling: "Pickle pickle",
-    _refused: "Errhandler ERRORS_ARE_FATAL ERRORS_RETURN",
     _requests: "Request",
     _status: "Status",
 }
@@ -56,6 +57,7 @@ _MODULE_OF = {name: module for module, names in _LAZY.items() for name in names.
 _NAMES: dict[str, _Any] = {
     **{name: vars(module)[name] for module, names in _EXPORTED.items() for name in names.split()},
     **_datatypes.DATATYPES,
+    **_error_handlers.HANDLERS,
     **_operations.OPERATIONS,
     **_refused.CLASSES,
     "Exception": _errors.MpiError,
@@ -97,12 +99,11 @@ def _initialize(rc: _Any) -> None:
         return str(_os.environ.get(f"MPI4PY_RC_{name.upper()}") or getattr(rc, name)).lower()
 
     off = ("0", "false", "n", "no", "off")
-    if setting("errors") in ("abort", "fatal"):
-        raise _errors.Unsupported(f"mpi4py.rc.errors = {setting('errors')!r}")
     if _variables.is_checking():
         from flockstep.mpi._rank.checks import install
 
         install(setting("irecv_bufsz"))
+    _error_handlers.set_default(setting("errors"))
     if setting("initialize") not in off:
         level = "single" if setting("threads") in off else setting("thread_level")
         _environment.Init_thread(_NAMES[f"THREAD_{level.upper()}"])

@@ -8,6 +8,7 @@ from ..agreement import on_all, on_first
 from ..communicators import Comm
 from ..constants import DISPLACEMENT_CURRENT, ERR_ARG, MODE_RDONLY, SEEK_CUR, SEEK_END, SEEK_SET
 from ..datatypes import BYTE, Datatype, layout_of
+from ..error_handlers import FILE_NULL_SCOPE
 from ..errors import MpiError
 from ..info import hints_of
 from ..integers import integer_of
@@ -115,6 +116,9 @@ class File(Transfers):
     def Get_position_shared(self) -> int:
         file = self._require()
         return file.shared_pointer.position() // file.view.unit
+
+    def _error_scope(self) -> int:
+        return super()._error_scope() if self else FILE_NULL_SCOPE
 
     def _sought(self, offset: int, whence: int, current: int) -> int:
         file = self._require()

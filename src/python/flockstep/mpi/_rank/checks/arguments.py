@@ -1,0 +1,41 @@
+"""Checks each buffer and datatype as a call parses it, and records the buffers in the `Call`."""
+from __future__ import annotations
+
+from typing import Any
+
+from ..buffers import Buffer
+from ..datatypes import Datatype, definition_of
+from ..files.views import View
+from .calls import current
+from .dtypes import check_coverage
+from .hooks import hook
+from .reports import Mistake, call_site, fail, with_rank
+
+_UNCOMMITTED = Mistake(
+    "a datatype is used without Commit",
+    "MPI rejects it with MPI_ERR_TYPE",
+    "call Commit() on the datatype before its first use",
+)
+
+
+def require_commit(datatype: Datatype) -> None:
+    if not definition_of(datatype).is_committed:
+        fail(_UNCOMMITTED, with_rank(call_site() if current.call is None else current.call.site))
+
+
+@hook(View, "__init__")
+def _set_view(create: Any, view: View, *arguments: Any) -> None:
+    create(view, *arguments)
+    for datatype in arguments[1:3]:
+        require_commit(datatype)
+
+
+@hook(Buffer, "__init__")
+def _take_buffer(create: Any, buffer: Buffer, *arguments: Any) -> None:
+    create(buffer, *arguments)
+    require_commit(buffer.datatype)
+    if current.call is not None:
+        current.call.add(buffer)
+        # A collective divides an array into parts, which are checked together when it begins.
+        if not current.call.is_collective:
+            check_coverage([buffer], current.call.site)

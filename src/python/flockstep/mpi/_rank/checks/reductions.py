@@ -1,0 +1,93 @@
+"""Predefined operations on datatypes and arrays that they do not fit."""
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any
+
+from ..._frames import Bytes
+from ..buffers import Buffer
+from ..datatypes import BY_CODE, Datatype, code_of
+from ..operations import OPERATIONS, Op
+from ..rounds import Fold
+from .arrays import Element, array_of, element_of, is_opaque
+from .calls import Call, Kind, current, within
+from .dtypes import DTYPE_DIFFERS, WIDTH_DIFFERS, describe_mismatch
+from .hooks import hook
+from .reports import Mistake, fail, warn, with_rank
+
+_DERIVED = Mistake(
+    "a predefined operation reduces a derived datatype",
+    "MPI rejects it with MPI_ERR_OP",
+    "use the predefined element type with a larger count, or an operation from MPI.Op.Create",
+)
+_OPAQUE = Mistake(
+    "a tensor is reduced whose dtype MPI lacks, such as bfloat16",
+    "MPI computes with the individual bytes, so the result is garbage",
+    "convert the tensor to float32 first",
+)
+# Their result does not depend on where the elements begin.
+_BITWISE = [OPERATIONS[name] for name in ("BAND", "BOR", "BXOR")]
+
+
+@hook(Op, "fold_for")
+def _check_operands(fold_for: Any, op: Op, datatype: Datatype) -> Fold:
+    fold: Fold = fold_for(op, datatype)
+    call = current.call
+    if call is None or not op.is_predefined:
+        return fold
+    # Accumulate allows derived datatypes, and passes their element type to this function.
+    if not datatype.is_predefined:
+        fail(_DERIVED, with_rank(f"{call.site} with {op!r}"))
+    if op not in _BITWISE:
+        for region in call.sources[:1] + call.targets[:1]:
+            fold = _check_dtype(call, op, region.buffer, fold)
+    return fold
+
+
+def _check_dtype(call: Call, op: Op, buffer: Buffer, fold: Fold) -> Fold:
+    if is_opaque(buffer._start[0]):
+        fail(_OPAQUE, with_rank(call.site))
+    actual, code = array_of(buffer._start[0]).element, code_of(buffer.datatype)
+    if actual is None or buffer.size == 0:
+        return fold
+    declared = element_of(buffer.datatype)
+    mismatch = describe_mismatch(actual, buffer)
+    report = with_rank(f"{call.site} reduces {mismatch} with {op!r}")
+    if declared is None:
+        if not _fits_bytes_or_pairs(actual, code):
+            fail(DTYPE_DIFFERS, report)
+        return fold
+    if not (actual.is_integer and declared.is_integer):
+        is_wrong_product = op == OPERATIONS["PROD"] and actual.is_complex != declared.is_complex
+        if is_wrong_product or not actual.is_like(declared):
+            fail(DTYPE_DIFFERS, report)
+        return fold
+    if code == code_of(BY_CODE[actual.code]):
+        return fold
+    if not actual.is_like(declared):
+        warn(call.site, WIDTH_DIFFERS, mismatch)
+    compared = _compared_with_dtype(fold, op, actual, report)
+    if call.kind in (Kind.ONE_SIDED, Kind.ATOMIC):
+        # The other operand is in the target's window, so the origin's values stand in for it.
+        compared([buffer.read()] * 2)
+    return compared
+
+
+def _fits_bytes_or_pairs(actual: Element, code: str) -> bool:
+    if len(code) == 1:
+        return actual.size == 1
+    return any(actual.is_like(Element(each)) for each in code)
+
+
+def _compared_with_dtype(fold: Fold, op: Op, actual: Element, report: str) -> Fold:
+    """Integers of another width or sign often give the right result, so the values decide."""
+    with within(None):
+        correct = op.fold_for(BY_CODE[actual.code])
+
+    def compared(values: Sequence[Bytes]) -> Bytes:
+        result = fold(values)
+        if len(result) % actual.size == 0 and result != correct(values):
+            fail(DTYPE_DIFFERS, report)
+        return result
+
+    return compared
