@@ -377,6 +377,8 @@ def unportable():
         comm.Bcast(np.zeros((2, 3), order="C" if rank else "F"))  # warns: mixes Fortran order
         comm.Allreduce(MPI.IN_PLACE, [np.ones(2, "i8"), MPI.INT])  # warns: uses an integer datatype
         comm.Bcast([np.ones(1, "i8"), 1, MPI.INT])  # warns: uses an integer datatype
+        comm.Bcast([np.ones(4, complex), 4, MPI.DOUBLE])  # warns: uses the array's length
+    comm.sendrecv(1, right, comm.Get_attr(MPI.TAG_UB) - 1)
     values = np.ones(2000)
     comm.Isend(values[1000:], right)  # warns: is never completed
     request = comm.isend(values, right)  # warns: is never completed

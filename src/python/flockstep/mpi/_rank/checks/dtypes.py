@@ -18,6 +18,11 @@ WIDTH_DIFFERS = Mistake(
     "this works only for small, non-negative values",
     "omit the datatype so that mpi4py infers it",
 )
+_COUNT_IN_ELEMENTS = Mistake(
+    "uses the array's length as the count of a smaller datatype",
+    "MPI transfers only the first part of the array",
+    "omit the count and the datatype, or pass a slice if you mean that part",
+)
 
 
 def describe_mismatch(actual: Element, buffer: Buffer) -> str:
@@ -47,3 +52,8 @@ def check_coverage(parts: Sequence[Buffer], site: str) -> None:
             covered = f"which covers {total} of its {len(memory)} bytes"
             details = f"{site} passes {describe_mismatch(actual, part)}, {covered}"
             fail(DTYPE_DIFFERS, with_rank(details))
+        return
+    # Bytes and pairs of reals can describe any part of an array, but this count is suspicious.
+    is_length = sum(part.count for part in parts) * actual.size == len(memory)
+    if is_length and parts[0].datatype.is_predefined and parts[0]._start[2] == 0:
+        warn(site, _COUNT_IN_ELEMENTS, describe_mismatch(actual, parts[0]))

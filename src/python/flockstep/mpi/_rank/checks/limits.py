@@ -9,6 +9,7 @@ from ..._frames import Bytes
 from .. import context as contexts
 from ..buffers import Buffer
 from ..communicators import Comm
+from ..constants import TAG_UB
 from ..datatypes import Datatype, definition_of
 from ..pickling import Pickle
 from .calls import Call, Kind, current
@@ -65,6 +66,7 @@ class _Handles:
 
 _communicators = _Handles("communicators", "MPICH runs out of them at about 2048")
 _datatypes = _Handles("datatypes", "mpi4py never frees them, so MPI runs out of memory or handles")
+_knows_tag_limit = False
 
 
 def note_created(result: object) -> None:
@@ -88,9 +90,19 @@ def _free_datatype(free: Any, datatype: Datatype) -> None:
     free(datatype)
 
 
+@hook(Comm, "Get_attr")
+def _note_tag_limit(get_attr: Any, comm: Comm, keyval: int) -> Any:
+    global _knows_tag_limit
+    _knows_tag_limit |= keyval == TAG_UB
+    return get_attr(comm, keyval)
+
+
 @hook(contexts, "_checked_tag")
 def _check_tag(checked_tag: Any, given: int) -> Any:
     tag, call = checked_tag(given), current.call
+    # Counting down from TAG_UB is portable.
+    if _knows_tag_limit and contexts.TAG_MAX - tag <= _PORTABLE_TAG_MAX:
+        return tag
     if tag > _PORTABLE_TAG_MAX and call is not None and call.kind is Kind.MESSAGE:
         warn(call.site, _LARGE_TAG, str(tag))
     return tag

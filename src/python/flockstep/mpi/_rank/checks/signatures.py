@@ -9,7 +9,7 @@ from ..buffers import Buffer
 from ..datatypes import BYTE, Datatype, code_of, definition_of
 from ..definitions import Definition, Derived
 from .arrays import Array, array_of, element_of, is_reordered
-from .dtypes import DTYPE_DIFFERS
+from .dtypes import DTYPE_DIFFERS, WIDTH_DIFFERS
 from .reports import Mistake, fail, warn, with_rank
 
 _TYPES_DIFFER = Mistake(
@@ -92,11 +92,13 @@ def compare(sent: Signature, wanted: Signature, site: str) -> None:
     if source is None or target is None or min(sent.size, wanted.size) == 0:
         return
     if source.element and target.element and not source.element.is_like(target.element):
-        fail(
-            DTYPE_DIFFERS,
-            f"{sent.side} sends {source.element} as MPI.{sent.pattern[0][0]}",
-            f"{wanted.side} receives it into {target.element}",
-        )
+        elements = source.element, target.element
+        # A single small integer survives a change of width.
+        if all(each.is_integer and sent.size <= each.size for each in elements):
+            warn(site, WIDTH_DIFFERS, f"{source.element} into {target.element}")
+        else:
+            sender = f"{sent.side} sends {source.element} as MPI.{sent.pattern[0][0]}"
+            fail(DTYPE_DIFFERS, sender, f"{wanted.side} receives it into {target.element}")
     if is_reordered(source, target) and not (sent.has_layout or wanted.has_layout):
         warn(site, _REORDERED, f"{sent.side} sends {'Fortran' if source.is_fortran else 'C'} order")
 
