@@ -14,7 +14,7 @@ import types
 from collections.abc import Iterator
 from typing import Any
 
-from .constants import ERR_ARG
+from .constants import ERR_ERRHANDLER
 from .context import WORLD_CONTEXT
 from .errors import MpiError, Refusing, Unsupported, expect
 from .handle import Handle
@@ -31,7 +31,7 @@ FILE_NULL_SCOPE = -1
 class Errhandler(Handle):
     """Its shared state is the name of a predefined handler."""
 
-    _NULL_ERROR = ERR_ARG, "the error handler is ERRHANDLER_NULL, or was freed"
+    _NULL_ERROR = ERR_ERRHANDLER, "the error handler is ERRHANDLER_NULL, or was freed"
 
     def __new__(cls, errhandler: Errhandler | None = None) -> Errhandler:
         return cls._for(None if errhandler is None else expect(Errhandler, errhandler)._shared)
