@@ -133,10 +133,12 @@ export class TouchDecisions {
       predecessor?.result ?? (await (this.attempts ??= this.readAttempts(job))).get(item);
     if (result === undefined) return leave('its attempt was not recorded');
     this.results ??= new ResultRecords(this.output);
+    const attempt = { epoch: job.epoch, item, token: state.grants };
     const record =
       state.record === ''
         ? null
-        : this.results.ofAttempt({ epoch: job.epoch, item, token: state.grants });
+        : ((await this.results.readFinished([attempt]))[0] ?? this.results.ofAttempt(attempt));
+    await this.losses.prefetch(record);
     const loss = state.record === '' ? null : this.losses.ofRecord(record);
     if (loss !== null) return leave(`its stored result is ${loss.state}: ${loss.reason}`);
     const { content = own.item, parameters } = predecessor ? own.state : result;
