@@ -23,6 +23,7 @@ import {
   encodeText,
   frameBytesOf,
   frameText,
+  hasEnded,
   type FrameState,
 } from './rules/register.ts';
 import { lastsTooLong } from '../../base/errors/file-failure.ts';
@@ -324,7 +325,9 @@ export class OwnRegister {
 
   private writeInPlace(line: Uint8Array, sequence: number): void {
     const atMs = this.options.clock.now();
-    this.options.writer.write(line, sequence, this.isNextInBurst);
+    // A reader can miss a burst write until the next write, and none follows the last frame [P-341].
+    const inBurst = this.isNextInBurst && !hasEnded(this.state);
+    this.options.writer.write(line, sequence, inBurst);
     this.inPlace = { sequence, atMs, lifecycle: this.state.lifecycle };
   }
 

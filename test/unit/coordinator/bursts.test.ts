@@ -125,6 +125,18 @@ test('in a burst, each frame costs one short read, and each answer is a burst wr
   assert.ok(state.bytes < state.direct * 1500, `${state.bytes} bytes`);
 });
 
+test('the last frame of a master is never a burst write, even with new mail', async (context) => {
+  for (const lifecycle of ['left', 'failed'] as const) {
+    const { state, own, mail } = await busyRoot(context);
+    mail.announce();
+    own.flush();
+    assert.equal(state.burstWrites, 1);
+    mail.announce();
+    own.publish({ lifecycle });
+    assert.equal(state.burstWrites, 1, lifecycle);
+  }
+});
+
 test('a long wait for a frame transfers few bytes', async (context) => {
   const { state, send, poll } = await busyRoot(context);
   for (let count = 0; count < 80; count += 1) await poll();
