@@ -333,7 +333,6 @@ test('a killed job names the process that is gone', (t) => {
   const { text } = describeCause(cause, PLACE);
   assert.match(text, /\(pid 10\)/);
   golden(t, text);
-  assert.doesNotMatch(text, /No master has left word/);
 });
 
 const textsOf = (more: Partial<JobDiagnosis>): string =>

@@ -22,7 +22,7 @@ from .._pickling import exporter_of, has_identity, look_up
 from .._store import Store
 from .._user_code import file_of, is_installed, is_own_module
 
-# `gc` and `verify` search pickles for this text (jobs/store/pickles.ts).
+# `gc` and `verify` search pickles for this text (jobs/store/input-pickles.ts).
 ARRAY_PREFIX = "flockstep-array:"
 SHARED_BYTES_MIN = 64 * 1024
 SHARED_ELEMENTS_MIN = 8192
