@@ -15,6 +15,12 @@ describe('flockstep.mpi', { skip: missingNumpy() }, () => {
     assert.deepEqual(await run(context, 'tensors', '--check'), SUCCESS);
   });
 
+  test('reports the reduction of a bfloat16 tensor under --check', async (context) => {
+    const { statuses, stderr } = await run(context, 'bfloat16_sum', '--check');
+    assert.deepEqual(statuses, [1]);
+    assert.match(stderr, /such as bfloat16\n {2}rank \d: Allreduce at tensors_handlers\.py/);
+  });
+
   test('applies an error handler only to its own object', async (context) => {
     assert.deepEqual(await run(context, 'handlers'), SUCCESS);
   });

@@ -152,7 +152,7 @@ def changed_after_arrival():
     request = comm.Irecv(data, left)  # here
     comm.Send(np.ones(6), right)
     comm.Barrier()
-    data[0] = 2
+    data[0] = 0
     request.Wait()  # here
 
 
@@ -297,6 +297,10 @@ def dtype_of_negative_integers():
     comm.Allreduce(MPI.IN_PLACE, [np.full(2, -1, "i8"), MPI.INT])  # here
 
 
+def dtype_of_integers_as_floats():
+    comm.Allreduce(MPI.IN_PLACE, [np.full(2, -1, "i8"), MPI.DOUBLE])  # here
+
+
 def dtype_in_complex_product():
     comm.Scan(MPI.IN_PLACE, [np.ones(2, complex), MPI.DOUBLE], MPI.PROD)  # here
 
@@ -353,6 +357,13 @@ def epoch_at_exit():
     open_window(np.ones(6)).Get(data, right)  # here
 
 
+def epoch_with_update_after_barrier():
+    window = open_window(np.ones(6))
+    for _ in range(2):
+        comm.Barrier()
+        window.Accumulate(data, right)  # here
+
+
 def unattached_after_detach():
     MPI.Attach_buffer(bytearray(1000))
     MPI.Detach_buffer()
@@ -378,6 +389,8 @@ def unportable():
         comm.Allreduce(MPI.IN_PLACE, [np.ones(2, "i8"), MPI.INT])  # warns: uses an integer datatype
         comm.Bcast([np.ones(1, "i8"), 1, MPI.INT])  # warns: uses an integer datatype
         comm.Bcast([np.ones(4, complex), 4, MPI.DOUBLE])  # warns: uses the array's length
+    comm.Allreduce(MPI.IN_PLACE, [np.arange(3), MPI.DOUBLE])  # warns: reduces integers as
+    open_window(np.ones(6)).Put(data, right)  # warns: has no closing Fence
     comm.sendrecv(1, right, comm.Get_attr(MPI.TAG_UB) - 1)
     values = np.ones(2000)
     comm.Isend(values[1000:], right)  # warns: is never completed
@@ -426,6 +439,10 @@ def data_arrive_at_completion():
         persistent.Start()
         comm.Send(ones, right)
         assert_deferred(persistent.Wait)
+    request = comm.Irecv(data, left)
+    comm.Send(np.zeros(3), right)
+    request.Wait()
+    assert data.tobytes() == bytes(48)
     assert_deferred(comm.Iallreduce(ones, data, MPI.MAX).Wait)
     window = open_window(ones.copy())
     window.Get(data, left)

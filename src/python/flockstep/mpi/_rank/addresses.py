@@ -90,8 +90,8 @@ def _allocation_of(exporter: Any) -> memoryview:
     """All of the array of which this object is a view."""
     whole = bytes_of(exporter)
     for owner in _owners_of(exporter):
-        # A view in between may have gaps, or be no buffer.
-        with contextlib.suppress(BufferError, TypeError, ValueError):
+        # A view in between may have gaps, be no buffer, or be a tensor that refuses its export.
+        with contextlib.suppress(BufferError, RuntimeError, TypeError, ValueError):
             whole = bytes_of(owner)
     return whole
 
@@ -100,4 +100,6 @@ def _owners_of(exporter: Any) -> Iterator[Any]:
     """The object, the one of which it is a view, and so on."""
     while exporter is not None:
         yield exporter
-        exporter = getattr(exporter, "base", getattr(exporter, "obj", None))
+        # PyTorch names the parent of a view `_base`.
+        parent = "_base" if hasattr(exporter, "__dlpack__") else "obj"
+        exporter = getattr(exporter, "base", getattr(exporter, parent, None))

@@ -14,13 +14,15 @@ from typing import Any, NamedTuple
 _HOST_DEVICES = (1, 3, 11)
 _MAJOR_VERSION = 1
 _FLAG_READ_ONLY = 1
-# The format in the buffer protocol, by the type code and the size in bytes.
+_COMPLEX_FORMATS = {8: "Zf", 16: "Zd", 32: "Zg"}
+# The format in the buffer protocol, by the type code and lanes, and then by the size in bytes.
 _FORMATS = {
-    0: {8: "q", ctypes.sizeof(ctypes.c_long): "l", 4: "i", 2: "h", 1: "b"},
-    1: {8: "Q", ctypes.sizeof(ctypes.c_ulong): "L", 4: "I", 2: "H", 1: "B"},
-    2: {2: "e", 4: "f", 8: "d", 16: "g"},
-    5: {8: "Zf", 16: "Zd", 32: "Zg"},
-    6: {1: "?"},
+    (0, 1): {8: "q", ctypes.sizeof(ctypes.c_long): "l", 4: "i", 2: "h", 1: "b"},
+    (1, 1): {8: "Q", ctypes.sizeof(ctypes.c_ulong): "L", 4: "I", 2: "H", 1: "B"},
+    (2, 1): {2: "e", 4: "f", 8: "d", 16: "g"},
+    (2, 2): _COMPLEX_FORMATS,
+    (5, 1): _COMPLEX_FORMATS,
+    (6, 1): {1: "?"},
 }
 
 _is_capsule = ctypes.PYFUNCTYPE(c_int, py_object, c_char_p)(("PyCapsule_IsValid", ctypes.pythonapi))
@@ -100,7 +102,7 @@ def _describe(tensor: _Tensor) -> _Description:
     if not (is_c_order or _is_dense(axes)):
         raise BufferError("the tensor is not contiguous")
     itemsize = (tensor.bits * tensor.lanes + 7) // 8
-    known = _FORMATS.get(tensor.code, {}).get(itemsize) if tensor.lanes == 1 else None
+    known = _FORMATS.get((tensor.code, tensor.lanes), {}).get(itemsize)
     if known is None:
         # As in mpi4py, a type without an MPI equivalent, such as bfloat16, travels as bytes.
         return _Description("B", 1, [math.prod(shape) * itemsize], True, is_opaque=True)

@@ -24,8 +24,8 @@ from .waits import is_own
 from .world import world
 from .wrappers import Function, replace_method
 
-# The scope of `File.Open` and `File.Delete`. No context has this number.
-FILE_NULL_SCOPE = -1
+# The scope of `File.Open` and `File.Delete`, and that of WIN_NULL. No context has these numbers.
+FILE_NULL_SCOPE, WIN_NULL_SCOPE = -1, -2
 
 
 class Errhandler(Handle):
@@ -67,7 +67,8 @@ class ErrorHandling(Handle):
     """The base of the classes whose objects have an error handler."""
 
     def Get_errhandler(self) -> Errhandler:
-        return Errhandler(_selected.get(self._error_scope(), _default))
+        """Returns the constant itself, so that `is` works and Free has no effect."""
+        return _selected.get(self._error_scope(), _default)
 
     def Set_errhandler(self, errhandler: Errhandler) -> None:
         scope = self._error_scope()

@@ -32,6 +32,7 @@ _H = TypeVar("_H", bound="ResourceHandle[Any]")
 
 
 class ResourceHandle(ErrorHandling, Generic[_R]):
+    _NULL_SCOPE: int
     _shared: _R | None
 
     def __new__(cls: type[_H], handle: _H | None = None, *_: Any, **__: Any) -> _H:
@@ -59,7 +60,7 @@ class ResourceHandle(ErrorHandling, Generic[_R]):
         self._require().hints.update(hints_of(info))
 
     def _error_scope(self) -> int:
-        return self._require().context.number
+        return self._NULL_SCOPE if self._shared is None else self._shared.context.number
 
     group, info = property(Get_group), property(Get_info, Set_info)
 

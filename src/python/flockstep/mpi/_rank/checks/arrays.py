@@ -6,6 +6,7 @@ import sys
 from collections.abc import Sequence
 from typing import Any, NamedTuple
 
+from ..buffers import Buffer
 from ..datatypes import BY_CODE, Datatype, definition_of
 from ..exporters import description_of, view_of
 
@@ -27,6 +28,10 @@ class Element(NamedTuple):
     @property
     def is_complex(self) -> bool:
         return _KINDS[self.code] == "complex"
+
+    @property
+    def is_float(self) -> bool:
+        return _KINDS[self.code] in ("float", "complex") and not self.is_swapped
 
     @property
     def is_integer(self) -> bool:
@@ -65,15 +70,29 @@ class Array(NamedTuple):
 
 
 def array_of(exporter: object) -> Array:
-    described = description_of(exporter, view_of(exporter))
+    return _array_for(description_of(exporter, view_of(exporter)))
+
+
+def array_in(buffer: Buffer) -> Array:
+    return _array_for(_description_in(buffer))
+
+
+def _description_in(buffer: Buffer) -> Any:
+    """A tensor is not exported again, because it refuses once it requires gradients."""
+    exporter, memory, _ = buffer._start
+    described = description_of(exporter, memory)
+    return description_of(exporter, view_of(exporter)) if described is memory else described
+
+
+def _array_for(described: Any) -> Array:
     shape = [length for length in described.shape if length != 1]
     element = _element_for(described.format, described.itemsize)
     return Array(element, shape, not described.c_contiguous)
 
 
-def is_opaque(exporter: object) -> bool:
+def is_opaque(buffer: Buffer) -> bool:
     """Whether it is a tensor with a dtype that MPI lacks, such as bfloat16."""
-    return getattr(description_of(exporter, view_of(exporter)), "is_opaque", False)
+    return getattr(_description_in(buffer), "is_opaque", False)
 
 
 def element_of(datatype: Datatype) -> Element | None:

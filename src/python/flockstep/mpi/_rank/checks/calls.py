@@ -125,6 +125,13 @@ class Call:
         _being_read.add(self.sources)
         _being_written.add(self.targets)
 
+    def note_arrival(self, size: int) -> None:
+        """A real MPI may fill the buffer now, so clearing it from here on loses the message."""
+        self.verify()
+        for region in self.targets if self._staged else ():
+            region.negate_zeros(size)
+            self._checksums[region] = region.checksum()
+
     def release(self) -> None:
         """Returns the buffers to the program, with the data that have arrived."""
         self.verify()

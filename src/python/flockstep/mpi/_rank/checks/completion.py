@@ -11,7 +11,7 @@ from ..engine import Engine, Task
 from ..files import transfers as file_transfers
 from ..matching import Operation, Receive
 from ..requests import Request
-from ..world import World
+from ..world import World, world
 from . import dropped_sends
 from .calls import Call, Kind, call_of
 from .hooks import hook
@@ -38,7 +38,9 @@ os.register_at_fork(after_in_child=_incomplete.clear)
 def track(call: Call, operation: Operation) -> None:
     """If the program drops the request, the buffers are released when the operation ends."""
     if call.kind is not Kind.ATOMIC:
-        call.watch()
+        # Another thread may match the receive meanwhile.
+        with world.engine()._lock:
+            call.watch()
     call_of[operation] = call
     # An exit handler may still complete a receive, whose data must stay deferred until then.
     weakref.finalize(operation, call.release).atexit = not call.has_deferred_data
@@ -115,7 +117,8 @@ def _release(operation: Operation | None) -> None:
 def _report_incomplete(end: Any, this: World) -> None:
     """Real MPIs usually tolerate a dropped send, or a receive that the program has given up on."""
     for call in _incomplete:
-        call.verify()
+        with world.engine()._lock:
+            call.verify()
         if call.has_data and not call.is_awaited:
             fail(_NEVER_COMPLETED, with_rank(call.site))
     for site in list(dict.fromkeys(call.site for call in _incomplete))[:LINES_SHOWN]:

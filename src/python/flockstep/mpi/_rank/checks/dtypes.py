@@ -5,7 +5,7 @@ from collections.abc import Sequence
 
 from ..buffers import Buffer
 from ..datatypes import basic_of
-from .arrays import Element, array_of, element_of
+from .arrays import Element, array_in, element_of
 from .reports import Mistake, fail, warn, with_rank
 
 DTYPE_DIFFERS = Mistake(
@@ -36,9 +36,9 @@ def check_coverage(parts: Sequence[Buffer], site: str) -> None:
     """
     if not parts:
         return
-    exporter, memory, _ = parts[0]._start
+    memory = parts[0]._start[1]
     total = sum(part.size for part in parts)
-    if not 0 < total < len(memory) or (actual := array_of(exporter).element) is None:
+    if not 0 < total < len(memory) or (actual := array_in(parts[0]).element) is None:
         return
     for part in parts:
         declared = element_of(part.datatype) if part.size else None

@@ -8,6 +8,7 @@ from typing import Any
 
 from ..agreement import on_all
 from ..buffers import Buffer
+from ..communicators import Comm
 from ..constants import WIN_FLAVOR_CREATE, WIN_FLAVOR_SHARED
 from ..windows.origin import Origin
 from ..windows.state import Window
@@ -26,6 +27,11 @@ _OPEN_EPOCH = Mistake(
     "MPI need not transfer the data until then, and Free fails with MPI_ERR_RMA_SYNC",
     "call Fence again after the last transfer, Unlock after Lock, or Complete after Start",
 )
+_NEVER_FENCED = Mistake(
+    "has no closing Fence",
+    "MPI need not transfer the data without it, even in a Barrier",
+    "call Fence again after the last transfer",
+)
 _RESULT_REUSED = Mistake(
     "reuses a result buffer before its data have arrived",
     "MPI need not deliver the result before the window is synchronized",
@@ -37,6 +43,8 @@ _RAW_MEMORY = Array(None, (), False)
 _unflushed: dict[tuple[Origin, int], list[Call]] = {}
 # The site of each window's first transfer that only a fence can complete.
 _unfenced: dict[Window, str] = {}
+# The windows whose unfenced transfers were all followed by a barrier.
+_past_barrier: weakref.WeakSet[Window] = weakref.WeakSet()
 os.register_at_fork(after_in_child=_unflushed.clear)
 os.register_at_fork(after_in_child=_unfenced.clear)
 # The site of each window's latest Lock or Start.
@@ -84,6 +92,7 @@ def _access_window(
     pending.append(call)
     if window.is_fenced and rank not in window.locked and window.posts is None:
         _unfenced.setdefault(window, call.site)
+        _past_barrier.discard(window)
 
 
 @hook(Origin, "flush_local")
@@ -98,6 +107,12 @@ def _flush(flush: Any, origin: Origin, ranks: Sequence[int]) -> None:
 def _fence(fence: Any, win: Win, assertion: int = 0) -> None:
     _unfenced.pop(win._require(), None)
     fence(win, assertion)
+
+
+@hook(Comm, "Barrier", "barrier")
+def _barrier(barrier: Any, comm: Comm) -> None:
+    _past_barrier.update(list(_unfenced))
+    barrier(comm)
 
 
 @hook(Win, "Lock", "Lock_all", "Start")
@@ -117,7 +132,13 @@ def _free(free: Any, window: Window) -> None:
 @hook(World, "end")
 def _report_open_epochs(end: Any, this: World) -> None:
     fetches = (call for calls in _unflushed.values() for call in calls if call.has_deferred_data)
-    sites = [site for window, site in _unfenced.items() if window.flavor != WIN_FLAVOR_SHARED]
-    for site in sites + [call.site for call in fetches]:
+    sites = [call.site for call in fetches]
+    for window, site in _unfenced.items():
+        # On one host, Open MPI and MPICH both deliver an update during a barrier.
+        if window in _past_barrier or window.flavor == WIN_FLAVOR_SHARED:
+            warn(site, _NEVER_FENCED)
+        else:
+            sites.append(site)
+    for site in sites:
         fail(_OPEN_EPOCH, with_rank(f"{site} is incomplete at the end of the program"))
     end(this)

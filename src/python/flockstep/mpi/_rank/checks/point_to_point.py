@@ -98,7 +98,7 @@ def _match(match: Any, engine: Engine, receive: Receive, message: Message) -> No
     if call := call_of.get(receive):
         if note is not None:
             _check_message(call, Signature.from_json(json.loads(bytes(note.data))))
-        call.verify()
+        call.note_arrival(message.size)
         # A method in lowercase returns its object only from a wait or a test.
         call.has_data = not call.has_objects and any(each.high for each in call.targets)
     match(engine, receive, message)

@@ -9,7 +9,7 @@ from ..buffers import Buffer
 from ..datatypes import BY_CODE, Datatype, code_of
 from ..operations import OPERATIONS, Op
 from ..rounds import Fold
-from .arrays import Element, array_of, element_of, is_opaque
+from .arrays import Element, array_in, element_of, is_opaque
 from .calls import Call, Kind, current, within
 from .dtypes import DTYPE_DIFFERS, WIDTH_DIFFERS, describe_mismatch
 from .hooks import hook
@@ -22,9 +22,10 @@ _DERIVED = Mistake(
 )
 _OPAQUE = Mistake(
     "a tensor is reduced whose dtype MPI lacks, such as bfloat16",
-    "MPI computes with the individual bytes, so the result is garbage",
+    "MPI rejects it with MPI_ERR_OP, or computes garbage from the individual bytes",
     "convert the tensor to float32 first",
 )
+_INTEGERS_AS_FLOATS = WIDTH_DIFFERS._replace(what="reduces integers as floating-point numbers")
 # Their result does not depend on where the elements begin.
 _BITWISE = [OPERATIONS[name] for name in ("BAND", "BOR", "BXOR")]
 
@@ -45,9 +46,9 @@ def _check_operands(fold_for: Any, op: Op, datatype: Datatype) -> Fold:
 
 
 def _check_dtype(call: Call, op: Op, buffer: Buffer, fold: Fold) -> Fold:
-    if is_opaque(buffer._start[0]):
+    if is_opaque(buffer):
         fail(_OPAQUE, with_rank(call.site))
-    actual, code = array_of(buffer._start[0]).element, code_of(buffer.datatype)
+    actual, code = array_in(buffer).element, code_of(buffer.datatype)
     if actual is None or buffer.size == 0:
         return fold
     declared = element_of(buffer.datatype)
@@ -57,7 +58,9 @@ def _check_dtype(call: Call, op: Op, buffer: Buffer, fold: Fold) -> Fold:
         if not _fits_bytes_or_pairs(actual, code):
             fail(DTYPE_DIFFERS, report)
         return fold
-    if not (actual.is_integer and declared.is_integer):
+    # Small integers add up exactly as subnormal numbers. Only a collective shows all operands, and
+    # ensures that the result is read as integers too.
+    if not (actual.is_integer and (declared.is_integer or call.is_collective)):
         is_wrong_product = op == OPERATIONS["PROD"] and actual.is_complex != declared.is_complex
         if is_wrong_product or not actual.is_like(declared):
             fail(DTYPE_DIFFERS, report)
@@ -65,7 +68,7 @@ def _check_dtype(call: Call, op: Op, buffer: Buffer, fold: Fold) -> Fold:
     if code == code_of(BY_CODE[actual.code]):
         return fold
     if not actual.is_like(declared):
-        warn(call.site, WIDTH_DIFFERS, mismatch)
+        warn(call.site, _INTEGERS_AS_FLOATS if declared.is_float else WIDTH_DIFFERS, mismatch)
     compared = _compared_with_dtype(fold, op, actual, report)
     if call.kind in (Kind.ONE_SIDED, Kind.ATOMIC):
         # The other operand is in the target's window, so the origin's values stand in for it.
@@ -80,7 +83,7 @@ def _fits_bytes_or_pairs(actual: Element, code: str) -> bool:
 
 
 def _compared_with_dtype(fold: Fold, op: Op, actual: Element, report: str) -> Fold:
-    """Integers of another width or sign often give the right result, so the values decide."""
+    """Integers reduced as another type often give the right result, so the values decide."""
     with within(None):
         correct = op.fold_for(BY_CODE[actual.code])
 

@@ -13,6 +13,7 @@ from typing import Any
 from ..addresses import address_of
 from ..buffers import Buffer
 from ..exporters import bytes_of
+from .arrays import array_in, element_of
 
 
 class Allocation:
@@ -77,6 +78,24 @@ class Region:
 
     def checksum(self) -> int:
         return zlib.crc32(self._layout.pack(self._memory, self._origin)) if self.high else 0
+
+    def negate_zeros(self, size: int) -> None:
+        """Replaces 0.0 with -0.0 in the first `size` bytes.
+
+        The values stay equal, but the checksum then shows if the program clears the buffer.
+        """
+        numpy, element = sys.modules.get("numpy"), element_of(self.buffer.datatype)
+        if numpy is None or element is None or not element.is_float:
+            return
+        if element != array_in(self.buffer).element:
+            return
+        real = element.component
+        count = min(size, self.buffer.size) // real.size
+        values = numpy.frombuffer(self.buffer.read(), real.code, count).copy()
+        # Uninitialized memory may hold signaling NaNs.
+        with numpy.errstate(invalid="ignore"):
+            values[values == 0] = -0.0
+        self.buffer.write(values.tobytes())
 
     def detach(self) -> None:
         """Replaces `buffer` with `allocation` if possible, to notice when the program frees it."""

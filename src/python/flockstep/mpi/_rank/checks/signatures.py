@@ -8,7 +8,7 @@ from typing import Any, NamedTuple
 from ..buffers import Buffer
 from ..datatypes import BYTE, Datatype, code_of, definition_of
 from ..definitions import Definition, Derived
-from .arrays import Array, array_of, element_of, is_reordered
+from .arrays import Array, array_in, element_of, is_reordered
 from .dtypes import DTYPE_DIFFERS, WIDTH_DIFFERS
 from .reports import Mistake, fail, warn, with_rank
 
@@ -82,7 +82,7 @@ def signature_of(buffer: Buffer, site: str) -> Signature:
     is_array = hasattr(exporter, "dtype") or hasattr(exporter, "typecode")
     if not is_array and definition_of(datatype).symbol == "UNSIGNED_CHAR":
         datatype = BYTE
-    return signature_for(with_rank(site), buffer.size, datatype, array_of(exporter))
+    return signature_for(with_rank(site), buffer.size, datatype, array_in(buffer))
 
 
 def compare(sent: Signature, wanted: Signature, site: str) -> None:

@@ -20,6 +20,8 @@ from .views import View
 
 
 class File(Transfers):
+    _NULL_SCOPE = FILE_NULL_SCOPE
+
     @classmethod
     def Open(cls, comm: Comm, filename: Any, amode: int = MODE_RDONLY, info: object = None) -> File:
         path = os.fsdecode(filename)
@@ -116,9 +118,6 @@ class File(Transfers):
     def Get_position_shared(self) -> int:
         file = self._require()
         return file.shared_pointer.position() // file.view.unit
-
-    def _error_scope(self) -> int:
-        return super()._error_scope() if self else FILE_NULL_SCOPE
 
     def _sought(self, offset: int, whence: int, current: int) -> int:
         file = self._require()

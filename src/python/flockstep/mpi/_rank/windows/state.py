@@ -6,6 +6,7 @@ from typing import Any
 from ..agreement import on_all
 from ..constants import ERR_WIN
 from ..context import Context
+from ..error_handlers import WIN_NULL_SCOPE
 from ..matching import Receive
 from ..resources import Resource, ResourceHandle
 from .origin import Origin
@@ -52,4 +53,5 @@ class Window(Resource):
 
 
 class WindowHandle(ResourceHandle[Window]):
+    _NULL_SCOPE = WIN_NULL_SCOPE
     _NULL_ERROR = ERR_WIN, "the window is WIN_NULL, or was freed"
