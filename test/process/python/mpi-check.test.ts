@@ -22,6 +22,7 @@ const REPORTS = new Map([
   ['unlike', /ranks disagree on a collective or its root\n.* with root \d/],
   ['counts', /ranks disagree on the amount of data in a collective/],
   ['dtype', /a datatype differs from the dtype of its array/],
+  ['misaligned', /a transfer begins within an element of a window's array/],
   ['pickle', /a pickled object is received as an array of numbers/],
   ['dropped', /a send request is dropped, and its buffer is freed/],
   ['epoch', /an access epoch of a window is never closed/],

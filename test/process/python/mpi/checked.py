@@ -317,6 +317,16 @@ def dtype_of_window():
     open_window(data).Put(np.ones(6, "f4"), right)  # here
 
 
+def dtype_with_other_extent():
+    comm.Bcast([np.ones(4, "f8,i4"), record(MPI.DOUBLE, MPI.INT)])  # here
+
+
+def misaligned_in_window():
+    window = MPI.Win.Create(data, comm=comm)
+    window.Fence()
+    window.Put(np.ones(1), right, 1)  # here
+
+
 def dtype_in_file():
     file = MPI.File.Open(comm, "file", MPI.MODE_CREATE | MPI.MODE_WRONLY)
     file.Write_all([data, 6, MPI.FLOAT])  # here
@@ -391,6 +401,10 @@ def unportable():
         comm.Bcast([np.ones(4, complex), 4, MPI.DOUBLE])  # warns: uses the array's length
     comm.Allreduce(MPI.IN_PLACE, [np.arange(3), MPI.DOUBLE])  # warns: reduces integers as
     open_window(np.ones(6)).Put(data, right)  # warns: has no closing Fence
+    persistent = comm.Recv_init(np.empty(6), rank)  # warns: is freed without Wait
+    persistent.Start()
+    comm.Send(data, rank)
+    persistent.Free()
     comm.sendrecv(1, right, comm.Get_attr(MPI.TAG_UB) - 1)
     values = np.ones(2000)
     comm.Isend(values[1000:], right)  # warns: is never completed
@@ -463,6 +477,9 @@ def data_arrive_at_completion():
 
 
 def harmless_reinterpretations():
+    records = np.ones(3, np.dtype([("id", "i4"), ("position", "f8", 3)], align=True))
+    comm.Bcast([records, dtlib.from_numpy_dtype(records.dtype).Commit()])
+    comm.Bcast([records, record(MPI.INT, MPI.DOUBLE).Create_resized(0, 32).Commit()])
     comm.Bcast([np.ones(4, "i8"), MPI.INT])
     comm.Allgather([np.ones(2, "f4"), MPI.DOUBLE], [np.ones(6, "f4"), MPI.DOUBLE])
     comm.Allreduce(MPI.IN_PLACE, [np.ones(3, complex), 4, MPI.DOUBLE])

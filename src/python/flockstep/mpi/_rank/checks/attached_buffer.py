@@ -39,7 +39,7 @@ def reserve(size: int, site: str) -> None:
             del _stored[operation]
         return sum(_stored.values()) + size < capacity
 
-    space = Operation(awaited=f"space in the buffer of Attach_buffer {CHECK_MARK}")
+    space = Operation(awaited=f"space in the buffer of Attach_buffer (enlarge it) {CHECK_MARK}")
     space.held_for = [rank for each in list(_stored) for rank in each.peers]
     world.engine().wait_until(has_space, [space])
 

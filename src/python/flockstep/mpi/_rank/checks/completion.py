@@ -27,6 +27,10 @@ _ABANDONED = Mistake(
     "mpi4py may free a buffer that is in use",
     "keep the request and call Wait",
 )
+_FREED_UNSEEN = Mistake(
+    "is freed without Wait after its message has arrived", _NEVER_COMPLETED.why,
+    "call Wait or Waitall after each Start",
+)
 
 # The sends whose requests were freed since the last arrival.
 _freed: list[Call] = []
@@ -94,6 +98,8 @@ def _free(free: Any, request: Request) -> None:
         _incomplete.pop(call, None)
         if not isinstance(operation, (Receive, Task)):
             _freed.append(call)
+        elif request._start is not None and call.has_data and not call.is_awaited:
+            warn(call.site, _FREED_UNSEEN)
     free(request)
 
 

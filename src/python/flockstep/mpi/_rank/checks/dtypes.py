@@ -2,21 +2,25 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from typing import Any
 
 from ..buffers import Buffer
-from ..datatypes import basic_of
+from ..datatypes import BYTE, basic_of, definition_of
 from .arrays import Element, array_in, element_of
 from .reports import Mistake, fail, warn, with_rank
 
 DTYPE_DIFFERS = Mistake(
     "a datatype differs from the dtype of its array",
     "MPI reinterprets the bytes without converting them, so values are garbled or missing",
-    "use one dtype on all ranks, and omit the datatype so that mpi4py infers it",
+    "use one dtype on all ranks and in windows, and make any datatype or its base type match it",
 )
 WIDTH_DIFFERS = Mistake(
     "uses an integer datatype of the wrong width",
     "this works only for small, non-negative values",
     "omit the datatype so that mpi4py infers it",
+)
+_FIELD_SPLIT = DTYPE_DIFFERS._replace(
+    fix="use mpi4py.util.dtlib.from_numpy_dtype, which takes the offsets and extent from the dtype"
 )
 _COUNT_IN_ELEMENTS = Mistake(
     "uses the array's length as the count of a smaller datatype",
@@ -36,6 +40,7 @@ def check_coverage(parts: Sequence[Buffer], site: str) -> None:
     """
     if not parts:
         return
+    _check_fields(max(parts, key=lambda part: part.size), site)
     memory = parts[0]._start[1]
     total = sum(part.size for part in parts)
     if not 0 < total < len(memory) or (actual := array_in(parts[0]).element) is None:
@@ -57,3 +62,31 @@ def check_coverage(parts: Sequence[Buffer], site: str) -> None:
     is_length = sum(part.count for part in parts) * actual.size == len(memory)
     if is_length and parts[0].datatype.is_predefined and parts[0]._start[2] == 0:
         warn(site, _COUNT_IN_ELEMENTS, describe_mismatch(actual, parts[0]))
+
+
+def _check_fields(buffer: Buffer, site: str) -> None:
+    """In a structured array, a gap of the datatype must not begin or end within a number."""
+    exporter, memory, origin = buffer._start
+    dtype: Any = getattr(exporter, "dtype", None)
+    if not getattr(dtype, "names", None) or buffer.size in (0, len(memory)):
+        return
+    definition = definition_of(buffer.datatype)
+    if definition.is_dense or basic_of(buffer.datatype) == BYTE:
+        return
+    # The second element shows a wrong extent.
+    runs = list(definition.layout().repeated(min(buffer.count, 2)).runs())
+    edges = {origin + at for at, _ in runs} ^ {origin + at + size for at, size in runs}
+    for edge in sorted(edges):
+        if 0 < edge < len(memory) and _is_within_number(dtype, edge):
+            fail(_FIELD_SPLIT, with_rank(f"{site} splits a field at byte {edge} of its array"))
+
+
+def _is_within_number(dtype: Any, position: int) -> bool:
+    position %= dtype.itemsize
+    if dtype.names is None:
+        return dtype.kind in "iuf" and position > 0
+    return any(
+        offset < position < offset + field.itemsize
+        and _is_within_number(field.base, position - offset)
+        for field, offset, *_ in dtype.fields.values()
+    )

@@ -27,6 +27,11 @@ _OPEN_EPOCH = Mistake(
     "MPI need not transfer the data until then, and Free fails with MPI_ERR_RMA_SYNC",
     "call Fence again after the last transfer, Unlock after Lock, or Complete after Start",
 )
+_MISALIGNED = Mistake(
+    "a transfer begins within an element of a window's array",
+    "MPI multiplies the displacement by disp_unit, which is 1 by default, so values are garbled",
+    "pass disp_unit=array.itemsize to Win.Create",
+)
 _NEVER_FENCED = Mistake(
     "has no closing Fence",
     "MPI need not transfer the data without it, even in a Barrier",
@@ -82,6 +87,10 @@ def _access_window(
     local = signature_of(buffer, call.site)
     sent, wanted = (remote, local) if buffer.is_written else (local, remote)
     compare(sent, wanted, call.site)
+    start = access._region.offset + access._region.layout.true_lb
+    element = remote.array.element if remote.array and remote.size else None
+    if element and start % element.component.size:
+        fail(_MISALIGNED, with_rank(f"{call.site} begins at byte {start} of an array of {element}"))
 
     pending = _unflushed.setdefault((window.origin, rank), [])
     # Programs pass one scratch buffer to many atomic calls, which is harmless unless they read it.
