@@ -11,7 +11,7 @@ from ..engine import Engine, Task
 from ..files import transfers as file_transfers
 from ..matching import Operation, Receive
 from ..requests import Request
-from ..world import World
+from ..world import World, world
 from . import dropped_sends
 from .calls import Call, Kind, call_of
 from .hooks import hook
@@ -27,6 +27,10 @@ _ABANDONED = Mistake(
     "mpi4py may free a buffer that is in use",
     "keep the request and call Wait",
 )
+_FREED_UNSEEN = Mistake(
+    "is freed without Wait after its message has arrived", _NEVER_COMPLETED.why,
+    "call Wait or Waitall after each Start",
+)
 
 # The sends whose requests were freed since the last arrival.
 _freed: list[Call] = []
@@ -38,7 +42,9 @@ os.register_at_fork(after_in_child=_incomplete.clear)
 def track(call: Call, operation: Operation) -> None:
     """If the program drops the request, the buffers are released when the operation ends."""
     if call.kind is not Kind.ATOMIC:
-        call.watch()
+        # Another thread may match the receive meanwhile.
+        with world.engine()._lock:
+            call.watch()
     call_of[operation] = call
     # An exit handler may still complete a receive, whose data must stay deferred until then.
     weakref.finalize(operation, call.release).atexit = not call.has_deferred_data
@@ -92,6 +98,8 @@ def _free(free: Any, request: Request) -> None:
         _incomplete.pop(call, None)
         if not isinstance(operation, (Receive, Task)):
             _freed.append(call)
+        elif request._start is not None and call.has_data and not call.is_awaited:
+            warn(call.site, _FREED_UNSEEN)
     free(request)
 
 
@@ -115,7 +123,8 @@ def _release(operation: Operation | None) -> None:
 def _report_incomplete(end: Any, this: World) -> None:
     """Real MPIs usually tolerate a dropped send, or a receive that the program has given up on."""
     for call in _incomplete:
-        call.verify()
+        with world.engine()._lock:
+            call.verify()
         if call.has_data and not call.is_awaited:
             fail(_NEVER_COMPLETED, with_rank(call.site))
     for site in list(dict.fromkeys(call.site for call in _incomplete))[:LINES_SHOWN]:
