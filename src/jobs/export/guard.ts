@@ -12,6 +12,10 @@ import { readlinkSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { Attributes } from '../../base/ports/output-files.ts';
 import { bytesOfText } from '../../base/strings/bytes.ts';
+import { SerialQueue } from '../../base/async/queues.ts';
+import { onFailure } from '../../base/errors/expected-failures.ts';
+import { hashFile } from '../../host/fs/content.ts';
+import { renewDirectoryAsync } from '../../host/fs/name-cache.ts';
 import { type ManifestEntry } from './manifest.ts';
 import { digestOfFile, shortDigest } from '../store/file-digests.ts';
 import { checked, type Content, type ExportTree } from './tree.ts';
@@ -36,6 +40,7 @@ export class ExportGuard {
   mended = 0;
   readonly tree: ExportTree;
   private readonly digests = new Map<string, string[]>();
+  private readonly writes = new SerialQueue();
 
   constructor(tree: ExportTree, entries: Iterable<ManifestEntry>) {
     this.tree = tree;
@@ -61,6 +66,22 @@ export class ExportGuard {
     return !known.includes('') && !known.includes(this.digestAt(path) ?? '');
   }
 
+  /** Recognizes an unedited file on a server without blocking. `belongsToUser` decides all other cases. */
+  private async isUnedited(path: string): Promise<boolean> {
+    const { tree } = this;
+    const known = this.digests.get(path);
+    if (tree.calls.isQuick || known === undefined) return false;
+    await renewDirectoryAsync(tree.hostPath(dirname(path)));
+    const host = tree.hostPath(path);
+    const before = await tree.calls.lstat(host).catch(onFailure(null));
+    if (before?.isFile() !== true) return false;
+    const found = await hashFile(host, { maxBytes: Number(before.size) });
+    if (found.kind !== 'content' || !known.includes(shortDigest(found.sha256))) return false;
+    // As in `digestAt`, only the size after the read is reliable.
+    const after = await tree.calls.lstat(host).catch(onFailure(null));
+    return after?.size === BigInt(found.bytes);
+  }
+
   private isPrefix(path: string, content: Content): boolean {
     const [found, size] = [this.digestAt(path), this.tree.statusOf(path)?.size ?? 0];
     const wanted = 'path' in content ? digestOfFile(content.path, size) : digestOf(content, size);
@@ -79,9 +100,16 @@ export class ExportGuard {
   }
 
   /** `isRepair`: an earlier export has written this same content, so an edit stays in place. */
-  async put(path: string, content: Content, isRepair: boolean): Promise<void> {
+  put(path: string, content: Content, isRepair: boolean): Promise<void> {
+    // On a case-insensitive file system, the check of `a` must see the finished write of `A`.
+    const key = path.normalize().toLowerCase();
+    return this.writes.run(() => this.checkAndPut(path, content, isRepair), key);
+  }
+
+  private async checkAndPut(path: string, content: Content, isRepair: boolean): Promise<void> {
     await this.tree.prepare(dirname(checked(path)));
     this.makeDirectory(dirname(path));
+    if (!isRepair && (await this.isUnedited(path))) return this.tree.put(path, content);
     if (isRepair) this.tree.refresh(path);
     if (isRepair && this.tree.has(path)) {
       if (!this.isPrefix(path, content)) return void this.kept.add(path);

@@ -112,12 +112,14 @@ export class ExportTree {
   readonly root: string;
   /** An export may use the whole thread pool, because no master is running in its process. */
   readonly lanes: SharedLanes;
-  private readonly calls: FileCalls;
+  readonly calls: FileCalls;
   /** Known to be real directories. A rename cannot replace a directory by a link. */
   private readonly made = new Set<string>();
   /** The directories that `prepare` has created, of which this client can have no stale names. */
   private readonly created = new Set<string>();
   private readonly preparing = new SerialQueue();
+  /** The paths that a running `put` is about to replace. They may still be absent, but are not free. */
+  private readonly writing = new Set<string>();
   private readonly removed = new RemovedPaths((path) => this.hostPath(path));
   /** The group that a setgid root gives to new files. */
   private readonly group: bigint | null;
@@ -211,6 +213,7 @@ export class ExportTree {
   async put(path: string, content: Content): Promise<void> {
     this.makeDirectory(dirname(checked(path)));
     const target = this.hostPath(path);
+    this.writing.add(path);
     try {
       if ('bytes' in content) await replaceFile(target, content.bytes);
       else if ('target' in content)
@@ -218,6 +221,8 @@ export class ExportTree {
       else await replaceBy(target, (temporary) => this.linkOrCopy(content, temporary));
     } catch (error) {
       throw storeError('write', String(target), error);
+    } finally {
+      this.writing.delete(path);
     }
   }
 
@@ -277,7 +282,7 @@ export class ExportTree {
   /** Gives a file or link a free name beside it, and returns that path. */
   moveAside(path: string): string {
     let free = yoursName(path, 1);
-    for (let count = 2; this.statusOf(free) !== undefined; count += 1)
+    for (let count = 2; this.writing.has(free) || this.statusOf(free) !== undefined; count += 1)
       free = yoursName(path, count);
     this.move(path, free);
     return free;

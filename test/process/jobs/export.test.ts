@@ -243,6 +243,30 @@ test(
   },
 );
 
+test('a file is not moved aside to a name that is being written', async (t) => {
+  const { path: root } = makeFixture(t, 0);
+  const guard = new ExportGuard(new ExportTree(root), []);
+  fs.writeFileSync(join(root, 'd'), 'notes');
+  const bytes = Buffer.from('result');
+  await Promise.all([guard.tree.put('d.yours', { bytes }), guard.put('d/f', { bytes }, false)]);
+  assert.deepEqual(
+    guard.moved.map((path) => fs.readFileSync(join(root, path), 'utf8')),
+    ['notes'],
+  );
+});
+
+test('names that differ only in case both survive on a case-insensitive file system', async (t) => {
+  const { path: root } = makeFixture(t, 0);
+  const tree = new ExportTree(root);
+  t.mock.method(tree, 'hostPath', (path: string) => Buffer.from(join(root, path.toLowerCase())));
+  const guard = new ExportGuard(tree, []);
+  await Promise.all(['F', 'f'].map((path) => guard.put(path, { bytes: Buffer.from(path) }, false)));
+  assert.deepEqual(
+    [...guard.moved, 'f'].map((path) => fs.readFileSync(join(root, path), 'utf8')),
+    ['F', 'f'],
+  );
+});
+
 test('a file that grows while it is compared belongs to the user', async (t) => {
   const { path: root } = makeFixture(t, 0);
   const tree = new ExportTree(root);
