@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { columnsOf } from '../../src/frontends/cli/commands/results-columns.ts';
-import { csvText } from '../../src/frontends/cli/commands/results-text.ts';
+import { csvText } from '../support/results-text.ts';
 import { findResults, mentionOf } from '../../src/jobs/reader/results/item-query.ts';
 import type { ItemResult } from '../../src/jobs/reader/results/item-result.ts';
 import { listingOfJob } from '../../src/jobs/reader/results/job-listing.ts';

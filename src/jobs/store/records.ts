@@ -18,6 +18,7 @@ import { TableReader } from './table-reader.ts';
 import { renewName, renewDirectoryAsync } from '../../host/fs/name-cache.ts';
 import { latestOf, readResultFile, resultIn } from './published.ts';
 import { ReadAhead } from './read-ahead.ts';
+import { forEachConcurrently } from '../../base/async/concurrency.ts';
 import { callsFor } from '../../host/fs/file-calls.ts';
 
 type Output = TableFiles & Pick<SharedDirectory, 'examine' | 'hostPath' | 'prefetcher'>;
@@ -52,7 +53,7 @@ export class ResultRecords {
     if (path === null) return null;
     if (!path.endsWith('.jsonl')) {
       renewName(this.#output.hostPath(path));
-      return readResultFile(this.#output, path);
+      return readResultFile(this.ahead, path);
     }
     const tables = this.#tables[dirname(path) === outputLayout.failures ? 'failed' : 'done'];
     const found = tables.linesOf(item).flatMap((line) => {
@@ -69,6 +70,19 @@ export class ResultRecords {
     if (callsFor(path).isQuick) return this.of(row);
     await renewDirectoryAsync(dirname(path));
     return resultIn(await readWholeFile(path, RESULT_BYTES_MAX));
+  }
+
+  /** Fetches the files that `of` is about to read. */
+  async prefetchRows(rows: readonly Row[]): Promise<void> {
+    const lanes = this.#output.prefetcher?.()?.lanes;
+    if (lanes === undefined) return;
+    const paths = rows.flatMap(({ path }) =>
+      path === null || path.endsWith('.jsonl') ? [] : path,
+    );
+    await forEachConcurrently(new Set(paths.map(dirname)), lanes, (folder) =>
+      renewDirectoryAsync(this.#output.hostPath(folder)),
+    );
+    await this.ahead.load(paths, (path) => path);
   }
 
   /** Fetches the files that `ofEnded` is about to read for the items that need their record. */

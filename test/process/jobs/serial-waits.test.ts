@@ -36,6 +36,7 @@ test('no command waits once for each item or file, or needs more than 256 descri
 
   for (const line of [
     'results job --columns input,n',
+    'results job --columns input,out',
     'results job --print',
     'verify job --contents',
   ])
@@ -63,6 +64,14 @@ test('no command waits once for each item or file, or needs more than 256 descri
     numbers(ITEMS)
       .map((name) => `{"n":${name}}`)
       .toSorted(),
+  );
+
+  await shell.expect(0, 'run --workers 4 --input in --output other', 'echo new >{out}/f; : {}');
+  shell.write('copy/1/f', '{"n":0}\n');
+  await expectOverlap(3 * ITEMS, 'results other --export copy');
+  assert.deepEqual(
+    [shell.lines('copy/1/f'), shell.lines('copy/1/f.yours')],
+    [['new'], ['{"n":0}']],
   );
 
   shell.before = onServer(4);

@@ -6,12 +6,7 @@ import {
   duplicateNameNotices,
   readingFor,
 } from '../../../src/frontends/cli/commands/results-columns.ts';
-import {
-  csvText,
-  jsonLines,
-  linesText,
-  tableText,
-} from '../../../src/frontends/cli/commands/results-text.ts';
+import { csvText, jsonLines, linesText, tableText } from '../../support/results-text.ts';
 import { fieldNamesOf, fieldsOf } from '../../../src/jobs/reader/results/fields.ts';
 import type { ItemResult } from '../../../src/jobs/reader/results/item-result.ts';
 import { NOT_MEASURED } from '../../../src/jobs/reader/results/measures.ts';

@@ -6,12 +6,7 @@ import { test } from 'node:test';
 import Papa from 'papaparse';
 import { ExportNames, folderName } from '../../../src/jobs/export/names.ts';
 import { columnsOf } from '../../../src/frontends/cli/commands/results-columns.ts';
-import {
-  csvText,
-  jsonLines,
-  linesText,
-  tableText,
-} from '../../../src/frontends/cli/commands/results-text.ts';
+import { csvText, jsonLines, linesText, tableText } from '../../support/results-text.ts';
 import { listingOf } from '../../../src/jobs/reader/results/listing.ts';
 import { ExportTree } from '../../../src/jobs/export/tree.ts';
 import type { ItemResult } from '../../../src/jobs/reader/results/item-result.ts';

@@ -9,6 +9,13 @@ import type { Column } from './results-columns.ts';
 
 export type TableRow = Partial<Pick<ItemResult, 'status' | 'reason'>> & { readonly item: string };
 
+export interface RowFormat<Row> {
+  /** A first pass over the rows, which decides the layout. Returns false once it has seen enough. */
+  readonly scan?: (row: Row) => boolean;
+  readonly header?: () => string;
+  readonly line: (row: Row) => string;
+}
+
 const GAP = '  ';
 
 const plainOf = (cell: Cell): string | number | null =>
@@ -17,46 +24,49 @@ const plainOf = (cell: Cell): string | number | null =>
 const shownIn = <Row>({ shown, value }: Column<Row>, result: Row): string =>
   printable(shown?.(result) ?? String(plainOf(value(result)) ?? ''));
 
-/** Reads `results` twice: first for the widths. */
-export function* tableText<Row extends TableRow>(
-  results: Iterable<Row>,
+export const tableFormat = <Row extends TableRow>(
   columns: readonly Column<Row>[],
   terminal: { readonly width: number; readonly colour: boolean },
-): Generator<string> {
+): RowFormat<Row> => {
   const cellsOf = (result: Row): string[] => columns.map((column) => shownIn(column, result));
   const heads = columns.map(({ name }) => printable(name));
   const widths = heads.map((head) => widthOf(head));
-  for (const result of results)
-    for (const [index, cell] of cellsOf(result).entries())
-      widths[index] = Math.max(widths[index] ?? 0, widthOf(cell));
   const room = terminal.width - GAP.length * (columns.length - 1);
-  const fitting = narrowed(widths, room);
+  let fitting: readonly number[] | undefined;
   const lineOf = (cells: readonly string[]): string =>
     cells
-      .map((cell, index) => fit(cell, fitting[index] ?? 0))
+      .map((cell, index) => fit(cell, (fitting ??= narrowed(widths, room))[index] ?? 0))
       .join(GAP)
       .trimEnd();
-  yield `${paint(lineOf(heads), 'bold', terminal.colour)}\n`;
-  for (const result of results) {
-    const line = lineOf(cellsOf(result));
-    yield `${result.status === 'failed' ? paint(line, 'red', terminal.colour) : line}\n`;
-  }
-}
+  return {
+    scan: (result) => {
+      for (const [index, cell] of cellsOf(result).entries())
+        widths[index] = Math.max(widths[index] ?? 0, widthOf(cell));
+      return true;
+    },
+    header: () => `${paint(lineOf(heads), 'bold', terminal.colour)}\n`,
+    line: (result) => {
+      const line = lineOf(cellsOf(result));
+      return `${result.status === 'failed' ? paint(line, 'red', terminal.colour) : line}\n`;
+    },
+  };
+};
 
 /** Exactly one line per item, whatever its texts contain. */
-export function* linesText<Row extends TableRow>(
-  results: Iterable<Row>,
+export const linesFormat = <Row extends TableRow>(
   columns: readonly Column<Row>[],
-): Generator<string> {
+): RowFormat<Row> => {
   const textOf = (cell: Cell): string => `${plainOf(cell) ?? ''}` || '-';
-  for (const result of results)
-    yield `${columns
-      .map(({ name, value }) =>
-        textOf(value(result) || (name === 'last' ? (result.reason ?? null) : value(result))),
-      )
-      .map(printable)
-      .join('\t')}\n`;
-}
+  return {
+    line: (result) =>
+      `${columns
+        .map(({ name, value }) =>
+          textOf(value(result) || (name === 'last' ? (result.reason ?? null) : value(result))),
+        )
+        .map(printable)
+        .join('\t')}\n`,
+  };
+};
 
 /** Matches cells that a spreadsheet would read as a formula. Negative numbers are exempt. */
 const FORMULA = /^(?!-(?:(?:\d+(?:[.,]\d*)?|[.,]\d+)(?:e[-+]?\d+)?|inf|infinity|nan)$)[=+\-@\t\r]/i;
@@ -68,14 +78,12 @@ const quoted = (text: string): string => `"${text.replaceAll('"', '""')}"`;
 
 /**
  * Prefixes formula-like cells with an apostrophe, unless `isRaw`. Adds a byte order mark only if there
- * is non-ASCII text, because other programs read the mark as part of the first heading. `samples`
- * are rows that have such text if any row does.
+ * is non-ASCII text, because other programs read the mark as part of the first heading.
  */
-export function* csvText<Row extends TableRow>(
-  results: Iterable<Row>,
+export const csvFormat = <Row extends TableRow>(
   columns: readonly Column<Row>[],
-  { isTerminal = false, isRaw = false, samples = results } = {},
-): Generator<string> {
+  { isTerminal = false, isRaw = false } = {},
+): RowFormat<Row> => {
   const textOf = (cell: Cell): string => {
     const plain = plainOf(cell);
     if (typeof plain !== 'string' || plain === '') return `${plain ?? ''}`;
@@ -92,27 +100,28 @@ export function* csvText<Row extends TableRow>(
     }
     return `${line ?? ''}\r\n`;
   };
-  const hasWideText = (): boolean => {
-    for (const result of samples) if (NOT_ASCII.test(lineOf(result))) return true;
-    return NOT_ASCII.test(head);
+  if (isTerminal) return { header: () => head, line: lineOf };
+  let isAscii = !NOT_ASCII.test(head);
+  return {
+    scan: (result) => (isAscii &&= !NOT_ASCII.test(lineOf(result))),
+    // Without the mark, a spreadsheet decodes UTF-8 with the legacy encoding of its locale.
+    header: () => (isAscii ? head : BOM + head),
+    line: lineOf,
   };
-  // Without the mark, a spreadsheet decodes UTF-8 with the legacy encoding of its locale.
-  if (!isTerminal && hasWideText()) yield BOM;
-  yield head;
-  for (const result of results) yield lineOf(result);
-}
+};
 
 const jsonOf = (cell: Cell): string =>
   typeof cell === 'object' && cell !== null ? inertJson(cell.json) : jsonText(cell);
 
-export function* jsonLines<Row extends TableRow>(
-  results: Iterable<Row>,
+export const jsonFormat = <Row extends TableRow>(
   columns: readonly Column<Row>[],
-): Generator<string> {
+): RowFormat<Row> => {
   // A column that was named twice is one key.
   const members = Object.entries(
     Object.fromEntries(columns.map(({ name, value }) => [name, value])),
   );
-  for (const result of results)
-    yield `{${members.map(([name, value]) => `${jsonText(name)}:${jsonOf(value(result))}`).join(',')}}\n`;
-}
+  return {
+    line: (result) =>
+      `{${members.map(([name, value]) => `${jsonText(name)}:${jsonOf(value(result))}`).join(',')}}\n`,
+  };
+};

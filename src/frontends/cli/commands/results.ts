@@ -1,7 +1,6 @@
 /** `results`: lists the outcome of each input as a table or as data, or prints or exports the outputs. */
 import { refuseUsage } from '../../../base/errors/errors.ts';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
-import { wantsColour } from '../../../display/text/format.ts';
 import { openResults, type QueuedJob } from '../../../jobs/batch/queued-job.ts';
 import { planIn } from '../../../jobs/pipelines/job-plan.ts';
 import { messageLines, messagesOfPlan } from '../../../jobs/pipelines/plan-messages.ts';
@@ -20,33 +19,18 @@ import { printOutputs, wantsPrint, warnOfUndone } from './results-print.ts';
 import { findingsTable } from './results-findings.ts';
 import type { FlagValues } from '../../../library/options/flags.ts';
 import { locateResults } from '../../../jobs/reader/locate.ts';
-import {
-  DATA,
-  printData,
-  printNotice,
-  printWarning,
-  terminalColumns,
-} from '../../terminal/output.ts';
+import { printNotice, printWarning } from '../../terminal/output.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
 import { namedDirs } from '../job-dirs.ts';
 import type { JobReader } from '../../../jobs/reader/open.ts';
 import { hasUnlisted, whyItemsLack } from '../../../jobs/export/leftovers.ts';
 import { fieldNamesOf, hasUnreadFields } from '../../../jobs/reader/results/fields.ts';
-import {
-  builtInNamed,
-  columnsOf,
-  duplicateNameNotices,
-  readingFor,
-  type Column,
-} from './results-columns.ts';
+import { builtInNamed, columnsOf, duplicateNameNotices, readingFor } from './results-columns.ts';
 import { ResultRecords } from '../../../jobs/store/records.ts';
-import { csvText, jsonLines, linesText, tableText, type TableRow } from './results-text.ts';
+import { printRows } from './results-rows.ts';
 import { streams } from '../../terminal/streams.ts';
 import { countsOf } from '../../../runner/ledger/rules/counts.ts';
 import { lastSelection } from '../../../runner/ledger/selection/selections.ts';
-
-const COLUMNS_UNKNOWN = 80;
-const CHARACTERS_AT_ONCE = 64 * 1024;
 
 /** Rows that can be read many times, and their samples (jobs/reader/results/samples.ts). */
 interface Chosen {
@@ -168,36 +152,6 @@ const noteQueued = async (queued: QueuedJob, shown: Chosen | null): Promise<void
   await printNotice(`${NOT_BEGUN}: ${plural(pending, 'item')} waiting${rest}`);
 };
 
-const print = async (texts: Iterable<string>): Promise<void> => {
-  let pending = '';
-  for (const text of texts) {
-    pending += text;
-    if (pending.length < CHARACTERS_AT_ONCE) continue;
-    await printData(pending);
-    if (DATA.stdout.isClosed) return;
-    pending = '';
-  }
-  if (pending !== '') await printData(pending);
-};
-
-const printRows = async <Row extends TableRow>(
-  table: { readonly rows: Iterable<Row>; readonly samples?: Iterable<Row> },
-  columns: readonly Column<Row>[],
-  { csv = false, jsonl = false, raw = false }: FlagValues,
-): Promise<void> => {
-  const isTerminal = streams.stdout.isTTY;
-  const rows = { [Symbol.iterator]: () => withProgress('formatting', table.rows) };
-  const { samples = rows } = table;
-  if (csv) await print(csvText(rows, columns, { isTerminal, isRaw: raw, samples }));
-  else if (jsonl) await print(jsonLines(rows, columns));
-  else if (!isTerminal) await print(linesText(rows, columns));
-  else {
-    const width = terminalColumns('stdout') ?? COLUMNS_UNKNOWN;
-    const colour = wantsColour(process.env, isTerminal);
-    await print(tableText(rows, columns, { width, colour }));
-  }
-};
-
 const warnOfUnreadFields = (
   found: Chosen,
   records: ResultRecords,
@@ -250,18 +204,17 @@ export const results = async (parsed: Parsed): Promise<number> => {
   const { csv = false, jsonl = false, raw = false, fields = false, columns: wanted } = values;
   if (csv && jsonl) refuseUsage('--csv and --jsonl are mutually exclusive');
   if (raw && !csv) refuseUsage('--raw needs --csv');
-  const { output, dir } = locateResults(parsed.operands[0], namedDirs(parsed));
+  const dirs = locateResults(parsed.operands[0], namedDirs(parsed));
   if (values.findings === true) {
-    const { rows, columns } = await findingsTable({ output, dir }, parsed);
+    const { rows, columns } = await findingsTable(dirs, parsed);
     await printRows({ rows }, columns, values);
     return 0;
   }
-  const dirs = { output, dir };
   const { job, queued, list } = await openResults(dirs);
   const isPartial = job !== null && values.current === true && (await hasUnlisted(job));
   if (isPartial)
     printWarning('the last run has not listed all its inputs: --current leaves out the rest');
-  const records = new ResultRecords(output);
+  const records = new ResultRecords(dirs.output);
   if (values.export !== undefined) {
     const rows = { alsoOpen: openItemsOfExport, retained: !wantsOnlyFailed(values) };
     const planned = await readPlannedListing(job, list, { ...dirs, ...rows, lastLines: false });
@@ -308,7 +261,8 @@ export const results = async (parsed: Parsed): Promise<number> => {
   for (const notice of duplicateNameNotices(found.samples, request)) printWarning(notice);
   // The samples say nothing about texts that only the records have.
   const readsRecords = columns.some(({ reads }) => reads === 'record');
-  await printRows(readsRecords ? { rows: found.rows } : found, columns, values);
+  const prefetch = (rows: readonly ItemResult[]): Promise<void> => records.prefetchRows(rows);
+  await printRows(readsRecords ? { rows: found.rows, prefetch } : found, columns, values);
   await noteOutside(found);
   await notePlan(found, planned);
   if (queued !== null) await noteQueued(queued, values.all === true ? found : null);

@@ -1,0 +1,67 @@
+/** Streams the rows of `results` to standard output, in the format that the flags select. */
+import { withProgress } from '../../../base/async/reading-progress.ts';
+import { batchesOf } from '../../../base/records/collections.ts';
+import { wantsColour } from '../../../display/text/format.ts';
+import { FILES_PER_BATCH } from '../../../jobs/store/read-ahead.ts';
+import type { FlagValues } from '../../../library/options/flags.ts';
+import { DATA, printData, terminalColumns } from '../../terminal/output.ts';
+import { streams } from '../../terminal/streams.ts';
+import type { Column } from './results-columns.ts';
+import {
+  csvFormat,
+  jsonFormat,
+  linesFormat,
+  tableFormat,
+  type RowFormat,
+  type TableRow,
+} from './results-text.ts';
+
+const COLUMNS_UNKNOWN = 80;
+const CHARACTERS_AT_ONCE = 64 * 1024;
+
+interface Table<Row> {
+  readonly rows: Iterable<Row>;
+  /** Rows that have non-ASCII text if any row does, so that CSV need not scan them all. */
+  readonly samples?: Iterable<Row>;
+  /** Fetches what the columns will read for these rows. */
+  readonly prefetch?: (rows: readonly Row[]) => Promise<void>;
+}
+
+const formatFor = <Row extends TableRow>(
+  columns: readonly Column<Row>[],
+  { csv = false, jsonl = false, raw = false }: FlagValues,
+): RowFormat<Row> => {
+  const isTerminal = streams.stdout.isTTY;
+  if (csv) return csvFormat(columns, { isTerminal, isRaw: raw });
+  if (jsonl) return jsonFormat(columns);
+  if (!isTerminal) return linesFormat(columns);
+  const width = terminalColumns('stdout') ?? COLUMNS_UNKNOWN;
+  return tableFormat(columns, { width, colour: wantsColour(process.env, isTerminal) });
+};
+
+export const printRows = async <Row extends TableRow>(
+  { rows, samples = rows, prefetch }: Table<Row>,
+  columns: readonly Column<Row>[],
+  values: FlagValues,
+): Promise<void> => {
+  async function* prefetched(all: Iterable<Row>): AsyncGenerator<Row[]> {
+    for (const batch of batchesOf(withProgress('formatting', all), FILES_PER_BATCH)) {
+      await prefetch?.(batch);
+      yield batch;
+    }
+  }
+  const { scan, header, line } = formatFor(columns, values);
+  if (scan !== undefined)
+    for await (const batch of prefetched(values.csv === true ? samples : rows))
+      if (!batch.every(scan)) break;
+  let pending = header?.() ?? '';
+  for await (const batch of prefetched(rows))
+    for (const row of batch) {
+      pending += line(row);
+      if (pending.length < CHARACTERS_AT_ONCE) continue;
+      await printData(pending);
+      if (DATA.stdout.isClosed) return;
+      pending = '';
+    }
+  if (pending !== '') await printData(pending);
+};
